@@ -1,114 +1,95 @@
 /**
- * The store's HTTP API, described in docs/internals/embed-the-core.md. Every response body is one
+ * The store's HTTP API, described in docs/internals/example-store.md. Every response body is one
  * line of JSON.
  */
+import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, RequestListener } from 'node:http'
-import { configurationOf, type Event, type Json, toEntries } from 'raft-conformance'
-import type { Config } from './Config.ts'
-import type { RequestResult } from './host/Clients.ts'
-import { submit, type Host } from './host/Host.ts'
-import { isLoopback } from './host/Wire.ts'
-import { type StoreWrite, getValue } from './Store.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { toEntries } from 'raft-conformance'
+import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
+import { httpAddressOf } from './Config.ts'
+import { getValue, type StoreNode, type StoreWrite } from './Store.ts'
 
 type Response = readonly [status: number, body: unknown, location?: string]
+type Scheme = 'http' | 'https'
 
-/** The maximum length of a request body, in characters. */
-const MAX_BODY_LENGTH = 1 << 14
-const VERBS: Readonly<Record<string, StoreWrite[0]>> = {
-  PUT: 'set',
-  POST: 'append',
-  DELETE: 'delete',
-}
+const MAX_BODY_BYTES = 1 << 14
+const VERBS = new Map<string, StoreWrite[0]>([
+  ['PUT', 'set'],
+  ['POST', 'append'],
+  ['DELETE', 'delete'],
+])
 
 const errorResponse = (status: number, error: string): Response => [status, { error }]
 
-const statusOf = ({ constants, server }: Host) => ({
-  role: server.role._tag,
-  term: server.currentTerm,
-  commitIndex: server.commitIndex,
-  lastIndex: server.log.length,
-  configuration: configurationOf(constants, server),
-  lastEntries: toEntries(server.log).slice(-8),
-})
+const statusOf = async (node: StoreNode) => {
+  const { id, role, term, leader, commitIndex, configuration, server } = await node.status()
+  const [lastIndex, lastEntries] = [server.log.length, toEntries(server.log).slice(-8)]
+  return { id, role, term, leader, commitIndex, lastIndex, configuration, lastEntries }
+}
 
 /** The body of `GET /status`: one server's local view of the cluster, which may be stale. */
-export type Status = ReturnType<typeof statusOf>
+export type Status = Awaited<ReturnType<typeof statusOf>>
 
-const keyOf = ({ pathname }: URL): string => decodeURIComponent(pathname.slice('/keys/'.length))
+interface ApiRequest {
+  readonly method: string
+  /** The percent-decoded path. */
+  readonly path: string
+  readonly query: string
+  readonly body: string
+}
 
-const writeEvent = (write: StoreWrite, query: URLSearchParams): Event | Response => {
-  const value = JSON.stringify(write)
-  if (query.size === 0) return { _tag: 'ClientRequest', value }
-  const numbers = [query.get('session'), query.get('number')]
+const write = (node: StoreNode, command: StoreWrite, query: string): NodeResult<unknown> => {
+  if (query === '') return node.propose(command)
+  const parameters = new URLSearchParams(query)
+  const numbers = [parameters.get('session'), parameters.get('number')]
   const [clientId = 0, sequenceNum = 0] = numbers.map(Number)
-  return numbers.every((text) => /^[1-9]\d{0,8}$/.test(text ?? ''))
-    ? { _tag: 'SessionRequest', clientId, sequenceNum, value }
-    : errorResponse(400, 'expected ?session=S&number=N, where S and N are positive integers')
+  const message = 'expected ?session=S&number=N, where S and N are positive integers'
+  return numbers.every((text) => /^[1-9]\d{0,14}$/.test(text ?? ''))
+    ? node.propose(command, { clientId, sequenceNum })
+    : Promise.resolve(E.left({ _tag: 'Invalid', message }))
 }
 
-/** Converts an HTTP request into a Raft event, or returns a response if Raft is not needed. */
-const route = (host: Host, method: string, url: URL, body: string): Event | Response => {
-  const verb = VERBS[method]
-  if (url.pathname.startsWith('/keys/') && keyOf(url) !== '') {
-    if (method === 'GET') return { _tag: 'Read' }
-    if (verb !== undefined) return writeEvent([verb, keyOf(url), body], url.searchParams)
+/** Performs a request. Returns undefined if the API has no such method and path. */
+const route = (node: StoreNode, request: ApiRequest): NodeResult<unknown> | undefined => {
+  const { method, path, query, body } = request
+  const [key, verb] = [path.slice('/keys/'.length), VERBS.get(method)]
+  if (path.startsWith('/keys/') && key !== '') {
+    if (method === 'GET') return node.read().then(E.map((state) => getValue(state, key)))
+    if (verb !== undefined) return write(node, [verb, key, body], query)
   }
-  const { servers } = host.constants
-  const ids = [...new Set(body.trim().split(/\s+/))]
-  const unknownServer = errorResponse(
-    400,
-    `unknown server in the request body; the servers are ${servers.join(' ')}`,
-  )
-  switch (`${method} ${url.pathname}`) {
+  switch (`${method} ${path}`) {
     case 'GET /status':
-      return [200, statusOf(host)]
+      return statusOf(node).then(E.right)
     case 'POST /sessions':
-      return { _tag: 'RegisterClient' }
+      return node.openSession()
     case 'PUT /leader':
-      return servers.includes(body.trim())
-        ? { _tag: 'TransferLeadership', to: body.trim() }
-        : unknownServer
+      return node.transferLeadership(body.trim()).then(E.as('done'))
     case 'PUT /voters':
-      return ids.every((id) => servers.includes(id))
-        ? { _tag: 'ChangeConfiguration', newVoters: ids }
-        : unknownServer
+      return node.changeMembership({ voters: body.trim().split(/\s+/) }).then(E.as('done'))
     default:
-      return errorResponse(
-        404,
-        'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters or GET /status',
-      )
+      return undefined
   }
 }
 
-/** Responds to a rejected request with a redirect to the leader if one is known, or else 503. */
-const redirectOrReject = (
-  { server: { role }, leader = '' }: Host,
-  config: Config,
-  url: URL,
-): Response => {
-  if (role._tag === 'Leader')
-    return errorResponse(
-      503,
-      'the leader is not ready for this request, or it would change nothing; see /status',
-    )
-  const address = role._tag === 'Follower' && role.heardFromLeader && config.servers[leader]
-  if (!address)
+/** Redirects to the same URL on the leader, or responds with 503 if the leader is unknown. */
+const redirect = (leader: string | null, scheme: Scheme, url: string): Response => {
+  const address = leader === null ? undefined : httpAddressOf(leader)
+  if (address === undefined)
     return errorResponse(503, 'this server does not know the leader; retry, or try another server')
-  const name = address.host.includes(':') ? `[${address.host}]` : address.host
-  const origin = `${config.tls ? 'https' : 'http'}://${name}:${address.clientPort}`
-  return [307, { leader }, origin + url.pathname + url.search]
+  const host = address.host.includes(':') ? `[${address.host}]` : address.host
+  return [307, { leader }, `${scheme}://${host}:${address.port}${url}`]
 }
 
-const toResponse = (result: Exclude<RequestResult, { _tag: 'Rejected' }>, url: URL): Response => {
-  switch (result._tag) {
-    case 'Read':
-      return [200, getValue(result.state, keyOf(url))]
-    case 'Executed':
-      return [200, (result.response as readonly Json[])[0]]
-    case 'Registered':
-      return [200, result.clientId]
-    case 'Done':
-      return [200, 'accepted']
+const failureResponse = (error: NodeError, scheme: Scheme, url: string): Response => {
+  switch (error._tag) {
+    case 'Rejected':
+      if (error.reason === 'NotLeader') return redirect(error.leader, scheme, url)
+      return error.reason === 'InvalidTarget'
+        ? errorResponse(400, 'expected the id of a voter other than the leader; see /status')
+        : errorResponse(503, `the leader rejected the request (${error.reason}); retry later`)
+    case 'Invalid':
+      return errorResponse(400, error.message)
     case 'Superseded':
       return errorResponse(409, 'this session has already executed a request with a higher number')
     case 'UnknownSession':
@@ -116,7 +97,7 @@ const toResponse = (result: Exclude<RequestResult, { _tag: 'Rejected' }>, url: U
         410,
         'the session is unknown or has expired; open a new one with POST /sessions',
       )
-    case 'InDoubt':
+    case 'OutcomeUnknown':
       return errorResponse(
         504,
         'the server lost leadership; the request may or may not take effect',
@@ -128,51 +109,64 @@ const toResponse = (result: Exclude<RequestResult, { _tag: 'Rejected' }>, url: U
  * Returns true if the request's Host header names a loopback address. This check prevents DNS
  * rebinding, in which a web page points its own domain name at 127.0.0.1.
  */
-export const hasLoopbackHost = ({ headers: { host = '' } }: IncomingMessage): boolean => {
-  const name = host.replace(/:\d+$|[[\]]/g, '')
-  return name === 'localhost' || isLoopback(name)
-}
+export const hasLoopbackHost = ({ headers: { host = '' } }: IncomingMessage): boolean =>
+  isLoopback(host.replace(/:\d+$|[[\]]/g, ''))
 
-const parseUrl = ({ url = '' }: IncomingMessage): URL | undefined => {
+/**
+ * Splits a URL into its path and query, or returns undefined if it is malformed. The URL class is
+ * unsuitable because it resolves dot segments, which would turn a write to the key "../voters" into
+ * a membership change.
+ */
+const parseUrl = (url: string): Pick<ApiRequest, 'path' | 'query'> | undefined => {
+  const [, path, query = ''] = /^([!->@-~]+)(?:\?([!-~]*))?$/.exec(url) ?? []
   try {
-    decodeURIComponent(url)
-    return new URL(url, 'http://localhost')
+    return path === undefined ? undefined : { path: decodeURIComponent(path), query }
   } catch {
     return undefined
   }
 }
 
 const respond = async (
-  host: Host,
-  config: Config,
+  node: StoreNode,
+  scheme: Scheme,
   request: IncomingMessage,
-  body: string,
+  body: Buffer,
 ): Promise<Response> => {
-  if (request.headers.origin !== undefined || !(config.tls !== null || hasLoopbackHost(request)))
+  const { method = '', url = '', headers } = request
+  if (headers.origin !== undefined || (scheme === 'http' && !hasLoopbackHost(request)))
     return errorResponse(403, 'requests from web pages are not allowed')
-  if (body.length > MAX_BODY_LENGTH)
-    return errorResponse(413, `the request body must be at most ${MAX_BODY_LENGTH} characters`)
-  const url = parseUrl(request)
-  if (url === undefined) return errorResponse(400, 'the path must be percent-encoded UTF-8')
-  const event = route(host, request.method ?? '', url, body)
-  if (!('_tag' in event)) return event
-  const result = await submit(host, event)
-  return result._tag === 'Rejected' ? redirectOrReject(host, config, url) : toResponse(result, url)
+  if (body.length > MAX_BODY_BYTES)
+    return errorResponse(413, `the request body must be at most ${MAX_BODY_BYTES} bytes`)
+  if (!isUtf8(body)) return errorResponse(400, 'the request body must be UTF-8')
+  const target = parseUrl(url)
+  if (target === undefined) return errorResponse(400, 'the path must be percent-encoded UTF-8')
+  const { path, query } = target
+  const result = await route(node, { method, path, query, body: body.toString() })
+  if (result === undefined)
+    return errorResponse(
+      404,
+      'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters or GET /status',
+    )
+  return E.isRight(result) ? [200, result.right] : failureResponse(result.left, scheme, url)
 }
 
-/** Returns the HTTP request handler for a running host. */
+/** Returns the HTTP request handler for a running server. */
 export const createApiHandler =
-  (host: Host, config: Config): RequestListener =>
+  (node: StoreNode, scheme: Scheme): RequestListener =>
   (request, response) => {
-    let body = ''
-    request.setEncoding('utf8').on('data', (chunk: string) => {
-      if (body.length <= MAX_BODY_LENGTH) body += chunk
+    const chunks: Buffer[] = []
+    let length = 0
+    request.on('data', (chunk: Buffer) => {
+      if (length <= MAX_BODY_BYTES) chunks.push(chunk)
+      length += chunk.length
     })
     request.on('end', () => {
-      void respond(host, config, request, body).then(([status, json, location]) => {
-        response.statusCode = status
-        if (location !== undefined) response.setHeader('location', location)
-        response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
-      })
+      void respond(node, scheme, request, Buffer.concat(chunks)).then(
+        ([status, json, location]) => {
+          response.statusCode = status
+          if (location !== undefined) response.setHeader('location', location)
+          response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
+        },
+      )
     })
   }

@@ -1,44 +1,51 @@
 /**
  * The key-value state machine. Keys and values are strings.
  *
- * States are immutable because snapshots share them. Keys are hashed into buckets so that a write
- * copies only one bucket's contents instead of every key.
+ * States are immutable because reads and snapshots share them. Keys are hashed into buckets, and
+ * buckets are grouped into pages, so that a write copies three short arrays instead of every key.
  */
 import { crc32 } from 'node:zlib'
-import type { Json, EncodedMachine } from 'raft-conformance'
+import * as t from 'io-ts'
+import type { StateMachine } from 'raft-conformance'
+import type { RaftNode } from 'raft-conformance/node'
 
-/** A write to one key. Its JSON encoding is a state machine command. */
-export type StoreWrite = readonly [verb: 'set' | 'append' | 'delete', key: string, value: string]
+/** The number of pages, and the number of buckets in each page. */
+const WIDTH = 32
 
-type Buckets = readonly (readonly (readonly [key: string, value: string])[])[]
+const bucketCodec = t.readonlyArray(t.tuple([t.string, t.string]))
+const stateCodec = t.readonlyArray(t.readonlyArray(bucketCodec))
+type StoreState = t.TypeOf<typeof stateCodec>
 
-const BUCKETS = 512
+/** Accepts a write to one key: [verb, key, value]. A delete ignores the value. */
+export const writeCodec = t.tuple([
+  t.keyof({ set: null, append: null, delete: null }),
+  t.string,
+  t.string,
+])
+export type StoreWrite = t.TypeOf<typeof writeCodec>
 
-const bucketOf = (key: string): number => crc32(key) % BUCKETS
+/** A running server of the store. */
+export type StoreNode = RaftNode<StoreState, StoreWrite, string | null>
+
+const locate = (state: StoreState, key: string) => {
+  const hash = crc32(key)
+  const [p, b] = [hash % WIDTH, Math.floor(hash / WIDTH) % WIDTH]
+  const page = state[p] ?? []
+  const bucket = page[b] ?? []
+  return { p, b, page, bucket, value: bucket.find(([name]) => name === key)?.[1] ?? null }
+}
 
 /** Returns the value of `key`, or null if the key does not exist. */
-export const getValue = (state: Json, key: string): string | null =>
-  (state as Buckets)[bucketOf(key)]?.find(([name]) => name === key)?.[1] ?? null
+export const getValue = (state: StoreState, key: string): string | null => locate(state, key).value
 
-/**
- * The store's state machine. Each log entry is a batch with one command per line. The response
- * lists the previous value of each command's key.
- */
-export const store: EncodedMachine = {
-  initial: Array.from({ length: BUCKETS }, () => []),
-  apply: (state, batch) => {
-    const buckets = [...(state as Buckets)]
-    const response = batch.split('\n').map((command) => {
-      const [verb, key, value] = JSON.parse(command) as StoreWrite
-      const before = getValue(buckets, key)
-      const after = verb === 'append' ? (before ?? '') + value : value
-      const bucket = bucketOf(key)
-      const others = buckets[bucket]?.filter(([name]) => name !== key) ?? []
-      buckets[bucket] = verb === 'delete' ? others : [...others, [key, after]]
-      return before
-    })
-    return { state: buckets, response }
+/** The store's state machine. The response to a write is the key's previous value. */
+export const store: StateMachine<StoreState, StoreWrite, string | null> = {
+  codecs: { state: stateCodec, command: writeCodec, response: t.union([t.string, t.null]) },
+  initial: Array.from({ length: WIDTH }, () => Array.from({ length: WIDTH }, () => [])),
+  apply: (state, [verb, key, value]) => {
+    const { p, b, page, bucket, value: before } = locate(state, key)
+    const pairs = bucket.filter(([name]) => name !== key)
+    if (verb !== 'delete') pairs.push([key, verb === 'append' ? (before ?? '') + value : value])
+    return { state: state.with(p, page.with(b, pairs)), response: before }
   },
-  snapshot: (state) => [state],
-  restore: ([state = null]) => state,
 }

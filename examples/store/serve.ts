@@ -1,59 +1,41 @@
-/** Assembles a store server from the Raft host, the key-value state machine, and the HTTP API. */
+/** Assembles a store server from the Node runtime, the key-value state machine and the HTTP API. */
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
-import { constantsOf } from '../../src/raft/Server.ts'
+import { type NodeSettings, startNode, type TcpSettings, tcpTransport } from 'raft-conformance/node'
 import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
-import { type HostSettings, start } from './host/Host.ts'
 import { store } from './Store.ts'
 
-const options = [
-  ...['AsynchronousStorage', 'Compaction', 'ConflictHint'],
-  ...['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus'],
-  ...['LeaderNoOp', 'ClientSessions', 'ReadIndex'],
-]
+/** The settings that fault injection uses to add a bug and to route messages through proxies. */
+type Injections = Pick<NodeSettings<null, null, null>, 'rules'> & Pick<TcpSettings, 'redirect'>
 
 /**
- * Starts a server and prints a line once it is listening. Any uncaught error, during or after
- * startup, prints its message and exits with code 2.
- *
- * @param file the path of the server's configuration file
+ * Makes any uncaught error print its message and exit with code 2. This includes a storage failure
+ * in a running server. A process that was started with `fork` also exits when its parent does.
  */
-export const serve = async (
-  file: string | undefined,
-  step: HostSettings['step'],
-): Promise<void> => {
+export const exitOnErrors = (): void => {
   process.on('uncaughtException', ({ message }) => {
     process.stderr.write(`${message}\n`)
     process.exit(2)
   })
-  // If this process was started with `fork`, exit when the parent does.
   process.on('disconnect', () => process.exit())
-  if (file === undefined)
-    throw new Error(
-      'expected the path of a configuration file; see docs/internals/embed-the-core.md',
-    )
-  const config = readConfig(file)
-  const { id, servers, voters: initialVoters, tls } = config
-  const host = await start({
+}
+
+/** Starts the server that a configuration file describes, and prints a line once it is listening. */
+export const serve = async (file: string, { rules, ...tcp }: Injections = {}): Promise<void> => {
+  const { id, directory, electionTimeoutMs, snapshotEvery, tls, httpAddress } = readConfig(file)
+  const node = await startNode({
     id,
-    directory: config.folder,
-    electionTimeoutMs: config.electionTimeout,
-    batchIntervalMs: config.batchInterval,
-    snapshotEvery: config.snapshotEvery,
-    step,
-    constants: constantsOf(Object.keys(servers), { options, initialVoters, machine: store }),
-    addresses: new Map(Object.entries(servers)),
-    credentials: tls ?? undefined,
+    machine: store,
+    storage: directory,
+    transport: tcpTransport({ ...tcp, tls: tls ?? undefined }),
+    electionTimeoutMs,
+    snapshotEvery,
+    rules,
   })
-  const httpServer = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
-  httpServer
-    .on('request', createApiHandler(host, config))
-    .listen(servers[id]?.clientPort, servers[id]?.host)
-  await once(httpServer, 'listening')
-  const { tornBytes } = host.journal
-  process.stdout.write(
-    `${id} is up${tornBytes > 0 ? `; discarded a ${tornBytes}-byte torn record` : ''}\n`,
-  )
+  const server = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
+  server.on('request', createApiHandler(node, tls ? 'https' : 'http'))
+  await once(server.listen(httpAddress.port, httpAddress.host), 'listening')
+  process.stdout.write(`${id} is up\n`)
 }

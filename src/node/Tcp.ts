@@ -72,9 +72,14 @@ const findIdProblem = (settings: TcpSettings, id: ServerId): string | undefined 
     : `${id} is not on a loopback address; set "tls" or "trustNetwork" in the transport's settings`
 }
 
+/** Returns a certificate's common name. A valid certificate can have no subject, or several names. */
+const commonNameOf = ({ subject }: Partial<tls.PeerCertificate>): unknown => subject?.CN
+
 const connect = (settings: TcpSettings, { name, host, port }: TcpAddress): net.Socket => {
-  const checkServerIdentity = (_host: string, { subject }: tls.PeerCertificate) =>
-    subject.CN === name ? undefined : new Error(`the certificate's common name is not ${name}`)
+  const checkServerIdentity = (_host: string, certificate: tls.PeerCertificate) =>
+    commonNameOf(certificate) === name
+      ? undefined
+      : new Error(`the certificate's common name is not ${name}`)
   return settings.tls === undefined
     ? net.connect({ host, port })
     : tls.connect({ host, port, ...settings.tls, checkServerIdentity })
@@ -87,10 +92,9 @@ const authenticate = (
   peer: unknown,
 ): E.Either<string, ServerId> => {
   if (!identityCodec.is(peer)) return E.left('the first line is not the identity of a server')
-  if (
-    socket instanceof tls.TLSSocket &&
-    socket.getPeerCertificate().subject.CN !== addressOf(peer.id)?.name
-  )
+  const address = addressOf(peer.id)
+  if (address === undefined) return E.left(`the id ${peer.id} has no address`)
+  if (socket instanceof tls.TLSSocket && commonNameOf(socket.getPeerCertificate()) !== address.name)
     return E.left(`the certificate's common name does not match ${peer.id}`)
   if (peer.cluster !== identity.cluster)
     return E.left(`${peer.id} belongs to the cluster ${JSON.stringify(peer.cluster.slice(0, 100))}`)

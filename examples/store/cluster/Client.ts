@@ -86,21 +86,21 @@ export const sendWithRetry = (
 }
 
 /** The status of each server, or null for a server that did not respond. */
-export type Statuses = readonly (readonly [id: string, status: Status | null])[]
+export type Statuses = readonly (readonly [name: string, status: Status | null])[]
 
 /** Requests `GET /status` from every server in parallel. */
 export const fetchStatuses = ({ ports }: StoreCluster): Promise<Statuses> =>
   Promise.all(
-    [...ports].map(async ([id, port]) => {
+    [...ports].map(async ([name, port]) => {
       const { status, body } = await sendToPort(port, ['GET', '/status'])
-      return [id, status === 200 ? (JSON.parse(body) as Status) : null] as const
+      return [name, status === 200 ? (JSON.parse(body) as Status) : null] as const
     }),
   )
 
 /** Returns the status of the leader with the highest term, or undefined if there is no leader. */
 export const findLeader = async (
   cluster: StoreCluster,
-): Promise<(Status & { id: string }) | undefined> =>
+): Promise<(Status & { name: string }) | undefined> =>
   (await fetchStatuses(cluster))
-    .flatMap(([id, status]) => (status?.role === 'Leader' ? [{ id, ...status }] : []))
+    .flatMap(([name, status]) => (status?.role === 'Leader' ? [{ name, ...status }] : []))
     .toSorted((a, b) => b.term - a.term)[0]

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http'
 import { extname } from 'node:path'
 import { build } from 'esbuild'
 import { hasLoopbackHost, type Status } from '../Api.ts'
-import type { StoreWrite } from '../Store.ts'
+import { writeCodec } from '../Store.ts'
 import type { LiveStatus } from '../../../docs/site/live/LiveStatus.ts'
 import type { ServerFrame } from '../../../docs/site/playground/ClusterFrame.ts'
 import type { Entry } from '../../../src/raft/Log.ts'
@@ -18,11 +18,8 @@ const HTML = `<!doctype html><html lang="en"><title>Live Raft cluster</title>
 
 const formatEntry = (entry: Entry): Entry => {
   if (!('value' in entry) || entry.value === null) return entry
-  const { length } = entry.value.split('\n')
-  return {
-    ...entry,
-    value: length > 1 ? `${length} writes` : (JSON.parse(entry.value) as StoreWrite).join(' '),
-  }
+  const write: unknown = JSON.parse(entry.value)
+  return writeCodec.is(write) ? { ...entry, value: write.join(' ') } : entry
 }
 
 const DOWN: ServerFrame = {
@@ -69,7 +66,7 @@ export const serveDashboard = async (
     const statuses = await fetchStatuses(cluster)
     const { passed, summary } = checker.status()
     return {
-      servers: statuses.map(([id, status]) => [id, status ? serverFrameOf(status) : DOWN]),
+      servers: statuses.map(([name, status]) => [name, status ? serverFrameOf(status) : DOWN]),
       holds: passed,
       summary,
     }

@@ -7,7 +7,7 @@ import {
   fetchStatuses,
   waitFor,
 } from './Client.ts'
-import type { StoreCluster } from './Cluster.ts'
+import { nameOf, type StoreCluster } from './Cluster.ts'
 import type { LiveChecker } from './LiveChecker.ts'
 
 export const HELP = `get KEY | set KEY VALUE | append KEY VALUE | delete KEY
@@ -35,33 +35,36 @@ const sendCommand = (cluster: StoreCluster, request: StoreRequest): Promise<stri
  * each voter catches up before the next server goes down.
  */
 const rollingRestart = async (cluster: StoreCluster): Promise<string> => {
-  const ids = cluster.ids.filter((id) => cluster.running.has(id))
-  for (const id of ids) {
-    const { commitIndex, configuration } = await waitFor(`a leader other than ${id}`, async () => {
-      const leader = await findLeader(cluster)
-      const target = leader?.configuration.voters.find(
-        (voter) => voter !== id && ids.includes(voter),
-      )
-      if (leader?.id !== id || target === undefined) return leader
-      await sendToPort(cluster.ports.get(id) ?? 0, ['PUT', '/leader', target])
-      return undefined
-    })
-    await cluster.kill([id])
-    await cluster.start([id])
+  const names = cluster.names().filter((name) => cluster.running.has(name))
+  for (const name of names) {
+    const { commitIndex, configuration } = await waitFor(
+      `a leader other than ${name}`,
+      async () => {
+        const leader = await findLeader(cluster)
+        const target = leader?.configuration.voters
+          .map(nameOf)
+          .find((voter) => voter !== name && names.includes(voter))
+        if (leader?.name !== name || target === undefined) return leader
+        await sendToPort(cluster.ports.get(name) ?? 0, ['PUT', '/leader', cluster.idOf(target)])
+        return undefined
+      },
+    )
+    await cluster.kill([name])
+    await cluster.start([name])
     const hasCaughtUp = async (): Promise<boolean> =>
-      (new Map(await fetchStatuses(cluster)).get(id)?.commitIndex ?? 0) >= commitIndex
+      (new Map(await fetchStatuses(cluster)).get(name)?.commitIndex ?? 0) >= commitIndex
     const { voters, newVoters } = configuration
-    if ((newVoters.length > 0 ? newVoters : voters).includes(id))
-      await waitFor(`${id} to catch up`, hasCaughtUp)
+    if ((newVoters.length > 0 ? newVoters : voters).includes(cluster.idOf(name)))
+      await waitFor(`${name} to catch up`, hasCaughtUp)
   }
-  return `restarted ${ids.join(' ')}`
+  return `restarted ${names.join(' ')}`
 }
 
 const overview = async (cluster: StoreCluster, checker: LiveChecker): Promise<string> => {
-  const lines = (await fetchStatuses(cluster)).map(([id, s]) =>
+  const lines = (await fetchStatuses(cluster)).map(([name, s]) =>
     s === null
-      ? `${id}  down`
-      : `${id}  ${s.role.padEnd(12)}  term ${s.term}, ${s.commitIndex} of ${s.lastIndex} committed, voters ${s.configuration.voters.join(' ')}`,
+      ? `${name}  down`
+      : `${name}  ${s.role.padEnd(12)}  term ${s.term}, ${s.commitIndex} of ${s.lastIndex} committed, voters ${s.configuration.voters.map(nameOf).join(' ')}`,
   )
   return [...lines, checker.status().summary].join('\n')
 }
@@ -81,14 +84,15 @@ export const runCommand = async (
     value.length > 0 === ['set', 'append'].includes(verb)
   )
     return sendCommand(cluster, [method, `/keys/${encodeURIComponent(key)}`, value.join(' ')])
+  const takesServers = ['leader', 'voters', 'kill', 'start'].includes(verb)
+  if (takesServers && (key === undefined || !words.every((name) => cluster.ports.has(name))))
+    return `expected one or more of these servers: ${cluster.names().join(' ')}`
   switch (verb) {
     case 'leader':
     case 'voters':
-      return sendCommand(cluster, ['PUT', `/${verb}`, words.join(' ')])
+      return sendCommand(cluster, ['PUT', `/${verb}`, words.map(cluster.idOf).join(' ')])
     case 'kill':
     case 'start':
-      if (key === undefined || !words.every((id) => cluster.ids.includes(id)))
-        return `expected one or more of these servers: ${cluster.ids.join(' ')}`
       await cluster[verb]([...new Set(words)])
       return `${verb}ed ${words.join(' ')}`
     case 'restart':

@@ -2,13 +2,13 @@
  * `npm run demo -- cluster [--port N] [--folder DIR]`
  *
  * Runs five store servers on loopback and checks their traces with `check --follow`. Also serves a
- * dashboard and opens an interactive shell. See docs/internals/embed-the-core.md.
+ * dashboard and opens an interactive shell. See docs/internals/example-store.md.
  */
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { sendWithRetry } from './Client.ts'
-import { createStoreCluster, FIVE_SERVERS, LOOPBACK, assignAddresses } from './Cluster.ts'
+import { createStoreCluster, FIVE_SERVERS, LOOPBACK } from './Cluster.ts'
 import { startLiveChecker } from './LiveChecker.ts'
 import { serveDashboard } from './Dashboard.ts'
 import { HELP, runCommand } from './Shell.ts'
@@ -19,26 +19,23 @@ import {
   parseIntegerOption,
 } from '../../../scripts/running/CommandLine.ts'
 
-/** Spaces out write batches, which shortens the traces enough for the checker to keep up. */
-const config = () => ({ batchInterval: 20 })
-
 const runCluster = async (port: number, directory: string): Promise<boolean> => {
-  const onOutput = (id: string, line: string): void =>
-    printLine(line.startsWith(id) ? line : `${id}: ${line}`)
+  const onOutput = (name: string, line: string): void =>
+    printLine(line.startsWith(name) ? line : `${name}: ${line}`)
   const cluster = createStoreCluster({
     directory,
-    servers: assignAddresses(FIVE_SERVERS, port),
+    names: FIVE_SERVERS,
+    firstPort: port,
     recordTraces: true,
-    config,
     onOutput,
   })
   await cluster.start()
-  const checker = await startLiveChecker(cluster.traces)
+  const checker = await startLiveChecker(cluster.traces())
   const page = await serveDashboard(port, cluster, checker)
   await sendWithRetry(cluster, ['GET', '/keys/greeting'])
   printLine(`\nwatch  http://${LOOPBACK}:${port}
-write  curl -L -X PUT -d hello ${LOOPBACK}:${port + 1}/keys/greeting
-read   curl -L ${LOOPBACK}:${port + 2}/keys/greeting
+write  curl -L -X PUT -d hello ${LOOPBACK}:${port + 11}/keys/greeting
+read   curl -L ${LOOPBACK}:${port + 21}/keys/greeting
 files  ${directory}\n\n${HELP}`)
   const shell = createInterface({ input: process.stdin, output: process.stdout })
   let prompt = (): void => shell.prompt()

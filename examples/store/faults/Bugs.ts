@@ -1,4 +1,4 @@
-/** The name of an injectable host bug: log entries are written to the journal but not synced. */
+/** The name of an injectable storage bug: records are appended to the journal but not synced. */
 export const NO_SYNC = 'EntriesNeverSynced'
 
 /** Bugs that can be injected to test the oracles. All except NO_SYNC are from test/mutants. */

@@ -17,6 +17,9 @@ export type DiskFault =
   /** A stalled disk: asynchronous syncs never complete. Blocking syncs are not affected. */
   | 'stall'
 
+/** The line that a server prints when a write is torn. */
+export const TORN_WRITE = 'torn write'
+
 /** The maximum delay added to an asynchronous sync, so that crashes hit unsynced writes. */
 const MAX_SYNC_DELAY_MS = 20
 
@@ -45,14 +48,19 @@ export const wrapDisk = (directory: string): ((fault: DiskFault) => void) => {
     const file = real.openSync(path, ...rest)
     paths.set(file, String(path))
     const { ino, size } = fs.fstatSync(file)
-    if (dirname(String(path)) === directory && size === 0) fs.writeFileSync(lengthMarker(ino), '')
+    // An empty file is new, even if it reuses the inode of a deleted file.
+    if (dirname(String(path)) === directory && (size === 0 || !fs.existsSync(lengthMarker(ino))))
+      fs.writeFileSync(lengthMarker(ino), '')
     return file
   }
   fs.appendFileSync = (file, data) => {
     const fails =
       (fault === 'full' || fault === 'tear') && dirname(paths.get(file) ?? '') === directory
     real.appendFileSync(file, fails ? data.slice(0, data.length >> 1) : data)
-    if (fails && fault === 'tear') process.kill(process.pid, 'SIGKILL')
+    if (fails && fault === 'tear') {
+      fs.writeSync(process.stderr.fd, `${TORN_WRITE}\n`)
+      process.kill(process.pid, 'SIGKILL')
+    }
     if (fails) throw new Error('ENOSPC: no space left on device, write')
   }
   fs.fdatasyncSync = (file) => {

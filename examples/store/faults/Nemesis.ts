@@ -6,15 +6,17 @@
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { Rng } from '../../../src/sim/Rng.ts'
-import { sendToAny, findLeader, type StoreRequest } from '../cluster/Client.ts'
+import { sendToAny, findLeader, type StoreRequest, waitFor } from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 import { cutPower, type DiskFault } from './Disk.ts'
-import type { Link } from './Links.ts'
+import type { ProxyNetwork } from './Links.ts'
 
 export interface Nemesis {
   readonly cluster: StoreCluster
   readonly directory: string
-  readonly links: readonly Link[]
+  readonly network: ProxyNetwork
+  /** Returns the name for a new server if one should join now. */
+  readonly nextNewcomer: () => string | undefined
   readonly rng: Rng
   /** The servers' minimum election timeout. */
   readonly electionTimeoutMs: number
@@ -31,10 +33,10 @@ const shuffled = <A>(rng: Rng, items: readonly A[]): A[] => {
 
 const sendFault = (
   { cluster }: Nemesis,
-  ids: readonly string[],
+  names: readonly string[],
   fault: DiskFault | number,
 ): void => {
-  for (const id of ids) cluster.running.get(id)?.send(fault, () => undefined)
+  for (const name of names) cluster.running.get(name)?.send(fault, () => undefined)
 }
 
 /**
@@ -55,39 +57,70 @@ const sendAdminRequest = async (
   if (status === 200) count(label)
 }
 
-/** Simulates a power failure on servers `ids`. Stalls their disks first, to leave data unsynced. */
+/** Simulates a power failure on servers `names`. Stalls their disks first, to leave data unsynced. */
 export const injectPowerFailure = async (
   nemesis: Nemesis,
-  ids: readonly string[],
+  names: readonly string[],
 ): Promise<void> => {
   const { cluster, directory, electionTimeoutMs, count } = nemesis
-  sendFault(nemesis, ids, 'stall')
+  sendFault(nemesis, names, 'stall')
   await setTimeout(electionTimeoutMs)
-  await cluster.kill(ids)
-  for (const id of ids) count('unsynced bytes dropped', cutPower(join(directory, id)))
-  count(`power failures on ${ids.length === cluster.ids.length ? 'all' : 'some'} servers`)
+  await cluster.kill(names)
+  for (const name of names) count('unsynced bytes dropped', cutPower(join(directory, name)))
+  count(`power failures on ${names.length === cluster.names().length ? 'all' : 'some'} servers`)
+}
+
+/** Makes a random majority of the servers the voters. The others keep running, and may return later. */
+const changeVoters = async (nemesis: Nemesis): Promise<void> => {
+  const { cluster, rng } = nemesis
+  const all = cluster.names().map(cluster.idOf)
+  const voters = shuffled(rng, all).slice(rng.below(3))
+  const currentVoters = (await findLeader(cluster))?.configuration.voters ?? all
+  // If the old and new configurations both contain every server, drop one to force a change.
+  if (Math.min(voters.length, currentVoters.length) === all.length) voters.pop()
+  await sendAdminRequest(nemesis, 'membership changes', ['PUT', '/voters', voters.join(' ')])
+}
+
+/**
+ * Replaces a server with one whose id no server knows, and retires the old server once the change is
+ * committed. The first attempt runs under any current network faults, and later attempts without them.
+ */
+const replaceServer = async (nemesis: Nemesis, old: string, newcomer: string): Promise<void> => {
+  const { cluster, network, electionTimeoutMs, count } = nemesis
+  await network.add(newcomer)
+  cluster.add(newcomer)
+  const voters = cluster.names().filter((name) => name !== old)
+  const request: StoreRequest = ['PUT', '/voters', voters.map(cluster.idOf).join(' ')]
+  await waitFor(`${newcomer} to replace ${old}`, async () => {
+    await cluster.start()
+    const { status } = await sendToAny(cluster, request, 4 * electionTimeoutMs)
+    if (status !== 200) network.heal()
+    return status === 200
+  })
+  await cluster.retire(old)
+  count('servers replaced under a new id')
 }
 
 const FAULTS: readonly Fault[] = [
   ({ cluster, count }, victims) => {
-    count('kills', victims.filter((id) => cluster.running.has(id)).length)
+    count('kills', victims.filter((name) => cluster.running.has(name)).length)
     return cluster.kill(victims)
   },
-  ({ links, rng, count }, victims) => {
+  ({ network, rng, count }, victims) => {
     const [blockOutgoing, blockIncoming] =
       rng.oneOf([
         [true, true],
         [true, false],
         [false, true],
       ]) ?? []
-    for (const link of links) {
+    for (const link of network.links) {
       const [from, to] = [victims.includes(link.from), victims.includes(link.to)]
       if (from !== to && (from ? blockOutgoing : blockIncoming)) link.delayMs = Infinity
     }
     count('network partitions')
   },
-  ({ links, rng, electionTimeoutMs, count }) => {
-    for (const link of links)
+  ({ network, rng, electionTimeoutMs, count }) => {
+    for (const link of network.links)
       link.delayMs += rng.happens(0.5) ? rng.below(2 * electionTimeoutMs) : 0
     count('network delays')
   },
@@ -103,22 +136,18 @@ const FAULTS: readonly Fault[] = [
     )
     nemesis.count(`clock jumps ${isBackward ? 'backward' : 'forward'}`)
   },
-  async (nemesis) => {
-    const { cluster, rng } = nemesis
-    const voters = shuffled(rng, cluster.ids).slice(rng.below(3))
-    const currentVoters = (await findLeader(cluster))?.configuration.voters ?? cluster.ids
-    // If the old and new configurations both contain every server, drop one to force a change.
-    if (Math.min(voters.length, currentVoters.length) === cluster.ids.length) voters.pop()
-    return sendAdminRequest(nemesis, 'membership changes', ['PUT', '/voters', voters.join(' ')])
+  (nemesis, [victim = '']) => {
+    const newcomer = nemesis.nextNewcomer()
+    return newcomer === undefined ? changeVoters(nemesis) : replaceServer(nemesis, victim, newcomer)
   },
   (nemesis, victims) =>
-    sendAdminRequest(nemesis, 'leadership transfers started', [
+    sendAdminRequest(nemesis, 'leadership transfers', [
       'PUT',
       '/leader',
-      victims.at(-1) ?? '',
+      nemesis.cluster.idOf(victims.at(-1) ?? ''),
     ]),
   injectPowerFailure,
-  (nemesis) => injectPowerFailure(nemesis, nemesis.cluster.ids),
+  (nemesis) => injectPowerFailure(nemesis, nemesis.cluster.names()),
 ]
 
 /** The number of rounds needed to inject every kind of fault once. */
@@ -130,17 +159,17 @@ export const ROUNDS = FAULTS.length / 2
  * probability of at least one half.
  */
 export const createRoundRunner = (nemesis: Nemesis): (() => Promise<void>) => {
-  const { cluster, links, rng, electionTimeoutMs } = nemesis
+  const { cluster, network, rng, electionTimeoutMs } = nemesis
   let remaining: Fault[] = []
   return async () => {
     if (remaining.length === 0) remaining = shuffled(rng, FAULTS)
     for (const fault of remaining.splice(0, 2)) {
       const leader = rng.happens(0.5) ? await findLeader(cluster) : undefined
-      const victims = new Set([...(leader ? [leader.id] : []), ...shuffled(rng, cluster.ids)])
+      const victims = new Set([...(leader ? [leader.name] : []), ...shuffled(rng, cluster.names())])
       await fault(nemesis, [...victims].slice(0, 1 + rng.below(2)))
       await setTimeout(rng.below(4 * electionTimeoutMs))
     }
-    for (const link of links) link.delayMs = 0
+    network.heal()
     await cluster.start()
   }
 }

@@ -1,22 +1,23 @@
 /**
  * One fault injection run: five servers, a client workload, and a nemesis. Three oracles check the
- * run: a search for lost writes, the Porcupine linearizability checker, and `check --follow`.
+ * run: a search for lost writes, the Porcupine linearizability checker, and `check`.
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
 import { count as figure } from '../../../src/report/Format.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
 import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
 import { waitFor } from '../cluster/Client.ts'
+import { createStoreCluster, FIVE_SERVERS, reservePorts } from '../cluster/Cluster.ts'
 import {
-  createStoreCluster,
-  FIVE_SERVERS,
-  reservePorts,
-  assignAddresses,
-} from '../cluster/Cluster.ts'
-import { startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
+  checkFinishedTraces,
+  startLiveChecker,
+  type LiveCheckStatus,
+} from '../cluster/LiveChecker.ts'
 import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
-import { openLinks, proxiedAddresses } from './Links.ts'
+import { TORN_WRITE } from './Disk.ts'
+import { createNetwork } from './Links.ts'
 import { type Nemesis, injectPowerFailure, ROUNDS, createRoundRunner } from './Nemesis.ts'
 import { auditWrites, readAllKeys, runClients, type Workload } from './Workload.ts'
 
@@ -32,7 +33,7 @@ export interface Trial {
   readonly porcupine: (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
 }
 
-export const ORACLES = ['acknowledged writes', 'Porcupine', 'check --follow'] as const
+export const ORACLES = ['acknowledged writes', 'Porcupine', 'check'] as const
 type Oracle = (typeof ORACLES)[number]
 
 export interface TrialResult {
@@ -50,30 +51,44 @@ const ELECTION_TIMEOUT_MS = 500
 /** The number of requests that must complete between rounds of faults, even on a slow machine. */
 const REQUESTS_BETWEEN_ROUNDS = 60
 
-const createNemesis = async (
-  { directory, seed, bug }: Trial,
-  { counts, errors }: TrialResult,
-): Promise<Nemesis> => {
+/** The limit keeps `check` fast, because its state includes every server that ever ran. */
+const MAX_NEWCOMERS = 7
+
+/**
+ * Returns a function that names the next server to join, if one is due. The first is due at once,
+ * and the others at even intervals. No server joins in a run with a bug, because such a run needs
+ * `check --follow` to know when to stop.
+ */
+const scheduleNewcomers = ({ seconds, bug }: Trial): Nemesis['nextNewcomer'] => {
+  const startMs = performance.now()
+  let joined = 0
+  return () => {
+    const isDue = performance.now() - startMs >= (1000 * seconds * joined) / MAX_NEWCOMERS
+    if (bug !== undefined || joined === MAX_NEWCOMERS || !isDue) return undefined
+    return `s${FIVE_SERVERS.length + ++joined}`
+  }
+}
+
+const createNemesis = async (trial: Trial, { counts, errors }: TrialResult): Promise<Nemesis> => {
   const count = (label: string, amount = 1): void =>
     void counts.set(label, (counts.get(label) ?? 0) + amount)
-  const servers = assignAddresses(FIVE_SERVERS, await reservePorts())
-  const links = await openLinks(servers)
+  const { directory, seed, bug } = trial
+  const firstPort = await reservePorts()
+  const network = createNetwork(firstPort)
+  await Promise.all(FIVE_SERVERS.map(network.add))
   const electionTimeoutMs = ELECTION_TIMEOUT_MS
   const cluster = createStoreCluster({
-    ...{ directory, servers, recordTraces: true },
-    config: (id) => ({
-      servers: proxiedAddresses(id, servers, links),
-      electionTimeout: electionTimeoutMs,
-      snapshotEvery: 50,
-    }),
+    ...{ directory, names: FIVE_SERVERS, firstPort, recordTraces: true },
+    config: () => ({ electionTimeoutMs, snapshotEvery: 50 }),
     program: ['build/examples/store/faults/victim.js', ...(bug === undefined ? [] : [bug])],
-    onOutput: (id, line) => {
-      if (line.includes('torn record')) count('torn records discarded')
+    onOutput: (name, line) => {
+      if (line === TORN_WRITE) count('torn writes')
       else if (line.startsWith('ENOSPC')) count('disk-full errors')
-      else if (line !== `${id} is up`) errors.push(`${id}: ${line}`)
+      else if (!/^\S+ is up$/.test(line)) errors.push(`${name}: ${line}`)
     },
   })
-  return { cluster, directory, links, rng: newRng(seed), electionTimeoutMs, count }
+  const nextNewcomer = scheduleNewcomers(trial)
+  return { cluster, directory, network, nextNewcomer, rng: newRng(seed), electionTimeoutMs, count }
 }
 
 const completedCount = ({ history }: Workload): number =>
@@ -107,7 +122,7 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
     })
   }
   return async ({ passed, failed, summary }: LiveCheckStatus): Promise<void> => {
-    record('check --follow', passed, failed, summary)
+    record('check', passed, failed, summary)
     const { acknowledged, checked, lost } = auditWrites(workload.history)
     const auditSummary = `${figure(lost.length)} lost; ${figure(checked)} of ${figure(acknowledged)} checked`
     record(
@@ -142,9 +157,9 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   const result: TrialResult = { counts: new Map(), verdicts: new Map(), errors: [] }
   rmSync(trial.directory, { recursive: true, force: true })
   const nemesis = await createNemesis(trial, result)
-  const { cluster, links, count } = nemesis
+  const { cluster, count } = nemesis
   await cluster.start()
-  const checker = await startLiveChecker(cluster.traces)
+  const checker = trial.bug === undefined ? null : await startLiveChecker(cluster.traces())
   const workload: Workload = { cluster, history: [], inDoubt: 0, isStopped: false }
   const runOracles = createOracles(trial, workload, result)
   const startMs = performance.now()
@@ -153,25 +168,24 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   try {
     for (let n = 0; ; n++) {
       await waitForRecovery(workload)
-      if (trial.bug !== undefined) await runOracles(checker.status())
+      if (checker !== null) await runOracles(checker.status())
       if (n >= ROUNDS && performance.now() - startMs >= 1000 * durationSeconds(trial, result)) break
       await round()
     }
-    await injectPowerFailure(nemesis, cluster.ids)
+    await injectPowerFailure(nemesis, cluster.names())
     workload.isStopped = true
     await Promise.all([clients, cluster.start()])
     await readAllKeys(workload)
   } catch (error) {
-    result.errors.push((error as Error).message)
+    result.errors.push(E.toError(error).message)
   }
   workload.isStopped = true
   await Promise.all([clients, cluster.kill()])
-  for (const { proxy } of links) proxy.close()
   count('seconds', Math.round((performance.now() - startMs) / 1000))
   writeFileSync(
     join(trial.directory, 'history.ndjson'),
     workload.history.map((operation) => `${formatOperation(operation)}\n`).join(''),
   )
-  await runOracles(await checker.finish())
+  await runOracles(await (checker?.finish() ?? checkFinishedTraces(cluster.traces())))
   return result
 }

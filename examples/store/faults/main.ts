@@ -2,7 +2,7 @@
  * `npm run verify -- faults [--seconds N] [--seed N] [--rate N] [--bugs]`
  *
  * Runs the store under fault injection and prints the results of three oracles (see
- * docs/internals/embed-the-core.md). With `--bugs`, runs once per injected bug and fails if no
+ * docs/internals/example-store.md). With `--bugs`, runs once per injected bug and fails if no
  * oracle detects that bug.
  */
 import { join } from 'node:path'

@@ -1,19 +1,21 @@
 /**
- * `victim.js CONFIG [BUG]` runs a store server whose parent process can inject disk faults and
+ * `victim.js [BUG] CONFIG` runs a store server whose parent process can inject disk faults and
  * clock jumps by sending it IPC messages.
  */
 import fs from 'node:fs'
 import { readConfig } from '../Config.ts'
-import { serve } from '../serve.ts'
-import { step } from '../../../src/raft/step.ts'
+import { exitOnErrors, serve } from '../serve.ts'
 import { NO_SYNC } from './Bugs.ts'
 import { type DiskFault, wrapDisk } from './Disk.ts'
+import { PROXY_PORT_OFFSET } from './Links.ts'
 
-const [file = '', bug] = process.argv.slice(2)
+exitOnErrors()
+const [file = '', bug] = process.argv.slice(2).reverse()
+const { directory, httpAddress } = readConfig(file)
 
-const injectDiskFault = wrapDisk(readConfig(file).folder)
+const injectDiskFault = wrapDisk(directory)
 
-// The host reads only the monotonic clock, so shift that clock as well as the wall clock.
+// The runtime reads only the monotonic clock, so shift that clock as well as the wall clock.
 let clockOffsetMs = 0
 for (const clock of [Date, performance]) {
   const now = clock.now.bind(clock)
@@ -32,6 +34,10 @@ if (bug === NO_SYNC)
 const mutants = bug === undefined ? [] : (await import('../../../test/mutants/mutants.ts')).mutants
 const rules = mutants.find(({ name }) => name === bug)?.replaces
 
-await serve(file, (constants, server, event, policy) =>
-  step(constants, server, event, policy, rules),
-)
+await serve(file, {
+  rules,
+  redirect: (address) =>
+    address.name === httpAddress.name
+      ? address
+      : { ...address, port: address.port + PROXY_PORT_OFFSET },
+})

@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
 import { join } from 'node:path'
 import { sendToPort, waitFor } from '../cluster/Client.ts'
-import { FIVE_SERVERS, reservePorts, LOOPBACK, assignAddresses } from '../cluster/Cluster.ts'
+import { FIVE_SERVERS, reservePorts, LOOPBACK, peerPortOf } from '../cluster/Cluster.ts'
 import { run } from '../../../scripts/running/Process.ts'
 import type { BenchmarkTarget } from './Load.ts'
 
@@ -48,13 +48,16 @@ const put = (session: ClientHttp2Session, key: string, value: string): Promise<b
 
 /** Starts etcd with its data in `directory`. Resolves once the cluster has a leader. */
 export const startEtcd = async (directory: string): Promise<BenchmarkTarget> => {
-  const addresses = Object.entries(assignAddresses(FIVE_SERVERS, await reservePorts()))
-  const members = addresses.map(([id, { port, clientPort }]) => {
+  const firstPort = await reservePorts()
+  const peers = FIVE_SERVERS.map((name) => `${name}=${urlOf(peerPortOf(firstPort, name))}`)
+  const members = FIVE_SERVERS.map((name) => {
+    const port = peerPortOf(firstPort, name)
+    const clientPort = port + 1
     const args = [
-      ...['--name', id, '--data-dir', join(directory, id)],
+      ...['--name', name, '--data-dir', join(directory, name)],
       ...['--listen-peer-urls', urlOf(port), '--initial-advertise-peer-urls', urlOf(port)],
       ...['--listen-client-urls', urlOf(clientPort), '--advertise-client-urls', urlOf(clientPort)],
-      ...['--initial-cluster', addresses.map(([name, at]) => `${name}=${urlOf(at.port)}`).join()],
+      ...['--initial-cluster', peers.join()],
     ]
     const child = spawn('etcd', args, { stdio: 'ignore' })
     return { clientPort, child, pid: child.pid ?? 0, ended: once(child, 'close') }

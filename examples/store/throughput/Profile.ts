@@ -9,9 +9,9 @@ import { percent } from '../../../src/report/Format.ts'
 const COMPONENTS = Object.entries({
   'Raft core': /src\/raft\//,
   'state machine': /Store\.js/,
-  journal: /Journal\.js/,
-  'peer transport': /Wire\.js|readline/,
-  'other host code': /store\/host\//,
+  journal: /node\/Journal/,
+  'peer transport': /Tcp\.js/,
+  'host and runtime': /src\/(host|node)\//,
   HTTP: /Api\.js|node:_http/,
   'garbage collection': /^\(garbage/,
 })

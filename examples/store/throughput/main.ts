@@ -5,18 +5,16 @@
  * write rates that `check --follow` can keep up with. Requires Linux.
  */
 import { once } from 'node:events'
-import { mkdirSync, rmSync } from 'node:fs'
+import { appendFileSync, closeSync, fdatasyncSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { appendSync, openJournal } from '../host/Journal.ts'
 import { count, duration } from '../../../src/report/Format.ts'
 import { sendToPort, findLeader, waitFor } from '../cluster/Client.ts'
 import {
   createStoreCluster,
   FIVE_SERVERS,
   reservePorts,
-  assignAddresses,
   type StoreClusterOptions,
 } from '../cluster/Cluster.ts'
 import { startLiveChecker } from '../cluster/LiveChecker.ts'
@@ -37,24 +35,24 @@ const DIRECTORY = join('build', 'throughput')
 const MAX_CLIENTS = 256
 
 const startStore = async (name: string, overrides: Partial<StoreClusterOptions> = {}) => {
-  const servers = assignAddresses(FIVE_SERVERS, await reservePorts())
   const cluster = createStoreCluster({
     directory: join(DIRECTORY, name),
-    servers,
+    names: FIVE_SERVERS,
+    firstPort: await reservePorts(),
     recordTraces: false,
     ...overrides,
   })
   await cluster.start()
-  const { id } = await waitFor('a leader', () => findLeader(cluster))
+  const { name: leader } = await waitFor('a leader', () => findLeader(cluster))
   const pidOf = (server: string): number => cluster.running.get(server)?.pid ?? 0
-  const port = cluster.ports.get(id) ?? 0
+  const port = cluster.ports.get(leader) ?? 0
   // Connect in advance, because a busy Node.js server accepts one connection per event loop turn.
   await Promise.all(Array.from({ length: MAX_CLIENTS }, () => sendToPort(port, ['GET', '/status'])))
   const system: BenchmarkTarget = {
     put: async (key, value) =>
       (await sendToPort(port, ['PUT', `/keys/${key}`, value])).status === 200,
-    leader: pidOf(id),
-    followers: FIVE_SERVERS.filter((other) => other !== id).map(pidOf),
+    leader: pidOf(leader),
+    followers: FIVE_SERVERS.filter((other) => other !== leader).map(pidOf),
     stop: async () => {
       // Let the servers exit normally, because a killed process does not write its CPU profile.
       const children = [...cluster.running.values()]
@@ -62,7 +60,7 @@ const startStore = async (name: string, overrides: Partial<StoreClusterOptions> 
       await Promise.all(children.map((child) => once(child, 'exit')))
     },
   }
-  return { ...system, id, traces: cluster.traces }
+  return { ...system, leaderName: leader, traces: cluster.traces }
 }
 
 const measure = async (name: string, system: BenchmarkTarget, seconds: number): Promise<void> => {
@@ -87,9 +85,13 @@ const measure = async (name: string, system: BenchmarkTarget, seconds: number): 
 }
 
 const measureSyncMs = (writes = 200): string => {
-  const journal = openJournal(DIRECTORY)
+  const fd = openSync(join(DIRECTORY, 'sync'), 'a')
   const startMs = performance.now()
-  for (let n = 0; n < writes; n++) appendSync(journal, n)
+  for (let n = 0; n < writes; n++) {
+    appendFileSync(fd, `${n}\n`)
+    fdatasyncSync(fd)
+  }
+  closeSync(fd)
   return ((performance.now() - startMs) / writes).toFixed(2)
 }
 
@@ -107,40 +109,30 @@ const compareWithEtcd = async (seconds: number): Promise<void> => {
   await measure(etcd, await startEtcd(join(DIRECTORY, 'etcd')), seconds)
   await measure('this store', await startStore('store'), seconds)
   const profiled = await startStore('profiled', {
-    nodeOptions: (id) => ['--cpu-prof', `--cpu-prof-dir=${DIRECTORY}`, `--cpu-prof-name=${id}`],
+    nodeOptions: (name) => ['--cpu-prof', `--cpu-prof-dir=${DIRECTORY}`, `--cpu-prof-name=${name}`],
   })
   await runLoad(profiled, MAX_CLIENTS, seconds)
   await profiled.stop()
   printLine(
     `\nOne append with \`fdatasync\` takes ${measureSyncMs()} ms. CPU profile of the store's leader with ${MAX_CLIENTS} clients:`,
   )
-  printLine(`${summarizeProfile(join(DIRECTORY, profiled.id))}.`)
+  printLine(`${summarizeProfile(join(DIRECTORY, profiled.leaderName))}.`)
 }
 
-/** The settings to measure: [batch interval in milliseconds, target writes per second]. */
-const FOLLOW_SETTINGS = [
-  [0, 100],
-  [0, 1000],
-  [20, 1000],
-  [50, 1000],
-  [50, 2000],
-] as const
+/** The target rates at which to measure `check --follow`, in writes per second. */
+const FOLLOW_RATES = [100, 300, 1000]
 
 const measureLiveChecking = async (seconds: number): Promise<void> => {
   printTableHeader(
-    'batchInterval',
     'target writes/s',
     'actual writes/s',
     'median',
     'trace lines per write',
     'verdict delay after the last write',
   )
-  for (const [batchInterval, rate] of FOLLOW_SETTINGS) {
-    const store = await startStore(`${batchInterval}-${rate}`, {
-      recordTraces: true,
-      config: () => ({ batchInterval }),
-    })
-    const checker = await startLiveChecker(store.traces)
+  for (const rate of FOLLOW_RATES) {
+    const store = await startStore(String(rate), { recordTraces: true })
+    const checker = await startLiveChecker(store.traces())
     const { acknowledged, perSecond, medianMs } = await runLoad(store, MAX_CLIENTS, seconds, rate)
     const ended = performance.now()
     await store.stop()
@@ -148,7 +140,6 @@ const measureLiveChecking = async (seconds: number): Promise<void> => {
     if (!passed) throw new Error(summary)
     const lines = Number(/([\d,]+) events/.exec(summary)?.[1]?.replaceAll(',', ''))
     printTableRow(
-      duration(batchInterval),
       count(rate),
       count(perSecond),
       duration(medianMs),
