@@ -49,9 +49,10 @@ test('a write survives a rolling restart, and the dashboard tracks the servers a
     await page.locator(selector).first().waitFor()
   await page.screenshot({ path: 'build/Cluster.png' })
 
-  const lostTerm = { server: 's5', action: 'Restart', state: { currentTerm: 0 } }
+  const s5 = `s5@127.0.0.1:${port + 50}`
+  const lostTerm = { server: s5, action: 'Restart', state: { currentTerm: 0 } }
   // The kill may have left a partial last line. Truncate it, as a restarting server does.
-  const trace = join(directory, 'traces', 's5.ndjson')
+  const trace = join(directory, 'traces', `${s5.replace(':', '_')}.ndjson`)
   truncateSync(trace, readFileSync(trace).lastIndexOf('\n') + 1)
   appendFileSync(trace, `${JSON.stringify(lostTerm)}\n`)
   await page.locator('.verdict:not(.holds):has-text("currentTerm")').waitFor()

@@ -1,52 +1,46 @@
-/** End-to-end tests of the example store's HTTP API, configuration, and TLS. Requires openssl. */
+/** End-to-end tests of the example store's HTTP API, peer port and TLS. Requires openssl. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { get } from 'node:https'
+import net from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
-import test, { type ExecutionContext } from 'ava'
-import type { Config } from '../../examples/store/Config.ts'
+import test from 'ava'
 import {
   sendToAny,
+  sendToPort,
   sendWithRetry,
   type StoreRequest,
   waitFor,
 } from '../../examples/store/cluster/Client.ts'
-import {
-  createStoreCluster,
-  reservePorts,
-  LOOPBACK,
-  assignAddresses,
-} from '../../examples/store/cluster/Cluster.ts'
+import { LOOPBACK } from '../../examples/store/cluster/Cluster.ts'
 import { auditDeclarations, readLocatedLines } from '../integrations/recorders/declarations.ts'
 import { TEST_TIMEOUT_MS } from '../timeout.ts'
-import { temporaryDirectory } from './temporaryDirectory.ts'
+import { createTestCluster } from './testCluster.ts'
 
-const createTestCluster = async (
-  t: ExecutionContext,
-  ids: readonly string[],
-  config: (id: string) => Partial<Config>,
-  recordTraces = false,
-) => {
-  const [directory, servers] = [temporaryDirectory(t), assignAddresses(ids, await reservePorts())]
-  const cluster = createStoreCluster({ directory, servers, recordTraces, config })
-  t.teardown(() => cluster.kill())
-  return { directory, servers, cluster }
-}
+const jsonLines = (...values: unknown[]): string =>
+  values.map((value) => `${JSON.stringify(value)}\n`).join('')
+
+/** Resolves to everything that a socket receives before it is closed. */
+const received = (socket: net.Socket): Promise<string> =>
+  new Promise((done) => {
+    let all = ''
+    socket.on('data', (data) => (all += String(data))).on('error', () => undefined)
+    socket.on('close', () => done(all))
+  })
 
 test('a server responds to each batched write, executes a session request once, and rejects invalid requests', async (t) => {
   const { cluster } = await createTestCluster(t, ['s1'], () => ({
-    electionTimeout: 50,
+    electionTimeoutMs: 50,
     snapshotEvery: 2,
-    batchInterval: 20,
   }))
   const reply = (...request: StoreRequest) => sendToAny(cluster, request, TEST_TIMEOUT_MS)
   const body = async (...request: StoreRequest) =>
     JSON.parse((await reply(...request)).body) as unknown
   await cluster.start()
   const session = (await sendWithRetry(cluster, ['POST', '/sessions'])).body
-  const keys = ['a', '__proto__', 'with%20space', 'x/y']
+  const keys = ['a', '__proto__', 'with%20space', 'x/y', '%2e%2e/voters', '../voters2', '%00']
   await Promise.all(keys.map((key) => body('PUT', `/keys/${key}`, `${key}\né`)))
   t.deepEqual(
     await Promise.all(keys.map((key) => body('DELETE', `/keys/${key}`))),
@@ -70,11 +64,78 @@ test('a server responds to each batched write, executes a session request once, 
   ]
   for (const [status, ...request] of invalid)
     t.like(await reply(...request), { status }, request[1])
-  const url = `http://${LOOPBACK}:${cluster.ports.get('s1') ?? 0}/keys/a`
-  t.is(
-    (await fetch(url, { method: 'POST', headers: { origin: 'http://example.org' } })).status,
-    403,
-  )
+})
+
+test('a malformed HTTP request changes nothing', async (t) => {
+  const { cluster, portOf } = await createTestCluster(t, ['s1'])
+  await cluster.start()
+  await sendWithRetry(cluster, ['PUT', '/keys/a', 'intact'])
+  const put = (headers: string, body = '', host = 'localhost'): string =>
+    `PUT /keys/a HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n${headers}\r\n\r\n${body}`
+  const requests = [
+    [put('Content-Length: 4', 'caf\xe9'), /^HTTP.1.1 400 .*must be UTF-8/s],
+    [put('Origin: http://example.org'), /^HTTP.1.1 403 /],
+    [put('Origin: null'), /^HTTP.1.1 403 /],
+    [put('Content-Length: 0', '', '127.0.0.1.example.org:1'), /^HTTP.1.1 403 /],
+    [put('Content-Length: 9', 'half'), /^HTTP.1.1 400 /],
+    [put('Transfer-Encoding: chunked', '4\r\nhalf\r\nzz\r\n'), /^HTTP.1.1 400 /],
+    ['OPTIONS * HTTP/1.1\r\nHost: localhost\r\n\r\n', /^HTTP.1.1 404 /],
+    ['GET /keys/\xe9 HTTP/1.1\r\nHost: localhost\r\n\r\n', /^HTTP.1.1 400 /],
+    ['\0\xff\r\n\r\n', /^HTTP.1.1 400 /],
+  ] as const
+  for (const [request, response] of requests)
+    t.regex(await received(net.connect(portOf('s1'), LOOPBACK).end(request, 'latin1')), response)
+  t.is((await sendWithRetry(cluster, ['GET', '/keys/a'])).body, '"intact"')
+})
+
+test('a malformed peer message closes the connection and leaves the server unchanged', async (t) => {
+  const { cluster, portOf, peerPortOf } = await createTestCluster(t, ['s1', 's2'])
+  await cluster.start(['s1'])
+  const [dest, source] = [cluster.idOf('s1'), cluster.idOf('s2')]
+  const identity = { cluster: 'example', id: source, initialVoters: [dest, source] }
+  const append = { type: 'AppendEntriesRequest', source, dest, term: 99, prevLogIndex: 0 }
+  const withoutEntries = { ...append, prevLogTerm: 0, leaderCommit: 0, readRound: 0 }
+  const valid = { ...withoutEntries, entries: [] }
+  const malformed = [
+    '\0\xff\n\n',
+    `POST / HTTP/1.1\r\nHost: x\r\n\r\n${jsonLines(identity, valid)}`,
+    jsonLines({ ...identity, cluster: 'other' }, valid),
+    ...[
+      null,
+      { source, dest },
+      withoutEntries,
+      { ...valid, term: '7' },
+      { ...valid, leaderCommit: 1, entries: [{ term: 99, value: 'x' }] },
+    ].map((message) => jsonLines(identity, message, valid)),
+  ]
+  const send = (bytes: string): net.Socket => {
+    const socket = net.connect(peerPortOf('s1'), LOOPBACK)
+    socket.write(bytes, 'latin1')
+    return socket
+  }
+  const status = async (): Promise<string> =>
+    (await sendToPort(portOf('s1'), ['GET', '/status'], TEST_TIMEOUT_MS)).body
+  for (const bytes of malformed) await received(send(bytes))
+  t.like(JSON.parse(await status()), { term: 0, lastIndex: 0 })
+  void received(send(jsonLines(identity, valid)).end())
+  await waitFor('the valid message', async () => (await status()).includes('"term":99'))
+})
+
+test('a server joins under a new id, and the old leader redirects clients to it', async (t) => {
+  const { cluster, portOf } = await createTestCluster(t, ['s1'], () => ({ electionTimeoutMs: 300 }))
+  await cluster.start()
+  await sendWithRetry(cluster, ['PUT', '/keys/a', 'x'])
+  cluster.add('s2')
+  await cluster.start()
+  const voters = ['s1', 's2'].map(cluster.idOf).join(' ')
+  t.like(await sendWithRetry(cluster, ['PUT', '/voters', voters]), { status: 200 })
+  const location = await waitFor('a redirect', async () => {
+    await sendToAny(cluster, ['PUT', '/leader', cluster.idOf('s2')])
+    const url = `http://${LOOPBACK}:${portOf('s1')}/keys/a`
+    return (await fetch(url, { redirect: 'manual' })).headers.get('location') ?? undefined
+  })
+  t.is(location, `http://${LOOPBACK}:${portOf('s2')}/keys/a`)
+  t.is((await sendWithRetry(cluster, ['GET', '/keys/a'])).body, '"x"')
 })
 
 test('the traces of killed servers contain every vote and acknowledgment that was counted', async (t) => {
@@ -85,51 +146,25 @@ test('the traces of killed servers contain every vote and acknowledgment that wa
     for (const key of ['k', 'l', 'm']) await sendWithRetry(cluster, ['PUT', `/keys/${key}`, value])
     await cluster.kill()
   }
-  const traces = await Promise.all(cluster.traces.map(readLocatedLines))
+  const traces = await Promise.all(cluster.traces().map(readLocatedLines))
   const lines = traces.flatMap((trace) => trace.lines)
   t.true(lines.some(({ state }) => (state?.commitIndex ?? 0) >= 6))
   for (const { header } of traces) {
     t.deepEqual(header.complete, ['changes', 'steps', 'received'])
-    // trace.test.ts checks "changes" against the real state.
     t.deepEqual(auditDeclarations({ ...header, complete: ['steps', 'received'] }, lines), [])
   }
 })
 
-const failsToStart = test.macro(async (t, config: Partial<Config>, reason: string) => {
-  const { cluster, directory } = await createTestCluster(t, ['s1'], () => config)
-  await t.throwsAsync(cluster.start(), {
-    message: new RegExp(`^s1 exited with code 2: .*s1.json: ${reason}.*$`),
-  })
-  t.false(existsSync(join(directory, 's1')))
-})
-const at = (host: string, port = 1) => ({ host, port, clientPort: 2 })
-
-test(
-  'a server without TLS does not start with a non-loopback address',
-  failsToStart,
-  { servers: { s1: at('0.0.0.0') } },
-  '"0.0.0.0" is not a loopback address',
-)
-test(
-  'a server without TLS does not start if a peer has a non-loopback address',
-  failsToStart,
-  { servers: { s1: at(LOOPBACK), s2: at('127.example.org') } },
-  '"127.example.org" is not',
-)
-test(
-  'a configuration error names the invalid field',
-  failsToStart,
-  { servers: { s1: at(LOOPBACK, 0) } },
-  'servers.s1.port must be an integer',
-)
-
-/** Creates a certificate and key for `name`, signed by `authority` or else self-signed. */
+/**
+ * Creates a certificate and key for `name`, signed by `authority` or else self-signed. The
+ * certificate for "nameless" has an empty subject.
+ */
 const createCertificate = (cwd: string, name: string, authority?: string) => {
   const signed =
     authority === undefined
       ? ''
       : ` -CA ${authority}.pem -CAkey ${authority}.key -addext basicConstraints=CA:false -addext subjectAltName=IP:${LOOPBACK}`
-  const command = `req -x509 -newkey ed25519 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${signed}`
+  const command = `req -x509 -newkey ed25519 -nodes -subj ${name === 'nameless' ? '/' : `/CN=${name}`} -keyout ${name}.key -out ${name}.pem${signed}`
   execFileSync('openssl', command.split(' '), { cwd, stdio: 'pipe' })
   return {
     cert: readFileSync(join(cwd, `${name}.pem`)),
@@ -138,40 +173,44 @@ const createCertificate = (cwd: string, name: string, authority?: string) => {
 }
 
 test('with TLS, a client needs a signed certificate, and a peer needs one that matches the message source', async (t) => {
-  const { cluster, directory, servers } = await createTestCluster(t, ['s1', 's2'], (id) => ({
-    tls: { ca: 'ca.pem', cert: `${id}.pem`, key: `${id}.key` },
-  }))
+  const { cluster, directory, portOf, peerPortOf } = await createTestCluster(
+    t,
+    ['s1', 's2'],
+    (id) => ({
+      tls: { ca: 'ca.pem', cert: `${id}.pem`, key: `${id}.key` },
+    }),
+  )
   const to = { host: LOOPBACK, ca: createCertificate(directory, 'ca').cert }
   const forged = createCertificate(directory, 's2')
-  const [s1, s2, client] = ['s1', 's2', 'client'].map((name) =>
+  const [s1, s2, client, nameless] = ['s1', 's2', 'client', 'nameless'].map((name) =>
     createCertificate(directory, name, 'ca'),
   )
   await cluster.start()
   const read = (credentials: object | undefined, path: string, id = 's1'): Promise<string> =>
     new Promise((done, fail) => {
-      get(
-        { ...to, ...credentials, path, port: servers[id]?.clientPort, agent: false },
-        (response) => done(text(response)),
+      get({ ...to, ...credentials, path, port: portOf(id), agent: false }, (response) =>
+        done(text(response)),
       ).on('error', fail)
     })
   await waitFor('a read, which requires both servers', async () =>
-    (await Promise.all(cluster.ids.map((id) => read(client, '/keys/a', id)))).includes('null\n'),
+    (await Promise.all(cluster.names().map((id) => read(client, '/keys/a', id)))).includes(
+      'null\n',
+    ),
   )
   for (const credentials of [{}, forged]) await t.throwsAsync(read(credentials, '/status'))
-  const isAccepted = async (credentials: object | undefined): Promise<boolean> => {
-    const message = { type: 'TimeoutNowRequest', source: 's2', dest: 's1', term: 1_000_000 }
-    const socket = connect({ ...to, ...credentials, port: servers['s1']?.port }).on(
-      'error',
-      () => undefined,
-    )
-    await new Promise((closed) =>
-      socket
-        .end(`${JSON.stringify(message)}\n`)
-        .resume()
-        .on('close', closed),
-    )
-    return /"term":\d{7}/.test(await read(client, '/status'))
+  const dest = cluster.idOf('s1')
+  const sendAs = (source: string, credentials: object | undefined, term: number) => {
+    const identity = { cluster: 'example', id: source, initialVoters: [dest, cluster.idOf('s2')] }
+    const message = { type: 'TimeoutNowRequest', source, dest, term }
+    const socket = connect({ ...to, ...credentials, port: peerPortOf('s1') })
+    return received(socket.end(jsonLines(identity, message)))
   }
-  for (const credentials of [{}, forged, client, s1]) t.false(await isAccepted(credentials))
-  t.true(await isAccepted(s2))
+  for (const credentials of [{}, forged, client, nameless, s1])
+    await sendAs(cluster.idOf('s2'), credentials, 9_000_000)
+  await sendAs('no-address', nameless, 9_000_000)
+  await sendAs(cluster.idOf('s2'), s2, 1_000_000)
+  const term = await waitFor('a high term', async () =>
+    /"term":(\d{7})/.exec(await read(client, '/status'))?.at(1),
+  )
+  t.true(Number(term) < 9_000_000)
 })
