@@ -1,4 +1,4 @@
-/** Runs `check` on a cluster's traces in a child process. */
+/** Runs `check --follow` in a child process to check a cluster's traces as they are written. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
@@ -19,10 +19,11 @@ export interface LiveChecker {
   readonly finish: () => Promise<LiveCheckStatus>
 }
 
-const spawnChecker = (flags: readonly string[], traces: readonly string[]) => {
+/** Starts the checker. Resolves once it has printed its first progress line or exited. */
+export const startLiveChecker = async (traces: readonly string[]): Promise<LiveChecker> => {
   // Violations from deliberately injected bugs must not create GitHub Actions annotations.
   const env = { ...process.env, GITHUB_ACTIONS: undefined }
-  const child = spawn(process.execPath, ['build/src/cli/bin.js', 'check', ...flags, ...traces], {
+  const child = spawn(process.execPath, ['build/src/cli/bin.js', 'check', '--follow', ...traces], {
     env,
   })
   const kill = (): void => void child.kill('SIGKILL')
@@ -43,22 +44,9 @@ const spawnChecker = (flags: readonly string[], traces: readonly string[]) => {
     }
     return status
   })
-  return { child, lines, ended, status: () => status }
-}
-
-/** Checks the traces of servers that have stopped. */
-export const checkFinishedTraces = (traces: readonly string[]): Promise<LiveCheckStatus> =>
-  spawnChecker([], traces).ended
-
-/**
- * Starts `check --follow`, and resolves once it has printed its first progress line or exited. No
- * server may join afterward, because the checker reads the list of servers only once.
- */
-export const startLiveChecker = async (traces: readonly string[]): Promise<LiveChecker> => {
-  const { child, lines, ended, status } = spawnChecker(['--follow'], traces)
   await Promise.race([once(lines, 'line'), ended])
   return {
-    status,
+    status: () => status,
     finish: () => {
       if (!child.killed) child.kill('SIGINT')
       return ended

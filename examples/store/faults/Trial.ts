@@ -1,6 +1,6 @@
 /**
  * One fault injection run: five servers, a client workload, and a nemesis. Three oracles check the
- * run: a search for lost writes, the Porcupine linearizability checker, and `check`.
+ * run: a search for lost writes, the Porcupine linearizability checker, and `check --follow`.
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,11 +10,7 @@ import { newRng } from '../../../src/sim/Rng.ts'
 import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
 import { waitFor } from '../cluster/Client.ts'
 import { createStoreCluster, FIVE_SERVERS, reservePorts } from '../cluster/Cluster.ts'
-import {
-  checkFinishedTraces,
-  startLiveChecker,
-  type LiveCheckStatus,
-} from '../cluster/LiveChecker.ts'
+import { type LiveChecker, startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
 import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
 import { TORN_WRITE } from './Disk.ts'
 import { createNetwork } from './Links.ts'
@@ -33,7 +29,7 @@ export interface Trial {
   readonly porcupine: (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
 }
 
-export const ORACLES = ['acknowledged writes', 'Porcupine', 'check'] as const
+export const ORACLES = ['acknowledged writes', 'Porcupine', 'check --follow'] as const
 type Oracle = (typeof ORACLES)[number]
 
 export interface TrialResult {
@@ -54,25 +50,37 @@ const REQUESTS_BETWEEN_ROUNDS = 60
 /** The limit keeps `check` fast, because its state includes every server that ever ran. */
 const MAX_NEWCOMERS = 7
 
+/** Decides when new servers join. */
+interface JoinSchedule {
+  readonly nextNewcomer: Nemesis['nextNewcomer']
+  readonly isComplete: () => boolean
+}
+
 /**
- * Returns a function that names the next server to join, if one is due. The first is due at once,
- * and the others at even intervals. No server joins in a run with a bug, because such a run needs
- * `check --follow` to know when to stop.
+ * Spreads the joins over the first quarter of the run, with the first one due at once. The checker
+ * starts after the last join, because each join would make it start over. No server joins in a run
+ * with a bug, which needs the checker from the start.
  */
-const scheduleNewcomers = ({ seconds, bug }: Trial): Nemesis['nextNewcomer'] => {
-  const startMs = performance.now()
+const scheduleJoins = ({ seconds, bug }: Trial): JoinSchedule => {
+  const [startMs, intervalMs] = [performance.now(), (1000 * seconds) / 4 / MAX_NEWCOMERS]
   let joined = 0
-  return () => {
-    const isDue = performance.now() - startMs >= (1000 * seconds * joined) / MAX_NEWCOMERS
-    if (bug !== undefined || joined === MAX_NEWCOMERS || !isDue) return undefined
-    return `s${FIVE_SERVERS.length + ++joined}`
+  const isComplete = (): boolean => bug !== undefined || joined === MAX_NEWCOMERS
+  return {
+    isComplete,
+    nextNewcomer: () =>
+      isComplete() || performance.now() < startMs + joined * intervalMs
+        ? undefined
+        : `s${FIVE_SERVERS.length + ++joined}`,
   }
 }
 
-const createNemesis = async (trial: Trial, { counts, errors }: TrialResult): Promise<Nemesis> => {
+const createNemesis = async (
+  { directory, seed, bug }: Trial,
+  { nextNewcomer }: JoinSchedule,
+  { counts, errors }: TrialResult,
+): Promise<Nemesis> => {
   const count = (label: string, amount = 1): void =>
     void counts.set(label, (counts.get(label) ?? 0) + amount)
-  const { directory, seed, bug } = trial
   const firstPort = await reservePorts()
   const network = createNetwork(firstPort)
   await Promise.all(FIVE_SERVERS.map(network.add))
@@ -87,7 +95,6 @@ const createNemesis = async (trial: Trial, { counts, errors }: TrialResult): Pro
       else if (!/^\S+ is up$/.test(line)) errors.push(`${name}: ${line}`)
     },
   })
-  const nextNewcomer = scheduleNewcomers(trial)
   return { cluster, directory, network, nextNewcomer, rng: newRng(seed), electionTimeoutMs, count }
 }
 
@@ -122,7 +129,7 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
     })
   }
   return async ({ passed, failed, summary }: LiveCheckStatus): Promise<void> => {
-    record('check', passed, failed, summary)
+    record('check --follow', passed, failed, summary)
     const { acknowledged, checked, lost } = auditWrites(workload.history)
     const auditSummary = `${figure(lost.length)} lost; ${figure(checked)} of ${figure(acknowledged)} checked`
     record(
@@ -156,10 +163,11 @@ const durationSeconds = ({ bug, seconds }: Trial, { verdicts }: TrialResult): nu
 export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   const result: TrialResult = { counts: new Map(), verdicts: new Map(), errors: [] }
   rmSync(trial.directory, { recursive: true, force: true })
-  const nemesis = await createNemesis(trial, result)
+  const joins = scheduleJoins(trial)
+  const nemesis = await createNemesis(trial, joins, result)
   const { cluster, count } = nemesis
   await cluster.start()
-  const checker = trial.bug === undefined ? null : await startLiveChecker(cluster.traces())
+  let checker: LiveChecker | undefined
   const workload: Workload = { cluster, history: [], inDoubt: 0, isStopped: false }
   const runOracles = createOracles(trial, workload, result)
   const startMs = performance.now()
@@ -168,7 +176,8 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   try {
     for (let n = 0; ; n++) {
       await waitForRecovery(workload)
-      if (checker !== null) await runOracles(checker.status())
+      if (joins.isComplete()) checker ??= await startLiveChecker(cluster.traces())
+      if (checker !== undefined && trial.bug !== undefined) await runOracles(checker.status())
       if (n >= ROUNDS && performance.now() - startMs >= 1000 * durationSeconds(trial, result)) break
       await round()
     }
@@ -186,6 +195,7 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
     join(trial.directory, 'history.ndjson'),
     workload.history.map((operation) => `${formatOperation(operation)}\n`).join(''),
   )
-  await runOracles(await (checker?.finish() ?? checkFinishedTraces(cluster.traces())))
+  checker ??= await startLiveChecker(cluster.traces())
+  await runOracles(await checker.finish())
   return result
 }

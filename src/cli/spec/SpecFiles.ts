@@ -51,11 +51,17 @@ const findSpec = async (io: Io, config: string): Promise<Either<Problem, string>
  * Returns the files of a model, applying `--spec` and `--library`. Returns a `Problem` if the
  * configuration cannot be read or the root module cannot be determined.
  */
-export const filesOfModel = async (io: Io, config: string, { spec, library }: { readonly spec?: string; readonly library?: readonly string[] }): Promise<Either<Problem, SpecFiles>> => {
+export const filesOfModel = async (
+  io: Io,
+  config: string,
+  { spec, library }: { readonly spec?: string; readonly library?: readonly string[] },
+): Promise<Either<Problem, SpecFiles>> => {
   const text = await io.readText(config)
   if (text._tag === 'Left') return text
   const found = spec === undefined ? await findSpec(io, config) : right(spec)
-  return found._tag === 'Left' ? found : right({ config, spec: found.right, libraries: library ?? [] })
+  return found._tag === 'Left'
+    ? found
+    : right({ config, spec: found.right, libraries: library ?? [] })
 }
 
 /**
