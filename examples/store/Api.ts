@@ -9,9 +9,16 @@ import { toEntries } from 'raft-conformance'
 import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
 import { httpAddressOf } from './Config.ts'
 import { getValue, type StoreNode, type StoreWrite } from './Store.ts'
+import { createWriter, type Writer } from './Writer.ts'
 
 type Response = readonly [status: number, body: unknown, location?: string]
 type Scheme = 'http' | 'https'
+
+interface ApiServer {
+  readonly node: StoreNode
+  readonly writer: Writer
+  readonly scheme: Scheme
+}
 
 const MAX_BODY_BYTES = 1 << 14
 const VERBS = new Map<string, StoreWrite[0]>([
@@ -39,24 +46,27 @@ interface ApiRequest {
   readonly body: string
 }
 
-const write = (node: StoreNode, command: StoreWrite, query: string): NodeResult<unknown> => {
-  if (query === '') return node.propose(command)
+const write = (writer: Writer, command: StoreWrite, query: string): NodeResult<unknown> => {
+  if (query === '') return writer(command)
   const parameters = new URLSearchParams(query)
   const numbers = [parameters.get('session'), parameters.get('number')]
   const [clientId = 0, sequenceNum = 0] = numbers.map(Number)
   const message = 'expected ?session=S&number=N, where S and N are positive integers'
   return numbers.every((text) => /^[1-9]\d{0,14}$/.test(text ?? ''))
-    ? node.propose(command, { clientId, sequenceNum })
+    ? writer(command, { clientId, sequenceNum })
     : Promise.resolve(E.left({ _tag: 'Invalid', message }))
 }
 
 /** Performs a request. Returns undefined if the API has no such method and path. */
-const route = (node: StoreNode, request: ApiRequest): NodeResult<unknown> | undefined => {
+const route = (
+  { node, writer }: ApiServer,
+  request: ApiRequest,
+): NodeResult<unknown> | undefined => {
   const { method, path, query, body } = request
   const [key, verb] = [path.slice('/keys/'.length), VERBS.get(method)]
   if (path.startsWith('/keys/') && key !== '') {
     if (method === 'GET') return node.read().then(E.map((state) => getValue(state, key)))
-    if (verb !== undefined) return write(node, [verb, key, body], query)
+    if (verb !== undefined) return write(writer, [verb, key, body], query)
   }
   switch (`${method} ${path}`) {
     case 'GET /status':
@@ -127,11 +137,11 @@ const parseUrl = (url: string): Pick<ApiRequest, 'path' | 'query'> | undefined =
 }
 
 const respond = async (
-  node: StoreNode,
-  scheme: Scheme,
+  server: ApiServer,
   request: IncomingMessage,
   body: Buffer,
 ): Promise<Response> => {
+  const { scheme } = server
   const { method = '', url = '', headers } = request
   if (headers.origin !== undefined || (scheme === 'http' && !hasLoopbackHost(request)))
     return errorResponse(403, 'requests from web pages are not allowed')
@@ -141,7 +151,7 @@ const respond = async (
   const target = parseUrl(url)
   if (target === undefined) return errorResponse(400, 'the path must be percent-encoded UTF-8')
   const { path, query } = target
-  const result = await route(node, { method, path, query, body: body.toString() })
+  const result = await route(server, { method, path, query, body: body.toString() })
   if (result === undefined)
     return errorResponse(
       404,
@@ -151,9 +161,9 @@ const respond = async (
 }
 
 /** Returns the HTTP request handler for a running server. */
-export const createApiHandler =
-  (node: StoreNode, scheme: Scheme): RequestListener =>
-  (request, response) => {
+export const createApiHandler = (node: StoreNode, scheme: Scheme): RequestListener => {
+  const server = { node, writer: createWriter(node), scheme }
+  return (request, response) => {
     const chunks: Buffer[] = []
     let length = 0
     request.on('data', (chunk: Buffer) => {
@@ -161,12 +171,11 @@ export const createApiHandler =
       length += chunk.length
     })
     request.on('end', () => {
-      void respond(node, scheme, request, Buffer.concat(chunks)).then(
-        ([status, json, location]) => {
-          response.statusCode = status
-          if (location !== undefined) response.setHeader('location', location)
-          response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
-        },
-      )
+      void respond(server, request, Buffer.concat(chunks)).then(([status, json, location]) => {
+        response.statusCode = status
+        if (location !== undefined) response.setHeader('location', location)
+        response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
+      })
     })
   }
+}

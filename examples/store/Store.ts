@@ -17,15 +17,16 @@ const stateCodec = t.readonlyArray(t.readonlyArray(bucketCodec))
 type StoreState = t.TypeOf<typeof stateCodec>
 
 /** Accepts a write to one key: [verb, key, value]. A delete ignores the value. */
-export const writeCodec = t.tuple([
-  t.keyof({ set: null, append: null, delete: null }),
-  t.string,
-  t.string,
-])
+const writeCodec = t.tuple([t.keyof({ set: null, append: null, delete: null }), t.string, t.string])
 export type StoreWrite = t.TypeOf<typeof writeCodec>
 
+/** Accepts a command, which is a list of writes. */
+export const commandCodec = t.readonlyArray(writeCodec)
+const responseCodec = t.readonlyArray(t.union([t.string, t.null]))
+type StoreResults = t.TypeOf<typeof responseCodec>
+
 /** A running server of the store. */
-export type StoreNode = RaftNode<StoreState, StoreWrite, string | null>
+export type StoreNode = RaftNode<StoreState, readonly StoreWrite[], StoreResults>
 
 const locate = (state: StoreState, key: string) => {
   const hash = crc32(key)
@@ -38,14 +39,19 @@ const locate = (state: StoreState, key: string) => {
 /** Returns the value of `key`, or null if the key does not exist. */
 export const getValue = (state: StoreState, key: string): string | null => locate(state, key).value
 
-/** The store's state machine. The response to a write is the key's previous value. */
-export const store: StateMachine<StoreState, StoreWrite, string | null> = {
-  codecs: { state: stateCodec, command: writeCodec, response: t.union([t.string, t.null]) },
+/** The store's state machine. A response lists the previous value of each write's key. */
+export const store: StateMachine<StoreState, readonly StoreWrite[], StoreResults> = {
+  codecs: { state: stateCodec, command: commandCodec, response: responseCodec },
   initial: Array.from({ length: WIDTH }, () => Array.from({ length: WIDTH }, () => [])),
-  apply: (state, [verb, key, value]) => {
-    const { p, b, page, bucket, value: before } = locate(state, key)
-    const pairs = bucket.filter(([name]) => name !== key)
-    if (verb !== 'delete') pairs.push([key, verb === 'append' ? (before ?? '') + value : value])
-    return { state: state.with(p, page.with(b, pairs)), response: before }
+  apply: (before, writes) => {
+    let state = before
+    const response = writes.map(([verb, key, value]) => {
+      const { p, b, page, bucket, value: old } = locate(state, key)
+      const pairs = bucket.filter(([name]) => name !== key)
+      if (verb !== 'delete') pairs.push([key, verb === 'append' ? (old ?? '') + value : value])
+      state = state.with(p, page.with(b, pairs))
+      return old
+    })
+    return { state, response }
   },
 }

@@ -46,6 +46,9 @@ test('a server responds to each batched write, executes a session request once, 
     await Promise.all(keys.map((key) => body('DELETE', `/keys/${key}`))),
     keys.map((key) => `${key}\né`),
   )
+  // Together, these writes exceed the size of a command.
+  const large = Array.from({ length: 8 }, () => reply('PUT', '/keys/large', '\0'.repeat(16_000)))
+  for (const response of await Promise.all(large)) t.is(response.status, 200)
   const once = `/keys/a?session=${session}&number=2`
   t.is(await body('POST', once, 'x'), null)
   await cluster.kill()

@@ -125,7 +125,7 @@ export const createStoreCluster = (options: StoreClusterOptions): StoreCluster =
       initialVoters: options.names.map(idOf),
       directory: name,
       electionTimeoutMs: 1000,
-      snapshotEvery: 10_000,
+      snapshotEvery: 1000,
       tls: null,
       ...options.config?.(name),
     }

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http'
 import { extname } from 'node:path'
 import { build } from 'esbuild'
 import { hasLoopbackHost, type Status } from '../Api.ts'
-import { writeCodec } from '../Store.ts'
+import { commandCodec } from '../Store.ts'
 import type { LiveStatus } from '../../../docs/site/live/LiveStatus.ts'
 import type { ServerFrame } from '../../../docs/site/playground/ClusterFrame.ts'
 import type { Entry } from '../../../src/raft/Log.ts'
@@ -18,8 +18,10 @@ const HTML = `<!doctype html><html lang="en"><title>Live Raft cluster</title>
 
 const formatEntry = (entry: Entry): Entry => {
   if (!('value' in entry) || entry.value === null) return entry
-  const write: unknown = JSON.parse(entry.value)
-  return writeCodec.is(write) ? { ...entry, value: write.join(' ') } : entry
+  const writes: unknown = JSON.parse(entry.value)
+  if (!commandCodec.is(writes)) return entry
+  const value = writes.length > 1 ? `${writes.length} writes` : writes.flat().join(' ')
+  return { ...entry, value }
 }
 
 const DOWN: ServerFrame = {
