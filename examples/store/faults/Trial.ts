@@ -4,19 +4,16 @@
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
 import { count as figure } from '../../../src/report/Format.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
 import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
 import { waitFor } from '../cluster/Client.ts'
-import {
-  createStoreCluster,
-  FIVE_SERVERS,
-  reservePorts,
-  assignAddresses,
-} from '../cluster/Cluster.ts'
-import { startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
+import { createStoreCluster, FIVE_SERVERS, reservePorts } from '../cluster/Cluster.ts'
+import { type LiveChecker, startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
 import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
-import { openLinks, proxiedAddresses } from './Links.ts'
+import { TORN_WRITE } from './Disk.ts'
+import { createNetwork } from './Links.ts'
 import { type Nemesis, injectPowerFailure, ROUNDS, createRoundRunner } from './Nemesis.ts'
 import { auditWrites, readAllKeys, runClients, type Workload } from './Workload.ts'
 
@@ -50,30 +47,55 @@ const ELECTION_TIMEOUT_MS = 500
 /** The number of requests that must complete between rounds of faults, even on a slow machine. */
 const REQUESTS_BETWEEN_ROUNDS = 60
 
+/** The limit keeps `check` fast, because its state includes every server that ever ran. */
+const MAX_NEWCOMERS = 7
+
+/** Decides when new servers join. */
+interface JoinSchedule {
+  readonly nextNewcomer: Nemesis['nextNewcomer']
+  readonly isComplete: () => boolean
+}
+
+/**
+ * Spreads the joins over the first quarter of the run, with the first one due at once. The checker
+ * starts after the last join, because each join would make it start over. No server joins in a run
+ * with a bug, which needs the checker from the start.
+ */
+const scheduleJoins = ({ seconds, bug }: Trial): JoinSchedule => {
+  const [startMs, intervalMs] = [performance.now(), (1000 * seconds) / 4 / MAX_NEWCOMERS]
+  let joined = 0
+  const isComplete = (): boolean => bug !== undefined || joined === MAX_NEWCOMERS
+  return {
+    isComplete,
+    nextNewcomer: () =>
+      isComplete() || performance.now() < startMs + joined * intervalMs
+        ? undefined
+        : `s${FIVE_SERVERS.length + ++joined}`,
+  }
+}
+
 const createNemesis = async (
   { directory, seed, bug }: Trial,
+  { nextNewcomer }: JoinSchedule,
   { counts, errors }: TrialResult,
 ): Promise<Nemesis> => {
   const count = (label: string, amount = 1): void =>
     void counts.set(label, (counts.get(label) ?? 0) + amount)
-  const servers = assignAddresses(FIVE_SERVERS, await reservePorts())
-  const links = await openLinks(servers)
+  const firstPort = await reservePorts()
+  const network = createNetwork(firstPort)
+  await Promise.all(FIVE_SERVERS.map(network.add))
   const electionTimeoutMs = ELECTION_TIMEOUT_MS
   const cluster = createStoreCluster({
-    ...{ directory, servers, recordTraces: true },
-    config: (id) => ({
-      servers: proxiedAddresses(id, servers, links),
-      electionTimeout: electionTimeoutMs,
-      snapshotEvery: 50,
-    }),
+    ...{ directory, names: FIVE_SERVERS, firstPort, recordTraces: true },
+    config: () => ({ electionTimeoutMs, snapshotEvery: 50 }),
     program: ['build/examples/store/faults/victim.js', ...(bug === undefined ? [] : [bug])],
-    onOutput: (id, line) => {
-      if (line.includes('torn record')) count('torn records discarded')
+    onOutput: (name, line) => {
+      if (line === TORN_WRITE) count('torn writes')
       else if (line.startsWith('ENOSPC')) count('disk-full errors')
-      else if (line !== `${id} is up`) errors.push(`${id}: ${line}`)
+      else if (!/^\S+ is up$/.test(line)) errors.push(`${name}: ${line}`)
     },
   })
-  return { cluster, directory, links, rng: newRng(seed), electionTimeoutMs, count }
+  return { cluster, directory, network, nextNewcomer, rng: newRng(seed), electionTimeoutMs, count }
 }
 
 const completedCount = ({ history }: Workload): number =>
@@ -141,10 +163,11 @@ const durationSeconds = ({ bug, seconds }: Trial, { verdicts }: TrialResult): nu
 export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   const result: TrialResult = { counts: new Map(), verdicts: new Map(), errors: [] }
   rmSync(trial.directory, { recursive: true, force: true })
-  const nemesis = await createNemesis(trial, result)
-  const { cluster, links, count } = nemesis
+  const joins = scheduleJoins(trial)
+  const nemesis = await createNemesis(trial, joins, result)
+  const { cluster, count } = nemesis
   await cluster.start()
-  const checker = await startLiveChecker(cluster.traces)
+  let checker: LiveChecker | undefined
   const workload: Workload = { cluster, history: [], inDoubt: 0, isStopped: false }
   const runOracles = createOracles(trial, workload, result)
   const startMs = performance.now()
@@ -153,25 +176,26 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   try {
     for (let n = 0; ; n++) {
       await waitForRecovery(workload)
-      if (trial.bug !== undefined) await runOracles(checker.status())
+      if (joins.isComplete()) checker ??= await startLiveChecker(cluster.traces())
+      if (checker !== undefined && trial.bug !== undefined) await runOracles(checker.status())
       if (n >= ROUNDS && performance.now() - startMs >= 1000 * durationSeconds(trial, result)) break
       await round()
     }
-    await injectPowerFailure(nemesis, cluster.ids)
+    await injectPowerFailure(nemesis, cluster.names())
     workload.isStopped = true
     await Promise.all([clients, cluster.start()])
     await readAllKeys(workload)
   } catch (error) {
-    result.errors.push((error as Error).message)
+    result.errors.push(E.toError(error).message)
   }
   workload.isStopped = true
   await Promise.all([clients, cluster.kill()])
-  for (const { proxy } of links) proxy.close()
   count('seconds', Math.round((performance.now() - startMs) / 1000))
   writeFileSync(
     join(trial.directory, 'history.ndjson'),
     workload.history.map((operation) => `${formatOperation(operation)}\n`).join(''),
   )
+  checker ??= await startLiveChecker(cluster.traces())
   await runOracles(await checker.finish())
   return result
 }
