@@ -2,6 +2,7 @@
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { recover } from '../raft/Disk.ts'
 import type { Event } from '../raft/Event.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
 import type { Disk, Server, ServerId, Term } from '../raft/Server.ts'
 import { step } from '../raft/step.ts'
@@ -9,14 +10,7 @@ import { hearsFromLeader, tracksLeaderContact } from '../raft/Terms.ts'
 import type { HostSettings, Moment } from './HostSettings.ts'
 import { type HostStep, leaderRequestIn } from './HostStep.ts'
 import { emptyOutbox, type IoEffect, ioOf, type Outbox } from './Outbox.ts'
-import {
-  abandon,
-  admit,
-  complete,
-  nextRequestEvent,
-  nothingPending,
-  type Pending,
-} from './Pending.ts'
+import { admit, complete, nextRequestEvent, nothingPending, type Pending } from './Pending.ts'
 import type { HostReply, Submission } from './Requests.ts'
 import { expireTimer, nextDeadlineMs, startTimers, type Timers, timersAfter } from './Timers.ts'
 
@@ -163,12 +157,10 @@ const tick = <Id>(settings: HostSettings, host: Host<Id>, moment: Moment): HostO
   }
   const next = nextRequestEvent(settings, server, host.pending)
   if (next === null) return { host, effects: [] }
-  const outcome = dispatch(settings, { ...host, pending: next.accept() }, next.event, moment)
-  if (outcome !== null) return outcome
-  // The core can decline a request that the host accepted, such as a transfer to a server that has
-  // since been removed. Failing the pending requests keeps the host from retrying forever.
-  const { pending, replies } = abandon(host.pending, server.id)
-  return { host: { ...host, pending }, effects: replies }
+  return (
+    dispatch(settings, { ...host, pending: next.accept() }, next.event, moment) ??
+    invariantViolated(`the leader ignored ${next.event._tag}, which its host had accepted`)
+  )
 }
 
 /**

@@ -136,11 +136,14 @@ export const admit = <Id>(
 /** An event that serves pending requests. */
 export interface RequestEvent<Id> {
   readonly event: Event
-  /** Returns the pending requests once the core has accepted the event. */
+  /** Returns the pending requests once the core has handled the event. */
   readonly accept: () => Pending<Id>
 }
 
-/** Returns the event that the leader should handle next for its pending requests, if any. */
+/**
+ * Returns the event that the leader should handle next for its pending requests, if any. The event is
+ * always one that the core accepts in this state.
+ */
 export const nextRequestEvent = <Id>(
   settings: HostSettings,
   server: Server,
@@ -232,20 +235,32 @@ const completeChange = <Id>(pending: Pending<Id>, context: CompletionContext): C
     : { pending: { ...pending, change }, replies: [] }
 }
 
-const completeTransfer = <Id>(
-  pending: Pending<Id>,
-  { before, after }: HostStep,
-): Completion<Id> => {
+/** Returns the result of a transfer that a step ended, or null if it is waiting or in progress. */
+const transferResult = (
+  to: ServerId,
+  { settings, step: { before, after }, leader }: CompletionContext,
+): HostResult | null => {
   const hasStarted = before.role._tag === 'Leader' && before.role.transferTarget !== null
-  const isOver = after.role._tag !== 'Leader' || after.role.transferTarget === null
-  if (pending.transfer === null || !hasStarted || !isOver) return { pending, replies: [] }
-  const result: HostResult =
-    after.role._tag === 'Leader' ? rejected('TransferTimedOut', after.id) : { _tag: 'Done' }
-  return { pending: { ...pending, transfer: null }, replies: [reply(pending.transfer.id, result)] }
+  if (after.role._tag === 'Leader' && after.role.transferTarget !== null) return null
+  // After a timeout, a TimeoutNow request that is still in flight can complete the transfer.
+  if (hasStarted)
+    return after.currentTerm > before.currentTerm
+      ? { _tag: 'Done' }
+      : { _tag: 'OutcomeUnknown', leader }
+  // A change that an earlier leader started can remove the target while the transfer waits.
+  return isOtherVoter(settings.constants, after, to) ? null : rejected('InvalidTarget', leader)
+}
+
+const completeTransfer = <Id>(pending: Pending<Id>, context: CompletionContext): Completion<Id> => {
+  const { transfer } = pending
+  const result = transfer && transferResult(transfer.to, context)
+  return transfer === null || result === null
+    ? { pending, replies: [] }
+    : { pending: { ...pending, transfer: null }, replies: [reply(transfer.id, result)] }
 }
 
 /** Fails every pending request. Those that are in the log may still take effect. */
-export const abandon = <Id>(pending: Pending<Id>, leader: ServerId | null): Completion<Id> => {
+const abandon = <Id>(pending: Pending<Id>, leader: ServerId | null): Completion<Id> => {
   const { proposals, batches, reads, nextReads, change, transfer } = pending
   const unknown = [...batches.flatMap(({ ids }) => ids), ...(change === null ? [] : [change.id])]
   const unserved = [...proposals, ...(transfer === null ? [] : [transfer])].map(({ id }) => id)
@@ -269,7 +284,7 @@ export const complete = <Id>(pending: Pending<Id>, context: CompletionContext): 
     (rest) => completeProposals(rest, applied, leader),
     (rest) => completeReads(rest, step),
     (rest) => completeChange(rest, context),
-    (rest) => completeTransfer(rest, step),
+    (rest) => completeTransfer(rest, context),
     (rest) =>
       step.after.role._tag === 'Leader' ? { pending: rest, replies: [] } : abandon(rest, leader),
   ]

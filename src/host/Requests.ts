@@ -17,7 +17,10 @@ export type HostRequest =
   | Proposal
   /** A linearizable read, which requires ReadIndex (dissertation §6.4). */
   | { readonly _tag: 'Read' }
-  /** Changes the membership to `target`, through as many configurations as necessary (§6). */
+  /**
+   * Changes the membership to `target`, through as many configurations as necessary (§6). A leader that
+   * is to become a learner steps down first, so repeat the request at the next leader.
+   */
   | { readonly _tag: 'ChangeMembership'; readonly target: Membership }
   | { readonly _tag: 'TransferLeadership'; readonly to: ServerId }
 
@@ -26,13 +29,14 @@ export type RejectionReason =
   | 'NotLeader'
   /** The leader is transferring leadership, and accepts only reads until it is done. */
   | 'TransferInProgress'
-  /** The target of the transfer did not take over within an election timeout. */
-  | 'TransferTimedOut'
   /** The leader has no entry from its term, so it cannot serve reads. LeaderNoOp prevents this. */
   | 'NoEntryInTerm'
   /** An earlier membership change has not finished. */
   | 'ChangeInProgress'
-  /** A new voter did not respond or was too slow. It remains a learner (dissertation §4.2.1). */
+  /**
+   * A new voter did not respond or was too slow (dissertation §4.2.1). The voters are unchanged, but
+   * learners that were already added or removed stay that way. The new voter remains a learner.
+   */
   | 'CatchUpFailed'
   /**
    * The membership has no voter or lists a server as both voter and learner, or the target of the
@@ -51,8 +55,8 @@ export type RequestFailure =
       readonly leader: ServerId | null
     }
   /**
-   * The server lost leadership after it accepted the request, which may still take effect. It is safe
-   * to retry a command only within a session (§8).
+   * The request may still take effect, because the server lost leadership after accepting it, or
+   * because a leadership transfer timed out. It is safe to retry a command only within a session (§8).
    */
   | { readonly _tag: 'OutcomeUnknown'; readonly leader: ServerId | null }
 
@@ -62,7 +66,7 @@ export type HostResult =
   | ClientResponse
   /** The read may be served from this state. */
   | { readonly _tag: 'Read'; readonly machine: AppliedState }
-  /** The new membership is committed, or the leader stepped down during the transfer. */
+  /** The new membership is committed, or a later term began during the transfer. */
   | { readonly _tag: 'Done' }
   | RequestFailure
 

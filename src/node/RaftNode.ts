@@ -66,7 +66,10 @@ export interface RaftNode<S, C, R> {
   readonly changeMembership: (
     target: Pick<Membership, 'voters'> & Partial<Membership>,
   ) => NodeResult<void>
-  /** Asks another voter to take over, and resolves once this server has stepped down. */
+  /**
+   * Asks another voter to take over, and resolves once a later term has begun. The result is
+   * OutcomeUnknown if that takes longer than an election timeout.
+   */
   readonly transferLeadership: (to: ServerId) => NodeResult<void>
   readonly status: () => Promise<NodeStatus<S>>
   /** Stops the server and releases its port and its storage. Pending requests end as OutcomeUnknown. */
