@@ -7,6 +7,7 @@ import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import { isOtherVoter } from '../raft/LeaderElection.ts'
 import { lastTerm, termAt } from '../raft/Log.ts'
+import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Index, Server, ServerId, Term } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
 import type { HostStep } from './HostStep.ts'
@@ -94,13 +95,14 @@ const findRejection = <Id>(
   if (!isSupported(constants, request)) return 'OptionDisabled'
   if (request._tag === 'ChangeMembership' && !isValid(request.target)) return 'InvalidTarget'
   if (server.role._tag !== 'Leader') return 'NotLeader'
-  if (request._tag === 'Read')
-    return lastTerm(server.log) === server.currentTerm ? null : 'NoEntryInTerm'
+  const hasEntryInTerm = lastTerm(server.log) === server.currentTerm
+  if (request._tag === 'Read') return hasEntryInTerm ? null : 'NoEntryInTerm'
   if (transfer !== null) return 'TransferInProgress'
-  if (request._tag === 'ChangeMembership') return change === null ? null : 'ChangeInProgress'
-  if (request._tag !== 'TransferLeadership') return null
+  if (request._tag !== 'ChangeMembership' && request._tag !== 'TransferLeadership') return null
   if (change !== null) return 'ChangeInProgress'
-  return isOtherVoter(constants, server, request.to) ? null : 'InvalidTarget'
+  if (request._tag === 'TransferLeadership')
+    return isOtherVoter(constants, server, request.to) ? null : 'InvalidTarget'
+  return hasEntryInTerm || mayChange(constants, server) !== null ? null : 'NoEntryInTerm'
 }
 
 /** Queues each new request, or rejects it with `leader` as the hint. */

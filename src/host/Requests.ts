@@ -29,7 +29,10 @@ export type RejectionReason =
   | 'NotLeader'
   /** The leader is transferring leadership, and accepts only reads until it is done. */
   | 'TransferInProgress'
-  /** The leader has no entry from its term, so it cannot serve reads. LeaderNoOp prevents this. */
+  /**
+   * The leader has no entry from its term, which reads and some membership changes need. LeaderNoOp
+   * prevents this.
+   */
   | 'NoEntryInTerm'
   /** An earlier membership change has not finished. */
   | 'ChangeInProgress'
