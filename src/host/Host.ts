@@ -25,5 +25,6 @@ export type {
   Proposal,
   RejectionReason,
   RequestFailure,
+  ResultOf,
   Submission,
 } from './Requests.ts'

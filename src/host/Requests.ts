@@ -73,6 +73,20 @@ export type HostResult =
   | { readonly _tag: 'Done' }
   | RequestFailure
 
+/** The tags of the results that each request can have, apart from failures. */
+interface ResultTags {
+  readonly ClientRequest: 'Executed'
+  readonly SessionRequest: 'Executed' | 'UnknownSession' | 'Superseded'
+  readonly RegisterClient: 'Registered'
+  readonly Read: 'Read'
+  readonly ChangeMembership: 'Done'
+  readonly TransferLeadership: 'Done'
+}
+
+/** The results that a request can have. */
+export type ResultOf<Request extends HostRequest> =
+  Extract<HostResult, { readonly _tag: ResultTags[Request['_tag']] }> | RequestFailure
+
 /** A request with the caller's id for it. The host does not inspect the id, so it can be any value. */
 export interface Submission<Id, Request extends HostRequest = HostRequest> {
   readonly id: Id

@@ -10,6 +10,7 @@ import {
   type HostSettings,
   type Moment,
   nextTickMs,
+  type ResultOf,
   type Submission,
 } from '../host/Host.ts'
 import type { DiskChange } from '../raft/Effect.ts'
@@ -161,10 +162,15 @@ export const deliver = (driver: Driver, input: HostInput<Resolver>): void => {
 }
 
 /** Queues a request, and resolves to its result. */
-export const submit = (driver: Driver, request: HostRequest): Promise<HostResult> =>
+export const submit = <Request extends HostRequest>(
+  driver: Driver,
+  request: Request,
+): Promise<ResultOf<Request>> =>
   new Promise((resolve) => {
     if (driver.isStopped) return resolve({ _tag: 'Rejected', reason: 'NotLeader', leader: null })
-    driver.waiting.add(resolve)
-    driver.submissions.push({ id: resolve, request })
+    // The host holds all requests in one collection, so its types cannot link a result to its request.
+    const id = resolve as Resolver
+    driver.waiting.add(id)
+    driver.submissions.push({ id, request })
     wake(driver)
   })

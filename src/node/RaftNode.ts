@@ -87,20 +87,8 @@ const MAX_COMMAND_BYTES = 1 << 18
 const invalid = (message: string): NodeResult<never> =>
   Promise.resolve(E.left({ _tag: 'Invalid', message }))
 
-const errorOf = (result: HostResult): E.Either<NodeError, never> => {
-  switch (result._tag) {
-    case 'Executed':
-    case 'Registered':
-    case 'Read':
-    case 'Done':
-      return E.left({ _tag: 'Invalid', message: `unexpected result ${result._tag}` })
-    default:
-      return E.left(result)
-  }
-}
-
-const done = (result: HostResult): E.Either<NodeError, void> =>
-  result._tag === 'Done' ? E.right(undefined) : errorOf(result)
+const done = (result: { readonly _tag: 'Done' } | NodeError): E.Either<NodeError, void> =>
+  result._tag === 'Done' ? E.right(undefined) : E.left(result)
 
 /**
  * Encodes a command and checks the encoding, which is what other servers will see. The two can differ:
@@ -131,8 +119,10 @@ export const nodeOf = <S extends Json, C extends Json, R extends Json>(
   machine: StateMachine<S, C, R>,
   stopped: Promise<void>,
 ): RaftNode<S, C, R> => {
-  const executed = (result: HostResult): E.Either<NodeError, R> =>
-    result._tag === 'Executed' ? E.right(responseOf(machine, result)) : errorOf(result)
+  const executed = (
+    result: Extract<HostResult, { _tag: 'Executed' }> | NodeError,
+  ): E.Either<NodeError, R> =>
+    result._tag === 'Executed' ? E.right(responseOf(machine, result)) : E.left(result)
   const findIdProblem = (id: unknown): string | undefined =>
     serverIdCodec.is(id)
       ? driver.transport.findIdProblem(id)
@@ -151,11 +141,11 @@ export const nodeOf = <S extends Json, C extends Json, R extends Json>(
     },
     read: async () => {
       const result = await submit(driver, { _tag: 'Read' })
-      return result._tag === 'Read' ? E.right(stateOf(machine, result.machine)) : errorOf(result)
+      return result._tag === 'Read' ? E.right(stateOf(machine, result.machine)) : E.left(result)
     },
     openSession: async () => {
       const result = await submit(driver, { _tag: 'RegisterClient' })
-      return result._tag === 'Registered' ? E.right(result.clientId) : errorOf(result)
+      return result._tag === 'Registered' ? E.right(result.clientId) : E.left(result)
     },
     changeMembership: ({ voters, learners = [] }) => {
       const problem = [...voters, ...learners].map(findIdProblem).find((each) => each !== undefined)
