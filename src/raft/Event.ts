@@ -55,8 +55,8 @@ export type Event =
   | BatchableEvent
   /**
    * Several events in one step. A leader that appends a batch of commands sends each follower one
-   * request, instead of one per command (dissertation §10.2.2). It accepts all of the commands or
-   * none, and appends them at consecutive indexes.
+   * request, instead of one per command (dissertation §10.2.2). Apart from events whose option is
+   * off, it accepts all of the commands or none, and appends them at consecutive indexes.
    */
   | { readonly _tag: 'Batch'; readonly events: readonly BatchableEvent[] }
   /**

@@ -66,7 +66,11 @@ export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
 }: StateMachine<S, C, R>): EncodedMachine => ({
   initial,
   apply: (state, command) => apply(state as S, JSON.parse(command) as C),
-  snapshot: (state) => chunks?.split(state as S) ?? [state],
+  snapshot: (state) => {
+    // An empty state may split into no chunks, but a snapshot needs at least one.
+    const parts = chunks?.split(state as S) ?? []
+    return parts.length > 0 ? parts : [state]
+  },
   restore: (parts) =>
     chunks === undefined ? (parts[0] as S) : chunks.merge(parts as readonly S[]),
 })
