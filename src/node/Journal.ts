@@ -59,11 +59,16 @@ const writeFirstRecord = (
   changes: readonly DiskChange[],
 ): number => {
   const fd = fs.openSync(`${path}.new`, 'w')
-  fs.appendFileSync(fd, encodeRecord(1, { format: FORMAT, identity, changes }))
-  fs.fdatasyncSync(fd)
-  fs.renameSync(`${path}.new`, path)
-  syncDirectory(dirname(path))
-  return fd
+  try {
+    fs.appendFileSync(fd, encodeRecord(1, { format: FORMAT, identity, changes }))
+    fs.fdatasyncSync(fd)
+    fs.renameSync(`${path}.new`, path)
+    syncDirectory(dirname(path))
+    return fd
+  } catch (error) {
+    fs.closeSync(fd)
+    throw error
+  }
 }
 
 /**
@@ -131,7 +136,7 @@ interface OpenJournal {
   lastSync: Promise<void>
   /** True if `lastSync` has not started, so that it will cover a write made now. */
   isSyncQueued: boolean
-  /** The first write error. */
+  /** The first error from a write or a sync. */
   error: Error | null
 }
 
@@ -144,7 +149,9 @@ const sync = (journal: OpenJournal): Promise<void> => {
   journal.isSyncQueued = true
   journal.lastSync = journal.lastSync.then(() => {
     journal.isSyncQueued = false
-    return fdatasync(journal.fd)
+    return fdatasync(journal.fd).catch((cause: unknown) => {
+      throw (journal.error ??= E.toError(cause))
+    })
   })
   return journal.lastSync
 }
@@ -171,11 +178,16 @@ const openLocked = (path: string, lockFd: number): StableStorage => {
   const release = (old: number): Promise<void> =>
     journal.lastSync.catch(() => undefined).then(() => fs.closeSync(old))
   let closed: Promise<void> | undefined
+  let isRecovered = false
   return {
     name: path,
     identity,
-    // Hand the changes over, so that they are not kept in memory after they are compacted.
-    recover: () => changes.splice(0),
+    recover: () => {
+      if (isRecovered) throw new Error(`${path} was already used. Open it again for each start.`)
+      isRecovered = true
+      // Hand the changes over, so that they are not kept in memory after they are compacted.
+      return changes.splice(0)
+    },
     append: (record) =>
       write(journal, () => fs.appendFileSync(journal.fd, encodeRecord(++journal.records, record))),
     replace: (record) =>

@@ -28,7 +28,10 @@ export interface StableStorage {
   /** The location of the data, for error messages. */
   readonly name: string
   readonly identity: ServerIdentity
-  /** Returns the changes that were stored before opening, in order. The runtime validates them. */
+  /**
+   * Returns the changes that were stored before opening, in order. The runtime calls this function once,
+   * and validates the changes.
+   */
   readonly recover: () => readonly unknown[]
   readonly append: (changes: readonly DiskChange[]) => Promise<void>
   /** Atomically replaces all stored changes. The runtime calls this function after each snapshot. */
