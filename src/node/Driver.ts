@@ -49,8 +49,11 @@ export interface Driver {
 
 /** Messages are dropped while this many inputs are waiting, which happens if the disk stalls. */
 const MAX_INBOX = 4096
-/** The number of consecutive ticks after which the driver lets other I/O run. */
-const MAX_TICKS = 64
+/**
+ * The time after which the driver stops ticking and lets I/O run. After a slow task, such as a snapshot,
+ * the server must read its messages before it concludes that its peers are silent.
+ */
+const MAX_TICKING_MS = 5
 
 export const currentMoment = (): Moment => ({ nowMs: performance.now(), random: Math.random() })
 
@@ -138,8 +141,11 @@ const drain = async (driver: Driver): Promise<void> => {
   for (const input of inbox.splice(0)) await handle(driver, input)
   if (submissions.length > 0)
     await handle(driver, { _tag: 'Submit', submissions: submissions.splice(0) })
-  const isDue = (): boolean => nextTickMs(settings, driver.host) <= performance.now()
-  for (let ticks = 0; ticks < MAX_TICKS && isDue(); ticks++) await handle(driver, { _tag: 'Tick' })
+  const untilMs = performance.now() + MAX_TICKING_MS
+  while (!hasStopped(driver) && nextTickMs(settings, driver.host) <= performance.now()) {
+    await handle(driver, { _tag: 'Tick' })
+    if (performance.now() > untilMs) break
+  }
   driver.isBusy = false
   if (driver.isStopped) return
   const dueMs =

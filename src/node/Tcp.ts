@@ -176,6 +176,9 @@ export const tcpTransport = (settings: TcpSettings = {}): Transport => {
       if (address === undefined) throw new Error(findIdProblem(settings, given.identity.id))
       const { host, port } = redirect(address)
       if (settings.tls !== undefined) server.on('connection', manage)
+      server.on('tlsClientError', ({ code }: NodeJS.ErrnoException) => {
+        if (listener !== undefined) given.warn(`a TLS handshake failed: ${code ?? 'unknown error'}`)
+      })
       server.on(
         settings.tls === undefined ? 'connection' : 'secureConnection',
         (socket: net.Socket) => serve(given, watch(socket)),
