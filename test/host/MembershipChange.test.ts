@@ -1,0 +1,116 @@
+import test from 'ava'
+import { isConfigurationEntry, toEntries } from '../../src/raft/Log.ts'
+import { appendRequest, appendResponse } from '../raft/fixtures.ts'
+import {
+  changeTo,
+  done,
+  put,
+  rejection,
+  transferTo,
+  unknown,
+  type VirtualCluster,
+  withLeader,
+} from './virtualCluster.ts'
+
+/** Returns the configurations in the log of s1, each as "voters/new voters/learners". */
+const configurations = (c: VirtualCluster): readonly string[] =>
+  toEntries(c.server('s1').log)
+    .filter(isConfigurationEntry)
+    .map(({ configuration: { voters, newVoters, learners } }) =>
+      [voters, newVoters, learners].map((ids) => ids.join('').replaceAll('s', '')).join('/'),
+    )
+
+for (const [options, voters, learners, expected] of [
+  [['JointConsensus'], ['s4', 's1', 's5', 's4'], [], ['123/145/', '145//']],
+  [['JointConsensus'], ['s1', 's2'], ['s3'], ['123/12/', '12//', '12//3']],
+  [['JointConsensus', 'CatchUp'], ['s1', 's4'], ['s5'], ['123//5', '123//45', '123/14/5', '14//5']],
+  [['JointConsensus'], ['s2', 's3'], [], ['123/23/', '23//']],
+  [['SingleServerChanges'], ['s3', 's4'], [], ['1234//', '134//', '34//']],
+  [['SingleServerChanges', 'CatchUp'], ['s1', 's2', 's4'], [], ['123//4', '1234//', '124//']],
+  [['JointConsensus'], ['s3', 's2', 's1'], [], []],
+] as const)
+  test(`with ${options.join(' and ')}, a leader changes the voters to ${voters.join()} and the learners to {${learners.join()}}`, (t) => {
+    const c = withLeader(['LeaderNoOp', ...options])
+    c.submit('s1', { change: changeTo(voters, learners) })
+    c.settle()
+    t.deepEqual(configurations(c), [...expected])
+    t.deepEqual(c.results.get('change'), done)
+    t.is(c.leaderAt('s1') === 's1', new Set<string>(voters).has('s1'))
+  })
+
+test('a learner that the target omits is removed', (t) => {
+  const c = withLeader(['JointConsensus'])
+  for (const learner of ['s4', 's5']) {
+    c.submit('s1', { [learner]: changeTo(['s1', 's2', 's3'], [learner]) })
+    c.settle()
+  }
+  t.deepEqual(configurations(c), ['123//4', '123//', '123//5'])
+})
+
+test('a leader that is to become a learner leaves the last step to the next leader', (t) => {
+  const c = withLeader(['JointConsensus', 'LeaderNoOp'])
+  const request = changeTo(['s2', 's3'], ['s1'])
+  c.submit('s1', { first: request })
+  c.runUntil(375)
+  c.submit('s2', { second: request })
+  c.settle()
+  t.deepEqual([...c.results.values()], [unknown(null), done])
+})
+
+test('a change excludes other changes and transfers, and its outcome is unknown after a new term', (t) => {
+  const c = withLeader(['JointConsensus', 'LeadershipTransfer'])
+  c.submit('s1', { first: changeTo(['s1']), second: changeTo(['s2']), transfer: transferTo('s2') })
+  c.tick('s1')
+  c.deliver(appendRequest({ term: 2 }))
+  const busy = rejection('ChangeInProgress', 's1')
+  t.deepEqual([...c.results.values()], [busy, busy, unknown('s2')])
+})
+
+const addingUnreachableVoter = () => {
+  const c = withLeader(['JointConsensus', 'CatchUp'])
+  c.isolated.add('s4')
+  c.submit('s1', { change: changeTo(['s1', 's2', 's3', 's4']) })
+  return c
+}
+
+test('a change fails if the new voter is silent for 20 election timeouts, and can be retried', (t) => {
+  const c = addingUnreachableVoter()
+  c.runUntil(150 + 20 * 300)
+  t.is(c.results.size, 0)
+  c.runUntil(c.clock.nowMs + 30)
+  t.deepEqual(c.results.get('change'), rejection('CatchUpFailed', 's1'))
+  c.isolated.clear()
+  c.runUntil(c.clock.nowMs + 300)
+  t.deepEqual(c.configurationAt('s4'), {
+    voters: ['s1', 's2', 's3'],
+    newVoters: [],
+    learners: ['s4'],
+  })
+  c.submit('s1', { retry: changeTo(['s1', 's2', 's3', 's4']) })
+  c.settle()
+  t.deepEqual(c.results.get('retry'), done)
+})
+
+/** Runs catch-up rounds of the given durations, while the log keeps growing. */
+const afterRounds = (durationsMs: readonly number[]) => {
+  const c = addingUnreachableVoter()
+  for (const [k, durationMs] of durationsMs.entries()) {
+    c.runUntil(c.clock.nowMs + durationMs)
+    c.submit('s1', { [k]: put('x') })
+    c.settle()
+    c.deliver(appendResponse({ source: 's4', matchIndex: k + 1 }))
+  }
+  c.settle()
+  return [c.timesOf('s1', 'StartRound').length, c.results.get('change')]
+}
+
+test('a learner becomes a voter after a round that is shorter than the election timeout', (t) => {
+  t.deepEqual(afterRounds([150, 150]), [3, undefined])
+  t.deepEqual(afterRounds([150, 149]), [2, done])
+})
+
+test('a change fails after ten slow rounds', (t) => {
+  const slow = Array<number>(9).fill(150)
+  t.deepEqual(afterRounds([...slow, 150]), [10, rejection('CatchUpFailed', 's1')])
+  t.deepEqual(afterRounds([...slow, 149]), [10, done])
+})

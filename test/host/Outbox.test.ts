@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict'
+import test from 'ava'
+import type { Message } from '../../src/raft/Message.ts'
+import { appendRequest, appendResponse, entries, voteRequest } from '../raft/fixtures.ts'
+import { put, sentIn, tagsOf, virtualCluster, withLeader } from './virtualCluster.ts'
+
+const summary = (m: Message): string =>
+  m.type === 'AppendEntriesRequest' ? `${m.dest}: ${m.prevLogIndex}+${m.entries.length}` : m.type
+
+test('the changes of a step are persisted together, before it is recorded and its messages are sent', (t) => {
+  const effects = virtualCluster([]).deliver(voteRequest())
+  t.deepEqual(tagsOf(effects), ['Persist', 'Record', 'Send'])
+  const changes = [{ currentTerm: 1, votedFor: null }, { votedFor: 's2' }]
+  t.deepEqual(effects[0], { _tag: 'Persist', changes })
+})
+
+test('a batch is one write, which the leader starts without delaying its requests', (t) => {
+  const c = withLeader(['AsynchronousStorage'])
+  c.submit('s1', { a: put('a'), b: put('b') })
+  const effects = c.tick('s1')
+  t.deepEqual(tagsOf(effects), ['Record', 'Write', 'Send', 'Send'])
+  const append = ['a', 'b'].map((value) => ({ term: 1, value }))
+  t.deepEqual(effects[1], { _tag: 'Write', change: { keep: 0, append } })
+  c.deliver(appendResponse({ matchIndex: 2 }))
+  t.is(c.server('s1').commitIndex, 0)
+  t.deepEqual(tagsOf(c.input('s1', { _tag: 'WriteCompleted' })), ['Record', 'Reply', 'Reply'])
+  t.deepEqual(c.input('s1', { _tag: 'WriteCompleted' }), [])
+})
+
+test('a follower responds to new entries only once they are durable', (t) => {
+  const c = virtualCluster(['AsynchronousStorage'])
+  const request = appendRequest({ entries: entries(1, 1) })
+  const response = (matchIndex: number) => appendResponse({ source: 's1', dest: 's2', matchIndex })
+  t.deepEqual(tagsOf(c.deliver(request)), ['Persist', 'Record', 'Write'])
+  t.deepEqual(sentIn(c.deliver(request)), [response(0)])
+  c.input('s1', { _tag: 'WriteCompleted' })
+  t.is(c.dueMs('s1'), -Infinity)
+  t.deepEqual(sentIn(c.tick('s1')), [response(2)])
+})
+
+test('a follower does not acknowledge a write to a leader of an earlier term', (t) => {
+  const c = virtualCluster(['AsynchronousStorage'])
+  c.deliver(appendRequest({ entries: entries(1) }))
+  c.deliver(voteRequest({ source: 's3', term: 2 }))
+  c.input('s1', { _tag: 'WriteCompleted' })
+  t.deepEqual(c.tick('s1'), [])
+})
+
+test('a leader repeats entries that are in flight only with newer entries or on a heartbeat', (t) => {
+  const c = withLeader([])
+  const propose = (value: string) => {
+    c.submit('s1', { [value]: put(value) })
+    return sentIn(c.tick('s1'))
+  }
+  const [first = assert.fail()] = propose('a')
+  t.deepEqual(propose('b').map(summary), ['s2: 0+2', 's3: 0+2'])
+  const [response = assert.fail()] = sentIn(c.deliver(first))
+  t.deepEqual(sentIn(c.deliver(response)), [])
+  c.clock.nowMs = 180
+  t.deepEqual(sentIn(c.tick('s1')).map(summary), ['s2: 1+1', 's3: 0+2'])
+})

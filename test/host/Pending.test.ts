@@ -1,0 +1,241 @@
+import { fc, testProp } from '@fast-check/ava'
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import type { HostRequest } from '../../src/host/Host.ts'
+import { toEntries } from '../../src/raft/Log.ts'
+import type { OptionName } from '../../src/raft/Server.ts'
+import { appendRequest, appendResponse, voteRequest } from '../raft/fixtures.ts'
+import {
+  changeTo,
+  done,
+  executed,
+  put,
+  read,
+  rejection,
+  SERVERS,
+  transferTo,
+  unknown,
+  type VirtualCluster,
+  virtualCluster,
+  withLeader,
+} from './virtualCluster.ts'
+
+const resultsOf = (c: VirtualCluster) => Object.fromEntries(c.results)
+const readOf = (state: string | null) => ({ _tag: 'Read', machine: { state, sessions: [] } })
+const oneAtATime = { maxBatchSize: 1, maxBatchesInFlight: 1 }
+
+test('proposals form batches of limited size, of which a limited number are uncommitted', (t) => {
+  const c = withLeader([], { maxBatchSize: 2, maxBatchesInFlight: 2 })
+  c.submit('s1', { a: put('a'), b: put('b'), c: put('c'), d: put('d'), e: put('e') })
+  c.tick('s1')
+  t.deepEqual([c.server('s1').log.length, c.dueMs('s1')], [4, 180])
+  c.deliver(appendResponse({ matchIndex: 1 }))
+  t.deepEqual([resultsOf(c), c.dueMs('s1')], [{ a: executed(null) }, 180])
+  c.settle()
+  t.deepEqual([...c.results.values()], [null, 'a', 'b', 'c', 'd'].map(executed))
+  t.is(c.timesOf('s1', 'Batch').length, 3)
+})
+
+test('session requests get the replies of the session table', (t) => {
+  const c = withLeader(['ClientSessions'])
+  const request = (clientId: number, sequenceNum: number): HostRequest => ({
+    _tag: 'SessionRequest',
+    ...{ clientId, sequenceNum, value: 'x' },
+  })
+  c.submit('s1', { open: { _tag: 'RegisterClient' }, first: request(1, 2), retry: request(1, 2) })
+  c.submit('s1', { old: request(1, 1), other: request(9, 1) })
+  c.settle()
+  t.deepEqual(resultsOf(c), {
+    open: { _tag: 'Registered', clientId: 1 },
+    first: executed(null),
+    retry: executed(null),
+    old: { _tag: 'Superseded' },
+    other: { _tag: 'UnknownSession' },
+  })
+})
+
+test('a follower rejects a request, and names the leader of its term if it knows it', (t) => {
+  const c = virtualCluster([])
+  c.submit('s2', { before: put('x') })
+  c.runUntil(150)
+  c.submit('s2', { during: put('x') })
+  c.deliver(voteRequest({ source: 's3', dest: 's2', term: 2 }))
+  c.submit('s2', { after: put('x') })
+  t.deepEqual(
+    [...c.results.values()],
+    [null, 's1', null].map((leader) => rejection('NotLeader', leader)),
+  )
+})
+
+test('a request whose option is off is rejected', (t) => {
+  const c = withLeader([])
+  c.submit('s1', {
+    read,
+    open: { _tag: 'RegisterClient' },
+    session: { _tag: 'SessionRequest', clientId: 1, sequenceNum: 1, value: 'x' },
+    change: changeTo(['s1']),
+    transfer: transferTo('s2'),
+  })
+  t.deepEqual([...c.results.values()], Array(5).fill(rejection('OptionDisabled', 's1')))
+})
+
+test('an invalid membership or transfer target is rejected', (t) => {
+  const c = withLeader(['JointConsensus', 'LeadershipTransfer'])
+  c.submit('s1', { empty: changeTo([]), both: changeTo(['s1'], ['s1']) })
+  c.submit('s1', { itself: transferTo('s1'), outsider: transferTo('s4') })
+  t.deepEqual([...c.results.values()], Array(4).fill(rejection('InvalidTarget', 's1')))
+})
+
+test('a leader without an entry from its term rejects reads and single-server changes', (t) => {
+  const c = withLeader(['ReadIndex', 'SingleServerChanges'])
+  c.submit('s1', { read, change: changeTo(['s1', 's2']) })
+  t.deepEqual([...c.results.values()], Array(2).fill(rejection('NoEntryInTerm', 's1')))
+})
+
+test('a deposed leader rejects queued requests, and does not know the outcome of appended ones', (t) => {
+  const c = withLeader(['LeaderNoOp', 'ReadIndex', 'LeadershipTransfer'], oneAtATime)
+  c.submit('s1', { appended: put('a'), queued: put('b'), read, transfer: transferTo('s3') })
+  c.tick('s1')
+  c.submit('s1', { nextRead: read })
+  c.deliver(appendRequest({ term: 2 }))
+  const notLeader = rejection('NotLeader', 's2')
+  t.deepEqual(resultsOf(c), {
+    appended: unknown('s2'),
+    ...{ queued: notLeader, read: notLeader, nextRead: notLeader, transfer: notLeader },
+  })
+})
+
+test('a replaced entry is rejected only if its replacement is committed', (t) => {
+  const c = withLeader([])
+  c.submit('s1', { kept: put('a'), replaced: put('b'), undecided: put('c') })
+  c.tick('s1')
+  const entries = ['x', 'y'].map((value) => ({ term: 2, value }))
+  c.deliver(appendRequest({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entries, leaderCommit: 2 }))
+  t.deepEqual(resultsOf(c), {
+    kept: executed(null),
+    replaced: rejection('NotLeader', 's2'),
+    undecided: unknown('s2'),
+  })
+})
+
+test('reads that arrive during a round share the next round', (t) => {
+  const c = withLeader(['LeaderNoOp', 'ReadIndex'])
+  c.submit('s1', { first: read })
+  c.tick('s1')
+  c.submit('s1', { second: read, third: read })
+  t.deepEqual(c.tick('s1'), [])
+  c.deliver(appendResponse({ matchIndex: 1, readRound: 1 }))
+  c.tick('s1')
+  c.deliver(appendResponse({ source: 's3', matchIndex: 1, readRound: 1 }))
+  t.deepEqual(resultsOf(c), { first: readOf(null) })
+  c.deliver(appendResponse({ matchIndex: 1, readRound: 2 }))
+  t.deepEqual([...c.results.keys()], ['first', 'second', 'third'])
+})
+
+test('a read waits until the leader has committed an entry from its term', (t) => {
+  const c = withLeader(['ReadIndex'])
+  c.submit('s1', { a: put('a') })
+  c.tick('s1')
+  c.submit('s1', { read })
+  t.is(c.dueMs('s1'), 180)
+  c.settle()
+  t.deepEqual(resultsOf(c), { a: executed(null), read: readOf('a') })
+})
+
+test('a transfer follows earlier proposals, and later ones are redirected to its target', (t) => {
+  const c = withLeader(['LeadershipTransfer'], oneAtATime)
+  c.submit('s1', { a: put('a'), b: put('b'), transfer: transferTo('s3'), c: put('c') })
+  c.submit('s1', { again: transferTo('s2') })
+  c.settle()
+  const redirected = rejection('TransferInProgress', 's3')
+  t.deepEqual(resultsOf(c), {
+    ...{ a: executed(null), b: executed('a'), transfer: done },
+    ...{ c: redirected, again: redirected },
+  })
+  t.is(c.leaderAt('s1'), 's3')
+})
+
+test('a transfer that times out has an unknown outcome, because it can still happen', (t) => {
+  const c = withLeader(['LeadershipTransfer'])
+  c.submit('s1', { transfer: transferTo('s3') })
+  c.tick('s1')
+  const delayed = c.network.splice(0)
+  c.runUntil(449)
+  t.deepEqual(resultsOf(c), {})
+  c.runUntil(450)
+  t.deepEqual(resultsOf(c), { transfer: unknown('s1') })
+  delayed.forEach(c.deliver)
+  c.settle()
+  t.is(c.leaderAt('s1'), 's3')
+})
+
+test('a transfer is not done if the leader merely loses its quorum', (t) => {
+  const c = withLeader(['LeadershipTransfer', 'CheckQuorum'])
+  c.isolated.add('s1')
+  c.runUntil(200)
+  c.submit('s1', { transfer: transferTo('s3') })
+  c.runUntil(450)
+  t.deepEqual(resultsOf(c), { transfer: unknown(null) })
+})
+
+test("a waiting transfer fails alone if an earlier leader's change removes its target", (t) => {
+  const c = virtualCluster(['LeadershipTransfer', 'JointConsensus'], oneAtATime)
+  const configuration = { voters: ['s1', 's2', 's3'], newVoters: ['s1', 's2'], learners: [] }
+  c.deliver(appendRequest({ entries: [{ term: 1, configuration }] }))
+  c.runUntil(150)
+  c.submit('s1', { a: put('a'), b: put('b'), transfer: transferTo('s3') })
+  c.settle()
+  const transfer = rejection('InvalidTarget', 's1')
+  t.deepEqual(resultsOf(c), { a: executed(null), b: executed('a'), transfer })
+})
+
+test('the host throws instead of retrying forever if a rule declines an accepted request', (t) => {
+  const c = withLeader([], { rules: { ClientRequest: () => none } })
+  c.submit('s1', { a: put('a') })
+  t.throws(() => c.tick('s1'), { message: /the leader ignored Batch/ })
+})
+
+const server = fc.constantFrom(...SERVERS)
+const options = fc
+  .tuple(
+    fc.constantFrom<OptionName>('JointConsensus', 'SingleServerChanges'),
+    fc.constantFrom<OptionName>('AsynchronousStorage', 'ConfigurationAppliedLate'),
+    fc.subarray<OptionName>(['CatchUp', 'LeaderNoOp', 'PreVote']),
+  )
+  .map((chosen): readonly OptionName[] => chosen.flat())
+const move = fc.record({
+  request: fc.oneof(
+    fc.constantFrom(read, put(''), put('')),
+    server.map(transferTo),
+    fc
+      .tuple(fc.subarray(SERVERS), fc.subarray(SERVERS, { maxLength: 1 }))
+      .map((both) => changeTo(...both)),
+  ),
+  isolated: fc.subarray(SERVERS, { maxLength: 2 }),
+  waitMs: fc.constantFrom(0, 0, 40, 400),
+})
+
+testProp(
+  'every request gets one result, and a rejected command never reaches a log',
+  [options, fc.array(move, { minLength: 15, maxLength: 25 })],
+  (t, chosen, moves) => {
+    const always = ['CheckQuorum', 'ReadIndex', 'LeadershipTransfer'] as const
+    const c = withLeader([...chosen, ...always], { ...oneAtATime, heartbeatMs: 100 })
+    for (const [k, { request, isolated, waitMs }] of moves.entries()) {
+      const leader = SERVERS.find((id) => c.leaderAt(id) === id) ?? 's1'
+      c.submit(leader, { [k]: request._tag === 'ClientRequest' ? put(String(k)) : request })
+      c.isolated.clear()
+      for (const id of isolated) c.isolated.add(id)
+      if (waitMs > 0) c.runUntil(c.clock.nowMs + waitMs)
+    }
+    c.isolated.clear()
+    c.runUntil(c.clock.nowMs + 1000)
+    t.is(c.results.size, moves.length)
+    const logged = SERVERS.flatMap((id) => toEntries(c.server(id).log))
+    const results = logged.map(
+      (entry) => 'value' in entry && c.results.get(entry.value ?? '')?._tag,
+    )
+    t.false(results.includes('Rejected'))
+  },
+  { numRuns: 25 },
+)

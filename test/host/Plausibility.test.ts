@@ -1,0 +1,43 @@
+import test from 'ava'
+import { findImplausibility } from '../../src/host/Host.ts'
+import type { Message } from '../../src/raft/Message.ts'
+import {
+  aFollower,
+  aLeader,
+  appendRequest,
+  appendResponse,
+  entries,
+  fromPlain,
+} from '../raft/fixtures.ts'
+
+const state = { currentTerm: 2, log: entries(1, 1, 1), commitIndex: 2 }
+
+test('a request may replace only uncommitted entries', (t) => {
+  const find = (prevLogIndex: number, term: number) =>
+    findImplausibility(
+      fromPlain(aFollower(state)),
+      appendRequest({ term, prevLogIndex, prevLogTerm: 1, entries: entries(2) }),
+    )
+  t.is(find(1, 2), 'it would replace the committed entry at index 2')
+  t.is(find(2, 2), undefined)
+  t.is(find(1, 1), undefined, 'the rules reject a stale request')
+})
+
+test('a response may acknowledge only entries that the leader has', (t) => {
+  const leader = fromPlain(aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, state))
+  const find = (m: Message) => findImplausibility(leader, m)
+  const problem = "it acknowledges index 4, but the leader's log ends at 3"
+  const installed = {
+    source: 's2',
+    dest: 's1',
+    term: 2,
+    lastIncludedIndex: 4,
+    offset: 0,
+    done: true,
+  }
+  t.is(find(appendResponse({ term: 2, matchIndex: 3 })), undefined)
+  t.is(find(appendResponse({ term: 2, matchIndex: 4 })), problem)
+  t.is(find({ type: 'InstallSnapshotResponse', ...installed }), problem)
+  t.is(find(appendResponse({ term: 3, matchIndex: 4 })), undefined)
+  t.is(find(appendResponse({ dest: 's3' })), 'it is addressed to s3')
+})

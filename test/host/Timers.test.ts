@@ -1,0 +1,96 @@
+import test from 'ava'
+import { put, read, sentIn, tagsOf, virtualCluster, withLeader } from './virtualCluster.ts'
+
+test('the random number places the election timeout in its range, and an early tick does nothing', (t) => {
+  const c = virtualCluster([])
+  t.deepEqual(['s1', 's2', 's3'].map(c.dueMs), [150, 225, 300])
+  c.clock.nowMs = 149
+  t.deepEqual(c.input('s1', { _tag: 'Tick' }), [])
+  c.clock.nowMs = 150
+  t.deepEqual(tagsOf(c.tick('s1')), ['Persist', 'Record', 'Send', 'Send'])
+  t.is(c.dueMs('s1'), 300)
+})
+
+test('heartbeats are periodic, and keep the followers from starting an election', (t) => {
+  const c = withLeader([])
+  c.runUntil(600)
+  const expected = Array.from({ length: 15 }, (_, k) => 180 + 30 * k)
+  t.deepEqual(c.timesOf('s1', 'HeartbeatTimeout'), expected)
+  t.deepEqual(['s1', 's2', 's3'].map(c.dueMs), [630, 825, 900])
+  t.is(c.server('s3').currentTerm, 1)
+})
+
+test('a server that may not campaign restarts its election timer without taking a step', (t) => {
+  const c = withLeader([])
+  c.runUntil(650)
+  t.deepEqual([c.timesOf('s4', 'ElectionTimeout'), c.dueMs('s4')], [[], 900])
+})
+
+test('a follower forgets the leader after the minimum election timeout', (t) => {
+  const c = withLeader(['CheckQuorum'])
+  c.isolated.add('s3')
+  c.runUntil(299)
+  t.is(c.leaderAt('s3'), 's1')
+  c.runUntil(300)
+  t.deepEqual([c.leaderAt('s3'), c.timesOf('s3', 'LeaderContactTimeout')], [null, [300]])
+})
+
+test('a leader steps down one maximum election timeout after a quorum last responded', (t) => {
+  const c = withLeader(['CheckQuorum', 'PreVote'])
+  c.isolated.add('s3')
+  c.runUntil(520)
+  c.isolated.add('s2')
+  c.runUntil(810)
+  t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [510 + 300])
+  t.deepEqual([c.leaderAt('s1'), c.dueMs('s1')], [null, 810 + 150])
+})
+
+const withLease = () => {
+  const c = withLeader(['LeaderNoOp', 'ReadIndex', 'CheckQuorum', 'LeaseRead'])
+  c.submit('s1', { first: read })
+  c.settle()
+  return c
+}
+
+test('a leader with a lease serves a read without a round', (t) => {
+  const c = withLease()
+  c.runUntil(150 + 134)
+  c.submit('s1', { second: read })
+  t.deepEqual(tagsOf(c.tick('s1')), ['Record', 'Reply'])
+})
+
+test('after a pause, an overdue lease expires before a waiting read', (t) => {
+  const c = withLease()
+  c.submit('s1', { second: read })
+  c.clock.nowMs += 135
+  c.history.length = 0
+  c.tick('s1')
+  t.deepEqual(
+    c.history.map(([, , event]) => event),
+    ['LeaseTimeout', 'HeartbeatTimeout', 'Read'],
+  )
+  t.false(c.results.has('second'))
+  c.settle()
+  t.is(c.results.get('second')?._tag, 'Read')
+})
+
+test('a server takes a snapshot after snapshotEvery entries, and sends it to a lagging follower', (t) => {
+  const policy = { maxEntries: 8, maxChunks: 1 }
+  const c = withLeader(['Compaction'], { snapshotEvery: 3, policy })
+  c.isolated.add('s3')
+  const indexes = ['a', 'b', 'c', 'd'].map((value) => {
+    c.submit('s1', { [value]: put(value) })
+    c.settle()
+    return c.server('s1').snapshot.lastIncludedIndex
+  })
+  t.deepEqual(indexes, [0, 0, 3, 3])
+  c.submit('s1', { e: put('e') })
+  t.deepEqual(
+    sentIn(c.tick('s1')).map(({ dest }) => dest),
+    ['s2'],
+    'the chunk is already in flight',
+  )
+  c.isolated.clear()
+  c.runUntil(210)
+  t.is(c.server('s3').machine.state, 'e')
+})
