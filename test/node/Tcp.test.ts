@@ -1,0 +1,128 @@
+import net from 'node:net'
+import { join } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import {
+  addressOf,
+  createJournal,
+  isLoopback,
+  openJournal,
+  startNode,
+  tcpTransport,
+} from '../../src/node/Node.ts'
+import { counter } from '../raft/counter.ts'
+import { appendRequest, voteRequest } from '../raft/fixtures.ts'
+import { eventually, memoryStorage, scratchDirectory } from './helpers.ts'
+import { closing, listenAnywhere, onFreePort } from './sockets.ts'
+
+const line = (value: unknown): string => `${JSON.stringify(value)}\n`
+const quiet = { machine: counter, electionTimeoutMs: 3_600_000, trace: '' }
+
+/** Starts a follower on TCP. The test plays its only peer, and collects the lines sent to that peer. */
+const startWithPeer = async (t: ExecutionContext) => {
+  const peer = await listenAnywhere()
+  const [received, warnings, accepted]: [string[], string[], net.Socket[]] = [[], [], []]
+  peer.server.on('connection', (socket) => {
+    accepted.push(
+      socket.on('error', () => undefined).on('data', (data) => received.push(String(data))),
+    )
+  })
+  t.teardown(async () => void (await peer.close()))
+  return onFreePort(async (port) => {
+    const [dest, source] = [`s1@127.0.0.1:${port}`, `s2@127.0.0.1:${peer.port}`]
+    const identity = { cluster: 'c', id: dest, initialVoters: [dest, source] }
+    const warn = (text: string) => warnings.push(text)
+    const node = await startNode({ ...quiet, id: dest, storage: memoryStorage(identity), warn })
+    t.teardown(node.stop)
+    const connect = () => net.connect(port, '127.0.0.1').on('error', () => undefined)
+    const hello = { ...identity, id: source }
+    return { node, identity, hello, ends: { source, dest }, connect, received, warnings, accepted }
+  })
+}
+
+test('addressOf parses ids of the form NAME@HOST:PORT', (t) => {
+  t.deepEqual(addressOf('s1@db.example:7001'), { name: 's1', host: 'db.example', port: 7001 })
+  t.deepEqual(addressOf('s1@[::1]:65535'), { name: 's1', host: '::1', port: 65_535 })
+  for (const id of ['s1', '@h:1', 's1@h', 's1@h:0', 's1@h:65536', 's1@::1:1'])
+    t.is(addressOf(id), undefined)
+})
+
+test('an address other than loopback needs TLS or a trusted network', (t) => {
+  t.true(['localhost', '::1', '127.1.2.3'].every(isLoopback))
+  t.false(['127.example.com', '0.0.0.0', '10.0.0.1'].some(isLoopback))
+  t.regex(tcpTransport().findIdProblem('s1@10.0.0.1:1') ?? '', /not on a loopback address/)
+  t.regex(tcpTransport().findIdProblem('s1') ?? '', /has no address/)
+  t.is(tcpTransport({ trustNetwork: true }).findIdProblem('s1@10.0.0.1:1'), undefined)
+})
+
+test('a bad line closes its connection, and the server keeps running', async (t) => {
+  const { node, hello, ends, connect, warnings } = await startWithPeer(t)
+  const vote = voteRequest(ends)
+  const afterHello = (value: unknown) => line(hello) + line(value)
+  const badCommand = appendRequest({ ...ends, entries: [{ term: 1, value: '"x"' }] })
+  for (const [data, warning] of [
+    ['GET / HTTP/1.1\r\n', /a line is not JSON in UTF-8$/],
+    [line(null), /the first line is not the identity of a server$/],
+    [Buffer.from(line({ ...hello, cluster: '\xff' }), 'latin1'), /a line is not JSON in UTF-8$/],
+    ['x'.repeat(70_000), /a line is too long$/],
+    [line({ ...hello, cluster: 'other' }), /belongs to the cluster "other"$/],
+    [line({ ...hello, initialVoters: [ends.source] }), /was created with other initial voters/],
+    [`${line(hello)}{\n`, /a line is not JSON in UTF-8$/],
+    [afterHello(null), /a message is invalid: it should be a message/],
+    [afterHello({ ...vote, term: '7' }), /a message is invalid: term should be/],
+    [afterHello(badCommand), /a message is invalid: entries\.\w+ should be/],
+    [afterHello({ ...vote, source: 's3' }), /a message is from s3 to s1@/],
+    [afterHello({ ...vote, dest: 's3' }), /a message is from s2@\S+ to s3$/],
+  ] as const) {
+    const socket = connect()
+    socket.write(Buffer.concat([Buffer.from(data), Buffer.from(line(vote))]))
+    await closing(socket)
+    t.regex(warnings.pop() ?? '', warning)
+  }
+  t.is((await node.status()).term, 0)
+})
+
+test('a server reads a message in pieces, responds after its identity, and reconnects', async (t) => {
+  const { node, identity, hello, ends, connect, received, accepted } = await startWithPeer(t)
+  const socket = connect().setNoDelay()
+  for (const piece of (line(hello) + line(voteRequest(ends))).match(/[^]{1,50}/g) ?? []) {
+    socket.write(piece)
+    await new Promise(setImmediate)
+  }
+  await eventually(() => received.join('').split('\n').length === 3)
+  const response = {
+    type: 'RequestVoteResponse',
+    source: ends.dest,
+    dest: ends.source,
+    term: 1,
+    voteGranted: true,
+  }
+  t.is(received.join(''), line(identity) + line(response))
+  accepted[0]?.destroy()
+  const second = await eventually(() => {
+    socket.write(line(voteRequest(ends)))
+    return accepted[1]
+  })
+  await Promise.all([closing(socket), closing(second), node.stop()])
+})
+
+test('a start that fails releases the lock, and so does a stop', async (t) => {
+  const taken = await listenAnywhere()
+  t.teardown(async () => void (await taken.close()))
+  const id = `s1@127.0.0.1:${taken.port}`
+  const storage = join(scratchDirectory(t), 's1')
+  createJournal(storage, { cluster: 'c', id, initialVoters: [id] })
+  await t.throwsAsync(startNode({ ...quiet, id, storage }), { code: 'EADDRINUSE' })
+  await t.throwsAsync(startNode({ ...quiet, id: 's2', storage }), { message: /belongs to s1@/ })
+  await onFreePort(async (port) => {
+    const settings = () => ({
+      ...quiet,
+      id,
+      storage,
+      transport: tcpTransport({ redirect: (address) => ({ ...address, port }) }),
+    })
+    await t.throwsAsync(startNode({ ...settings(), snapshotEvery: 0 }))
+    await (await startNode(settings())).stop()
+    await (await startNode(settings())).stop()
+  })
+  await t.notThrowsAsync(openJournal(storage).close())
+})

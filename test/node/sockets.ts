@@ -1,0 +1,30 @@
+/** Helpers for tests that use real sockets. */
+import { once } from 'node:events'
+import net from 'node:net'
+
+/** Listens on a port that the system chooses. */
+export const listenAnywhere = async () => {
+  const server = net.createServer()
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as net.AddressInfo
+  return { server, port, close: () => new Promise((done) => server.close(done)) }
+}
+
+/** Calls `listen` with a free port. Tries another one if a different process takes it first. */
+export const onFreePort = async <A>(listen: (port: number) => Promise<A>): Promise<A> => {
+  const { port, close } = await listenAnywhere()
+  await close()
+  return listen(port).catch((error: unknown) => {
+    if (!String(error).includes('EADDRINUSE')) throw error
+    return onFreePort(listen)
+  })
+}
+
+/** Resolves once a socket has closed, with or without an error. */
+export const closing = (socket: net.Socket): Promise<unknown> =>
+  new Promise((done) =>
+    socket
+      .resume()
+      .on('error', () => undefined)
+      .on('close', done),
+  )
