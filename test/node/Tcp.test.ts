@@ -54,6 +54,33 @@ test('an address other than loopback needs TLS or a trusted network', (t) => {
   t.is(tcpTransport({ trustNetwork: true }).findIdProblem('s1@10.0.0.1:1'), undefined)
 })
 
+test('a transport connects only while it is listening, and only to a valid address', async (t) => {
+  const peer = await listenAnywhere()
+  t.teardown(async () => void (await peer.close()))
+  const dialed: string[] = []
+  const listener = (id: string) => ({
+    identity: { cluster: 'c', id, initialVoters: [id] },
+    receive: () => undefined,
+    warn: t.fail,
+  })
+  const transport = tcpTransport({
+    redirect: (address) => {
+      if (address.name === 's1') return { ...address, port: 0 }
+      dialed.push(address.name)
+      return { ...address, port: peer.port }
+    },
+  })
+  const send = (dest: string) => transport.send(voteRequest({ dest }))
+  await t.throwsAsync(transport.listen(listener('s1')), { message: /has no address/ })
+  send('early@127.0.0.1:1')
+  await transport.listen(listener('s1@127.0.0.1:1'))
+  peer.server.on('connection', (socket) => socket.destroy())
+  ;['s2', 'remote@10.0.0.1:1', 'valid@127.0.0.1:1', 'valid@127.0.0.1:1'].forEach(send)
+  await transport.close()
+  send('late@127.0.0.1:1')
+  t.deepEqual(dialed, ['valid'])
+})
+
 test('a bad line closes its connection, and the server keeps running', async (t) => {
   const { node, hello, ends, connect, warnings } = await startWithPeer(t)
   const vote = voteRequest(ends)

@@ -183,6 +183,20 @@ test('a server drops an impossible message, and warns about it once', async (t) 
   t.like(await node.status(), { term: 1, state: 1 })
 })
 
+test('a server that is stopped during a Persist does not send its response', async (t) => {
+  const writes: (() => void)[] = []
+  const append = () => new Promise<void>((done) => writes.push(done))
+  const storage = { ...storageOf('s1', THREE), append }
+  const { node, receive, sent } = await startFollower(t, { storage })
+  receive(voteRequest())
+  receive(voteRequest())
+  const complete = await eventually(() => writes[0])
+  await node.stop()
+  complete()
+  await new Promise(setImmediate)
+  t.deepEqual(sent, [])
+})
+
 const failure = new Error('failure')
 
 test('a failed log write stops the server, and closes the storage', async (t) => {

@@ -51,9 +51,9 @@ test('a leader sends each follower one request for a batch', (t) => {
   )
 })
 
-test('a follower ignores a batch of commands', (t) => {
-  const outcome = on(aFollower(), { _tag: 'Batch', events: [request('a')] })
-  t.deepEqual(outcome, { server: aFollower(), effects: [], labels: [] })
+test('a follower ignores a batch of commands, and a read', (t) => {
+  for (const event of [{ _tag: 'Batch', events: [request('a')] }, { _tag: 'Read' }] as const)
+    t.deepEqual(on(aFollower(), event), { server: aFollower(), effects: [], labels: [] })
 })
 
 test('a server handles a message from an unknown id only if the membership can change', (t) => {
