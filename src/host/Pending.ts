@@ -7,6 +7,7 @@ import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import { isOtherVoter } from '../raft/LeaderElection.ts'
 import { lastTerm, termAt } from '../raft/Log.ts'
+import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Index, Server, ServerId, Term } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
 import type { HostStep } from './HostStep.ts'
@@ -94,13 +95,14 @@ const findRejection = <Id>(
   if (!isSupported(constants, request)) return 'OptionDisabled'
   if (request._tag === 'ChangeMembership' && !isValid(request.target)) return 'InvalidTarget'
   if (server.role._tag !== 'Leader') return 'NotLeader'
-  if (request._tag === 'Read')
-    return lastTerm(server.log) === server.currentTerm ? null : 'NoEntryInTerm'
+  const hasEntryInTerm = lastTerm(server.log) === server.currentTerm
+  if (request._tag === 'Read') return hasEntryInTerm ? null : 'NoEntryInTerm'
   if (transfer !== null) return 'TransferInProgress'
-  if (request._tag === 'ChangeMembership') return change === null ? null : 'ChangeInProgress'
-  if (request._tag !== 'TransferLeadership') return null
+  if (request._tag !== 'ChangeMembership' && request._tag !== 'TransferLeadership') return null
   if (change !== null) return 'ChangeInProgress'
-  return isOtherVoter(constants, server, request.to) ? null : 'InvalidTarget'
+  if (request._tag === 'TransferLeadership')
+    return isOtherVoter(constants, server, request.to) ? null : 'InvalidTarget'
+  return hasEntryInTerm || mayChange(constants, server) !== null ? null : 'NoEntryInTerm'
 }
 
 /** Queues each new request, or rejects it with `leader` as the hint. */
@@ -136,11 +138,14 @@ export const admit = <Id>(
 /** An event that serves pending requests. */
 export interface RequestEvent<Id> {
   readonly event: Event
-  /** Returns the pending requests once the core has accepted the event. */
+  /** Returns the pending requests once the core has handled the event. */
   readonly accept: () => Pending<Id>
 }
 
-/** Returns the event that the leader should handle next for its pending requests, if any. */
+/**
+ * Returns the event that the leader should handle next for its pending requests, if any. The event is
+ * always one that the core accepts in this state.
+ */
 export const nextRequestEvent = <Id>(
   settings: HostSettings,
   server: Server,
@@ -232,20 +237,32 @@ const completeChange = <Id>(pending: Pending<Id>, context: CompletionContext): C
     : { pending: { ...pending, change }, replies: [] }
 }
 
-const completeTransfer = <Id>(
-  pending: Pending<Id>,
-  { before, after }: HostStep,
-): Completion<Id> => {
+/** Returns the result of a transfer that a step ended, or null if it is waiting or in progress. */
+const transferResult = (
+  to: ServerId,
+  { settings, step: { before, after }, leader }: CompletionContext,
+): HostResult | null => {
   const hasStarted = before.role._tag === 'Leader' && before.role.transferTarget !== null
-  const isOver = after.role._tag !== 'Leader' || after.role.transferTarget === null
-  if (pending.transfer === null || !hasStarted || !isOver) return { pending, replies: [] }
-  const result: HostResult =
-    after.role._tag === 'Leader' ? rejected('TransferTimedOut', after.id) : { _tag: 'Done' }
-  return { pending: { ...pending, transfer: null }, replies: [reply(pending.transfer.id, result)] }
+  if (after.role._tag === 'Leader' && after.role.transferTarget !== null) return null
+  // After a timeout, a TimeoutNow request that is still in flight can complete the transfer.
+  if (hasStarted)
+    return after.currentTerm > before.currentTerm
+      ? { _tag: 'Done' }
+      : { _tag: 'OutcomeUnknown', leader }
+  // A change that an earlier leader started can remove the target while the transfer waits.
+  return isOtherVoter(settings.constants, after, to) ? null : rejected('InvalidTarget', leader)
+}
+
+const completeTransfer = <Id>(pending: Pending<Id>, context: CompletionContext): Completion<Id> => {
+  const { transfer } = pending
+  const result = transfer && transferResult(transfer.to, context)
+  return transfer === null || result === null
+    ? { pending, replies: [] }
+    : { pending: { ...pending, transfer: null }, replies: [reply(transfer.id, result)] }
 }
 
 /** Fails every pending request. Those that are in the log may still take effect. */
-export const abandon = <Id>(pending: Pending<Id>, leader: ServerId | null): Completion<Id> => {
+const abandon = <Id>(pending: Pending<Id>, leader: ServerId | null): Completion<Id> => {
   const { proposals, batches, reads, nextReads, change, transfer } = pending
   const unknown = [...batches.flatMap(({ ids }) => ids), ...(change === null ? [] : [change.id])]
   const unserved = [...proposals, ...(transfer === null ? [] : [transfer])].map(({ id }) => id)
@@ -269,7 +286,7 @@ export const complete = <Id>(pending: Pending<Id>, context: CompletionContext): 
     (rest) => completeProposals(rest, applied, leader),
     (rest) => completeReads(rest, step),
     (rest) => completeChange(rest, context),
-    (rest) => completeTransfer(rest, step),
+    (rest) => completeTransfer(rest, context),
     (rest) =>
       step.after.role._tag === 'Leader' ? { pending: rest, replies: [] } : abandon(rest, leader),
   ]

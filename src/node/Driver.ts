@@ -10,6 +10,7 @@ import {
   type HostSettings,
   type Moment,
   nextTickMs,
+  type ResultOf,
   type Submission,
 } from '../host/Host.ts'
 import type { DiskChange } from '../raft/Effect.ts'
@@ -48,8 +49,11 @@ export interface Driver {
 
 /** Messages are dropped while this many inputs are waiting, which happens if the disk stalls. */
 const MAX_INBOX = 4096
-/** The number of consecutive ticks after which the driver lets other I/O run. */
-const MAX_TICKS = 64
+/**
+ * The time after which the driver stops ticking and lets I/O run. After a slow task, such as a snapshot,
+ * the server must read its messages before it concludes that its peers are silent.
+ */
+const MAX_TICKING_MS = 5
 
 export const currentMoment = (): Moment => ({ nowMs: performance.now(), random: Math.random() })
 
@@ -137,8 +141,11 @@ const drain = async (driver: Driver): Promise<void> => {
   for (const input of inbox.splice(0)) await handle(driver, input)
   if (submissions.length > 0)
     await handle(driver, { _tag: 'Submit', submissions: submissions.splice(0) })
-  const isDue = (): boolean => nextTickMs(settings, driver.host) <= performance.now()
-  for (let ticks = 0; ticks < MAX_TICKS && isDue(); ticks++) await handle(driver, { _tag: 'Tick' })
+  const untilMs = performance.now() + MAX_TICKING_MS
+  while (!hasStopped(driver) && nextTickMs(settings, driver.host) <= performance.now()) {
+    await handle(driver, { _tag: 'Tick' })
+    if (performance.now() > untilMs) break
+  }
   driver.isBusy = false
   if (driver.isStopped) return
   const dueMs =
@@ -161,10 +168,15 @@ export const deliver = (driver: Driver, input: HostInput<Resolver>): void => {
 }
 
 /** Queues a request, and resolves to its result. */
-export const submit = (driver: Driver, request: HostRequest): Promise<HostResult> =>
+export const submit = <Request extends HostRequest>(
+  driver: Driver,
+  request: Request,
+): Promise<ResultOf<Request>> =>
   new Promise((resolve) => {
     if (driver.isStopped) return resolve({ _tag: 'Rejected', reason: 'NotLeader', leader: null })
-    driver.waiting.add(resolve)
-    driver.submissions.push({ id: resolve, request })
+    // The host holds all requests in one collection, so its types cannot link a result to its request.
+    const id = resolve as Resolver
+    driver.waiting.add(id)
+    driver.submissions.push({ id, request })
     wake(driver)
   })
