@@ -33,7 +33,7 @@ const VALUES: Readonly<Record<string, string>> = {
  * `updated` is only a faster spread.
  */
 const CALLS = {
-  updated: ([s = '', changes = '']: readonly string[]) => `{ ...${s}, ${changes.slice(1)}`,
+  updated: ([s = '', changes = '']: readonly string[]) => `({ ...${s}, ${changes.slice(1)})`,
   isVoter: () => 'true',
   membersOf: () => 'constants.servers',
   withMembers: () => 'constants',
