@@ -10,7 +10,7 @@ import fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
-import { tryLock } from 'fs-native-extensions'
+import { tryLock, unlock } from 'fs-native-extensions'
 import * as t from 'io-ts'
 import { serverIdCodec } from '../raft/Codecs.ts'
 import { serverSet } from '../raft/Configuration.ts'
@@ -40,7 +40,7 @@ const syncDirectory = (directory: string): void => {
 }
 
 /**
- * Locks a data directory until the returned descriptor is closed or the process ends. The lock is on a
+ * Locks a data directory until `releaseLock` is called or the process ends. The lock is on a
  * separate file, because the journal itself is replaced after each snapshot.
  */
 const lock = (directory: string): number => {
@@ -50,6 +50,12 @@ const lock = (directory: string): number => {
   throw new Error(
     `${directory} is in use by a running server. Stop that server, or give each server its own directory.`,
   )
+}
+
+/** Releases a lock. Closing is not enough, because a process that is being spawned shares the file. */
+const releaseLock = (fd: number): void => {
+  unlock(fd)
+  fs.closeSync(fd)
 }
 
 /** Atomically replaces the journal with a first record. Returns the new file, open for appending. */
@@ -100,7 +106,7 @@ export const createJournal = (directory: string, identity: ServerIdentity): void
     for (let child = absolute; child !== dirname(firstCreated); child = dirname(child))
       syncDirectory(dirname(child))
   } finally {
-    fs.closeSync(lockFd)
+    releaseLock(lockFd)
   }
 }
 
@@ -199,7 +205,7 @@ const openLocked = (path: string, lockFd: number): StableStorage => {
       }),
     close: () => {
       journal.error ??= new Error(`${path} is closed`)
-      return (closed ??= release(journal.fd).then(() => fs.closeSync(lockFd)))
+      return (closed ??= release(journal.fd).then(() => releaseLock(lockFd)))
     },
   }
 }
@@ -222,7 +228,7 @@ export const openJournal = (directory: string): StableStorage => {
   try {
     return openLocked(path, lockFd)
   } catch (error) {
-    fs.closeSync(lockFd)
+    releaseLock(lockFd)
     throw error
   }
 }

@@ -2,4 +2,5 @@
 declare module 'fs-native-extensions' {
   /** Takes an exclusive lock on an open file. Returns false if the file is already locked. */
   export const tryLock: (fd: number) => boolean
+  export const unlock: (fd: number) => void
 }

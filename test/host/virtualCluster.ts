@@ -87,8 +87,11 @@ export const virtualCluster = (
     assert.fail('the servers exchange messages forever')
   }
   const runUntil = (endMs: number): void => {
-    for (settle(); clock.nowMs < endMs; settle())
+    settle()
+    while (clock.nowMs < endMs) {
       clock.nowMs = Math.min(endMs, ...SERVERS.map(dueMs))
+      settle()
+    }
   }
   /** Submits requests together. Each key is the id of its request. */
   const submit = (id: ServerId, requests: Readonly<Record<string, HostRequest>>): Effects => {

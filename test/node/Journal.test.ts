@@ -179,6 +179,18 @@ test("another process's lock holds until that process is killed", async (t) => {
   t.deepEqual(await recovered(directory), RECORDS.flat())
 })
 
+test('closing releases the lock even if a child process shares the lock file', async (t) => {
+  const { directory } = await filledJournal(t)
+  const spy = mock.method(fs, 'openSync')
+  const journal = openJournal(directory)
+  const lock = spy.mock.calls.find((call) => call.arguments[0] === join(directory, 'lock'))?.result
+  t.not(lock, undefined)
+  const child = spawn('cat', { stdio: ['pipe', 'ignore', 'ignore', lock] })
+  t.teardown(() => void child.kill())
+  await journal.close()
+  t.deepEqual(await recovered(directory), RECORDS.flat())
+})
+
 test('a write resolves only after a sync that started after it', async (t) => {
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
