@@ -147,11 +147,14 @@ export const nodeOf = <S extends Json, C extends Json, R extends Json>(
       const result = await submit(driver, { _tag: 'RegisterClient' })
       return result._tag === 'Registered' ? E.right(result.clientId) : E.left(result)
     },
-    changeMembership: ({ voters, learners = [] }) => {
+    changeMembership: async ({ voters, learners = [] }) => {
       const problem = [...voters, ...learners].map(findIdProblem).find((each) => each !== undefined)
-      return problem === undefined
-        ? submit(driver, { _tag: 'ChangeMembership', target: { voters, learners } }).then(done)
-        : invalid(problem)
+      if (problem !== undefined) return invalid(problem)
+      // Confirm leadership first, because a change to the current membership appends no entry.
+      const confirmed = await submit(driver, { _tag: 'Read' })
+      return confirmed._tag === 'Read'
+        ? done(await submit(driver, { _tag: 'ChangeMembership', target: { voters, learners } }))
+        : E.left(confirmed)
     },
     transferLeadership: (to) => submit(driver, { _tag: 'TransferLeadership', to }).then(done),
     status: () => {
