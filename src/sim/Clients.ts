@@ -1,22 +1,34 @@
 /**
  * Simulated clients of the replicated key-value store (§8, dissertation §6). Each client opens a
  * session if sessions are enabled, then sends one request at a time to the server that it believes
- * is the leader. It follows redirects, and after a timeout it retries on a random server with the
- * same sequence number. Completed and abandoned operations are recorded in the history.
+ * is the leader. After a rejection, it follows the leader hint. After a timeout, it retries on a
+ * random server with the same sequence number.
+ * Completed and abandoned operations are recorded in the history.
  */
+import type { HostRequest, HostResult } from '../host/Requests.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import type { Json } from '../raft/StateMachine.ts'
 import type { Index, ServerId } from '../raft/Server.ts'
-import type { ClientRequest, ClientReply } from './PendingRequests.ts'
 import { US_PER_MS } from './Rng.ts'
-import type { StoreCommand, ClientOperation } from './History.ts'
+import { type ClientOperation, formatStoreCommand, type StoreCommand } from './History.ts'
 import type { SimulatedWorld } from './World.ts'
+
+/** A message from a client to a server. */
+export interface ClientRequest {
+  readonly client: number
+  /** Numbers the client's requests. A retry has the same ID as the original request. */
+  readonly requestId: number
+  /** Numbers the client's attempts, counting both new requests and retries. */
+  readonly attempt: number
+  readonly body: HostRequest
+}
 
 /** An event that a client handles. */
 export type ClientEvent =
   /** The client's think time is over, so it starts its next request. */
   | { readonly _tag: 'ClientTurn'; readonly client: number }
   | { readonly _tag: 'ClientTimeout'; readonly client: number; readonly attempt: number }
-  | { readonly _tag: 'ClientReply'; readonly request: ClientRequest; readonly reply: ClientReply }
+  | { readonly _tag: 'ClientReply'; readonly request: ClientRequest; readonly reply: HostResult }
 
 /** The mutable state of one client. */
 export interface SimulatedClient {
@@ -32,7 +44,7 @@ export interface SimulatedClient {
   attempt: number
   /** The request that awaits a reply. Its command is null if the request opens a session. */
   pending: {
-    readonly body: ClientRequest['body']
+    readonly body: HostRequest
     readonly command: StoreCommand | null
     readonly invoke: number
   } | null
@@ -70,13 +82,14 @@ const randomCommand = (
  * Returns true if the request is safe to retry. A write without a session is not, because it could
  * execute twice.
  */
-const isRetryable = ({ body }: NonNullable<SimulatedClient['pending']>): boolean =>
-  body._tag !== 'Execute' || body.session !== null || body.command.operation === 'get'
+const isRetryable = ({ body, command }: NonNullable<SimulatedClient['pending']>): boolean =>
+  body._tag !== 'ClientRequest' || command?.operation === 'get'
 
 const send = (
   world: SimulatedWorld,
   client: SimulatedClient,
   pending: NonNullable<SimulatedClient['pending']>,
+  departureUs = world.nowUs,
 ): void => {
   const { queue, config, rng } = world
   client.attempt += 1
@@ -89,12 +102,12 @@ const send = (
   const copies = isRetryable(pending) && rng.happens(config.duplicate) ? 2 : 1
   for (let k = 0; k < copies; k += 1)
     if (!rng.happens(config.loss))
-      queue.add(world.nowUs + rng.durationUs(config.delay), {
+      queue.add(departureUs + rng.durationUs(config.delay), {
         _tag: 'ClientArrival',
         request,
         dest: client.server,
       })
-  const timeUs = world.nowUs + config.clientTimeout * US_PER_MS
+  const timeUs = departureUs + config.clientTimeout * US_PER_MS
   queue.add(timeUs, { _tag: 'ClientTimeout', client: client.id, attempt: client.attempt })
 }
 
@@ -102,19 +115,19 @@ const requestBodyFor = (
   { constants }: SimulatedWorld,
   client: SimulatedClient,
   command: StoreCommand,
-): ClientRequest['body'] => {
+): HostRequest => {
   const { ClientSessions, ReadIndex } = constants.options
-  if (command.operation === 'get' && ReadIndex) return { _tag: 'Read', command }
-  if (!ClientSessions || client.session === null) return { _tag: 'Execute', command, session: null }
+  if (command.operation === 'get' && ReadIndex) return { _tag: 'Read' }
+  const value = formatStoreCommand(command)
+  if (!ClientSessions || client.session === null) return { _tag: 'ClientRequest', value }
   client.sequenceNum += 1
-  const { session: clientId, sequenceNum } = client
-  return { _tag: 'Execute', command, session: { clientId, sequenceNum } }
+  return { _tag: 'SessionRequest', clientId: client.session, sequenceNum: client.sequenceNum, value }
 }
 
 const startRequest = (world: SimulatedWorld, client: SimulatedClient): void => {
   client.requestId += 1
   if (world.constants.options.ClientSessions && client.session === null)
-    client.pending = { body: { _tag: 'Register' }, command: null, invoke: world.nowUs }
+    client.pending = { body: { _tag: 'RegisterClient' }, command: null, invoke: world.nowUs }
   else {
     const command = randomCommand(world, client)
     client.pending = { body: requestBodyFor(world, client, command), command, invoke: world.nowUs }
@@ -143,10 +156,15 @@ const recordOutcome = (world: SimulatedWorld, client: SimulatedClient, outcome: 
 
 const resultOf = (response: Json): string | null => (typeof response === 'string' ? response : null)
 
-const handleTimeout = (world: SimulatedWorld, client: SimulatedClient): void => {
+/** Handles an attempt that may still take effect. `leader` is a hint, if the client has one. */
+const handleUnknownOutcome = (
+  world: SimulatedWorld,
+  client: SimulatedClient,
+  leader: ServerId | null,
+): void => {
   const { pending } = client
   if (pending === null) return
-  client.server = randomServer(world)
+  client.server = leader ?? randomServer(world)
   if (isRetryable(pending)) send(world, client, pending)
   else {
     recordOutcome(world, client, { return: null })
@@ -154,26 +172,36 @@ const handleTimeout = (world: SimulatedWorld, client: SimulatedClient): void => 
   }
 }
 
+/** Retries a rejected request. Waits first, unless the hint names another server. */
 const redirect = (
   world: SimulatedWorld,
   client: SimulatedClient,
   leader: ServerId | null,
 ): void => {
-  // Without a leader hint, wait for the request to time out, which leaves time for an election.
-  if (leader === null || client.pending === null) return
-  client.server = leader
-  send(world, client, client.pending)
+  if (client.pending === null) return
+  const isElsewhere = leader !== null && leader !== client.server
+  const waitUs = isElsewhere ? 0 : world.rng.durationUs(world.config.think)
+  client.server = leader ?? randomServer(world)
+  send(world, client, client.pending, world.nowUs + waitUs)
+}
+
+const finish = (world: SimulatedWorld, client: SimulatedClient, response: Json): void => {
+  recordOutcome(world, client, { return: world.nowUs, result: resultOf(response) })
+  scheduleNextRequest(world, client)
 }
 
 const handleReply = (
   world: SimulatedWorld,
   client: SimulatedClient,
   request: ClientRequest,
-  reply: ClientReply,
+  reply: HostResult,
 ): void => {
   if (client.pending === null || request.requestId !== client.requestId) return
   switch (reply._tag) {
-    case 'NotLeader':
+    case 'OutcomeUnknown':
+      if (request.attempt === client.attempt) handleUnknownOutcome(world, client, reply.leader)
+      return
+    case 'Rejected':
       if (request.attempt === client.attempt) redirect(world, client, reply.leader)
       return
     case 'Registered':
@@ -182,9 +210,15 @@ const handleReply = (
       startRequest(world, client)
       return
     case 'Executed':
-      recordOutcome(world, client, { return: world.nowUs, result: resultOf(reply.response) })
-      scheduleNextRequest(world, client)
+      finish(world, client, reply.response)
       return
+    case 'Read': {
+      const query = formatStoreCommand(client.pending.command ?? invariantViolated('no query'))
+      finish(world, client, world.constants.machine.apply(reply.machine.state, query).response)
+      return
+    }
+    case 'Done':
+      return invariantViolated("a client got the reply to an administrator's request")
     case 'UnknownSession':
       // The session expired, so the client cannot tell whether an earlier attempt was executed.
       client.session = null
@@ -207,7 +241,7 @@ export const handleClientEvent = (world: SimulatedWorld, event: ClientEvent): vo
   if (client === undefined) return
   if (event._tag === 'ClientTurn') startRequest(world, client)
   else if (event._tag === 'ClientReply') handleReply(world, client, event.request, event.reply)
-  else if (event.attempt === client.attempt) handleTimeout(world, client)
+  else if (event.attempt === client.attempt) handleUnknownOutcome(world, client, null)
 }
 
 /** Returns `count` clients, numbered from 1, that start by contacting the first given server. */
@@ -237,11 +271,9 @@ export const stopClients = (world: SimulatedWorld): void => {
   for (const client of world.clients) recordOutcome(world, client, { return: null })
 }
 
-/** Returns a function that sends a reply to a client. The network may delay or drop the reply. */
-export const replySender =
-  (world: SimulatedWorld) =>
-  (request: ClientRequest, reply: ClientReply): void => {
-    const { queue, config, rng } = world
-    if (!rng.happens(config.loss))
-      queue.add(world.nowUs + rng.durationUs(config.delay), { _tag: 'ClientReply', request, reply })
-  }
+/** Sends a reply to a client. The network may delay or drop the reply. */
+export const sendReply = (world: SimulatedWorld, request: ClientRequest, reply: HostResult): void => {
+  const { queue, config, rng } = world
+  if (!rng.happens(config.loss))
+    queue.add(world.nowUs + rng.durationUs(config.delay), { _tag: 'ClientReply', request, reply })
+}

@@ -2,6 +2,7 @@
  * The parameters of a simulation. All durations are in milliseconds of virtual time. The field
  * names are part of the output of `simulate --json`.
  */
+import type { HostSettings, RangeMs } from '../host/HostSettings.ts'
 import {
   type Constants,
   constantsOf as clusterOf,
@@ -16,12 +17,6 @@ import type { Policy } from '../raft/Policy.ts'
 
 type Milliseconds = number
 
-/** A range of durations, including both ends. */
-export interface RangeMs {
-  readonly least: Milliseconds
-  readonly most: Milliseconds
-}
-
 export interface SimulationConfig {
   /** The total number of servers, including those that may join later. */
   readonly servers: number
@@ -33,6 +28,10 @@ export interface SimulationConfig {
   readonly seed: number
   readonly options: Options
   readonly policy: Policy
+  /** The maximum number of client requests that a leader appends in one step. */
+  readonly maxBatchSize: number
+  /** The maximum number of uncommitted batches. Further requests wait, and form the next batch. */
+  readonly maxBatchesInFlight: number
   /** The probability that a message is dropped. */
   readonly loss: number
   /** The probability that a message is duplicated. */
@@ -88,6 +87,9 @@ export const defaultConfig: SimulationConfig = {
   seed: 1,
   options: optionsNamed([]),
   policy: { maxEntries: 16, maxChunks: 1 },
+  maxBatchSize: 4,
+  // A high limit lets a deposed leader build a long log that conflicts with its successor's.
+  maxBatchesInFlight: 64,
   loss: 0.01,
   duplicate: 0.01,
   crash: 0.001,
@@ -125,3 +127,16 @@ export const constantsOf = (config: SimulationConfig): Constants => {
   const machine = clients > 0 ? keyValueStore : register
   return { ...clusterOf(ids, { initialVoters, machine, maxSessions }), options }
 }
+
+/** Returns the settings of every host in a simulation. */
+export const hostSettingsOf = (config: SimulationConfig): HostSettings => ({
+  constants: constantsOf(config),
+  electionTimeoutMs: config.electionTimeout,
+  heartbeatMs: config.heartbeat,
+  // Simulated clocks do not drift, so a lease can last the whole minimum election timeout.
+  leaseMs: config.electionTimeout.least,
+  snapshotEvery: config.snapshotEvery,
+  maxBatchSize: config.maxBatchSize,
+  maxBatchesInFlight: config.maxBatchesInFlight,
+  policy: config.policy,
+})

@@ -3,11 +3,12 @@
  * Like the paper's experiment, this is a worst case. The last heartbeat reaches all followers at
  * the same time, and two of the four followers cannot win because their logs are shorter.
  */
-import { emptyDisk, recover } from '../raft/Disk.ts'
+import type { RangeMs } from '../host/HostSettings.ts'
+import { emptyDisk } from '../raft/Disk.ts'
 import { fromEntries } from '../raft/Log.ts'
 import { namesOf } from '../trace/RaftTrace.ts'
-import { startTimers } from './Clock.ts'
-import { type SimulationConfig, defaultConfig, type RangeMs } from './Config.ts'
+import { type SimulationConfig, defaultConfig } from './Config.ts'
+import { boot } from './Machine.ts'
 import { US_PER_MS } from './Rng.ts'
 import { run } from './Simulation.ts'
 import { newWorld, type SimulatedWorld } from './World.ts'
@@ -22,13 +23,11 @@ const reliable = { loss: 0, duplicate: 0, crash: 0, requests: 0, steps: Number.M
 
 /** Returns a cluster in term 1 whose first server, the former leader, is down. */
 const leaderlessCluster = (config: SimulationConfig): SimulatedWorld => {
-  const world = newWorld(config, {}, () => undefined)
+  const world = newWorld(config)
   world.nodes.forEach((node, k) => {
     const entries = ['x', 'y'].slice(0, k < 3 ? 2 : 1).map((value) => ({ term: 1, value }))
     node.disk = { ...emptyDisk(world.constants), currentTerm: 1, log: fromEntries(entries) }
-    node.server = recover(world.constants, node.id, node.disk)
-    node.up = k > 0
-    if (node.up) startTimers(world, node)
+    if (k > 0) boot(world, node)
   })
   return world
 }

@@ -1,12 +1,14 @@
 /** A stateful random number generator, which makes all of a run's random choices from one seed. */
-import type { RangeMs } from './Config.ts'
-import { chance, draw, type RngState, seeded } from './Random.ts'
+import type { RangeMs } from '../host/HostSettings.ts'
+import { chance, draw, draw32, type RngState, seeded } from './Random.ts'
 
 export interface Rng {
   /** Returns true with the given probability. */
   readonly happens: (probability: number) => boolean
   /** Returns a uniform integer from 0 to bound - 1, where 1 <= bound <= 2^32. */
   readonly below: (bound: number) => number
+  /** Returns a uniform number in [0, 1). */
+  readonly fraction: () => number
   /** Returns a uniform duration in microseconds, from a range that is given in milliseconds. */
   readonly durationUs: (span: RangeMs) => number
   /** Returns a random element, or undefined if there are no choices. */
@@ -28,6 +30,7 @@ export const newRng = (seed: number): Rng => {
     // Probability 0 draws no random number, so a disabled fault does not affect the run.
     happens: (probability) => probability > 0 && advance(chance(state, probability)),
     below,
+    fraction: () => advance(draw32(state)) / 2 ** 32,
     durationUs: ({ least, most }) => least * US_PER_MS + below((most - least) * US_PER_MS + 1),
     oneOf: (choices) => (choices.length === 0 ? undefined : choices[below(choices.length)]),
   }

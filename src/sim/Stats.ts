@@ -1,8 +1,8 @@
 /** Statistics of a simulated run. The field names are part of the output of `simulate --json`. */
+import type { HostStep } from '../host/HostStep.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import { isConfigurationEntry, slice } from '../raft/Log.ts'
 import type { Server } from '../raft/Server.ts'
-import type { Outcome } from '../raft/step.ts'
 
 export interface SimulationStats {
   readonly steps: number
@@ -121,12 +121,8 @@ const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void
   stats.committed = commitIndex
 }
 
-/** Updates the statistics with one step. `before` is the server's state before the step. */
-export const countStep = (
-  stats: MutableStats,
-  before: Server,
-  { server, labels }: Outcome,
-): void => {
+/** Updates the statistics with one step. */
+export const countStep = (stats: MutableStats, { before, after: server, labels }: HostStep): void => {
   stats.steps += 1
   stats.terms = Math.max(stats.terms, server.currentTerm)
   countCommitted(stats, server)

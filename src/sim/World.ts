@@ -1,89 +1,67 @@
 /** The mutable state of one simulation: servers, clients, pending events, and the virtual clock. */
-import { emptyDisk, initialServer } from '../raft/Disk.ts'
-import { invariantViolated } from '../raft/Invariant.ts'
-import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
+import type { HostSettings } from '../host/HostSettings.ts'
+import { type Host, type HostEffect, type HostInput, startHost } from '../host/HostState.ts'
+import type { HostRequest } from '../host/Requests.ts'
 import type { Rules } from '../raft/Actions.ts'
-import type { Constants, Disk, Server, ServerId, Term } from '../raft/Server.ts'
-import type { TargetMembership } from './Administration.ts'
+import { emptyDisk } from '../raft/Disk.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Constants, Disk, Server, ServerId } from '../raft/Server.ts'
+import { type ClientEvent, type ClientRequest, newClients, type SimulatedClient } from './Clients.ts'
+import { hostSettingsOf, type SimulationConfig } from './Config.ts'
 import { type EventQueue, newEventQueue } from './EventQueue.ts'
-import type { Rounds } from './CatchUp.ts'
-import { type SimulatedClient, type ClientEvent, newClients } from './Clients.ts'
-import { type SimulationConfig, constantsOf } from './Config.ts'
-import { type ClientRequest, type PendingRequests, noPendingRequests } from './PendingRequests.ts'
-import { type Rng, newRng } from './Rng.ts'
 import type { ClientOperation } from './History.ts'
+import { newRng, type Rng } from './Rng.ts'
 import { emptyStats, type MutableStats } from './Stats.ts'
 
-/**
- * A scheduled check of whether a timer has expired. `incarnation` is the server's crash count when
- * the check was scheduled, so that checks from before a crash can be ignored.
- */
-export type Timer =
-  | {
-      readonly _tag: 'ElectionTimer' | 'LeaderContactTimer'
-      readonly id: ServerId
-      readonly incarnation: number
-    }
-  | {
-      readonly _tag: 'HeartbeatTimer' | 'QuorumContactTimer' | 'TransferTimer' | 'LeaseTimer'
-      readonly id: ServerId
-      readonly incarnation: number
-      /** The term in which the leader started the timer. */
-      readonly term: Term
-    }
+/** The id under which a request is submitted to a host. */
+export interface SimulatedRequest {
+  readonly request: HostRequest
+  /** The client's message, or null if the request did not come over the network. */
+  readonly sender: ClientRequest | null
+}
 
 /** An event in the simulator's queue. */
 export type SimulationEvent =
-  | Timer
   | ClientEvent
-  | {
-      readonly _tag: 'ClientArrival'
-      readonly request: ClientRequest
-      readonly dest: ServerId
-    }
+  | { readonly _tag: 'ClientArrival'; readonly request: ClientRequest; readonly dest: ServerId }
   | { readonly _tag: 'Arrival'; readonly message: Message }
   | { readonly _tag: 'Request' | 'Read' | 'Transfer' | 'Change' }
-  | { readonly _tag: 'Restart'; readonly id: ServerId }
+  /** The administrator tries a request again. */
+  | { readonly _tag: 'Retry'; readonly request: HostRequest }
+  | { readonly _tag: 'Tick' | 'Restart'; readonly id: ServerId }
   /** A background log write has completed. Ignored if the server crashed after starting it. */
   | { readonly _tag: 'Written'; readonly id: ServerId; readonly incarnation: number }
   | { readonly _tag: 'Heal' }
 
-/** One simulated machine: a Raft server, its disk, and the state that its host keeps. */
+/** One simulated machine: a host and its disk. */
 export interface SimulatedServer {
   readonly id: ServerId
-  server: Server
+  host: Host<SimulatedRequest>
   disk: Disk
   up: boolean
   /** The number of times that the server has crashed. */
   incarnation: number
-  electionDeadlineUs: number
-  /** The time at which a minimum election timeout will have passed without leader contact. */
-  leaderContactDeadlineUs: number
-  /** True if a check of the leader contact deadline is scheduled. */
-  leaderContactCheckPending: boolean
-  /** On a leader, the time of each peer's latest response, initially the election or join time. */
-  readonly lastResponseUs: Map<ServerId, number>
-  transferDeadlineUs: number
-  /**
-   * The time at which the lease timer expires. The timer restarts with each read round, before a
-   * quorum confirms the round.
-   */
-  leaseDeadlineUs: number
+  /** The time of the host's next tick, or Infinity if none is scheduled. */
+  tickAtUs: number
   /** The time at which the most recently started background write completes. */
   lastWriteEndUs: number
-  /** On a follower, the accepted request whose entries are not yet acknowledged as durable. */
-  unacknowledged: AppendEntriesRequest | null
-  pending: PendingRequests
-  /** On a leader, each learner's latest catch-up round. */
-  rounds: Rounds
   /** The side of the current partition, 0 or 1, that the server is on. */
   side: number
+}
+
+/** One input to a host, with the server's state before it and the effects that were performed. */
+export interface HandledInput {
+  readonly server: Server
+  readonly input: HostInput<SimulatedRequest>
+  readonly effects: readonly HostEffect<SimulatedRequest>[]
+  readonly crashed: boolean
 }
 
 export interface SimulatedWorld {
   readonly config: SimulationConfig
   readonly constants: Constants
-  readonly rules: Rules
+  readonly settings: HostSettings
   readonly nodes: readonly SimulatedServer[]
   readonly byId: ReadonlyMap<ServerId, SimulatedServer>
   readonly queue: EventQueue<SimulationEvent>
@@ -92,44 +70,41 @@ export interface SimulatedWorld {
   readonly clients: readonly SimulatedClient[]
   /** Adds a client operation to the history. */
   readonly record: (operation: ClientOperation) => void
+  /** Is called after each input to a host. */
+  readonly observe: (handled: HandledInput) => void
   /** The current virtual time. */
   nowUs: number
   partitioned: boolean
-  /** The membership that the administrator wants, or null if no change is wanted. */
-  target: TargetMembership | null
+  /** The number of commands that were submitted directly to a leader. */
+  commands: number
+  /** The administrator's latest membership change. */
+  change: HostRequest | null
 }
 
-const newNode = (constants: Constants, id: ServerId): SimulatedServer => ({
-  id,
-  server: initialServer(constants, id),
-  disk: emptyDisk(constants),
-  up: true,
-  incarnation: 0,
-  electionDeadlineUs: 0,
-  leaderContactDeadlineUs: 0,
-  leaderContactCheckPending: false,
-  lastResponseUs: new Map(),
-  transferDeadlineUs: 0,
-  leaseDeadlineUs: 0,
-  lastWriteEndUs: 0,
-  unacknowledged: null,
-  pending: noPendingRequests(),
-  rounds: new Map(),
-  side: 0,
-})
+const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
+  const disk = emptyDisk(settings.constants)
+  const host = startHost<SimulatedRequest>(settings, id, disk, { nowMs: 0, random: 0 })
+  return { id, host, disk, up: false, incarnation: 0, tickAtUs: Infinity, lastWriteEndUs: 0, side: 0 }
+}
 
-/** Returns a new cluster at time 0. No timers are running yet. */
+const ignore = (): void => undefined
+
+/** Returns a new cluster at time 0. No server is running yet. */
 export const newWorld = (
   config: SimulationConfig,
-  rules: Rules,
-  record: SimulatedWorld['record'],
+  {
+    rules = {},
+    record = ignore,
+    observe = ignore,
+  }: Partial<Pick<SimulatedWorld, 'record' | 'observe'> & { readonly rules: Rules }> = {},
 ): SimulatedWorld => {
-  const constants = constantsOf(config)
-  const nodes = constants.servers.map((id) => newNode(constants, id))
+  const settings = { ...hostSettingsOf(config), rules }
+  const { constants } = settings
+  const nodes = constants.servers.map((id) => newNode(settings, id))
   return {
     config,
     constants,
-    rules,
+    settings,
     nodes,
     byId: new Map(nodes.map((node) => [node.id, node])),
     queue: newEventQueue(),
@@ -137,9 +112,11 @@ export const newWorld = (
     stats: { ...emptyStats },
     clients: newClients(config.clients, constants.initialVoters),
     record,
+    observe,
     nowUs: 0,
     partitioned: false,
-    target: null,
+    commands: 0,
+    change: null,
   }
 }
 

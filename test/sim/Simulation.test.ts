@@ -10,7 +10,8 @@ import {
   serverIds,
 } from '../../src/sim/Config.ts'
 import { emptyHistory, observeStep } from '../../src/sim/Figure3.ts'
-import { headerOf, type SimulatedStep, simulate } from '../../src/sim/Simulation.ts'
+import type { SimulatedStep } from '../../src/sim/Machine.ts'
+import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { SimulationStats } from '../../src/sim/Stats.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'

@@ -4,7 +4,7 @@
 import { defaultConfig } from '../../../src/sim/Config.ts'
 import type { ElectionTiming } from '../../../src/sim/Elections.ts'
 import { run, start } from '../../../src/sim/Simulation.ts'
-import { newWorld } from '../../../src/sim/World.ts'
+import { newWorld, nodeOf } from '../../../src/sim/World.ts'
 
 /** The simulated duration of the run. */
 export const DURATION_MS = 3000
@@ -24,8 +24,8 @@ export const simulateFailover = (times: ElectionTiming): FailoverRun => {
   const heartbeat = times.electionTimeout.least / 2
   const reliable = { loss: 0, duplicate: 0, crash: 0, steps: Infinity }
   const config = { ...defaultConfig, ...reliable, ...times, heartbeat, requests: 40 }
-  const world = newWorld(config, {}, () => undefined)
-  const { stats, nodes } = world
+  const world = newWorld(config)
+  const { stats } = world
   const elections: number[] = []
   const commits: number[] = []
   let crash: number | null = null
@@ -36,10 +36,7 @@ export const simulateFailover = (times: ElectionTiming): FailoverRun => {
     while (commits.length < stats.committed) commits.push(stats.time)
     if (crash !== null || stats.time < DURATION_MS / 2 || server.role._tag !== 'Leader') continue
     crash = stats.time
-    for (const node of nodes.filter(({ id }) => id === server.id)) {
-      node.up = false
-      node.incarnation += 1
-    }
+    nodeOf(world, server.id).up = false
   }
   return { elections, commits, crash }
 }

@@ -1,0 +1,162 @@
+/**
+ * The machine on which a simulated host runs. It delivers the host's inputs, performs its effects on
+ * a simulated disk and network, and can crash between any two of them.
+ */
+import { isNone } from 'fp-ts/lib/Option.js'
+import type { Moment } from '../host/HostSettings.ts'
+import {
+  advance,
+  type HostEffect,
+  type HostInput,
+  nextTickMs,
+  startHost,
+} from '../host/HostState.ts'
+import { runRule } from '../raft/Actions.ts'
+import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Server } from '../raft/Server.ts'
+import { lineOf, restartLine } from '../trace/observe.ts'
+import type { TraceLine } from '../trace/RaftTrace.ts'
+import { handleResult } from './Administration.ts'
+import { sendReply } from './Clients.ts'
+import { effectsBeforeCrash, crashPointsIn } from './Crash.ts'
+import { US_PER_MS } from './Rng.ts'
+import { countStep } from './Stats.ts'
+import type { SimulatedRequest, SimulatedServer, SimulatedWorld } from './World.ts'
+
+/** One step of one server: its trace line, and the server's state after the step. */
+export interface SimulatedStep {
+  readonly line: TraceLine
+  readonly server: Server
+}
+
+const momentOf = ({ nowUs, rng }: SimulatedWorld): Moment => ({
+  nowMs: nowUs / US_PER_MS,
+  random: rng.fraction(),
+})
+
+/** Returns true if a partition or a cut link separates the message's sender and recipient. */
+export const isUnreachable = (world: SimulatedWorld, { source, dest }: Message): boolean =>
+  world.config.cut.some((link) => link.includes(source) && link.includes(dest)) ||
+  (world.partitioned && world.byId.get(source)?.side !== world.byId.get(dest)?.side)
+
+/**
+ * Sends a message. Each copy of a duplicate is dropped or delayed separately. A response waits
+ * `diskUs` for the step's Persist, but a request travels in parallel with it (dissertation §10.2.1).
+ */
+const send = (world: SimulatedWorld, message: Message, diskUs: number): void => {
+  const { config, rng, stats } = world
+  const departureUs = world.nowUs + (message.type.endsWith('Response') ? diskUs : 0)
+  const isDuplicated = rng.happens(config.duplicate)
+  stats.sent += 1
+  if (isDuplicated) stats.duplicated += 1
+  for (let copies = isDuplicated ? 2 : 1; copies > 0; copies -= 1)
+    if (rng.happens(config.loss) || isUnreachable(world, message)) stats.lost += 1
+    else world.queue.add(departureUs + rng.durationUs(config.delay), { _tag: 'Arrival', message })
+}
+
+/** Schedules the completion of a background write after a random latency, and after earlier writes. */
+const scheduleWrite = (world: SimulatedWorld, node: SimulatedServer): void => {
+  const { id, incarnation } = node
+  const doneAtUs = world.nowUs + world.rng.durationUs(world.config.write)
+  node.lastWriteEndUs = Math.max(node.lastWriteEndUs, doneAtUs)
+  world.queue.add(node.lastWriteEndUs, { _tag: 'Written', id, incarnation })
+}
+
+/** Performs effects in order. Returns the step that they record, if any. */
+const perform = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  effects: readonly HostEffect<SimulatedRequest>[],
+): SimulatedStep | null => {
+  let taken: SimulatedStep | null = null
+  let diskUs = 0
+  for (const effect of effects)
+    switch (effect._tag) {
+      case 'Persist':
+        node.disk = effect.changes.reduce(applyChange, node.disk)
+        if (world.config.disk.most > 0) diskUs = world.rng.durationUs(world.config.disk)
+        break
+      case 'Record':
+        countStep(world.stats, effect.step)
+        taken = { line: lineOf(world.constants, effect.step), server: effect.step.after }
+        break
+      case 'Write':
+        node.disk = diskAfter(node.disk, [effect])
+        scheduleWrite(world, node)
+        break
+      case 'Send':
+        send(world, effect.message, diskUs)
+        break
+      case 'Reply':
+        if (effect.id.sender === null) handleResult(world, effect.id.request, effect.result)
+        else sendReply(world, effect.id.sender, effect.result)
+    }
+  return taken
+}
+
+/** Schedules the host's next tick, unless an earlier one is already scheduled. */
+const scheduleTick = (world: SimulatedWorld, node: SimulatedServer): void => {
+  const dueMs = nextTickMs(world.settings, node.host)
+  const nearestUs = Math.round(dueMs * US_PER_MS)
+  const dueUs = Math.max(world.nowUs, nearestUs / US_PER_MS < dueMs ? nearestUs + 1 : nearestUs)
+  if (dueUs >= node.tickAtUs) return
+  node.tickAtUs = dueUs
+  world.queue.add(dueUs, { _tag: 'Tick', id: node.id })
+}
+
+const crash = (world: SimulatedWorld, node: SimulatedServer): void => {
+  node.up = false
+  node.incarnation += 1
+  world.stats.crashes += 1
+  const timeUs = world.nowUs + world.rng.durationUs(world.config.downtime)
+  world.queue.add(timeUs, { _tag: 'Restart', id: node.id })
+}
+
+/**
+ * Passes an input to a server's host and performs the effects. Returns null if the server is down,
+ * takes no step, or crashes before the step has any effect.
+ */
+export const deliver = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  input: HostInput<SimulatedRequest>,
+): SimulatedStep | null => {
+  if (!node.up) return null
+  const { config, rng } = world
+  const { server } = node.host
+  const outcome = advance(world.settings, node.host, input, momentOf(world))
+  const isCrashing = outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
+  const effects = isCrashing
+    ? effectsBeforeCrash(outcome.effects, rng.below(crashPointsIn(outcome.effects)))
+    : outcome.effects
+  const taken = perform(world, node, effects)
+  if (taken !== null || !isCrashing) node.host = outcome.host
+  if (isCrashing) crash(world, node)
+  else scheduleTick(world, node)
+  world.observe({ server, input, effects, crashed: isCrashing })
+  return taken
+}
+
+/** Starts a host from the server's disk. */
+export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
+  node.host = startHost(world.settings, node.id, node.disk, momentOf(world))
+  node.up = true
+  node.tickAtUs = Infinity
+  scheduleTick(world, node)
+}
+
+/** Restarts a crashed server. Its state comes from the Restart rule, which mutants can override. */
+export const restart = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep => {
+  const { constants, settings, stats } = world
+  const before = node.host.server
+  node.disk = afterCrash(node.disk)
+  boot(world, node)
+  const label = { action: 'Restart', i: node.id } as const
+  const result = runRule(constants, { ...before, ...node.disk }, label, settings.rules)
+  const server = isNone(result) ? node.host.server : result.value.server
+  node.host = { ...node.host, server }
+  stats.restarts += 1
+  stats.steps += 1
+  return { line: restartLine(constants, before, server), server }
+}
