@@ -84,8 +84,11 @@ export const leaderOf = (
   return lastLeader?.term === server.currentTerm && !hasLostContact ? lastLeader.id : null
 }
 
-/** Passes an event to the core. Returns null if the core ignores it. */
-const dispatch = <Id>(
+/**
+ * Passes an event to the core. Returns null if the core ignores it. Scenarios call this function
+ * directly, because their commands replace the host's timers.
+ */
+export const dispatch = <Id>(
   settings: HostSettings,
   host: Host<Id>,
   event: Event,

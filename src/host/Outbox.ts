@@ -64,43 +64,49 @@ const isReplication = ({ type }: Message): boolean =>
   type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'
 
 /** Returns the operations for a step, in the order in which they must be performed. */
-export const ioOf = (
-  outbox: Outbox,
-  step: HostStep,
-): { readonly outbox: Outbox; readonly effects: readonly IoEffect[] } => {
-  const { event, after, effects } = step
+export const operationsOf = (step: HostStep): readonly IoEffect[] => {
+  const { after, effects } = step
   const changes = effects.filter((each) => each._tag === 'Persist').map(({ change }) => change)
   const writes = effects.filter((each) => each._tag === 'Write')
   const keep = writes.reduce((least, { change }) => Math.min(least, change.keep), after.log.length)
-  const lastSent = event._tag === 'HeartbeatTimeout' ? emptyOutbox.lastSent : outbox.lastSent
-  // A follower that starts a write responds after the write, when it can acknowledge the entries.
-  const sends = effects
-    .filter((each) => each._tag === 'Send')
-    .filter(({ message: m }) =>
-      m.type === 'AppendEntriesResponse' ? writes.length === 0 : !repeats(lastSent.get(m.dest), m),
-    )
-  const request = leaderRequestIn(step)
-  const write: WriteInProgress = {
-    count: writes.length,
-    request: request?.type === 'AppendEntriesRequest' ? request : null,
-  }
   const writeEffect = (): IoEffect => ({
     _tag: 'Write',
     change: { keep, append: slice(after.log, keep + 1, after.log.length) },
   })
+  return [
+    ...(changes.length === 0 ? [] : [{ _tag: 'Persist', changes } as const]),
+    { _tag: 'Record', step },
+    ...(writes.length === 0 ? [] : [writeEffect()]),
+    ...effects.filter((each) => each._tag === 'Send'),
+  ]
+}
+
+/** Returns the operations for a step without the unnecessary messages, and the new outbox. */
+export const ioOf = (
+  outbox: Outbox,
+  step: HostStep,
+): { readonly outbox: Outbox; readonly effects: readonly IoEffect[] } => {
+  const count = step.effects.filter(({ _tag }) => _tag === 'Write').length
+  const lastSent = step.event._tag === 'HeartbeatTimeout' ? emptyOutbox.lastSent : outbox.lastSent
+  // A follower that starts a write responds after the write, when it can acknowledge the entries.
+  const isNecessary = (m: Message): boolean =>
+    m.type === 'AppendEntriesResponse' ? count === 0 : !repeats(lastSent.get(m.dest), m)
+  const effects = operationsOf(step).filter(
+    (each) => each._tag !== 'Send' || isNecessary(each.message),
+  )
+  const request = leaderRequestIn(step)
+  const write = { count, request: request?.type === 'AppendEntriesRequest' ? request : null }
   return {
     outbox: {
-      writes: writes.length === 0 ? outbox.writes : [...outbox.writes, write],
-      lastSent: sends.reduce(
-        (sent, { message: m }) => (isReplication(m) ? new Map(sent).set(m.dest, m) : sent),
+      writes: count === 0 ? outbox.writes : [...outbox.writes, write],
+      lastSent: effects.reduce(
+        (sent, each) =>
+          each._tag === 'Send' && isReplication(each.message)
+            ? new Map(sent).set(each.message.dest, each.message)
+            : sent,
         lastSent,
       ),
     },
-    effects: [
-      ...(changes.length === 0 ? [] : [{ _tag: 'Persist', changes } as const]),
-      { _tag: 'Record', step },
-      ...(writes.length === 0 ? [] : [writeEffect()]),
-      ...sends,
-    ],
+    effects,
   }
 }

@@ -97,7 +97,7 @@ const findRejection = <Id>(
   if (server.role._tag !== 'Leader') return 'NotLeader'
   const hasEntryInTerm = lastTerm(server.log) === server.currentTerm
   if (request._tag === 'Read') return hasEntryInTerm ? null : 'NoEntryInTerm'
-  if (transfer !== null) return 'TransferInProgress'
+  if (transfer !== null || server.role.transferTarget !== null) return 'TransferInProgress'
   if (request._tag !== 'ChangeMembership' && request._tag !== 'TransferLeadership') return null
   if (change !== null) return 'ChangeInProgress'
   if (request._tag === 'TransferLeadership')

@@ -37,16 +37,22 @@ export const retryLater = (world: SimulatedWorld, request: HostRequest): void =>
   world.queue.add(world.nowUs + world.config.heartbeat * US_PER_MS, { _tag: 'Retry', request })
 }
 
-/** Retries a membership change until it succeeds, and a transfer that had to wait for a change. */
+/** The number of transfers that can wait for a retry. The administrator drops any further ones. */
+const MAX_WAITING_TRANSFERS = 8
+
+/** Retries a membership change until it succeeds, and a transfer for which the leader was busy. */
 export const handleResult = (
   world: SimulatedWorld,
   request: HostRequest,
   result: HostResult,
 ): void => {
   const reason = result._tag === 'Rejected' ? result.reason : null
-  const isWorthRetrying =
-    request._tag === 'ChangeMembership'
-      ? result._tag !== 'Done' && reason !== 'OptionDisabled'
-      : reason === 'ChangeInProgress'
-  if (isWorthRetrying) retryLater(world, request)
+  const isBusy = reason === 'ChangeInProgress' || reason === 'TransferInProgress'
+  if (request._tag === 'ChangeMembership') {
+    if (result._tag !== 'Done' && reason !== 'OptionDisabled') retryLater(world, request)
+  } else if (request._tag === 'TransferLeadership' && isBusy) {
+    if (world.waitingTransfers >= MAX_WAITING_TRANSFERS) return
+    world.waitingTransfers += 1
+    retryLater(world, request)
+  }
 }

@@ -15,7 +15,7 @@ import { runRule } from '../raft/Actions.ts'
 import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Server } from '../raft/Server.ts'
-import { lineOf, restartLine } from '../trace/observe.ts'
+import { restartLine, stepLines } from '../trace/observe.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { handleResult } from './Administration.ts'
 import { sendReply } from './Clients.ts'
@@ -24,7 +24,7 @@ import { US_PER_MS } from './Rng.ts'
 import { countStep } from './Stats.ts'
 import type { SimulatedRequest, SimulatedServer, SimulatedWorld } from './World.ts'
 
-/** One step of one server: its trace line, and the server's state after the step. */
+/** One trace line, and the server's state after the line's step, or after its whole batch. */
 export interface SimulatedStep {
   readonly line: TraceLine
   readonly server: Server
@@ -63,13 +63,13 @@ const scheduleWrite = (world: SimulatedWorld, node: SimulatedServer): void => {
   world.queue.add(node.lastWriteEndUs, { _tag: 'Written', id, incarnation })
 }
 
-/** Performs effects in order. Returns the step that they record, if any. */
+/** Performs effects in order. Returns the steps that they record. */
 const perform = (
   world: SimulatedWorld,
   node: SimulatedServer,
   effects: readonly HostEffect<SimulatedRequest>[],
-): SimulatedStep | null => {
-  let taken: SimulatedStep | null = null
+): readonly SimulatedStep[] => {
+  let taken: readonly SimulatedStep[] = []
   let diskUs = 0
   for (const effect of effects)
     switch (effect._tag) {
@@ -79,7 +79,7 @@ const perform = (
         break
       case 'Record':
         countStep(world.stats, effect.step)
-        taken = { line: lineOf(world.constants, effect.step), server: effect.step.after }
+        taken = stepLines(world.constants, effect.step).map((line) => ({ line, server: effect.step.after }))
         break
       case 'Write':
         node.disk = diskAfter(node.disk, [effect])
@@ -114,15 +114,15 @@ const crash = (world: SimulatedWorld, node: SimulatedServer): void => {
 }
 
 /**
- * Passes an input to a server's host and performs the effects. Returns null if the server is down,
- * takes no step, or crashes before the step has any effect.
+ * Passes an input to a server's host and performs the effects. Returns the resulting steps. There are
+ * none if the server is down, or if it crashes before its first effect.
  */
 export const deliver = (
   world: SimulatedWorld,
   node: SimulatedServer,
   input: HostInput<SimulatedRequest>,
-): SimulatedStep | null => {
-  if (!node.up) return null
+): readonly SimulatedStep[] => {
+  if (!node.up) return []
   const { config, rng } = world
   const { server } = node.host
   const outcome = advance(world.settings, node.host, input, momentOf(world))
@@ -131,7 +131,7 @@ export const deliver = (
     ? effectsBeforeCrash(outcome.effects, rng.below(crashPointsIn(outcome.effects)))
     : outcome.effects
   const taken = perform(world, node, effects)
-  if (taken !== null || !isCrashing) node.host = outcome.host
+  if (taken.length > 0 || !isCrashing) node.host = outcome.host
   if (isCrashing) crash(world, node)
   else scheduleTick(world, node)
   world.observe({ server, input, effects, crashed: isCrashing })
@@ -157,6 +157,5 @@ export const restart = (world: SimulatedWorld, node: SimulatedServer): Simulated
   const server = isNone(result) ? node.host.server : result.value.server
   node.host = { ...node.host, server }
   stats.restarts += 1
-  stats.steps += 1
   return { line: restartLine(constants, before, server), server }
 }

@@ -26,22 +26,24 @@ import {
   type SimulationEvent,
 } from './World.ts'
 
-const deliverMessage = (world: SimulatedWorld, message: Message): SimulatedStep | null => {
+type Steps = readonly SimulatedStep[]
+
+const deliverMessage = (world: SimulatedWorld, message: Message): Steps => {
   const node = world.byId.get(message.dest)
   if (node?.up === true && !isUnreachable(world, message))
     return deliver(world, node, { _tag: 'Receive', message })
   world.stats.lost += 1
-  return null
+  return []
 }
 
 /** Delivers a tick, unless an earlier tick has replaced it. */
-const tick = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
-  if (node.tickAtUs !== world.nowUs) return null
+const tick = (world: SimulatedWorld, node: SimulatedServer): Steps => {
+  if (node.tickAtUs !== world.nowUs) return []
   node.tickAtUs = Infinity
   return deliver(world, node, { _tag: 'Tick' })
 }
 
-const completeWrite = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
+const completeWrite = (world: SimulatedWorld, node: SimulatedServer): Steps => {
   node.disk = afterWrite(node.disk)
   return deliver(world, node, { _tag: 'WriteCompleted' })
 }
@@ -67,40 +69,37 @@ const submit = (
   node: SimulatedServer,
   request: HostRequest,
   sender: ClientRequest | null = null,
-): null => {
-  deliver(world, node, { _tag: 'Submit', submissions: [{ id: { request, sender }, request }] })
-  return null
-}
+): Steps => deliver(world, node, { _tag: 'Submit', submissions: [{ id: { request, sender }, request }] })
 
-const submitCommand = (world: SimulatedWorld): null => {
+const submitCommand = (world: SimulatedWorld): Steps => {
   const leader = randomLeader(world)
-  if (leader === undefined) return null
+  if (leader === undefined) return []
   world.commands += 1
   return submit(world, leader, { _tag: 'ClientRequest', value: `v${world.commands}` })
 }
 
-const submitRead = (world: SimulatedWorld): null => {
+const submitRead = (world: SimulatedWorld): Steps => {
   const leader = randomLeader(world)
-  return leader === undefined ? null : submit(world, leader, { _tag: 'Read' })
+  return leader === undefined ? [] : submit(world, leader, { _tag: 'Read' })
 }
 
-const submitTransfer = (world: SimulatedWorld): null => {
+const submitTransfer = (world: SimulatedWorld): Steps => {
   const leader = randomLeader(world)
-  if (leader === undefined) return null
+  if (leader === undefined) return []
   const request = randomTransfer(world, leader.host.server)
-  return request === null ? null : submit(world, leader, request)
+  return request === null ? [] : submit(world, leader, request)
 }
 
 /** Submits a membership change, unless the administrator has since picked another membership. */
-const submitChange = (world: SimulatedWorld, request: HostRequest): null => {
-  if (request !== world.change) return null
+const submitChange = (world: SimulatedWorld, request: HostRequest): Steps => {
+  if (request !== world.change) return []
   const leader = randomLeader(world)
   if (leader !== undefined) return submit(world, leader, request)
   retryLater(world, request)
-  return null
+  return []
 }
 
-const dispatch = (world: SimulatedWorld, event: SimulationEvent): SimulatedStep | null => {
+const dispatch = (world: SimulatedWorld, event: SimulationEvent): Steps => {
   const { config } = world
   switch (event._tag) {
     case 'Arrival':
@@ -109,13 +108,13 @@ const dispatch = (world: SimulatedWorld, event: SimulationEvent): SimulatedStep 
       return tick(world, nodeOf(world, event.id))
     case 'Written': {
       const node = nodeOf(world, event.id)
-      return node.incarnation === event.incarnation ? completeWrite(world, node) : null
+      return node.incarnation === event.incarnation ? completeWrite(world, node) : []
     }
     case 'Restart':
-      return restart(world, nodeOf(world, event.id))
+      return [restart(world, nodeOf(world, event.id))]
     case 'Heal':
       world.partitioned = false
-      return null
+      return []
     case 'Request':
       scheduleAtRate(world, config.requests, event._tag)
       return submitCommand(world)
@@ -130,16 +129,16 @@ const dispatch = (world: SimulatedWorld, event: SimulationEvent): SimulatedStep 
       world.change = { _tag: 'ChangeMembership', target: randomMembership(world) }
       return submitChange(world, world.change)
     case 'Retry':
-      return event.request._tag === 'ChangeMembership'
-        ? submitChange(world, event.request)
-        : submitTransfer(world)
+      if (event.request._tag === 'ChangeMembership') return submitChange(world, event.request)
+      world.waitingTransfers -= 1
+      return submitTransfer(world)
     case 'ClientArrival':
       return submit(world, nodeOf(world, event.dest), event.request.body, event.request)
     case 'ClientTurn':
     case 'ClientTimeout':
     case 'ClientReply':
       handleClientEvent(world, event)
-      return null
+      return []
   }
 }
 
@@ -166,11 +165,12 @@ export function* run(world: SimulatedWorld): Generator<SimulatedStep, void, unde
     if (scheduled === undefined) break
     world.nowUs = scheduled.timeUs
     stats.time = Math.floor(scheduled.timeUs / US_PER_MS)
-    const taken = dispatch(world, scheduled.event)
-    if (taken === null) continue
-    idle = 0
-    yield taken
-    partition(world)
+    for (const taken of dispatch(world, scheduled.event).slice(0, config.steps - stats.steps)) {
+      idle = 0
+      stats.steps += 1
+      yield taken
+      partition(world)
+    }
   }
 }
 

@@ -121,9 +121,8 @@ const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void
   stats.committed = commitIndex
 }
 
-/** Updates the statistics with one step. */
+/** Updates the statistics other than `steps` with one step of a host. */
 export const countStep = (stats: MutableStats, { before, after: server, labels }: HostStep): void => {
-  stats.steps += 1
   stats.terms = Math.max(stats.terms, server.currentTerm)
   countCommitted(stats, server)
   if (server.snapshot.lastIncludedIndex > before.commitIndex) stats.installed += 1

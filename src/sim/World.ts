@@ -79,6 +79,8 @@ export interface SimulatedWorld {
   commands: number
   /** The administrator's latest membership change. */
   change: HostRequest | null
+  /** The number of leadership transfers that the administrator will retry. */
+  waitingTransfers: number
 }
 
 const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
@@ -117,6 +119,7 @@ export const newWorld = (
     partitioned: false,
     commands: 0,
     change: null,
+    waitingTransfers: 0,
   }
 }
 

@@ -146,8 +146,12 @@ test('a command to a partitioned leader waits, and fails after the partition hea
     /^… x to s1 waiting for a response,✓ y to s[23] committed at index 1$/,
   )
   await press('Heal')
-  await runUntil('.client .is-failed')
-  t.is((await results())[0], '✕ x to s1 failed: another entry took index 1')
+  await runUntil('.client .is-failed, .client .is-unknown')
+  // The result depends on which leader's heartbeat is the first to cross the healed network.
+  t.regex(
+    (await results())[0],
+    /^(✕ x to s1 failed: another entry took index 1|\? x to s1 outcome unknown: s1 lost leadership)$/,
+  )
   t.is(await overflow(page), 0)
 
   await press('Reset')

@@ -1,15 +1,16 @@
 import test from 'ava'
-import { diskAfter, diskOf, emptyDisk, recover } from '../../src/raft/Disk.ts'
-import { sameLog } from '../../src/raft/Log.ts'
+import { defaultTuning } from '../../src/host/HostSettings.ts'
+import { advance, type HostInput, startHost } from '../../src/host/HostState.ts'
+import { applyChange, diskOf, emptyDisk } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
-import { step } from '../../src/raft/step.ts'
-import { boundaries, interrupt } from '../../src/sim/Crash.ts'
+import { crashPointsIn, effectsBeforeCrash } from '../../src/sim/Crash.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'])
 
-const initialDisk = emptyDisk(constants)
-const fresh = recover(constants, 's2', initialDisk)
+const settings = { ...defaultTuning, constants }
+const disk = emptyDisk(constants)
+const fresh = startHost(settings, 's2', disk, { nowMs: 0, random: 0 })
 
 const voteRequest: Message = {
   type: 'RequestVoteRequest',
@@ -21,60 +22,27 @@ const voteRequest: Message = {
   leadershipTransfer: false,
 }
 
-/** A step with three external effects: persist the term, persist the vote, and send the vote. */
-const voting = step(constants, fresh, { _tag: 'Receive', message: voteRequest })
+/** Returns the effects that are performed for each crash point of a step. */
+const crashesOf = (input: HostInput<unknown>) => {
+  const { effects } = advance(settings, fresh, input, { nowMs: 1000, random: 0 })
+  return Array.from({ length: crashPointsIn(effects) }, (_, k) => effectsBeforeCrash(effects, k))
+}
 
-const crashAt = (boundary: number) => interrupt(constants, fresh, initialDisk, voting, boundary)
-
-test('a step has a crash point before each external effect and after the last one', (t) => {
-  t.is(boundaries(voting), 4)
-})
-
-test('a crash before the first Persist leaves no trace of the step', (t) => {
-  t.deepEqual(crashAt(0), { completed: null, disk: initialDisk, sent: [] })
-})
-
-test('a crash between two Persist effects keeps only the first action', (t) => {
-  const { completed, disk, sent } = crashAt(1)
+test('a step can crash before each effect, and is recorded once it has had an effect', (t) => {
   t.deepEqual(
-    completed?.labels.map(({ action }) => action),
-    ['UpdateTerm'],
+    crashesOf({ _tag: 'Tick' }).map((effects) =>
+      effects.map((each) => (each._tag === 'Send' ? each.message.dest : each._tag)),
+    ),
+    [[], ['Persist', 'Record'], ['Persist', 'Record', 's1'], ['Persist', 'Record', 's1', 's3']],
   )
-  t.is(completed?.server.currentTerm, 1)
-  t.is(completed?.server.votedFor, null)
-  t.deepEqual(disk, { ...initialDisk, currentTerm: 1 })
-  t.deepEqual(sent, [])
-})
-
-test('a crash between the last Persist and the Send keeps the step but loses its message', (t) => {
-  const { completed, disk, sent } = crashAt(2)
-  t.is(completed, voting)
-  t.deepEqual(disk, { ...initialDisk, currentTerm: 1, votedFor: 's1' })
-  t.deepEqual(sent, [])
-})
-
-test('a crash after the last Send keeps all effects of the step', (t) => {
-  const { completed, disk, sent } = crashAt(3)
-  t.is(completed, voting)
-  t.deepEqual(disk, diskOf(constants, voting.server))
-  t.is(sent.length, 1)
-})
-
-test('a crash between two Send effects loses only the later messages', (t) => {
-  const timeout = step(constants, fresh, { _tag: 'ElectionTimeout' })
-  const sentAt = (boundary: number) =>
-    interrupt(constants, fresh, initialDisk, timeout, boundary).sent.map(({ dest }) => dest)
-  t.is(boundaries(timeout), 4)
-  t.deepEqual([1, 2, 3].map(sentAt), [[], ['s1'], ['s1', 's3']])
 })
 
 test('at every crash point, the disk matches the actions that took effect', (t) => {
-  for (let boundary = 0; boundary < boundaries(voting); boundary += 1) {
-    const { completed, disk } = crashAt(boundary)
-    const durable = completed === null ? initialDisk : diskOf(constants, completed.server)
-    t.is(disk.currentTerm, durable.currentTerm)
-    t.is(disk.votedFor, durable.votedFor)
-    t.true(sameLog(disk.log, durable.log))
-    t.deepEqual(disk, diskAfter(initialDisk, completed?.effects ?? []))
+  const crashes = crashesOf({ _tag: 'Receive', message: voteRequest })
+  t.is(crashes.length, 3)
+  for (const effects of crashes) {
+    const changes = effects.flatMap((each) => (each._tag === 'Persist' ? each.changes : []))
+    const after = effects.find((each) => each._tag === 'Record')?.step.after ?? fresh.server
+    t.deepEqual(changes.reduce(applyChange, disk), diskOf(constants, after))
   }
 })

@@ -181,16 +181,15 @@ test('a crash can interrupt the step that starts a membership change', (t) => {
   )
 })
 
-test('a crash after a send skips the remaining effects of the step, including disk writes', (t) => {
+test('a step persists all of its changes before it sends, so a crash after a send loses none', (t) => {
   const late = (point: string): string =>
     output(
       `cluster s1 s2 with ConfigurationAppliedLate\nquietly timeout s1; deliver; client s1 x; deliver\nheartbeat s1\ndeliver s1 s2 crash ${point}\nrestart s2\nshow s2\nheartbeat s1\ndeliver s1 s2`,
     )
   const restarted = (point: string): string => late(point).replace(/^.*s2 restarts/s, '')
   t.regex(restarted('before persisting'), /commit 0 {2}\[1:x\]\n/)
-  t.regex(restarted('after sending 1'), /commit 1 {2}\[1:x\]\n.*applies entry 1/s)
-  t.regex(restarted('after sending 9'), /commit 1 {2}\[1:x\]\n/)
-  t.notRegex(restarted('after sending 9'), /applies/)
+  t.regex(restarted('after sending 1'), /commit 1 {2}\[1:x\]\n/)
+  t.notRegex(restarted('after sending 1'), /applies/)
 })
 
 test('the trace header of a scenario lists its servers, initial voters, and options', (t) => {

@@ -1,11 +1,11 @@
 /** Derives the client's view of a run: the commands that it submitted, and the responses. */
-import { termAt } from '../../../src/raft/Log.ts'
 import type { Command, ServerId } from '../../../src/raft/Server.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import type { Node } from '../../../src/sim/scenario/Node.ts'
 import type { Moment } from '../../../src/sim/scenario/Run.ts'
 
 interface Result {
-  /** `unknown` means that the client will never get a response. */
+  /** `unknown` means that the client will never learn whether the command took effect. */
   readonly status: 'waiting' | 'committed' | 'failed' | 'unknown'
   readonly text: string
 }
@@ -15,25 +15,23 @@ export interface Submission extends Result {
   readonly server: ServerId
 }
 
-/**
- * Returns the result of the command that server `id` receives in `moments[1]`. The server responds
- * once it applies the entry at the command's index. Until then, even an entry that it has deleted
- * may still be committed by another leader (Figure 8).
- */
+/** Describes the host's reply to the command that server `id` receives in `moments[0]`. */
 const resultOf = (id: ServerId, moments: readonly Moment[]): Result => {
-  const [before, ...nodes] = moments.map(({ cluster }) => cluster.nodes[id])
-  const after = nodes[0]?.server
-  if (after?.role._tag !== 'Leader') return { status: 'failed', text: 'rejected: not the leader' }
-  const index = after.log.length
-  if (index === before?.server.log.length) return { status: 'failed', text: 'rejected' }
-  const end = nodes.find((node) => node?.up !== true || node.server.lastApplied >= index)
-  if (end === undefined) return { status: 'waiting', text: 'waiting for a response' }
-  if (!end.up) return { status: 'unknown', text: `outcome unknown: ${id} crashed` }
-  if (end.server.snapshot.lastIncludedIndex >= index)
-    return { status: 'unknown', text: `outcome unknown: ${id} installed a snapshot` }
-  return termAt(end.server.log, index) === after.currentTerm
-    ? { status: 'committed', text: `committed at index ${index}` }
-    : { status: 'failed', text: `failed: another entry took index ${index}` }
+  const nodes = moments.flatMap(({ cluster }) => cluster.nodes[id] ?? [])
+  const [first] = nodes
+  const replyOn = (node: Node) => node.results[(first?.results.length ?? 0) - 1] ?? null
+  const end = nodes.find((node) => !node.up || replyOn(node) !== null)
+  if (first === undefined || end === undefined)
+    return { status: 'waiting', text: 'waiting for a response' }
+  const reply = replyOn(end)
+  if (reply === null) return { status: 'unknown', text: `outcome unknown: ${id} crashed` }
+  if (reply._tag === 'OutcomeUnknown')
+    return { status: 'unknown', text: `outcome unknown: ${id} lost leadership` }
+  const index = first.server.log.length
+  if (reply._tag !== 'Rejected') return { status: 'committed', text: `committed at index ${index}` }
+  if (end !== first) return { status: 'failed', text: `failed: another entry took index ${index}` }
+  const reason = reply.reason === 'NotLeader' ? 'not the leader' : 'transferring leadership'
+  return { status: 'failed', text: `rejected: ${reason}` }
 }
 
 /** Returns the client commands of a run, oldest first, except for those of its quiet setup. */
@@ -42,5 +40,5 @@ export const submissionsOf = (run: readonly Moment[]): readonly Submission[] =>
     const parsed = quiet || !command.startsWith('client') ? null : parseCommand(command)
     if (parsed?._tag !== 'Right' || parsed.right._tag !== 'Client') return []
     const { id, value } = parsed.right
-    return [{ value, server: id, ...resultOf(id, run.slice(k - 1)) }]
+    return [{ value, server: id, ...resultOf(id, run.slice(k)) }]
   })

@@ -27,7 +27,9 @@ const disabledReasonOf = (run: ScenarioRun, command: string): string | null => {
   const next = runCommand(run, command)
   if (next._tag === 'Left') return next.left
   const { cluster, narration } = lastOf(next.right)
-  return cluster.nodes === lastOf(run).cluster.nodes
+  const before = lastOf(run).cluster
+  const isAsBefore = (id: ServerId) => cluster.nodes[id]?.up === before.nodes[id]?.up
+  return cluster.lines === before.lines && cluster.constants.servers.every(isAsBefore)
     ? (narration[0]?.split(': ').at(-1) ?? '')
     : null
 }

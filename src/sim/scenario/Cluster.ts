@@ -3,41 +3,23 @@
  * command is a pure function that returns the next cluster state and the command's narration.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import {
-  afterCrash,
-  diskAfter,
-  emptyDisk,
-  initialServer,
-  recover,
-  afterWrite,
-} from '../../raft/Disk.ts'
+import { initialServer } from '../../raft/Disk.ts'
 import type { Event } from '../../raft/Event.ts'
 import type { Rules } from '../../raft/Actions.ts'
 import { mayCampaign } from '../../raft/LeaderElection.ts'
 import type { Message } from '../../raft/Message.ts'
-import type { Constants, Disk, Role, Server, ServerId } from '../../raft/Server.ts'
+import type { Constants, Role, Server, ServerId } from '../../raft/Server.ts'
 import { durableIndex } from '../../raft/Storage.ts'
-import { defaultPolicy } from '../../raft/Policy.ts'
-import { type Outcome, step } from '../../raft/step.ts'
-import { lineOf, restartLine, sentIn } from '../../trace/observe.ts'
+import { lineOf, restartLine } from '../../trace/observe.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { boundaries, interrupt } from '../Crash.ts'
 import type { ScenarioCommand, CrashPoint, Selector } from './Command.ts'
 import { type StrikableRuleName, strikableRules } from './StrikableRule.ts'
 import { describeRequest } from './describeRequest.ts'
 import { narrate } from './narrate.ts'
+import { type Node, restartNode, rulesWithout, startNode, stepNode } from './Node.ts'
 import { noEffectReason } from './noEffectReason.ts'
 import { crosses, describePartition, type Partition } from './Partition.ts'
 import { showLog, showMessage } from './show.ts'
-
-/** One machine of the cluster: a Raft server and its disk. */
-export interface Node {
-  readonly server: Server
-  readonly disk: Disk
-  readonly up: boolean
-  /** The number of times that the server's election timer has been reset. */
-  readonly timerResets: number
-}
 
 /** The state of a scenario's servers and network. */
 export interface Cluster {
@@ -75,17 +57,7 @@ const unknownServer = (cluster: Cluster, id: ServerId): CommandResult =>
 /** Returns a cluster in which every server is running and has an empty disk. */
 export const newCluster = (constants: Constants): Cluster => ({
   constants,
-  nodes: Object.fromEntries(
-    constants.servers.map((id) => [
-      id,
-      {
-        server: initialServer(constants, id),
-        disk: emptyDisk(constants),
-        up: true,
-        timerResets: 0,
-      },
-    ]),
-  ),
+  nodes: Object.fromEntries(constants.servers.map((id) => [id, startNode(constants, id)])),
   inFlight: [],
   partition: [],
   lines: [],
@@ -94,36 +66,7 @@ export const newCluster = (constants: Constants): Cluster => ({
 
 /** Returns replacement rules that omit the safety rule disabled by a `strike` command, if any. */
 export const rulesOf = ({ disabledRule }: Cluster): Rules =>
-  disabledRule === null ? {} : strikableRules[disabledRule].without
-
-/**
- * Counts the Persist and Send effects performed if a step crashes just before message `sent + 1`.
- */
-const beforeSending = ({ effects }: Outcome, sent: number): number => {
-  let sends = 0
-  let done = 0
-  for (const { _tag } of effects) {
-    if (_tag === 'Send') sends += 1
-    if (sends > sent) return done
-    if (_tag === 'Persist' || _tag === 'Send') done += 1
-  }
-  return done
-}
-
-/** Returns the number of external effects (Persist or Send) that complete before the crash. */
-const boundaryOf = (outcome: Outcome, crash: CrashPoint): number => {
-  switch (crash._tag) {
-    case 'BeforePersisting':
-      return 0
-    case 'AfterPersisting':
-      return beforeSending(outcome, 0)
-    case 'AfterSending':
-      return Math.min(
-        crash.count === 0 ? beforeSending(outcome, 0) : beforeSending(outcome, crash.count - 1) + 1,
-        boundaries(outcome) - 1,
-      )
-  }
-}
+  rulesWithout(disabledRule)
 
 const CRASH_DESCRIPTIONS: Readonly<Record<CrashPoint['_tag'], string>> = {
   BeforePersisting: 'crashes before persisting anything, so the step has no effect',
@@ -141,36 +84,21 @@ interface StepRequest {
 /** Passes an event to a running server, and crashes the server if the command says so. */
 const takeStep = (
   cluster: Cluster,
-  { server: before, disk: diskBefore, timerResets }: Node,
+  before: Node,
   { id, event, crash, opening }: StepRequest,
 ): CommandResult => {
-  const { constants } = cluster
-  const rules = rulesOf(cluster)
-  const outcome = step(constants, before, event, defaultPolicy, rules)
+  const { constants, inFlight, lines } = cluster
+  const { node, step, sent } = stepNode(constants, cluster.disabledRule, before, event, crash)
+  const after = withNode(cluster, id, node)
+  if (step === 'Ignored')
+    return done(after, `${opening}, with no effect: ${noEffectReason(constants, node.server, event)}`)
+  const ending = crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]
+  if (step === 'Lost') return done(after, opening, ...ending)
   const message = event._tag === 'Receive' ? event.message : null
-  if (outcome.labels.length === 0)
-    return done(cluster, `${opening}, with no effect: ${noEffectReason(constants, before, event)}`)
-  const disk = event._tag === 'WriteCompleted' ? afterWrite(diskBefore) : diskBefore
-  const {
-    completed,
-    disk: left,
-    sent,
-  } = crash === null
-    ? { completed: outcome, disk: diskAfter(disk, outcome.effects), sent: sentIn(outcome.effects) }
-    : interrupt(constants, before, disk, outcome, boundaryOf(outcome, crash), rules)
-  const after = completed?.server ?? before
-  const { effects = [], labels = [] } = completed ?? {}
-  const logged = { before, after, effects, labels }
-  const resets = effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
-  const node = { server: after, disk: left, up: crash === null, timerResets: timerResets + resets }
   return done(
-    {
-      ...withNode(cluster, id, node),
-      inFlight: [...cluster.inFlight, ...sent],
-      lines: completed === null ? cluster.lines : [...cluster.lines, lineOf(constants, logged)],
-    },
-    ...(completed === null ? [opening] : narrate(opening, message, { constants, ...logged, sent })),
-    ...(crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]),
+    { ...after, inFlight: [...inFlight, ...sent], lines: [...lines, lineOf(constants, step)] },
+    ...narrate(opening, message, { constants, ...step, sent }),
+    ...ending,
   )
 }
 
@@ -226,12 +154,12 @@ const messages = ({ inFlight }: Cluster): readonly string[] =>
 const restart = (cluster: Cluster, id: ServerId): CommandResult => {
   const node = nodeOf(cluster, id)
   if (node === undefined) return unknownServer(cluster, id)
-  const disk = afterCrash(node.disk)
-  const server = recover(cluster.constants, id, disk)
+  const restarted = restartNode(cluster.constants, node)
+  const { server } = restarted
   const narration = `${id} restarts as a follower and recovers currentTerm ${server.currentTerm}, votedFor ${server.votedFor ?? 'none'}, log ${showLog(server.log)}`
   return done(
     {
-      ...withNode(cluster, id, { server, disk, up: true, timerResets: node.timerResets + 1 }),
+      ...withNode(cluster, id, restarted),
       lines: [...cluster.lines, restartLine(cluster.constants, node.server, server)],
     },
     narration,

@@ -33,9 +33,16 @@ test('a command to a partitioned leader waits, and fails after the network heals
   )
 })
 
-test('the outcome is unknown if a snapshot replaces the command’s entry', (t) => {
+test('the outcome is unknown if the leader is deposed before it applies the command’s index', (t) => {
   t.is(
     resultsOf(`${SPLIT}; snapshot s2; heal; heartbeat s2; deliver`)[0],
-    'x outcome unknown: s1 installed a snapshot',
+    'x outcome unknown: s1 lost leadership',
   )
+})
+
+test('the outcome is unknown if the old leader learns of the new term from a response', (t) => {
+  const split = 'partition s1; client s1 x; deliver; timeout s2; deliver; client s2 y; deliver'
+  const commands = `cluster s1 s2 s3\ntimeout s1; deliver\n${split}; heartbeat s2; deliver`
+  const { run } = playerFor(`${commands}; heal; heartbeat s1; deliver`)
+  t.is(submissionsOf(run)[0]?.text, 'outcome unknown: s1 lost leadership')
 })
