@@ -121,7 +121,12 @@ const requestBodyFor = (
   const value = formatStoreCommand(command)
   if (!ClientSessions || client.session === null) return { _tag: 'ClientRequest', value }
   client.sequenceNum += 1
-  return { _tag: 'SessionRequest', clientId: client.session, sequenceNum: client.sequenceNum, value }
+  return {
+    _tag: 'SessionRequest',
+    clientId: client.session,
+    sequenceNum: client.sequenceNum,
+    value,
+  }
 }
 
 const startRequest = (world: SimulatedWorld, client: SimulatedClient): void => {
@@ -272,7 +277,11 @@ export const stopClients = (world: SimulatedWorld): void => {
 }
 
 /** Sends a reply to a client. The network may delay or drop the reply. */
-export const sendReply = (world: SimulatedWorld, request: ClientRequest, reply: HostResult): void => {
+export const sendReply = (
+  world: SimulatedWorld,
+  request: ClientRequest,
+  reply: HostResult,
+): void => {
   const { queue, config, rng } = world
   if (!rng.happens(config.loss))
     queue.add(world.nowUs + rng.durationUs(config.delay), { _tag: 'ClientReply', request, reply })

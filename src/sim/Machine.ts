@@ -79,7 +79,10 @@ const perform = (
         break
       case 'Record':
         countStep(world.stats, effect.step)
-        taken = stepLines(world.constants, effect.step).map((line) => ({ line, server: effect.step.after }))
+        taken = stepLines(world.constants, effect.step).map((line) => ({
+          line,
+          server: effect.step.after,
+        }))
         break
       case 'Write':
         node.disk = diskAfter(node.disk, [effect])
@@ -126,7 +129,8 @@ export const deliver = (
   const { config, rng } = world
   const { server } = node.host
   const outcome = advance(world.settings, node.host, input, momentOf(world))
-  const isCrashing = outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
+  const isCrashing =
+    outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
   const effects = isCrashing
     ? effectsBeforeCrash(outcome.effects, rng.below(crashPointsIn(outcome.effects)))
     : outcome.effects

@@ -69,7 +69,8 @@ const submit = (
   node: SimulatedServer,
   request: HostRequest,
   sender: ClientRequest | null = null,
-): Steps => deliver(world, node, { _tag: 'Submit', submissions: [{ id: { request, sender }, request }] })
+): Steps =>
+  deliver(world, node, { _tag: 'Submit', submissions: [{ id: { request, sender }, request }] })
 
 const submitCommand = (world: SimulatedWorld): Steps => {
   const leader = randomLeader(world)
@@ -94,7 +95,8 @@ const submitTransfer = (world: SimulatedWorld): Steps => {
 const submitChange = (world: SimulatedWorld, request: HostRequest): Steps => {
   if (request !== world.change) return []
   const leader = randomLeader(world)
-  if (leader !== undefined) return submit(world, leader, request)
+  // A leader rejects transfers during a change, so the waiting transfers go first.
+  if (leader !== undefined && world.waitingTransfers === 0) return submit(world, leader, request)
   retryLater(world, request)
   return []
 }

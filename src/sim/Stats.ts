@@ -122,7 +122,10 @@ const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void
 }
 
 /** Updates the statistics other than `steps` with one step of a host. */
-export const countStep = (stats: MutableStats, { before, after: server, labels }: HostStep): void => {
+export const countStep = (
+  stats: MutableStats,
+  { before, after: server, labels }: HostStep,
+): void => {
   stats.terms = Math.max(stats.terms, server.currentTerm)
   countCommitted(stats, server)
   if (server.snapshot.lastIncludedIndex > before.commitIndex) stats.installed += 1

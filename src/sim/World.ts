@@ -7,7 +7,12 @@ import { emptyDisk } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Constants, Disk, Server, ServerId } from '../raft/Server.ts'
-import { type ClientEvent, type ClientRequest, newClients, type SimulatedClient } from './Clients.ts'
+import {
+  type ClientEvent,
+  type ClientRequest,
+  newClients,
+  type SimulatedClient,
+} from './Clients.ts'
 import { hostSettingsOf, type SimulationConfig } from './Config.ts'
 import { type EventQueue, newEventQueue } from './EventQueue.ts'
 import type { ClientOperation } from './History.ts'
@@ -86,7 +91,16 @@ export interface SimulatedWorld {
 const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
   const disk = emptyDisk(settings.constants)
   const host = startHost<SimulatedRequest>(settings, id, disk, { nowMs: 0, random: 0 })
-  return { id, host, disk, up: false, incarnation: 0, tickAtUs: Infinity, lastWriteEndUs: 0, side: 0 }
+  return {
+    id,
+    host,
+    disk,
+    up: false,
+    incarnation: 0,
+    tickAtUs: Infinity,
+    lastWriteEndUs: 0,
+    side: 0,
+  }
 }
 
 const ignore = (): void => undefined

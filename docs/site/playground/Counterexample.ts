@@ -132,7 +132,9 @@ const applyServerAction = (cluster: Cluster, action: Label, wrong: BuggyStep | u
   const timerResets =
     node.timerResets + effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
   return {
-    nodes: { [server.id]: { ...node, server, disk: diskOf(constants, server), up: true, timerResets } },
+    nodes: {
+      [server.id]: { ...node, server, disk: diskOf(constants, server), up: true, timerResets },
+    },
     sent: sentIn(effects),
     narration: wrong ? compareWithCore(wrong, correct && narrateStep(correct)) : narrateStep(step),
   }

@@ -65,8 +65,7 @@ export const newCluster = (constants: Constants): Cluster => ({
 })
 
 /** Returns replacement rules that omit the safety rule disabled by a `strike` command, if any. */
-export const rulesOf = ({ disabledRule }: Cluster): Rules =>
-  rulesWithout(disabledRule)
+export const rulesOf = ({ disabledRule }: Cluster): Rules => rulesWithout(disabledRule)
 
 const CRASH_DESCRIPTIONS: Readonly<Record<CrashPoint['_tag'], string>> = {
   BeforePersisting: 'crashes before persisting anything, so the step has no effect',
@@ -91,7 +90,10 @@ const takeStep = (
   const { node, step, sent } = stepNode(constants, cluster.disabledRule, before, event, crash)
   const after = withNode(cluster, id, node)
   if (step === 'Ignored')
-    return done(after, `${opening}, with no effect: ${noEffectReason(constants, node.server, event)}`)
+    return done(
+      after,
+      `${opening}, with no effect: ${noEffectReason(constants, node.server, event)}`,
+    )
   const ending = crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]
   if (step === 'Lost') return done(after, opening, ...ending)
   const message = event._tag === 'Receive' ? event.message : null
