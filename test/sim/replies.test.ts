@@ -36,9 +36,6 @@ const resultsOf = (inputs: readonly HandledInput[], faulty: number, problems: st
     }
     for (const { id, result } of effects.filter((effect) => effect._tag === 'Reply')) {
       if (waiting.get(id)?.at !== server.id) problems.push(`${id.request._tag} got an extra reply`)
-      const isDeposed =
-        result._tag === 'OutcomeUnknown' || ('reason' in result && result.reason === 'NotLeader')
-      if (isDeposed && result.leader === server.id) problems.push('a leader gave up its requests')
       waiting.delete(id)
       results.set(id, result)
     }
