@@ -1,8 +1,8 @@
 /** Statistics of a simulated run. The field names are part of the output of `simulate --json`. */
+import type { HostStep } from '../host/HostStep.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import { isConfigurationEntry, slice } from '../raft/Log.ts'
 import type { Server } from '../raft/Server.ts'
-import type { Outcome } from '../raft/step.ts'
 
 export interface SimulationStats {
   readonly steps: number
@@ -121,13 +121,11 @@ const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void
   stats.committed = commitIndex
 }
 
-/** Updates the statistics with one step. `before` is the server's state before the step. */
+/** Updates the statistics other than `steps` with one step of a host. */
 export const countStep = (
   stats: MutableStats,
-  before: Server,
-  { server, labels }: Outcome,
+  { before, after: server, labels }: HostStep,
 ): void => {
-  stats.steps += 1
   stats.terms = Math.max(stats.terms, server.currentTerm)
   countCommitted(stats, server)
   if (server.snapshot.lastIncludedIndex > before.commitIndex) stats.installed += 1
