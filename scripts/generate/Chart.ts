@@ -10,7 +10,7 @@ import {
   layOutChart,
 } from '../../src/report/ChartLayout.ts'
 import type { ScenarioResult } from '../../src/sim/Scenario.ts'
-import type { Moment } from '../../src/sim/scenario/Run.ts'
+import type { RunMoment } from '../../src/sim/scenario/Run.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { DiagramEntry } from './Svg.ts'
@@ -37,7 +37,10 @@ type Event =
   | { readonly _tag: 'Crash'; readonly server: string; readonly message: Message | undefined }
 
 /** Returns the steps of one scenario command, followed by the crashes that the command caused. */
-const eventsOf = ({ cluster }: Moment, before: Moment['cluster'] | undefined): readonly Event[] => {
+const eventsOf = (
+  { cluster }: RunMoment,
+  before: RunMoment['cluster'] | undefined,
+): readonly Event[] => {
   const lines = cluster.lines.slice(before?.lines.length ?? 0)
   const crashed = cluster.constants.servers.filter(
     (id) => before?.nodes[id]?.up === true && cluster.nodes[id]?.up === false,

@@ -1,8 +1,9 @@
 /** Command-line options whose values are lists of Raft options or deviations. */
+import type { OptionName } from '../raft/Server.ts'
 import { findPolicyError } from '../check/Verdict.ts'
 import { InvalidArgumentError, Option } from 'commander'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
-import { OPTIONS, type OptionName } from '../trace/RaftTrace.ts'
+import { OPTIONS } from '../trace/RaftTrace.ts'
 
 /**
  * Parses a comma-separated list of Raft options and returns them in the order of `OPTIONS`. Throws

@@ -19,7 +19,8 @@ export type HostRequest =
   | { readonly _tag: 'Read' }
   /**
    * Changes the membership to `target`, through as many configurations as necessary (§6). A leader that
-   * is to become a learner steps down first, so repeat the request at the next leader.
+   * is to become a learner steps down first, so repeat the request at the next leader. If `target`
+   * is already the server's committed membership, the request succeeds at once, even on a deposed leader.
    */
   | { readonly _tag: 'ChangeMembership'; readonly target: Membership }
   | { readonly _tag: 'TransferLeadership'; readonly to: ServerId }

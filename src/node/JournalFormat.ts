@@ -38,7 +38,7 @@ export interface JournalContents {
 }
 
 /** Damage that a torn write cannot explain. */
-export interface Corruption {
+export interface JournalCorruption {
   /** The number of the first bad line, starting at 1. */
   readonly line: number
   readonly problem: string
@@ -67,7 +67,7 @@ const decodeRecord = (rest: Buffer, number: number): E.Either<string, Buffer | n
 }
 
 /** Returns a file's complete records, or the first corruption. */
-export const decodeJournal = (bytes: Buffer): E.Either<Corruption, JournalContents> => {
+export const decodeJournal = (bytes: Buffer): E.Either<JournalCorruption, JournalContents> => {
   const payloads: string[] = []
   let length = 0
   for (;;) {

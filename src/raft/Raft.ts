@@ -7,7 +7,7 @@
  * `raft-conformance/host`, which adds timers and client requests to the core but performs no I/O.
  */
 export { configure } from './Settings.ts'
-export type { ClusterSettings } from './Settings.ts'
+export type { CoreSettings } from './Settings.ts'
 export { encodeCommand, responseOf, stateOf } from './TypedMachine.ts'
 export type { StateMachine } from './TypedMachine.ts'
 export { configurationCodec, diskChangeCodec, messageCodec, serverIdCodec } from './Codecs.ts'

@@ -16,7 +16,7 @@ import type { Json } from './StateMachine.ts'
 import { encodeMachine, type StateMachine } from './TypedMachine.ts'
 
 /** The settings that all servers of a cluster must share. They never change. */
-export interface ClusterSettings<S extends Json, C extends Json, R extends Json> {
+export interface CoreSettings<S extends Json, C extends Json, R extends Json> {
   /**
    * The voters with which the cluster was created. A server that joins later uses the same list, and
    * learns the current membership from the leader.
@@ -45,7 +45,7 @@ const findVoterProblem = (voters: readonly ServerId[]): string | undefined => {
  * initial state that the machine's own codec rejects.
  */
 export const configure = <S extends Json, C extends Json, R extends Json>(
-  settings: ClusterSettings<S, C, R>,
+  settings: CoreSettings<S, C, R>,
 ): E.Either<string, Constants> => {
   const { initialVoters, machine, maxSessions = defaultMaxSessions } = settings
   const options = [...(settings.options ?? [])]

@@ -6,7 +6,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, right } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId, OptionName } from '../raft/Server.ts'
 import type { Codec } from './Codec.ts'
 import {
   anything,
@@ -23,13 +23,7 @@ import {
 import { decodeValue, show } from './explain.ts'
 import { ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
-import {
-  ACTIONS,
-  OPTIONS,
-  type ObservedArguments,
-  type OptionName,
-  type TraceHeader,
-} from './RaftTrace.ts'
+import { ACTIONS, OPTIONS, type ObservedArguments, type TraceHeader } from './RaftTrace.ts'
 
 /** The cluster to create at the start of a run. Every server begins in its initial state. */
 export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &

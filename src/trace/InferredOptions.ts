@@ -3,9 +3,9 @@
  * trace. Used when the header has no `options` field.
  */
 import { type ActionName, actions } from '../raft/Actions.ts'
-import type { Options } from '../raft/Server.ts'
+import type { Options, OptionName } from '../raft/Server.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
-import { ACTIONS, namesOf, OPTIONS, type OptionName, type TraceLine } from './RaftTrace.ts'
+import { ACTIONS, namesOf, OPTIONS, type TraceLine } from './RaftTrace.ts'
 
 /** For each action that requires one particular option, the name of that option. */
 const optionByAction = new Map(

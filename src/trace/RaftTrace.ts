@@ -7,7 +7,7 @@
  */
 import { type ActionName, actions, type Arguments } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
-import { optionsNamed, type Options, type ServerId as Id } from '../raft/Server.ts'
+import { optionsNamed, type Options, type ServerId as Id, type OptionName } from '../raft/Server.ts'
 import {
   anything,
   closed,
@@ -25,8 +25,6 @@ import { Command, Natural, ObservedMessage, ObservedState, Positive, ServerId } 
 
 export const FORMAT = 'raft-trace'
 export const VERSION = 1
-
-export type OptionName = keyof Options
 
 /**
  * Any subset of the action's arguments. Parameters `i` and `m` are logged as `server` and `message`

@@ -5,17 +5,17 @@
 import type { Event } from '../../src/raft/Event.ts'
 import { diskOf, initialServer, recover } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import { constantsOf, type Constants, type Server, type ServerId } from '../../src/raft/Server.ts'
+import {
+  constantsOf,
+  type Constants,
+  type Server,
+  type ServerId,
+  type OptionName,
+} from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import { draw, seeded } from '../../src/sim/Random.ts'
 import { lineOf, restartLine, sentIn } from '../../src/trace/observe.ts'
-import {
-  FORMAT,
-  VERSION,
-  type OptionName,
-  type TraceHeader,
-  type TraceLine,
-} from '../../src/trace/RaftTrace.ts'
+import { FORMAT, VERSION, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 
 export interface RandomRun {
   readonly servers: readonly ServerId[]

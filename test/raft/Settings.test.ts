@@ -1,11 +1,11 @@
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
-import { type ClusterSettings, configure, type OptionName } from '../../src/raft/Raft.ts'
+import { type CoreSettings, configure, type OptionName } from '../../src/raft/Raft.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { counter } from './counter.ts'
 
-const configured = (settings: Partial<ClusterSettings<number, number, number>>) =>
+const configured = (settings: Partial<CoreSettings<number, number, number>>) =>
   E.toUnion(
     E.map(({ machine, ...rest }: { readonly machine: { readonly initial: unknown } }) => ({
       ...rest,

@@ -1,14 +1,9 @@
 /** Runs of the Raft core have no violation, under any option and however little of them is logged. */
 import test, { type ExecutionContext } from 'ava'
-import { optionsNamed } from '../../src/raft/Server.ts'
+import { optionsNamed, type OptionName } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
-import {
-  OPTIONS,
-  type OptionName,
-  type TraceHeader,
-  type TraceLine,
-} from '../../src/trace/RaftTrace.ts'
+import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
 import { monitorLines } from './handWritten.ts'
 

@@ -4,6 +4,7 @@
  */
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { OptionName } from '../../src/raft/Server.ts'
 import { conform } from '../../src/conform/transitions/conform.ts'
 import { memoSpecRunner } from '../../src/conform/transitions/memoSpecRunner.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
@@ -14,7 +15,6 @@ import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { AddLearner } from '../../src/raft/Membership.ts'
 import { withOptions } from '../mutants/patch.ts'
 import { configText, loadModel } from './loadModel.ts'
-import type { OptionName } from '../../src/trace/RaftTrace.ts'
 import { modifierOptions, enabledOptions, witnesses } from './pairs.ts'
 
 /** For each option with no actions of its own, a faulty rule that ignores the option. */

@@ -2,8 +2,8 @@
  * Checks pairwise coverage of options, because two options that work separately may interact badly.
  */
 import test from 'ava'
+import type { OptionName } from '../../src/raft/Server.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
-import type { OptionName } from '../../src/trace/RaftTrace.ts'
 import { pairs } from './pairs.ts'
 
 /**

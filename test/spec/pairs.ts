@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type BoundName, boundNames, isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, actions } from '../../src/raft/Actions.ts'
-import { optionsNamed } from '../../src/raft/Server.ts'
+import { optionsNamed, type OptionName } from '../../src/raft/Server.ts'
 import { parseConfig } from '../../src/tla/Embedding.ts'
-import { OPTIONS, type OptionName } from '../../src/trace/RaftTrace.ts'
+import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { configText } from './loadModel.ts'
 
 const listed = JSON.parse(

@@ -8,7 +8,7 @@ import { defaultPolicy } from '../../../src/raft/Policy.ts'
 import { eventActions, step } from '../../../src/raft/step.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
 import { crosses } from '../../../src/sim/scenario/Partition.ts'
-import type { Moment } from '../../../src/sim/scenario/Run.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 import { triggerOf, rulesOf, select, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { isActionMoment } from './Counterexample.ts'
 
@@ -104,7 +104,10 @@ export const attemptedActions = (cluster: Cluster, command: string): readonly At
 }
 
 /** Returns the actions attempted between two consecutive moments. */
-export const actionsBetween = ({ cluster }: Moment, moment: Moment): readonly AttemptedAction[] => {
+export const actionsBetween = (
+  { cluster }: RunMoment,
+  moment: RunMoment,
+): readonly AttemptedAction[] => {
   if (!isActionMoment(moment)) return attemptedActions(cluster, moment.command)
   return hasRule(moment.action) ? [attemptIn(cluster, moment.action)] : []
 }

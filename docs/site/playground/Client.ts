@@ -2,7 +2,7 @@
 import type { Command, ServerId } from '../../../src/raft/Server.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
 import type { Node } from '../../../src/sim/scenario/Node.ts'
-import type { Moment } from '../../../src/sim/scenario/Run.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 
 interface Result {
   /** `unknown` means that the client will never learn whether the command took effect. */
@@ -10,13 +10,13 @@ interface Result {
   readonly text: string
 }
 
-export interface Submission extends Result {
+export interface ClientSubmission extends Result {
   readonly value: Command
   readonly server: ServerId
 }
 
 /** Describes the host's reply to the command that server `id` receives in `moments[0]`. */
-const resultOf = (id: ServerId, moments: readonly Moment[]): Result => {
+const resultOf = (id: ServerId, moments: readonly RunMoment[]): Result => {
   const nodes = moments.flatMap(({ cluster }) => cluster.nodes[id] ?? [])
   const [first] = nodes
   const replyOn = (node: Node) => node.results[(first?.results.length ?? 0) - 1] ?? null
@@ -35,7 +35,7 @@ const resultOf = (id: ServerId, moments: readonly Moment[]): Result => {
 }
 
 /** Returns the client commands of a run, oldest first, except for those of its quiet setup. */
-export const submissionsOf = (run: readonly Moment[]): readonly Submission[] =>
+export const submissionsOf = (run: readonly RunMoment[]): readonly ClientSubmission[] =>
   run.flatMap(({ command, quiet }, k) => {
     const parsed = quiet || !command.startsWith('client') ? null : parseCommand(command)
     if (parsed?._tag !== 'Right' || parsed.right._tag !== 'Client') return []

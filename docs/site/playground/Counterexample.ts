@@ -21,7 +21,7 @@ import { narrate } from '../../../src/sim/scenario/narrate.ts'
 import {
   firstMoment,
   lastOf,
-  type Moment,
+  type RunMoment,
   momentAfter,
   type ScenarioRun,
 } from '../../../src/sim/scenario/Run.ts'
@@ -59,11 +59,11 @@ export interface CounterexampleStep extends Partial<Omit<Arguments, 'm'>> {
 }
 
 /** A moment produced by a counterexample's action rather than by a scenario command. */
-interface ActionMoment extends Moment {
+interface ActionMoment extends RunMoment {
   readonly action: BoundAction
 }
 
-export const isActionMoment = (moment: Moment): moment is ActionMoment => 'action' in moment
+export const isActionMoment = (moment: RunMoment): moment is ActionMoment => 'action' in moment
 
 export const bindAction = (
   { inFlight }: Cluster,

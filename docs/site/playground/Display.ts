@@ -14,7 +14,7 @@ import type { Role, Server, ServerId, Term } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import type { Node } from '../../../src/sim/scenario/Node.ts'
-import type { Moment } from '../../../src/sim/scenario/Run.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 
 /** The number of term colors in playground.css. Higher terms reuse the colors. */
 const TERM_COLORS = 8
@@ -49,7 +49,7 @@ export interface DisplayEntry {
 
 /** Returns the box for the entry at `index`, compared with the entry committed there, if any. */
 export const boxOf = (
-  { history, violated }: Moment,
+  { history, violated }: RunMoment,
   { commitIndex }: Server,
   entry: Entry,
   index: number,

@@ -6,7 +6,7 @@ import { termAt, toEntries } from '../../../src/raft/Log.ts'
 import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { Server, ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import type { Moment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
+import type { RunMoment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { leaderOf, runningServers } from './Display.ts'
 
 export interface ExerciseGoal {
@@ -20,17 +20,17 @@ export interface ExerciseGoal {
   /**
    * Returns an explanation of the outcome if the goal is reached in `moment`, and null otherwise.
    */
-  readonly reached: (moment: Moment, before: readonly Moment[]) => string | null
+  readonly reached: (moment: RunMoment, before: readonly RunMoment[]) => string | null
 }
 
-const serverIn = ({ cluster }: Moment, id: ServerId): Server | undefined =>
+const serverIn = ({ cluster }: RunMoment, id: ServerId): Server | undefined =>
   cluster.nodes[id]?.server
 
 const votesFor = (servers: readonly Server[], id: ServerId): number =>
   servers.filter(({ votedFor }) => votedFor === id).length
 
 /** Returns true if every server has voted in the latest term and no candidate has a majority. */
-const isSplitVote = ({ cluster, history }: Moment): boolean => {
+const isSplitVote = ({ cluster, history }: RunMoment): boolean => {
   const servers = runningServers(cluster)
   const term = Math.max(0, ...servers.map(({ currentTerm }) => currentTerm))
   return (
@@ -43,7 +43,7 @@ const isSplitVote = ({ cluster, history }: Moment): boolean => {
   )
 }
 
-const allLogsMatch = ({ cluster }: Moment): boolean =>
+const allLogsMatch = ({ cluster }: RunMoment): boolean =>
   new Set(Object.values(cluster.nodes).map(({ server }) => JSON.stringify(toEntries(server.log))))
     .size === 1
 
@@ -51,7 +51,7 @@ const allLogsMatch = ({ cluster }: Moment): boolean =>
  * Returns the outcome of Figure 8 for entry 2, which starts out on three of the five servers.
  * Returns null while the entry is still on a majority but is not committed.
  */
-const figure8Outcome = ({ cluster, history }: Moment): string | null => {
+const figure8Outcome = ({ cluster, history }: RunMoment): string | null => {
   const [, second] = history.committed
   if (second?.entry.term === 2)
     return 'This is Figure 8(e): x is committed along with an entry from the leader’s own term. A server without x can no longer be elected.'
@@ -64,7 +64,7 @@ const figure8Outcome = ({ cluster, history }: Moment): string | null => {
 }
 
 /** Returns true if the leader has committed a configuration in which s4 replaces s3 as a voter. */
-const isReplaced = ({ cluster }: Moment): boolean => {
+const isReplaced = ({ cluster }: RunMoment): boolean => {
   const leader = leaderOf(cluster)
   if (leader === undefined || !latestIsCommitted(cluster.constants, leader)) return false
   const configuration = configurationOf(cluster.constants, leader)
@@ -143,7 +143,7 @@ quietly timeout s1; deliver; crash s3; client s1 a; client s1 b; deliver; heartb
 export type GoalName = keyof typeof goals
 
 export interface ExerciseStart {
-  readonly before: readonly Moment[]
+  readonly before: readonly RunMoment[]
   /** The playable part of the run. It starts with the state that the reader sees first. */
   readonly run: ScenarioRun
 }
@@ -160,7 +160,7 @@ export const exerciseStart = (
   const stopIndex =
     stopAt === undefined ? -1 : scenarioRun.findIndex(({ prose }) => prose.startsWith(stopAt))
   const prefix = stopIndex < 0 ? scenarioRun : scenarioRun.slice(0, stopIndex)
-  const isSetup = ({ quiet, command }: Moment): boolean => quiet || command.startsWith('strike')
+  const isSetup = ({ quiet, command }: RunMoment): boolean => quiet || command.startsWith('strike')
   const at = stopIndex < 0 ? Math.max(0, prefix.findLastIndex(isSetup)) : stopIndex - 1
   const [first = scenarioRun[0], ...others] = prefix.slice(at)
   return { before: prefix.slice(0, at), run: [first, ...others] }

@@ -17,7 +17,7 @@ import {
 import {
   runCommand,
   lastOf,
-  type Moment,
+  type RunMoment,
   type ScenarioRun,
   upTo,
 } from '../../../src/sim/scenario/Run.ts'
@@ -49,14 +49,14 @@ export const playerOf = (run: ScenarioRun): Player => ({
 export const momentIndexOf = ({ timeline, timeMs }: Player): number =>
   momentIndexAt(timeline, timeMs)
 
-export const momentOf = (player: Player): Moment =>
+export const momentOf = (player: Player): RunMoment =>
   player.run[momentIndexOf(player)] ?? lastOf(player.run)
 
 /**
  * Returns the narration to display for a moment. Omits sent messages and the output of the `show`
  * and `messages` commands, because the diagram already contains that information.
  */
-export const narrationOf = ({ command, narration }: Moment): readonly string[] =>
+export const narrationOf = ({ command, narration }: RunMoment): readonly string[] =>
   /^(show|messages)\b/.test(command)
     ? []
     : narration

@@ -7,7 +7,7 @@ import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { crosses } from '../../../src/sim/scenario/Partition.ts'
-import type { Moment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
+import type { RunMoment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
 /** The travel time of a message that is not delayed. */
 export const FLIGHT_MS = 800
@@ -96,7 +96,7 @@ const isSameLink = (a: Message, b: Message): boolean => a.source === b.source &&
  */
 const advanceFlights = (
   { flights, open }: FlightState,
-  { cluster, command }: Moment,
+  { cluster, command }: RunMoment,
   index: number,
   timeMs: number,
 ): FlightState => {
@@ -130,7 +130,7 @@ const advanceFlights = (
 
 /** Returns a moment's playback time, given the time of the previous moment. */
 const momentTimeMs = (
-  { command, quiet }: Moment,
+  { command, quiet }: RunMoment,
   before: number,
   { flights, open }: FlightState,
 ): number => {

@@ -1,4 +1,5 @@
 /** Defines an entry of the bug gallery and tests an implementation for it. */
+import type { OptionName } from '../../raft/Server.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import { serverIds } from '../../sim/Config.ts'
 import type {
@@ -7,7 +8,6 @@ import type {
   ReadyResponse,
   RejectedResponse,
 } from '../../trace/Adapter.ts'
-import type { OptionName } from '../../trace/RaftTrace.ts'
 import { createNetwork } from '../Schedule.ts'
 import type { CatalogNumber } from './Catalog.ts'
 import { type GalleryCluster, abortRun, assume, NOT_TESTED } from './GalleryCluster.ts'

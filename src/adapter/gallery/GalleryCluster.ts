@@ -4,7 +4,7 @@
  * reported as 'not tested'.
  */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import type { Index, ServerId, Term, OptionName } from '../../raft/Server.ts'
 import type {
   AdapterEnvelope,
   AdapterInput,
@@ -14,7 +14,7 @@ import type {
   StepResponse,
 } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration, ObservedState, UntypedMessage } from '../../trace/Observed.ts'
-import type { ObservedArguments, OptionName } from '../../trace/RaftTrace.ts'
+import type { ObservedArguments } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import type { AdapterNetwork } from '../Schedule.ts'
 

@@ -4,6 +4,7 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { OptionName } from '../../raft/Server.ts'
 import { recordedSchedule } from '../../adapter/RecordedSchedule.ts'
 import {
   createRun,
@@ -35,13 +36,7 @@ import {
   type InitRequest,
   type ReadyResponse,
 } from '../../trace/Adapter.ts'
-import {
-  FORMAT,
-  VERSION,
-  type OptionName,
-  type TraceHeader,
-  type TraceLine,
-} from '../../trace/RaftTrace.ts'
+import { FORMAT, VERSION, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { VERDICT_CODES } from '../check/check.ts'

@@ -31,10 +31,10 @@ interface CommandLocation {
 }
 
 /** A point in a scenario's run: the state after one atomic (indivisible) command. */
-export interface Moment extends CommandLocation {
+export interface RunMoment extends CommandLocation {
   /**
    * The text of the atomic command. A command that delivers several messages is split into one
-   * atomic command, and so one `Moment`, per message.
+   * atomic command, and so one `RunMoment`, per message.
    */
   readonly command: string
   /** The lines that describe the command's effects. */
@@ -46,10 +46,10 @@ export interface Moment extends CommandLocation {
 }
 
 /**
- * The history of a scenario, with one `Moment` per atomic command. In the first, the cluster exists
+ * The history of a scenario, with one `RunMoment` per atomic command. In the first, the cluster exists
  * but has taken no steps.
  */
-export type ScenarioRun = readonly [Moment, ...(readonly Moment[])]
+export type ScenarioRun = readonly [RunMoment, ...(readonly RunMoment[])]
 
 /** A command that cannot be parsed or executed, with its location and the reason. */
 export interface ScenarioProblem {
@@ -60,7 +60,7 @@ export interface ScenarioProblem {
 }
 
 /** Returns the latest moment of a run. */
-export const lastOf = (run: ScenarioRun): Moment => run.at(-1) ?? run[0]
+export const lastOf = (run: ScenarioRun): RunMoment => run.at(-1) ?? run[0]
 
 /** Returns the prefix of a run through index `at`, so that it can be continued differently. */
 export const upTo = ([first, ...others]: ScenarioRun, at: number): ScenarioRun => [
@@ -86,15 +86,15 @@ const changedServers = (before: Cluster, after: Cluster) =>
   )
 
 /**
- * Returns the `Moment` that follows a command. Checks the safety properties, and adds any new
+ * Returns the `RunMoment` that follows a command. Checks the safety properties, and adds any new
  * violation to the narration.
  */
 export const momentAfter = (
-  before: Moment,
+  before: RunMoment,
   command: string,
-  { cluster, narration: commandNarration }: Pick<Moment, 'cluster' | 'narration'>,
+  { cluster, narration: commandNarration }: Pick<RunMoment, 'cluster' | 'narration'>,
   location: CommandLocation,
-): Moment => {
+): RunMoment => {
   let { history } = before
   const violated: SafetyProperty[] = []
   for (const server of changedServers(before.cluster, cluster)) {
@@ -235,7 +235,7 @@ export const firstMoment = (
   command: string,
   constants: Constants,
   location: CommandLocation,
-): Moment => {
+): RunMoment => {
   const narration = [describeCluster(constants)]
   return {
     command,

@@ -1,4 +1,5 @@
 /** Connects the core, with or without injected bugs, to the bug gallery. */
+import type { OptionName } from '../../../src/raft/Server.ts'
 import type { GallerySubject } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { type InputReply, abortRun } from '../../../src/adapter/gallery/GalleryCluster.ts'
 import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
@@ -10,7 +11,6 @@ import {
   type ReadyResponse,
 } from '../../../src/trace/Adapter.ts'
 import { coreAdapter, type CoreAdapterOptions } from '../coreAdapter.ts'
-import type { OptionName } from '../../../src/trace/RaftTrace.ts'
 
 /**
  * Returns a gallery subject that runs the core in this process.

@@ -4,9 +4,9 @@
  */
 import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import type { OptionName } from '../../../src/raft/Server.ts'
 import { randomWalk } from '../../../src/adapter/RandomWalk.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
-import type { OptionName } from '../../../src/trace/RaftTrace.ts'
 import { drive } from './drive.ts'
 import { staleRejection } from './etcd.ts'
 import {

@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
+import type { OptionName } from '../../../src/raft/Server.ts'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { sendRequest } from '../../../src/cli/replay/adapter.ts'
 import {
@@ -23,7 +24,7 @@ import {
   type AdapterInput,
 } from '../../../src/trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
-import { ACTIONS, FORMAT, VERSION, type OptionName } from '../../../src/trace/RaftTrace.ts'
+import { ACTIONS, FORMAT, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 
 /** A cluster configuration and the schedule of inputs to run on it. */

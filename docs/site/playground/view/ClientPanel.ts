@@ -1,7 +1,7 @@
 /** The client: a form that submits a command to a server, and the results of recent commands. */
 import { h, type VNode } from 'vue'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
-import { type Submission, submissionsOf } from '../Client.ts'
+import { type ClientSubmission, submissionsOf } from '../Client.ts'
 import { leaderOf, runningServers } from '../Display.ts'
 import { momentIndexOf, momentOf } from '../Player.ts'
 import type { Controls } from './useControls.ts'
@@ -14,7 +14,7 @@ const ICONS = { waiting: '…', committed: '✓', failed: '✕', unknown: '?' } 
 /** The commands that are submitted in turn if the user types nothing. */
 const DEFAULT_COMMANDS = 'xyzabcdefg'
 
-const result = ({ value, server, status, text }: Submission, key: number): VNode =>
+const result = ({ value, server, status, text }: ClientSubmission, key: number): VNode =>
   h('li', { key, class: `is-${status}` }, [
     h('i', { 'aria-hidden': 'true' }, ICONS[status]),
     h('span', [h('b', value), ` to ${server}`]),
