@@ -70,7 +70,7 @@ interface Constants {
   /** The ids of the servers that are known in advance, sorted. */
   readonly servers: readonly ServerId[]
   /** The state machine that the servers replicate. */
-  readonly machine: StateMachine
+  readonly machine: EncodedMachine
 }
 
 /** Returns the ids in `constants.servers` except `id`, sorted. */
@@ -213,8 +213,11 @@ const taken = (server: Server, effects: readonly Effect[]): Option<Step> =>
 const serverSet = (servers: readonly ServerId[]): readonly ServerId[] =>
   [...new Set(servers)].toSorted()
 
+const union = (a: readonly ServerId[], b: readonly ServerId[]): readonly ServerId[] =>
+  b.length === 0 ? a : serverSet([...a, ...b])
+
 const withServer = (servers: readonly ServerId[], id: ServerId): readonly ServerId[] =>
-  serverSet([...servers, id])
+  union(servers, [id])
 
 /** Returns true if `servers` contains more than half of the voting servers. */
 const isMajority = (servers: readonly ServerId[], voters: readonly ServerId[]): boolean =>
@@ -536,10 +539,7 @@ export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }
  */
 
 /** Returns the server with its log replaced. */
-const withLog = (s: Server, log: Log): Server => ({
-  ...s,
-  log,
-})
+const withLog = (s: Server, log: Log): Server => ({ ...s, log })
 
 /** Returns the effect that writes a log change to stable storage. */
 const writeLog = (change: LogChange): Effect => persist({ log: change })
@@ -585,8 +585,8 @@ export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
   const index = s.lastApplied + 1
   const entry = entryAt(s.log, index)
   const { machine, reply } = applied(constants, s.machine, entry)
-  const change = { lastApplied: index, machine }
-  return taken({ ...s, ...change }, [{ _tag: 'Apply', index, entry, reply }])
+  const apply: Effect = { _tag: 'Apply', index, entry, reply }
+  return taken({ ...s, lastApplied: index, machine }, [apply])
 }
 
 /**
@@ -598,11 +598,10 @@ export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
- * An application's state machine. Its functions must be pure, so that the same state and command
- * produce the same result on every server. Report an invalid command in the response instead of
- * throwing, because an exception would crash every server that applies the command.
+ * A state machine as the rules see it, with commands as strings and everything else as JSON. Its
+ * functions must be pure, so that the same state and command produce the same result on every server.
  */
-interface StateMachine {
+interface EncodedMachine {
   /** The state before any command is applied. */
   readonly initial: Json
   /** Executes a command. Returns the new state and the response for the client. */
@@ -637,7 +636,7 @@ interface ApplyResult {
 const applied = (constants: Constants, machine: AppliedState, entry: Entry): ApplyResult => {
   if (entry.value === null) return { machine, reply: null }
   const { state, response } = constants.machine.apply(machine.state, entry.value)
-  return { machine: { ...machine, state }, reply: { _tag: 'Executed', response } }
+  return { machine: { state }, reply: { _tag: 'Executed', response } }
 }
 
 /**
