@@ -16,7 +16,7 @@ export { defaultTuning } from './HostSettings.ts'
 export type { HostSettings, Moment, RangeMs, Tuning } from './HostSettings.ts'
 export type { HostStep } from './HostStep.ts'
 export type { IoEffect } from './Outbox.ts'
-export { findImplausibility } from './Plausibility.ts'
+export { findImplausibility, findLostEntries } from './Plausibility.ts'
 export type {
   HostReply,
   HostRequest,

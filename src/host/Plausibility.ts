@@ -35,3 +35,18 @@ export const findImplausibility = (s: Server, m: Message): string | undefined =>
     ? `it acknowledges index ${acknowledgedIn(m)}, but the leader's log ends at ${s.log.length}`
     : undefined
 }
+
+/**
+ * Returns a warning if `m` shows that a follower's log is shorter than the follower has acknowledged,
+ * and undefined otherwise. Such a follower has lost its disk and will never catch up. A rejection that
+ * the network has delayed looks the same, so the message should still be delivered.
+ */
+export const findLostEntries = ({ role, currentTerm }: Server, m: Message): string | undefined => {
+  if (role._tag !== 'Leader' || m.type !== 'AppendEntriesResponse') return undefined
+  const isTooShort = m.term === currentTerm && m.conflictTerm === 0 && m.conflictIndex > 0
+  const acknowledged = role.matchIndex[m.source] ?? 0
+  return isTooShort && m.conflictIndex <= acknowledged
+    ? `${m.source} has acknowledged index ${acknowledged}, but its log now ends at ${m.conflictIndex - 1}. ` +
+        'If it has lost its data, remove it from the cluster and add a server with a new id.'
+    : undefined
+}

@@ -221,7 +221,7 @@ export const openJournal = (directory: string): StableStorage => {
   const path = join(directory, 'journal')
   if (!fs.existsSync(path))
     throw new Error(
-      `${directory} has no journal. If this server has never run, create its data directory first. ` +
+      `${directory} has no journal. If this server has never run, create the directory first (createJournal). ` +
         'If it has lost its data, remove it from the cluster and add a server with a new id.',
     )
   const lockFd = lock(directory)

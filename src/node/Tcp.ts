@@ -101,7 +101,8 @@ const authenticate = (
   return sameServers(peer.initialVoters, identity.initialVoters)
     ? E.right(peer.id)
     : E.left(
-        `${peer.id} was created with other initial voters than ${identity.initialVoters.join(', ')}`,
+        `${peer.id} and this server were created with different initial voters. This server has ` +
+          `${identity.initialVoters.join(', ')}. Replace the server whose list is wrong with one that has a new id.`,
       )
 }
 

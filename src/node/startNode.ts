@@ -1,7 +1,13 @@
 /** Assembles a server from a state machine, a storage and a transport. */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
-import { defaultTuning, findImplausibility, type HostSettings, startHost } from '../host/Host.ts'
+import {
+  defaultTuning,
+  findImplausibility,
+  findLostEntries,
+  type HostSettings,
+  startHost,
+} from '../host/Host.ts'
 import type { Rules } from '../raft/Actions.ts'
 import { diskChangeCodec, messageCodec } from '../raft/Codecs.ts'
 import { applyChange, emptyDisk } from '../raft/Disk.ts'
@@ -121,7 +127,10 @@ const hostSettingsOf = <S extends Json, C extends Json, R extends Json>(
   const problem = [id, ...initialVoters]
     .map(transport.findIdProblem)
     .find((each) => each !== undefined)
-  if (problem !== undefined) throw new Error(problem)
+  if (problem !== undefined)
+    throw new Error(
+      `${name}: ${problem}. To correct an id on a server that has never run, create its storage again.`,
+    )
   const constants = configure({ initialVoters, machine, options: OPTIONS })
   if (E.isLeft(constants)) throw new Error(constants.left)
   const timing = { electionTimeoutMs: { least, most: 2 * least }, heartbeatMs: least / 5 }
@@ -172,6 +181,8 @@ const run = async <S extends Json, C extends Json, R extends Json>(
     admits: (server, message) => {
       const problem = findImplausibility(server, message)
       if (problem !== undefined) warn(`dropped ${message.type} from ${message.source}: ${problem}`)
+      const loss = findLostEntries(server, message)
+      if (loss !== undefined) warn(loss)
       return problem === undefined
     },
     onStop,

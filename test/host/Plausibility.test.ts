@@ -1,5 +1,5 @@
 import test from 'ava'
-import { findImplausibility } from '../../src/host/Host.ts'
+import { findImplausibility, findLostEntries } from '../../src/host/Host.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import {
   aFollower,
@@ -40,4 +40,14 @@ test('a response may acknowledge only entries that the leader has', (t) => {
   t.is(find({ type: 'InstallSnapshotResponse', ...installed }), problem)
   t.is(find(appendResponse({ term: 3, matchIndex: 4 })), undefined)
   t.is(find(appendResponse({ dest: 's3' })), 'it is addressed to s3')
+})
+
+test('a leader notices a follower whose log is shorter than it has acknowledged', (t) => {
+  const leader = fromPlain(aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, state))
+  const find = (conflictIndex: number, term = 2) =>
+    findLostEntries(leader, appendResponse({ term, success: false, conflictIndex }))
+  t.regex(find(2) ?? '', /^s2 has acknowledged index 2, but its log now ends at 1\./)
+  t.is(find(3), undefined)
+  t.is(find(0), undefined, 'the response has no hint')
+  t.is(find(1, 1), undefined, 'the response is from an earlier term')
 })

@@ -92,7 +92,10 @@ test('a bad line closes its connection, and the server keeps running', async (t)
     [Buffer.from(line({ ...hello, cluster: '\xff' }), 'latin1'), /a line is not JSON in UTF-8$/],
     ['x'.repeat(70_000), /a line is too long$/],
     [line({ ...hello, cluster: 'other' }), /belongs to the cluster "other"$/],
-    [line({ ...hello, initialVoters: [ends.source] }), /was created with other initial voters/],
+    [
+      line({ ...hello, initialVoters: [ends.source] }),
+      /were created with different initial voters/,
+    ],
     [`${line(hello)}{\n`, /a line is not JSON in UTF-8$/],
     [afterHello(null), /a message is invalid: it should be a message/],
     [afterHello({ ...vote, term: '7' }), /a message is invalid: term should be/],

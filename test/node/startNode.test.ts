@@ -241,7 +241,7 @@ test('invalid settings or stored changes fail the start', async (t) => {
   const holding = (change: unknown) => ({ storage: storageOf('s1', ['s1'], [{}, change]) })
   for (const [settings, message] of [
     [{ storage: storageOf('s2', THREE) }, /^memory belongs to s2, not s1/],
-    [{ storage: storageOf('s1', ['nowhere']) }, /^nowhere has no address/],
+    [{ storage: storageOf('s1', ['nowhere']) }, /: nowhere has no address/],
     [{ storage: storageOf('s1', []) }, /^initialVoters is empty/],
     [{ electionTimeoutMs: 9 }, /^electionTimeoutMs is 9/],
     [{ electionTimeoutMs: NaN }, /^electionTimeoutMs is NaN/],

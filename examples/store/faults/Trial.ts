@@ -92,6 +92,8 @@ const createNemesis = async (
     onOutput: (name, line) => {
       if (line === TORN_WRITE) count('torn writes')
       else if (line.startsWith('ENOSPC')) count('disk-full errors')
+      // A reconnection can reorder responses. If entries were really lost, the trace shows it.
+      else if (line.includes('but its log now ends')) count('warnings about a short log')
       else if (!/^\S+ is up$/.test(line)) errors.push(`${name}: ${line}`)
     },
   })
