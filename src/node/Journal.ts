@@ -15,7 +15,7 @@ import * as t from 'io-ts'
 import { serverIdCodec } from '../raft/Codecs.ts'
 import { serverSet } from '../raft/Configuration.ts'
 import type { DiskChange } from '../raft/Effect.ts'
-import { decodeJournal, encodeRecord } from './JournalFormat.ts'
+import { decodeJournal, encodeRecord, type LastRecord, noRecord } from './JournalFormat.ts'
 import { identityCodec, type ServerIdentity, type StableStorage } from './Storage.ts'
 
 const FORMAT = 'raft-journal 1'
@@ -41,10 +41,16 @@ const syncDirectory = (directory: string): void => {
 
 /**
  * Locks a data directory until `releaseLock` is called or the process ends. The lock is on a
- * separate file, because the journal itself is replaced after each snapshot.
+ * separate file, because the journal itself is replaced after each snapshot. Only a new directory
+ * gets a new lock file, because a running server may still hold the lock on one that was deleted.
  */
 const lock = (directory: string): number => {
-  const fd = fs.openSync(join(directory, 'lock'), 'a')
+  const path = join(directory, 'lock')
+  if (fs.existsSync(join(directory, 'journal')) && !fs.existsSync(path))
+    throw new Error(
+      `${path} is missing. Make sure that no server is using ${directory}, and then create it as an empty file.`,
+    )
+  const fd = fs.openSync(path, 'a')
   if (tryLock(fd)) return fd
   fs.closeSync(fd)
   throw new Error(
@@ -63,14 +69,15 @@ const writeFirstRecord = (
   path: string,
   identity: ServerIdentity,
   changes: readonly DiskChange[],
-): number => {
+): { readonly fd: number; readonly last: LastRecord } => {
+  const { line, last } = encodeRecord(noRecord, { format: FORMAT, identity, changes })
   const fd = fs.openSync(`${path}.new`, 'w')
   try {
-    fs.appendFileSync(fd, encodeRecord(1, { format: FORMAT, identity, changes }))
+    fs.appendFileSync(fd, line)
     fs.fdatasyncSync(fd)
     fs.renameSync(`${path}.new`, path)
     syncDirectory(dirname(path))
-    return fd
+    return { fd, last }
   } catch (error) {
     fs.closeSync(fd)
     throw error
@@ -102,7 +109,7 @@ export const createJournal = (directory: string, identity: ServerIdentity): void
         `${directory} already has a journal. Start that server, or use another directory.`,
       )
     const stored = { cluster, id, initialVoters: serverSet(initialVoters) }
-    fs.closeSync(writeFirstRecord(path, stored, []))
+    fs.closeSync(writeFirstRecord(path, stored, []).fd)
     for (let child = absolute; child !== dirname(firstCreated); child = dirname(child))
       syncDirectory(dirname(child))
   } finally {
@@ -117,7 +124,7 @@ const readJournal = (path: string) => {
   }
   const decoded = decodeJournal(fs.readFileSync(path))
   if (E.isLeft(decoded)) return fail(decoded.left.line, decoded.left.problem)
-  const { payloads, length } = decoded.right
+  const { payloads, length, last } = decoded.right
   const [first, ...rest]: readonly unknown[] = payloads.map((json) => E.toUnion(parse(json)))
   if (first === undefined) return fail(1, 'the first record is incomplete')
   if (!firstRecordCodec.is(first))
@@ -128,7 +135,7 @@ const readJournal = (path: string) => {
   return {
     identity: first.identity,
     changes: [...first.changes, ...later],
-    records: payloads.length,
+    last,
     length,
   }
 }
@@ -137,7 +144,7 @@ const readJournal = (path: string) => {
 interface OpenJournal {
   readonly path: string
   fd: number
-  records: number
+  last: LastRecord
   /** The latest sync that was requested. It rejects if any earlier sync failed. */
   lastSync: Promise<void>
   /** True if `lastSync` has not started, so that it will cover a write made now. */
@@ -173,13 +180,13 @@ const write = (journal: OpenJournal, perform: () => void): Promise<void> => {
 }
 
 const openLocked = (path: string, lockFd: number): StableStorage => {
-  const { identity, changes, records, length } = readJournal(path)
+  const { identity, changes, last, length } = readJournal(path)
   const fd = fs.openSync(path, 'a')
   fs.ftruncateSync(fd, length) // Discard a torn write.
   fs.fdatasyncSync(fd) // A killed process can leave records that are complete but not durable.
   syncDirectory(dirname(path))
   const lastSync = Promise.resolve()
-  const journal: OpenJournal = { path, fd, records, lastSync, isSyncQueued: false, error: null }
+  const journal: OpenJournal = { path, fd, last, lastSync, isSyncQueued: false, error: null }
   /** Closes a descriptor after any sync that may be using it. */
   const release = (old: number): Promise<void> =>
     journal.lastSync.catch(() => undefined).then(() => fs.closeSync(old))
@@ -195,12 +202,15 @@ const openLocked = (path: string, lockFd: number): StableStorage => {
       return changes.splice(0)
     },
     append: (record) =>
-      write(journal, () => fs.appendFileSync(journal.fd, encodeRecord(++journal.records, record))),
+      write(journal, () => {
+        const encoded = encodeRecord(journal.last, record)
+        fs.appendFileSync(journal.fd, encoded.line)
+        journal.last = encoded.last
+      }),
     replace: (record) =>
       write(journal, () => {
         const old = journal.fd
-        journal.fd = writeFirstRecord(path, identity, record)
-        journal.records = 1
+        Object.assign(journal, writeFirstRecord(path, identity, record))
         void release(old)
       }),
     close: () => {
@@ -214,7 +224,7 @@ const openLocked = (path: string, lockFd: number): StableStorage => {
  * Locks and opens a data directory that `createJournal` created. Discards an incomplete last record,
  * which is what a torn write leaves. A file that has lost its end for another reason looks the same.
  *
- * @throws Error if the directory has no journal, is in use, or is corrupt. The message names the file
+ * @throws Error if the directory has no journal or lock file, is in use, or is corrupt. The message names the file
  *   and line, and says what to do. A corrupt journal is left unchanged.
  */
 export const openJournal = (directory: string): StableStorage => {

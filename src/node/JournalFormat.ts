@@ -7,7 +7,8 @@
  * A torn write leaves a prefix of a record at the end of the file. Any other damage must not be
  * mistaken for one, because the record may have been acknowledged. The header therefore has its own
  * checksum, so that a corrupt length cannot make a complete record look torn. Records are numbered from
- * 1, which reveals a record that is missing, repeated or out of order.
+ * 1, which reveals a record that is missing, repeated or out of order. PAYLOAD-CRC covers all payloads so
+ * far, which reveals a record from another server's journal or from before the last snapshot.
  */
 import { crc32 } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
@@ -23,10 +24,19 @@ const headerOf = (number: number, length: number, payloadCrc: number): string =>
   return fields + field(crc32(fields))
 }
 
-/** Returns the line for the record with the given number and payload. */
-export const encodeRecord = (number: number, payload: unknown): string => {
+/** The number and the PAYLOAD-CRC of the last record, on which the next record depends. */
+export interface LastRecord {
+  readonly number: number
+  readonly crc: number
+}
+
+export const noRecord: LastRecord = { number: 0, crc: 0 }
+
+/** Returns the line for the record that follows `previous`, and that record's number and checksum. */
+export const encodeRecord = (previous: LastRecord, payload: unknown) => {
   const json = JSON.stringify(payload)
-  return `${headerOf(number, Buffer.byteLength(json), crc32(json))}${json}\n`
+  const last = { number: previous.number + 1, crc: crc32(json, previous.crc) }
+  return { line: `${headerOf(last.number, Buffer.byteLength(json), last.crc)}${json}\n`, last }
 }
 
 /** The complete records at the start of a file. */
@@ -35,6 +45,7 @@ export interface JournalContents {
   readonly payloads: readonly string[]
   /** The length of the complete records in bytes. Any further bytes are a torn write. */
   readonly length: number
+  readonly last: LastRecord
 }
 
 /** Damage that a torn write cannot explain. */
@@ -44,8 +55,12 @@ export interface JournalCorruption {
   readonly problem: string
 }
 
-/** Decodes the record at the start of `rest`. Returns its payload, or null if the record is torn. */
-const decodeRecord = (rest: Buffer, number: number): E.Either<string, Buffer | null> => {
+/** Decodes the record at the start of `rest`. Returns null if the record is torn. */
+const decodeRecord = (
+  rest: Buffer,
+  previous: LastRecord,
+): E.Either<string, { readonly payload: Buffer; readonly last: LastRecord } | null> => {
+  const number = previous.number + 1
   const header = rest.toString('latin1', 0, HEADER_BYTES)
   if (rest.length < HEADER_BYTES)
     return /^([\da-f]{8} )*[\da-f]{0,8}$/.test(header)
@@ -61,21 +76,21 @@ const decodeRecord = (rest: Buffer, number: number): E.Either<string, Buffer | n
     return payload.includes(NEWLINE)
       ? E.left('the record is shorter than its header says')
       : E.right(null)
-  return terminator === NEWLINE && crc32(payload) === crc
-    ? E.right(payload)
+  return terminator === NEWLINE && crc32(payload, previous.crc) === crc
+    ? E.right({ payload, last: { number, crc } })
     : E.left('the record does not match its checksum')
 }
 
 /** Returns a file's complete records, or the first corruption. */
 export const decodeJournal = (bytes: Buffer): E.Either<JournalCorruption, JournalContents> => {
   const payloads: string[] = []
-  let length = 0
+  let [length, last] = [0, noRecord]
   for (;;) {
-    const line = payloads.length + 1
-    const record = decodeRecord(bytes.subarray(length), line)
-    if (E.isLeft(record)) return E.left({ line, problem: record.left })
-    if (record.right === null) return E.right({ payloads, length })
-    payloads.push(record.right.toString())
-    length += HEADER_BYTES + record.right.length + 1
+    const record = decodeRecord(bytes.subarray(length), last)
+    if (E.isLeft(record)) return E.left({ line: last.number + 1, problem: record.left })
+    if (record.right === null) return E.right({ payloads, length, last })
+    payloads.push(record.right.payload.toString())
+    length += HEADER_BYTES + record.right.payload.length + 1
+    last = record.right.last
   }
 }

@@ -6,7 +6,7 @@ import { mock } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import ava, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeJournal, encodeRecord } from '../../src/node/JournalFormat.ts'
+import { decodeJournal, encodeRecord, noRecord } from '../../src/node/JournalFormat.ts'
 import { createJournal, openJournal } from '../../src/node/Node.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { DiskChange } from '../../src/raft/Effect.ts'
@@ -95,7 +95,7 @@ test('flipping any bit, or changing any byte to a newline, is reported with its 
 })
 
 test('no other value of any byte in the last record looks like a torn write', (t) => {
-  const bytes = Buffer.from(encodeRecord(1, RECORDS[2]))
+  const bytes = Buffer.from(encodeRecord(noRecord, RECORDS[2]).line)
   const values = Array.from({ length: 256 }, (_, value) => value)
   const accepted = [...bytes.keys()].map((position) =>
     values.filter((value) => E.isRight(decodeJournal(withByte(bytes, position, value)))),
@@ -136,13 +136,37 @@ test('a missing, repeated, swapped or foreign record is reported with its line',
     open(directory, Buffer.from(edited.join('')))
   for (const [k, line] of lines.entries()) {
     t.is(await openLines(lines.toSpliced(k, 0, line)), k + 2)
-    t.is(await openLines(lines.with(k, encodeRecord(k + 1, { other: 'format' }))), k + 1)
+    const before = decodeJournal(Buffer.from(lines.slice(0, k).join('')))
+    const other = encodeRecord(E.isRight(before) ? before.right.last : noRecord, {
+      other: 'format',
+    })
+    t.is(await openLines([...lines.slice(0, k), other.line]), k + 1)
     t.is(await openLines(lines.with(k, `${line.slice(0, -3)}\n`)), k + 1)
     if (k === lines.length - 1) continue
     t.is(await openLines(lines.toSpliced(k, 1)), k + 1)
     t.is(await openLines([...lines.slice(0, k), lines[k + 1], line, ...lines.slice(k + 2)]), k + 1)
   }
   t.is(await openLines([...lines, 'garbage']), lines.length + 1)
+})
+
+test('a record from before the last replacement is reported, although its number fits', async (t) => {
+  const { directory, path, bytes } = await filledJournal(t)
+  const journal = openJournal(directory)
+  await journal.replace([{ currentTerm: 9 }])
+  await journal.close()
+  const oldTail = bytes.subarray(bytes.indexOf(NEWLINE) + 1)
+  t.is(await open(directory, Buffer.concat([fs.readFileSync(path), oldTail])), 2)
+})
+
+test('deleting the lock file does not let a second server in', async (t) => {
+  const { directory } = await filledJournal(t)
+  const journal = openJournal(directory)
+  fs.rmSync(join(directory, 'lock'))
+  t.throws(() => createJournal(directory, identity), { message: /lock is missing/ })
+  t.throws(() => openJournal(directory), { message: /lock is missing/ })
+  await journal.close()
+  fs.writeFileSync(join(directory, 'lock'), '')
+  t.deepEqual(await recovered(directory), RECORDS.flat())
 })
 
 test('a directory is created once, with a valid identity, and never by opening it', async (t) => {

@@ -1,11 +1,12 @@
 /** Tests the journal under the example store's simulated power failures, and the audit of writes. */
+import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { cutPower, wrapDisk } from '../../examples/store/faults/Disk.ts'
 import { auditWrites } from '../../examples/store/faults/Workload.ts'
 import { createJournal, openJournal } from '../../src/node/Journal.ts'
-import { encodeRecord } from '../../src/node/JournalFormat.ts'
+import { decodeJournal, encodeRecord } from '../../src/node/JournalFormat.ts'
 import type { ClientOperation } from '../../src/sim/History.ts'
 import { temporaryDirectory } from './temporaryDirectory.ts'
 
@@ -27,8 +28,12 @@ const onFaultyDisk = (t: ExecutionContext) => {
     cutPower(directory)
     return reopen()
   }
-  const appendWithoutSync = (currentTerm: number): void =>
-    fs.appendFileSync(join(directory, 'journal'), encodeRecord(3, [{ currentTerm }]))
+  const appendWithoutSync = (currentTerm: number): void => {
+    const path = join(directory, 'journal')
+    const contents = decodeJournal(fs.readFileSync(path))
+    assert.ok(contents._tag === 'Right')
+    fs.appendFileSync(path, encodeRecord(contents.right.last, [{ currentTerm }]).line)
+  }
   return { journal: openJournal(directory), appendWithoutSync, reopen, recoverAfterPowerFailure }
 }
 

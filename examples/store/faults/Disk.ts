@@ -96,7 +96,8 @@ export const wrapDisk = (directory: string): ((fault: DiskFault) => void) => {
 export const cutPower = (directory: string): number => {
   const { journal, durableJournal, lengthMarker } = trackingPaths(directory)
   const { size: written } = fs.statSync(journal)
-  for (const name of fs.readdirSync(directory)) fs.rmSync(join(directory, name))
+  for (const name of fs.readdirSync(directory))
+    if (name !== 'lock') fs.rmSync(join(directory, name))
   if (!fs.existsSync(durableJournal)) return written
   fs.linkSync(durableJournal, journal)
   const { ino, size } = fs.statSync(journal)
