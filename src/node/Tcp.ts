@@ -13,6 +13,7 @@ import tls from 'node:tls'
 import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
 import { sameServers } from '../raft/Configuration.ts'
+import type { Message } from '../raft/Message.ts'
 import type { ServerId } from '../raft/Server.ts'
 import { identityCodec } from './Storage.ts'
 import type { Transport, TransportListener } from './Transport.ts'
@@ -43,6 +44,8 @@ export interface TcpSettings {
 
 /** Messages to a peer are dropped while at least this many bytes are waiting to be sent to it. */
 const MAX_BACKLOG_BYTES = 1 << 20
+/** The maximum number of messages that wait for a connection to be established. */
+const MAX_DEFERRED = 8
 const MAX_IDENTITY_BYTES = 1 << 16
 /** The maximum length of a message, and therefore of a snapshot chunk. */
 const MAX_MESSAGE_BYTES = 1 << 28
@@ -144,6 +147,18 @@ const serve = (listener: TransportListener, socket: net.Socket): void => {
   })
 }
 
+/**
+ * Writes a message, unless the socket is closed or congested. Encoding waits for the connection, because
+ * a leader would otherwise encode its snapshot on every attempt to reach a peer that is down.
+ */
+const write = (socket: net.Socket, message: Message): void => {
+  if (socket.connecting) {
+    if (socket.listenerCount('ready') < MAX_DEFERRED)
+      socket.once('ready', () => write(socket, message))
+  } else if (socket.writable && socket.writableLength < MAX_BACKLOG_BYTES)
+    socket.write(`${JSON.stringify(message)}\n`)
+}
+
 /** Returns a transport that uses TCP, or TLS if the settings include certificates. */
 export const tcpTransport = (settings: TcpSettings = {}): Transport => {
   const redirect = settings.redirect ?? ((address) => address)
@@ -193,8 +208,7 @@ export const tcpTransport = (settings: TcpSettings = {}): Transport => {
     },
     send: (message) => {
       const socket = outgoing.get(message.dest) ?? open(message.dest)
-      if (socket?.writable === true && socket.writableLength < MAX_BACKLOG_BYTES)
-        socket.write(`${JSON.stringify(message)}\n`)
+      if (socket !== undefined) write(socket, message)
     },
     close: () => {
       listener = undefined

@@ -1,5 +1,6 @@
 import net from 'node:net'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import {
   addressOf,
@@ -79,6 +80,19 @@ test('a transport connects only while it is listening, and only to a valid addre
   await transport.close()
   send('late@127.0.0.1:1')
   t.deepEqual(dialed, ['valid'])
+})
+
+test('a message for a peer that is down is never encoded', async (t) => {
+  const transport = tcpTransport({
+    redirect: (address) => ({ ...address, port: address.name === 's1' ? 0 : 1 }),
+  })
+  const identity = { cluster: 'c', id: 's1@127.0.0.1:1', initialVoters: [] }
+  await transport.listen({ identity, receive: () => undefined, warn: t.fail })
+  const toJSON = mock.fn()
+  const message = { ...voteRequest({ dest: 's2@127.0.0.1:1' }), toJSON }
+  for (let k = 0; k < 20; k++) transport.send(message)
+  await transport.close()
+  t.is(toJSON.mock.callCount(), 0)
 })
 
 test('a bad line closes its connection, and the server keeps running', async (t) => {
