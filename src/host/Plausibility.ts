@@ -7,6 +7,12 @@ import { termAt } from '../raft/Log.ts'
 import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
 import type { Index, Server } from '../raft/Server.ts'
 
+/**
+ * No real server is this far ahead: it would take nine years at a million terms or entries per second.
+ * A server that adopted such a number could count past 2^53, and be unable to read its own disk.
+ */
+const MAX_LEAD = 2 ** 48
+
 /** Returns the first committed index at which the request has a different term than the log. */
 const findCommittedConflict = (s: Server, m: AppendEntriesRequest): Index | undefined => {
   const position = m.entries.findIndex(({ term }, k) => {
@@ -29,6 +35,9 @@ const acknowledgedIn = (m: Message): Index => {
 export const findImplausibility = (s: Server, m: Message): string | undefined => {
   if (m.dest !== s.id) return `it is addressed to ${m.dest}`
   if (m.term < s.currentTerm) return undefined
+  if (m.term - s.currentTerm > MAX_LEAD) return `its term ${m.term} is impossibly high`
+  if (m.type === 'InstallSnapshotRequest' && m.lastIncludedIndex - s.log.length > MAX_LEAD)
+    return `its index ${m.lastIncludedIndex} is impossibly high`
   const conflict = m.type === 'AppendEntriesRequest' ? findCommittedConflict(s, m) : undefined
   if (conflict !== undefined) return `it would replace the committed entry at index ${conflict}`
   return s.role._tag === 'Leader' && m.term === s.currentTerm && acknowledgedIn(m) > s.log.length

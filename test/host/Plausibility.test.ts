@@ -1,5 +1,6 @@
 import test from 'ava'
 import { findImplausibility } from '../../src/host/Host.ts'
+import { stable } from '../../src/raft/Configuration.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import {
   aFollower,
@@ -40,4 +41,15 @@ test('a response may acknowledge only entries that the leader has', (t) => {
   t.is(find({ type: 'InstallSnapshotResponse', ...installed }), problem)
   t.is(find(appendResponse({ term: 3, matchIndex: 4 })), undefined)
   t.is(find(appendResponse({ dest: 's3' })), 'it is addressed to s3')
+})
+
+test('a term or an index may be far ahead, but not close to overflowing', (t) => {
+  const find = (term: number, lastIncludedIndex: number) =>
+    findImplausibility(fromPlain(aFollower(state)), {
+      ...{ type: 'InstallSnapshotRequest', source: 's2', dest: 's1', term, lastIncludedIndex },
+      ...{ lastIncludedTerm: 1, configuration: stable(['s1']), offset: 0, data: [], done: false },
+    } as const)
+  t.is(find(2 ** 40, 2 ** 40), undefined)
+  t.is(find(2 ** 53 - 1, 3), 'its term 9007199254740991 is impossibly high')
+  t.is(find(2, 2 ** 53 - 1), 'its index 9007199254740991 is impossibly high')
 })
