@@ -311,6 +311,18 @@ test('headers with different servers must state the same initial voters', async 
   }
 })
 
+test('a server needs a file only if another server has heard from it', async (t) => {
+  const directory = newDirectory()
+  const { s1 } = leaderWithBatch(directory, 1)
+  s1.handle({ _tag: 'AddLearner', server: 's3' })
+  await assertPasses(t, directory)
+  traced(directory, 's3').receive(s1.handle({ _tag: 'HeartbeatTimeout' }).slice(-1))
+  fs.rmSync(join(directory, 's2.ndjson'))
+  const { code, output } = await check(directory)
+  t.is(code, 2)
+  t.regex(output, /s1\.ndjson:\d+: the message is from s2, which has no trace file/)
+})
+
 test('a directory without traces is invalid input', async (t) => {
   const { code, output } = await check(newDirectory())
   t.is(code, 2)

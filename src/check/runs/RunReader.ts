@@ -46,10 +46,14 @@ export const openRun = async (
   const tornLines: TraceLocation[] = []
   let problem: InputProblem | undefined
   let first: TraceLine | undefined
+  const hasFile = (id: string): boolean => runFiles.some(({ server = id }) => server === id)
 
   const errorIn = (line: TraceLine, server = line.server): string | undefined => {
     if (line.server !== server)
       return `server is "${line.server}", but the earlier lines are from ${server}; write one file per server`
+    const sender = line.message?.source
+    if (sender !== undefined && !hasFile(sender))
+      return `the message is from ${sender}, which has no trace file; add that server's file`
     first ??= line
     return line.group === first.group ? findContradiction(line) : MIXED_GROUPS
   }

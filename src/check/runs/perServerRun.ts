@@ -170,6 +170,13 @@ const withAllServers = (files: readonly TracePreview[]): readonly TracePreview[]
 }
 
 /**
+ * Returns true if the run can be checked without a file for each server, as when a member never starts.
+ * Its logs must show every response that a server counts, so that the reader notices a forgotten file.
+ */
+const mayLackFiles = ({ initialVoters, complete = [] }: TraceHeader): boolean =>
+  initialVoters !== undefined && complete.includes('received')
+
+/**
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
  */
@@ -202,7 +209,7 @@ export const combineIntoRun = (
     })
   const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
   const idle = files.filter(({ servers }) => servers.length === 0)
-  if (absent.length !== idle.length)
+  if (absent.length !== idle.length && !(idle.length === 0 && mayLackFiles(first.header)))
     return E.left({
       message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
     })
