@@ -17,7 +17,10 @@ const node = await startNode({
   machine: {
     codecs: { state: t.number, command: t.number, response: t.number },
     initial: 0,
-    apply: (total, amount) => ({ state: total + amount, response: total + amount }),
+    apply: (total, amount) => {
+      const state = Number.isFinite(total + amount) ? total + amount : total // JSON has no Infinity.
+      return { state, response: state }
+    },
   },
 })
 

@@ -147,7 +147,9 @@ export const nodeOf = <S extends Json, C extends Json, R extends Json>(
       const result = await submit(driver, { _tag: 'RegisterClient' })
       return result._tag === 'Registered' ? E.right(result.clientId) : E.left(result)
     },
-    changeMembership: async ({ voters, learners = [] }) => {
+    changeMembership: async (target) => {
+      // Copy the lists, because the caller could modify them after they have been checked.
+      const [voters, learners] = [[...target.voters], [...(target.learners ?? [])]]
       const problem = [...voters, ...learners].map(findIdProblem).find((each) => each !== undefined)
       if (problem !== undefined) return invalid(problem)
       // Confirm leadership first, because a change to the current membership appends no entry.

@@ -1,4 +1,5 @@
 /** Assembles a server from a state machine, a storage and a transport. */
+import { isDeepStrictEqual } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import { defaultTuning, findImplausibility, type HostSettings, startHost } from '../host/Host.ts'
@@ -137,11 +138,26 @@ const withoutRepeats = (warn: (warning: string) => void): ((warning: string) => 
   }
 }
 
-/** Throws if a snapshot would be unreadable, while the log that it replaces still exists. */
-const checkSnapshot = (codec: t.Type<DiskChange>, change: DiskChange): void => {
+/**
+ * Throws if a snapshot would be unreadable, while the log that it replaces still exists. Only warns if
+ * it would be read back differently, because the difference can be as harmless as an undefined property.
+ */
+const checkSnapshot = (
+  codec: t.Type<DiskChange>,
+  change: DiskChange,
+  warn: (warning: string) => void,
+): void => {
   const decoded = decode(codec, JSON.parse(JSON.stringify(change)))
   if (E.isLeft(decoded))
-    throw new Error(`The state machine's state does not match its codecs as JSON: ${decoded.left}.`)
+    throw new Error(
+      `The state machine's state does not match its codecs as JSON: ${decoded.left}. ` +
+        'Correct the state machine, and restart the server.',
+    )
+  if (!isDeepStrictEqual(decoded.right.snapshot?.machine, change.snapshot?.machine))
+    warn(
+      'the state or a response changes when it is stored as JSON, so servers can diverge; ' +
+        'keep NaN, Infinity, -0, undefined and class instances out of them',
+    )
 }
 
 const run = async <S extends Json, C extends Json, R extends Json>(
@@ -168,7 +184,7 @@ const run = async <S extends Json, C extends Json, R extends Json>(
       trace === ''
         ? undefined
         : openTrace(trace, settings.constants, host.server, machine.chunks !== undefined),
-    checkSnapshot: (change) => checkSnapshot(changes, change),
+    checkSnapshot: (change) => checkSnapshot(changes, change, warn),
     admits: (server, message) => {
       const problem = findImplausibility(server, message)
       if (problem !== undefined) warn(`dropped ${message.type} from ${message.source}: ${problem}`)

@@ -93,9 +93,20 @@ const partsOf = <S extends Json, C extends Json, R extends Json>({
   return { entries: t.readonlyArray(entry), state, sessions: t.readonlyArray(session) }
 }
 
-/** Widens the type of a codec's values, which io-ts does not do implicitly. */
+/**
+ * Widens the type of a codec's values, which io-ts does not do implicitly. Rejects a value that the codec
+ * would convert, for example to a default, because only some servers would then have the converted value.
+ */
 const asJson = <A extends Json>({ name, is, validate }: t.Type<A>): t.Type<Json> =>
-  new t.Type<Json>(name, is, validate, t.identity)
+  new t.Type<Json>(
+    name,
+    is,
+    (value, context) =>
+      is(value)
+        ? t.success(value)
+        : E.flatMap(validate(value, context), () => t.failure(value, context)),
+    t.identity,
+  )
 
 const envelope = <T extends Message['type']>(type: T) => ({
   type: t.literal(type),

@@ -10,14 +10,15 @@ import type { AppliedState, EncodedMachine, Json } from './StateMachine.ts'
 /**
  * An application's state machine, with state `S`, commands `C` and responses `R`. All three must be
  * JSON values, because they are written to disk and sent to other servers. Declare them with `type`,
- * since TypeScript does not consider an `interface` to be JSON.
+ * since TypeScript does not consider an `interface` to be JSON. JSON has no NaN, Infinity or -0, so
+ * keep them out of states and responses.
  *
  * The functions must be pure, so that every server computes the same result. Report an invalid
  * command in the response instead of throwing, because an exception stops every server that applies
  * the command.
  */
 export interface StateMachine<S extends Json, C extends Json, R extends Json> {
-  /** The io-ts codecs that check values from the network and the disk. */
+  /** The io-ts codecs that check values from the network and the disk. They never convert a value. */
   readonly codecs: {
     readonly state: t.Type<S>
     readonly command: t.Type<C>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
+import * as io from 'io-ts'
 import { type NodeSettings, type StableStorage, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
 import { appendRequest, voteRequest } from '../raft/fixtures.ts'
@@ -235,6 +236,37 @@ test('a state that violates its codec stops the server before a snapshot replace
     message: /codecs as JSON: snapshot.machine.state should be number/,
   })
   t.deepEqual(await (await startLeader(t, { storage })).read(), E.right(7))
+})
+
+test('a codec may not convert a state, and a state that JSON changes causes a warning', async (t) => {
+  const orZero = new io.Type('number', io.number.is, (n) => io.success(Number(n)), io.identity)
+  const warnings: string[] = []
+  const node = await startLeader(t, {
+    machine: {
+      ...counter,
+      codecs: { ...counter.codecs, state: orZero },
+      apply: (_, command) => ({ state: 0 / command, response: 0 }),
+    },
+    snapshotEvery: 1,
+    warn: (text) => warnings.push(text),
+  })
+  for (const command of [1, -1]) {
+    t.deepEqual(warnings, [])
+    await node.propose(command)
+    await node.read()
+  }
+  t.regex(warnings.join(), /changes when it is stored as JSON/)
+  await node.propose(0)
+  await t.throwsAsync(node.stopped, { message: /snapshot.machine.state should be number/ })
+})
+
+test('a membership change uses the lists as they were at the call', async (t) => {
+  const node = await startLeader(t)
+  const learners = ['s2']
+  const changed = node.changeMembership({ voters: ['s1'], learners })
+  learners.push('not an id')
+  await changed
+  t.deepEqual((await node.status()).configuration.learners, ['s2'])
 })
 
 test('invalid settings or stored changes fail the start', async (t) => {
