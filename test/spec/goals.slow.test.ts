@@ -49,5 +49,8 @@ const goals = [
 
 for (const [model, kind, claim, states] of goals)
   test(`the ${model} model reaches a violation of ${claim}`, async (t) => {
-    t.is(await checkClaim(model, kind, claim), `${claim} is violated after ${String(states)} states`)
+    t.is(
+      await checkClaim(model, kind, claim),
+      `${claim} is violated after ${String(states)} states`,
+    )
   })

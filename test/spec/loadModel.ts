@@ -3,9 +3,17 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import { excludedActions, withoutReplacedActions } from '../../src/conform/transitions/excludedActions.ts'
+import {
+  excludedActions,
+  withoutReplacedActions,
+} from '../../src/conform/transitions/excludedActions.ts'
 import type { RandomRuns } from '../../src/conform/transitions/RandomRuns.ts'
-import { type ModelConfig, compileSpecification, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
+import {
+  type ModelConfig,
+  compileSpecification,
+  loadSpecification,
+  parseConfig,
+} from '../../src/tla/Embedding.ts'
 import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
@@ -131,7 +139,5 @@ export const loadLivenessModel = (config: string, edit = unedited): Promise<Comp
   compiled('MCTiming', config, edit, (unchanged) => unchanged)
 
 /** Compiles a module in `spec/models/rules`, given the contents of a .cfg file. */
-export const loadRuleModel = (
-  root: string,
-  config: string,
-): Promise<CompiledSpec> => compiled(root, config, unedited, (unchanged) => unchanged)
+export const loadRuleModel = (root: string, config: string): Promise<CompiledSpec> =>
+  compiled(root, config, unedited, (unchanged) => unchanged)

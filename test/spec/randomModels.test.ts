@@ -5,5 +5,8 @@ import { enabledOptions } from './pairs.ts'
 
 test('every option is enabled in some model for random runs', (t) => {
   const enabled = randomModels().flatMap(({ name }) => enabledOptions(name))
-  t.deepEqual(OPTIONS.filter((option) => !enabled.includes(option)), [])
+  t.deepEqual(
+    OPTIONS.filter((option) => !enabled.includes(option)),
+    [],
+  )
 })

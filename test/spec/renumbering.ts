@@ -35,7 +35,10 @@ export const withoutRenumbering = async (
  *
  * @returns the number of state pairs whose terms differed, or undefined if anything else differed
  */
-export const compareWithRenumbered = (machine: CompiledSpec, maxPairs: number): number | undefined => {
+export const compareWithRenumbered = (
+  machine: CompiledSpec,
+  maxPairs: number,
+): number | undefined => {
   const names = machine.specification.variables.map(({ name }) => name)
   const { idOf } = makeValueIds()
   const keyOf = (state: State): string => state.map(idOf).join()

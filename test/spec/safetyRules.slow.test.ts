@@ -32,7 +32,8 @@ for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())
 
   test(`${model}: the safety properties hold under all safety rules`, async (t) => {
     const wellFormed = `${config}PROPERTY StepsAreWellFormed\n`
-    const { ending, generated, distinct, depth } = (await explored('MCSafetyRules', wellFormed)).outcome
+    const { ending, generated, distinct, depth } = (await explored('MCSafetyRules', wellFormed))
+      .outcome
     t.is(ending._tag, 'Complete')
     t.deepEqual({ generated, distinct, depth }, counts)
   })
@@ -71,7 +72,9 @@ test('every safety rule has a model that checks the effect of disabling it', (t)
     /^FollowsRules\(i\) ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCSafetyRules.tla')) ?? []
   const [, readRules = ''] =
     /^MayServeRead\(t\) ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCSafetyRules.tla')) ?? []
-  const rules = [...`${stepRules}${readRules}`.matchAll(/\b([A-Z]\w+)\([it]\)/g)].map(([, name]) => name)
+  const rules = [...`${stepRules}${readRules}`.matchAll(/\b([A-Z]\w+)\([it]\)/g)].map(
+    ([, name]) => name,
+  )
   const disabled = Object.values(safetyRuleModels()).flatMap(({ without }) => Object.keys(without))
   const partsOfRules = ['TermNeverDecreases', 'VoteAdoptsTerm', 'ConfigurationsOf']
   t.is(rules.length, 17)
@@ -81,7 +84,9 @@ test('every safety rule has a model that checks the effect of disabling it', (t)
 test('the monitor has four precautions that the specification does not name', (t) => {
   const named = Object.values(safetyRuleModels()).flatMap(({ without }) => Object.keys(without))
   t.deepEqual(
-    SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 'precaution' && !named.includes(rule)),
+    SAFETY_RULE_NAMES.filter(
+      (rule) => SAFETY_RULES[rule].kind === 'precaution' && !named.includes(rule),
+    ),
     ['VoteRetention', 'AcknowledgedEntriesDurable', 'ApplyOrder', 'SnapshotConfiguration'],
   )
 })

@@ -55,6 +55,9 @@ for (const { script, constants, weakened, violates, steps } of runs) {
   })
 
   test(`the safety rules block ${script} before it does damage`, async (t) => {
-    t.like((await play('')).outcome, { ending: { _tag: 'Complete' }, distinct: steps.untilBlocked + 1 })
+    t.like((await play('')).outcome, {
+      ending: { _tag: 'Complete' },
+      distinct: steps.untilBlocked + 1,
+    })
   })
 }
