@@ -188,7 +188,7 @@ for (const [name, reported] of [
 ] as const)
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
-    const config = configOf(3, mutant)
+    const config = configOf(9, mutant)
     const run = await checkedRunOf([
       headerOf(config, { name }),
       ...linesOf(config, mutant.replaces),

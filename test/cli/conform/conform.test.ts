@@ -155,7 +155,7 @@ Variables that differ:
     specification  (not enabled)
     core           ([type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, leadershipTransfer |-> FALSE] :> 1)
 The specification does not enable this action:
-    /package/spec/LeaderElection.tla:44:6: role[i] = "Leader"
+    /package/spec/LeaderElection.tla:48:6: role[i] = "Leader"
       is false, where
         role[i] = "Candidate"
         i = "s1"

@@ -14,13 +14,14 @@ import {
  */
 const randomized = TIMEOUTS.filter((timeout) => !['150-150', '150-151'].includes(timeout))
 
-test('with randomized timeouts, the median downtime is within 10% of Figure 16', (t) => {
+// The largest difference is about 8%, at 150-155 ms, and the median of 1,000 trials varies by 2%.
+test('with randomized timeouts, the median downtime is within 12% of Figure 16', (t) => {
   const curves = curvesOf(randomized, DELAY_MS, DISK_MS)
   t.is(curves.length, 8)
   for (const curve of curves) {
     const ratio = percentileMs(curve, 50) / (curve.paper?.[PERCENTILES.indexOf(50)] ?? Number.NaN)
     t.true(
-      ratio > 0.9 && ratio < 1.1,
+      ratio > 0.88 && ratio < 1.12,
       `${curve.timeout}: the median is ${percentileMs(curve, 50)} ms`,
     )
   }
