@@ -1,4 +1,5 @@
 /** Valid traces with sparse logging, which leave the checker to infer most of each step. */
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
@@ -36,4 +37,15 @@ test("a wrong guess about the leader's log is inconclusive instead of a violatio
     lines: lines.map(envelopeOnly),
   })
   t.is(verdict.conformance, 'inconclusive')
+})
+
+test('an election that depends on unlogged entries of an earlier term is inconclusive', async (t) => {
+  // The file is a correct simulated run that omits actions, entries and the candidate's last index.
+  const { explanation } = await checkTrace(
+    readFileSync('test/check/electionAfterUnloggedEntries.ndjson', 'utf8'),
+  )
+  t.regex(
+    explanation,
+    /conformance: inconclusive\n.*entries that a leader appended but did not log/,
+  )
 })

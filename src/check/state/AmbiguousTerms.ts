@@ -7,7 +7,7 @@ import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { endsWith } from '../observed/Observation.ts'
-import { lastIndex } from '../observed/ServerView.ts'
+import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -37,8 +37,9 @@ export const updateAmbiguousTerms = (
 
 /**
  * Returns true if a line may depend on leader entries that the checker guessed, in which case a
- * mismatch is inconclusive. Returns false if the line lowers the term, which no guess could
- * explain.
+ * mismatch is inconclusive. A guess outlives its term, because it affects elections for as long as
+ * a log has no entry from a later term. Returns false if the line lowers the term, which no guess
+ * could explain.
  */
 export const mayDependOnGuessedLog = (
   checkerState: CheckerState,
@@ -46,11 +47,15 @@ export const mayDependOnGuessedLog = (
 ): boolean => {
   const { guessedTerms, context } = checkerState
   if (guessedTerms.size === 0) return false
-  const terms = statesOf(checkerState, server).map(
-    (one) => context.viewOf(one, context.vocabulary.server(server)).currentTerm,
+  const views = statesOf(checkerState, server).map((one) =>
+    context.viewOf(one, context.vocabulary.server(server)),
   )
-  if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
-  return [...terms, message?.term ?? 0].some((term) => guessedTerms.has(term))
+  if (views.every(({ currentTerm }) => currentTerm > (state?.currentTerm ?? Infinity))) return false
+  const mayLackEntriesOf = (term: number): boolean =>
+    views.some(
+      (view) => (termOfEntry(view, lastIndex(view)) ?? 0) <= term && term <= view.currentTerm,
+    )
+  return [...guessedTerms].some((term) => term === message?.term || mayLackEntriesOf(term))
 }
 
 /**
