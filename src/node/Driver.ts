@@ -44,7 +44,7 @@ export interface Driver {
   /** True if `drain` is running or is about to run. */
   isBusy: boolean
   isStopped: boolean
-  timer: { readonly handle: NodeJS.Timeout; readonly dueMs: number } | null
+  timer: { readonly handle: ReturnType<typeof setTimeout>; readonly dueMs: number } | null
 }
 
 /** Messages are dropped while this many inputs are waiting, which happens if the disk stalls. */

@@ -7,7 +7,7 @@
  */
 import { type ActionName, actions, type Arguments } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
-import { optionsNamed, type Options, type ServerId as Id, type OptionName } from '../raft/Server.ts'
+import { optionsNamed, type ServerId as Id, type OptionName } from '../raft/Server.ts'
 import {
   anything,
   closed,

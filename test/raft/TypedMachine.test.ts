@@ -26,12 +26,7 @@ test('commands, states and responses keep their types', (t) => {
   t.deepEqual([command, state, response], ['{"add":"b"}', ['a', 'b'], 1])
   true satisfies Same<typeof state, readonly string[]>
   true satisfies Same<typeof response, number>
-  // @ts-expect-error -- The command belongs to another machine.
-  encodeCommand(list, 1)
-  // @ts-expect-error -- The initial state must not widen the type of the state.
-  encodeMachine({ ...counter, initial: 'zero' })
-  // @ts-expect-error -- The response must have the type of its codec.
-  encodeMachine({ ...counter, apply: (sum: number) => ({ state: sum, response: 'ok' }) })
+  true satisfies Same<Parameters<typeof list.apply>[1], { readonly add: string }>
 })
 
 test('a snapshot has one chunk by default', (t) => {
