@@ -1,6 +1,7 @@
 import { fc } from '@fast-check/ava'
 import test from 'ava'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { bind, instancesOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { contentOf } from '../../src/raft/Log.ts'
@@ -14,6 +15,7 @@ import { noOptions } from '../raft/fixtures.ts'
 import {
   compactionSchedule,
   membershipSchedule,
+  type ScheduleMove,
   type ScheduleStep,
   runSchedule,
   readSchedule,
@@ -136,7 +138,22 @@ const registeringSchedules = compactingSchedules.map((moves) =>
     move.kind === 'ClientRequest' ? { ...move, kind: 'RegisterClient' as const } : move,
   ),
 )
-const eventfulSchedules = fc.sample(membershipSchedule, { seed: 11, numRuns: 600 })
+/** A schedule in which s3 joins, becomes leader, removes itself and restarts. This is rare at random. */
+const removedLeaderRestarts: readonly ScheduleMove[] = (
+  [
+    { kind: 'ElectionTimeout', at: 0 },
+    { kind: 'ClientRequest', at: 0 },
+    { kind: 'AddServer', of: 2, leader: 0 },
+    { kind: 'ElectionTimeout', at: 2 },
+    { kind: 'ClientRequest', at: 2 },
+    { kind: 'RemoveServer', of: 2, leader: 0 },
+    { kind: 'Restart', at: 2 },
+  ] as const
+).flatMap((move) => [move, ...RA.replicate(20, { kind: 'Deliver', nth: 0, again: false } as const)])
+const eventfulSchedules = [
+  ...fc.sample(membershipSchedule, { seed: 11, numRuns: 600 }),
+  removedLeaderRestarts,
+]
 const readingSchedules = fc.sample(readSchedule, { seed: 11, numRuns: 300 })
 const writingSchedules = fc.sample(asyncStorageSchedule, { seed: 11, numRuns: 300 })
 /** The schedules for asynchronous writes, with each restart replaced by a snapshot. */
