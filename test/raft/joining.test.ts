@@ -5,10 +5,12 @@ import { HandleInstallSnapshotResponse } from '../../src/raft/Compaction.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesResponse } from '../../src/raft/LogReplication.ts'
+import { appendConfiguration } from '../../src/raft/Membership.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
 import {
   aCandidate,
+  aFollower,
   aLeader,
   appendResponse,
   configurationEntry,
@@ -66,6 +68,13 @@ test('a server that rejoins keeps its progress, except with ProgressReset', (t) 
     roleAfter('ProgressReset'),
     leaderRole({ nextIndex: { s2: 4, s3: 2 }, matchIndex: { s2: 3, s3: 0 } }),
   )
+})
+
+test('only a leader tracks the servers that join', (t) => {
+  const follower = aFollower({ currentTerm: 1 })
+  const configuration = stable(['s1', 's2', 's3'])
+  const after = run(appendConfiguration, follower, configuration, clusterWith('ProgressReset'))
+  t.deepEqual(after?.server, { ...follower, log: [configurationEntry(1, configuration)] })
 })
 
 test('with ConfigurationAppliedLate, a new leader tracks the members of both its applied and its latest configuration', (t) => {
