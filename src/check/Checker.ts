@@ -186,6 +186,9 @@ const searchAgain = (
   exact: LineSearchResult,
 ): LineSearchResult => {
   const benign = searchBenign(checkerState, line)
+  // A command without an index may belong to an unlogged entry, rather than to a pipelined new one.
+  const isPipelined = benign?.nodes[0]?.benign.includes('pipelined-append') === true
+  if (isPipelined && checkerState.unknownCommands.isAmbiguous(line)) return exact
   // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
   if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)
     return benign ?? exact

@@ -51,9 +51,13 @@ export const mayDependOnGuessedLog = (
     context.viewOf(one, context.vocabulary.server(server)),
   )
   if (views.every(({ currentTerm }) => currentTerm > (state?.currentTerm ?? Infinity))) return false
+  // A message whose term is not logged may raise the server's term to any value.
+  const newTerm = message?.term ?? state?.currentTerm ?? (message === undefined ? 0 : Infinity)
   const mayLackEntriesOf = (term: number): boolean =>
     views.some(
-      (view) => (termOfEntry(view, lastIndex(view)) ?? 0) <= term && term <= view.currentTerm,
+      (view) =>
+        (termOfEntry(view, lastIndex(view)) ?? 0) <= term &&
+        term <= Math.max(view.currentTerm, newTerm),
     )
   return [...guessedTerms].some((term) => term === message?.term || mayLackEntriesOf(term))
 }
