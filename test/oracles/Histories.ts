@@ -125,8 +125,8 @@ const RUNS: readonly {
   {
     options: ['ReadIndex'],
     mutants: [
-      ['ReadsBeforeItsTermIsCommitted', 5],
-      ['AcksKeptForTheNextRound', 4],
+      ['ReadsConfirmedByHalf', 9],
+      ['AcksKeptForTheNextRound', 10],
     ],
   },
   { options: LEASE, mutants: [] },
