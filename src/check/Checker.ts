@@ -185,10 +185,9 @@ const searchAgain = (
   line: TraceLine,
   exact: LineSearchResult,
 ): LineSearchResult => {
+  // A command without an index may belong to an unlogged entry, so it is no evidence of a deviation.
+  if (checkerState.unknownCommands.isAmbiguous(line)) return exact
   const benign = searchBenign(checkerState, line)
-  // A command without an index may belong to an unlogged entry, rather than to a pipelined new one.
-  const isPipelined = benign?.nodes[0]?.benign.includes('pipelined-append') === true
-  if (isPipelined && checkerState.unknownCommands.isAmbiguous(line)) return exact
   // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
   if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)
     return benign ?? exact
