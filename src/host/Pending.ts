@@ -2,11 +2,13 @@
  * The requests that a leader has accepted but not yet completed. The core reports when an entry is
  * applied and when reads may be served, but only the host knows which client is waiting.
  */
+import * as O from 'fp-ts/lib/Option.js'
+import { runRule } from '../raft/Actions.ts'
 import { serverSet } from '../raft/Configuration.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import { isOtherVoter } from '../raft/LeaderElection.ts'
-import { lastTerm, termAt } from '../raft/Log.ts'
+import { lastTerm } from '../raft/Log.ts'
 import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Index, Server, ServerId, Term } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
@@ -142,6 +144,9 @@ export interface RequestEvent<Id> {
   readonly accept: () => Pending<Id>
 }
 
+const mayBeginReadRound = ({ constants, rules }: HostSettings, server: Server): boolean =>
+  O.isSome(runRule(constants, server, { action: 'BeginReadRound', i: server.id }, rules))
+
 /**
  * Returns the event that the leader should handle next for its pending requests, if any. The event is
  * always one that the core accepts in this state.
@@ -151,10 +156,10 @@ export const nextRequestEvent = <Id>(
   server: Server,
   pending: Pending<Id>,
 ): RequestEvent<Id> | null => {
-  const { role, log, commitIndex, currentTerm: term } = server
+  const { role, log, currentTerm: term } = server
   const { proposals, batches, reads, nextReads, change, transfer } = pending
   if (role._tag !== 'Leader') return null
-  if (nextReads.length > 0 && reads.length === 0 && termAt(log, commitIndex) === term)
+  if (nextReads.length > 0 && reads.length === 0 && mayBeginReadRound(settings, server))
     return {
       event: { _tag: 'Read' },
       accept: () => ({ ...pending, reads: nextReads, nextReads: [] }),
