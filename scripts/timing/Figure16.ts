@@ -41,13 +41,13 @@ const TRIALS = 1000
 /** The number of trials for a timeout range in which elections fail repeatedly, which is slow. */
 const MIN_TRIALS = 20
 
-const curveOf = (timing: ElectionTiming): Curve => {
+const curveOf = (timing: ElectionTiming, trials: number): Curve => {
   const { least, most } = timing.electionTimeout
   const measure = (from: number, count: number): readonly number[] =>
     Array.from({ length: count }, (_, k) => timeWithoutLeaderMs(timing, from + k))
   const first = measure(1, MIN_TRIALS)
   const isSlow = first.filter((time) => time > 10 * most).length > MIN_TRIALS / 2
-  const all = isSlow ? first : [...first, ...measure(MIN_TRIALS + 1, TRIALS - MIN_TRIALS)]
+  const all = isSlow ? first : [...first, ...measure(MIN_TRIALS + 1, trials - MIN_TRIALS)]
   return { timeout: `${least}-${most}`, timesMs: all.toSorted((a, b) => a - b) }
 }
 
@@ -62,22 +62,27 @@ export const percentileMs = ({ timesMs }: Curve, percent: number): number =>
  * @param timeouts ranges in milliseconds, such as `150-300`
  * @param delayMs the one-way message latency
  * @param diskMs the duration of a disk write
+ * @param trials the number of crashes per range
  */
 export const curvesOf = (
   timeouts: readonly string[],
   delayMs: number,
   diskMs: number,
+  trials = TRIALS,
 ): readonly Curve[] =>
   timeouts.map((timeout) => {
     const [, least, most = least] = /^(\d+)(?:-(\d+))?$/.exec(timeout) ?? []
     const electionTimeout = { least: Number(least), most: Number(most) }
     if (!(electionTimeout.least > 0 && electionTimeout.least <= electionTimeout.most))
       throw new Error(`${timeout}: expected an election timeout in milliseconds, such as 150-300`)
-    const curve = curveOf({
-      electionTimeout,
-      delay: { least: delayMs, most: delayMs },
-      disk: { least: diskMs, most: diskMs },
-    })
+    const curve = curveOf(
+      {
+        electionTimeout,
+        delay: { least: delayMs, most: delayMs },
+        disk: { least: diskMs, most: diskMs },
+      },
+      trials,
+    )
     const paper = delayMs === DELAY_MS && diskMs === DISK_MS ? published[curve.timeout] : undefined
     return { ...curve, ...(paper && { paper }) }
   })

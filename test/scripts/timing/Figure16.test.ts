@@ -14,14 +14,16 @@ import {
  */
 const randomized = TIMEOUTS.filter((timeout) => !['150-150', '150-151'].includes(timeout))
 
-// The largest difference is about 8%, at 150-155 ms, and the median of 1,000 trials varies by 2%.
-test('with randomized timeouts, the median downtime is within 12% of Figure 16', (t) => {
-  const curves = curvesOf(randomized, DELAY_MS, DISK_MS)
+test('with randomized timeouts, the median downtime is within 10% of Figure 16', (t) => {
+  // Split votes spread the downtime of the narrowest range, so its median needs more trials.
+  const curves = randomized.flatMap((timeout) =>
+    curvesOf([timeout], DELAY_MS, DISK_MS, timeout === '150-155' ? 4000 : 500),
+  )
   t.is(curves.length, 8)
   for (const curve of curves) {
     const ratio = percentileMs(curve, 50) / (curve.paper?.[PERCENTILES.indexOf(50)] ?? Number.NaN)
     t.true(
-      ratio > 0.88 && ratio < 1.12,
+      ratio > 0.9 && ratio < 1.1,
       `${curve.timeout}: the median is ${percentileMs(curve, 50)} ms`,
     )
   }
