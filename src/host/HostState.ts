@@ -112,7 +112,7 @@ export const dispatch = <Id>(
   const { unacknowledged, compactedAt } = host
   return {
     host: { server, timers, pending, outbox, unacknowledged, lastLeader, compactedAt },
-    effects: [...io, ...replies],
+    effects: replies.length === 0 ? io : [...io, ...replies],
   }
 }
 

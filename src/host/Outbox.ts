@@ -63,22 +63,52 @@ const repeats = (last: Message | undefined, m: Message): boolean => {
 const isReplication = ({ type }: Message): boolean =>
   type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'
 
-/** Returns the operations for a step, in the order in which they must be performed. */
+/** Sorts a step's effects by kind. Every step of every server passes through here, hence the loop. */
+const sortEffects = ({ after, effects }: HostStep) => {
+  const mutable = {
+    changes: [] as DiskChange[],
+    writeCount: 0,
+    /** The length of the log prefix that no write changes. */
+    keep: after.log.length,
+    messages: [] as Message[],
+  }
+  for (const effect of effects)
+    if (effect._tag === 'Persist') mutable.changes.push(effect.change)
+    else if (effect._tag === 'Send') mutable.messages.push(effect.message)
+    else if (effect._tag === 'Write') {
+      mutable.writeCount++
+      mutable.keep = Math.min(mutable.keep, effect.change.keep)
+    }
+  return mutable
+}
+
+/** Returns a step's operations in the order in which they must be performed. */
+const inOrder = (
+  step: HostStep,
+  { changes, writeCount, keep }: ReturnType<typeof sortEffects>,
+  messages: readonly Message[],
+): readonly IoEffect[] => {
+  const { log } = step.after
+  const mutable: IoEffect[] = []
+  if (changes.length > 0) mutable.push({ _tag: 'Persist', changes })
+  mutable.push({ _tag: 'Record', step })
+  if (writeCount > 0)
+    mutable.push({ _tag: 'Write', change: { keep, append: slice(log, keep + 1, log.length) } })
+  for (const message of messages) mutable.push({ _tag: 'Send', message })
+  return mutable
+}
+
+/** Returns the operations for a step, including all of its messages. */
 export const operationsOf = (step: HostStep): readonly IoEffect[] => {
-  const { after, effects } = step
-  const changes = effects.filter((each) => each._tag === 'Persist').map(({ change }) => change)
-  const writes = effects.filter((each) => each._tag === 'Write')
-  const keep = writes.reduce((least, { change }) => Math.min(least, change.keep), after.log.length)
-  const writeEffect = (): IoEffect => ({
-    _tag: 'Write',
-    change: { keep, append: slice(after.log, keep + 1, after.log.length) },
-  })
-  return [
-    ...(changes.length === 0 ? [] : [{ _tag: 'Persist', changes } as const]),
-    { _tag: 'Record', step },
-    ...(writes.length === 0 ? [] : [writeEffect()]),
-    ...effects.filter((each) => each._tag === 'Send'),
-  ]
+  const sorted = sortEffects(step)
+  return inOrder(step, sorted, sorted.messages)
+}
+
+const withSent = (lastSent: Outbox['lastSent'], messages: readonly Message[]) => {
+  if (!messages.some(isReplication)) return lastSent
+  const mutable = new Map(lastSent)
+  for (const m of messages) if (isReplication(m)) mutable.set(m.dest, m)
+  return mutable
 }
 
 /** Returns the operations for a step without the unnecessary messages, and the new outbox. */
@@ -86,27 +116,20 @@ export const ioOf = (
   outbox: Outbox,
   step: HostStep,
 ): { readonly outbox: Outbox; readonly effects: readonly IoEffect[] } => {
-  const count = step.effects.filter(({ _tag }) => _tag === 'Write').length
+  const sorted = sortEffects(step)
+  const count = sorted.writeCount
   const lastSent = step.event._tag === 'HeartbeatTimeout' ? emptyOutbox.lastSent : outbox.lastSent
   // A follower that starts a write responds after the write, when it can acknowledge the entries.
-  const isNecessary = (m: Message): boolean =>
-    m.type === 'AppendEntriesResponse' ? count === 0 : !repeats(lastSent.get(m.dest), m)
-  const effects = operationsOf(step).filter(
-    (each) => each._tag !== 'Send' || isNecessary(each.message),
+  const messages = sorted.messages.filter((m) =>
+    m.type === 'AppendEntriesResponse' ? count === 0 : !repeats(lastSent.get(m.dest), m),
   )
   const request = leaderRequestIn(step)
   const write = { count, request: request?.type === 'AppendEntriesRequest' ? request : null }
   return {
     outbox: {
       writes: count === 0 ? outbox.writes : [...outbox.writes, write],
-      lastSent: effects.reduce(
-        (sent, each) =>
-          each._tag === 'Send' && isReplication(each.message)
-            ? new Map(sent).set(each.message.dest, each.message)
-            : sent,
-        lastSent,
-      ),
+      lastSent: withSent(lastSent, messages),
     },
-    effects,
+    effects: inOrder(step, sorted, messages),
   }
 }

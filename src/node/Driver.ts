@@ -100,26 +100,40 @@ const perform = (
   }
 }
 
-/** Handles one input. Nothing else happens on this server while a Persist is in progress. */
-const handle = async (driver: Driver, input: HostInput<Resolver>): Promise<void> => {
-  if (driver.isStopped) return
-  if (input._tag === 'Receive' && !driver.admits(driver.host.server, input.message)) return
-  const { host, effects } = advance(driver.settings, driver.host, input, currentMoment())
-  driver.host = host
+/**
+ * Performs a step's effects in order. If one of them is a Persist, returns a promise, and nothing else may
+ * happen on this server until it settles. Most steps have none, and avoid the cost of a promise.
+ */
+const performAll = (
+  driver: Driver,
+  effects: readonly HostEffect<Resolver>[],
+): Promise<void> | undefined => {
+  let performed = 0
   for (const effect of effects) {
+    performed++
     if (effect._tag !== 'Persist') {
       perform(driver, effect)
       continue
     }
     const record = effects.find((each) => each._tag === 'Record')
     if (record !== undefined) driver.tracer?.prepare(record.step)
-    await persist(driver, effect.changes)
-    if (hasStopped(driver)) return
+    const rest = effects.slice(performed)
+    return persist(driver, effect.changes).then(() =>
+      driver.isStopped ? undefined : performAll(driver, rest),
+    )
   }
+  return undefined
 }
 
-/** Returns `isStopped`. TypeScript would assume that the field is unchanged after an `await`. */
-const hasStopped = ({ isStopped }: Driver): boolean => isStopped
+/** Handles one input. Returns a promise if the step must wait for the disk. */
+const handle = (driver: Driver, input: HostInput<Resolver>): Promise<void> | undefined => {
+  if (driver.isStopped) return undefined
+  if (input._tag === 'Receive' && !driver.admits(driver.host.server, input.message))
+    return undefined
+  const { host, effects } = advance(driver.settings, driver.host, input, currentMoment())
+  driver.host = host
+  return performAll(driver, effects)
+}
 
 /** Makes sure that `drain` runs no later than `dueMs`. An earlier timer is left running. */
 const wakeAt = (driver: Driver, dueMs: number): void => {
@@ -138,19 +152,24 @@ const wakeAt = (driver: Driver, dueMs: number): void => {
  */
 const drain = async (driver: Driver): Promise<void> => {
   const { inbox, submissions, settings } = driver
-  for (const input of inbox.splice(0)) await handle(driver, input)
-  if (submissions.length > 0)
-    await handle(driver, { _tag: 'Submit', submissions: submissions.splice(0) })
-  const untilMs = performance.now() + MAX_TICKING_MS
-  while (!hasStopped(driver) && nextTickMs(settings, driver.host) <= performance.now()) {
-    await handle(driver, { _tag: 'Tick' })
-    if (performance.now() > untilMs) break
+  const inputs = inbox.splice(0)
+  if (submissions.length > 0) inputs.push({ _tag: 'Submit', submissions: submissions.splice(0) })
+  for (const input of inputs) {
+    const persisting = handle(driver, input)
+    if (persisting !== undefined) await persisting
+  }
+  let nowMs = performance.now()
+  const untilMs = nowMs + MAX_TICKING_MS
+  let dueMs = nextTickMs(settings, driver.host)
+  while (!driver.isStopped && dueMs <= nowMs && nowMs <= untilMs) {
+    const persisting = handle(driver, { _tag: 'Tick' })
+    if (persisting !== undefined) await persisting
+    nowMs = performance.now()
+    dueMs = nextTickMs(settings, driver.host)
   }
   driver.isBusy = false
   if (driver.isStopped) return
-  const dueMs =
-    inbox.length + submissions.length > 0 ? -Infinity : nextTickMs(settings, driver.host)
-  if (dueMs <= performance.now()) wake(driver)
+  if (dueMs <= nowMs || inbox.length + submissions.length > 0) wake(driver)
   else wakeAt(driver, dueMs)
 }
 

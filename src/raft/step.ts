@@ -124,14 +124,21 @@ const batchableAction = (i: ServerId, event: BatchableEvent): Label => {
   }
 }
 
-/** Returns the actions that `event` directly triggers on server `i`, in the order to try them. */
-export const eventActions = (i: ServerId, event: Event): readonly Label[] =>
-  match<Event, readonly Label[]>(event)
-    .with({ _tag: 'Receive' }, ({ message: m }) => [
+/**
+ * Returns the actions that `event` directly triggers on server `i`, in the order to try them. Messages
+ * and batches are nearly all of a busy server's events, so they skip the cost of matching.
+ */
+export const eventActions = (i: ServerId, event: Event): readonly Label[] => {
+  if (event._tag === 'Batch') return event.events.map((each) => batchableAction(i, each))
+  if (event._tag === 'Receive') {
+    const m = event.message
+    return [
       { action: 'UpdateTerm', m },
       { action: handlers[m.type], m },
-    ])
-    .with({ _tag: 'Batch' }, ({ events }) => events.map((each) => batchableAction(i, each)))
+    ]
+  }
+  return match(event)
+    .returnType<readonly Label[]>()
     .with({ _tag: 'ClientRequest' }, { _tag: 'SessionRequest' }, (each) => [
       batchableAction(i, each),
     ])
@@ -142,6 +149,7 @@ export const eventActions = (i: ServerId, event: Event): readonly Label[] =>
     .with({ server: P.string }, ({ _tag: action, server: j }) => [{ action, i, j }])
     .with({ _tag: P.string }, ({ _tag }) => actionsByEvent[_tag].map((action) => ({ action, i })))
     .exhaustive()
+}
 
 /**
  * Returns false for a message that is misaddressed, and for a membership change to no voters. Without
