@@ -1,10 +1,9 @@
 /**
- * The protocol between `replay --adapter` and an implementation under test
+ * The protocol between `fuzz` and an implementation under test
  * (docs/reference/adapter-protocol.md). Each request and response is one line of JSON. States,
  * messages, and actions use the trace format, so that each response can become a trace line.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { chain, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId, OptionName } from '../raft/Server.ts'
 import type { Codec } from './Codec.ts'
@@ -31,7 +30,7 @@ export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSe
 
 const CAPABILITIES = ['crash', 'meanwhile', 'shorten'] as const
 
-/** An optional adapter feature that some bug gallery scenarios require. */
+/** An optional adapter feature, which lets `fuzz` inject more kinds of faults. */
 export type AdapterCapability = (typeof CAPABILITIES)[number]
 
 /** The adapter's response to `init`, sent once the cluster is ready. */
@@ -47,6 +46,8 @@ export interface ReadyResponse {
   readonly options?: readonly OptionName[]
   /** The names of deviations from the paper that should not fail the run. */
   readonly accept?: readonly string[]
+  /** `ordered` if the implementation's transport never reorders or duplicates messages on a link. */
+  readonly network?: TraceHeader['network']
 }
 
 /**
@@ -84,13 +85,25 @@ export interface AdapterInput {
   readonly meanwhile?: AdapterEnvelope
 }
 
+const TIMERS = ['election', 'heartbeat'] as const
+
+/** A timer that an adapter can report as pending. */
+export type AdapterTimer = (typeof TIMERS)[number]
+
 /** The result of a step: the server's new state and every message that it sent. */
 export interface StepResponse {
   readonly state: ObservedState
   readonly sent: readonly AdapterEnvelope[]
   /** The last command that the server's state machine executed, or null if there is none. */
   readonly executed?: string | null
+  /** A digest of the state machine after applying all entries through `state.lastApplied`. */
+  readonly digest?: string
+  /** The timers that are pending after the step. */
+  readonly timers?: readonly AdapterTimer[]
 }
+
+/** Any response to an event. */
+export type EventResponse = StepResponse | RejectedResponse | LostResponse
 
 /** Serializes the request that creates a cluster. */
 export const initText = (cluster: InitRequest): string => JSON.stringify({ init: cluster })
@@ -122,6 +135,7 @@ const ReadyResponse = closed<ReadyResponse>('a ready response', {
   can: optional(list(name(CAPABILITIES), { unique: true })),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
+  network: optional(name<'unordered' | 'ordered'>(['unordered', 'ordered'])),
 })
 
 const RejectedResponse = closed<RejectedResponse>('a rejected response', {
@@ -137,6 +151,8 @@ const StepResponse = closed<RawStepResponse>('a step response', {
   state: required(ObservedState),
   sent: required(list(anything)),
   executed: optional(nullable(text('a command (a string)'))),
+  digest: optional(text('a digest (a string)')),
+  timers: optional(list(name(TIMERS), { unique: true })),
 })
 
 const has = (value: unknown, key: string): boolean => isObject(value) && Object.hasOwn(value, key)
@@ -145,45 +161,45 @@ const has = (value: unknown, key: string): boolean => isObject(value) && Object.
 const decodeResponse = <A>(
   codec: Codec<A>,
   value: unknown,
-): Either<string, A | RejectedResponse> =>
+): E.Either<string, A | RejectedResponse> =>
   has(value, 'refused')
     ? decodeValue(RejectedResponse, 'the response', value)
     : decodeValue(codec, 'the response', value)
 
 /** Parses the response to `init`. Returns an error message if the line is malformed. */
-export const readReadyResponse = (line: string): Either<string, ReadyResponse | RejectedResponse> =>
-  chain((value) => decodeResponse(ReadyResponse, value))(parseJson(line))
+export const readReadyResponse = (
+  line: string,
+): E.Either<string, ReadyResponse | RejectedResponse> =>
+  E.flatMap(parseJson(line), (value) => decodeResponse(ReadyResponse, value))
 
 /** Decodes `sent[at]` of a response, separating the opaque `note` from the message. */
-const readEnvelope = (value: unknown, at: number): Either<string, AdapterEnvelope> => {
+const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvelope> => {
   const where = `sent[${at}]`
   if (!isObject(value))
-    return left(`${where} is ${show(value)}, expected a message (a JSON object); correct the value`)
+    return E.left(
+      `${where} is ${show(value)}, expected a message (a JSON object); correct the value`,
+    )
   const { note, ...rest } = value
   const decoded = decodeValue(ObservedMessage, 'the message', rest)
-  if (decoded._tag === 'Left') return left(`${where}: ${decoded.left}`)
+  if (E.isLeft(decoded)) return E.left(`${where}: ${decoded.left}`)
   const { dest } = decoded.right
   if (dest === undefined || !('type' in decoded.right))
-    return left(`${where} is missing type or dest; add both so that the message can be delivered`)
-  return right({ message: { ...decoded.right, dest }, ...(note !== undefined && { note }) })
+    return E.left(`${where} is missing type or dest; add both so that the message can be delivered`)
+  return E.right({ message: { ...decoded.right, dest }, ...(note !== undefined && { note }) })
 }
 
-/** Parses the response to a step request. Returns an error message if the line is malformed. */
-export const readStepResponse = (
-  line: string,
-): Either<string, StepResponse | RejectedResponse | LostResponse> => {
+const readEnvelopes = E.traverseReadonlyArrayWithIndex(readEnvelope)
+
+/** Parses the response to an event. Returns an error message if the line is malformed. */
+export const readStepResponse = (line: string): E.Either<string, EventResponse> => {
   const value = parseJson(line)
-  if (value._tag === 'Left') return value
+  if (E.isLeft(value)) return value
   if (has(value.right, 'lost')) return decodeValue(LostResponse, 'the response', value.right)
-  const response = decodeResponse(StepResponse, value.right)
-  if (response._tag === 'Left' || 'refused' in response.right)
-    return response as Either<string, RejectedResponse>
-  const { sent, ...rest } = response.right
-  const envelopes: AdapterEnvelope[] = []
-  for (const [at, value] of sent.entries()) {
-    const envelope = readEnvelope(value, at)
-    if (envelope._tag === 'Left') return envelope
-    envelopes.push(envelope.right)
-  }
-  return right({ ...rest, sent: envelopes })
+  const decoded = decodeResponse(StepResponse, value.right)
+  if (E.isLeft(decoded)) return decoded
+  const response = decoded.right
+  if ('refused' in response) return E.right(response)
+  return E.map((sent: readonly AdapterEnvelope[]) => ({ ...response, sent }))(
+    readEnvelopes(response.sent),
+  )
 }
