@@ -1,0 +1,3 @@
+module fuzzraft
+
+go 1.21
