@@ -32,6 +32,7 @@ const EMBEDDED = [
   'spec',
   'integrations/starter',
   'integrations/recorders',
+  'integrations/adapters',
   'build/grammar',
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',
 ]

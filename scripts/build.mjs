@@ -113,6 +113,7 @@ const inputFingerprint = () => {
   const inputs = [
     ...sources(),
     ...siteSources(),
+    ...filesBelow(join(root, 'integrations', 'adapters', 'typescript')),
     ...filesBelow(join(root, 'integrations', 'runners', 'typescript')),
     ...modules(),
     ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),

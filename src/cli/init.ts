@@ -1,14 +1,14 @@
-/** The `init` command, which sets up trace checking in the repository of a Raft implementation. */
+/** The `init` command, which sets up `check` and `fuzz` in the repository of a Raft implementation. */
 import { join } from 'node:path'
 import { Option } from 'commander'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { ExitCode } from './ExitCode.ts'
 import { EXIT_OK } from './ExitCode.ts'
 import { runInitLab } from './initLab.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { recorders, type RecorderFiles } from './recorders.ts'
+import { SKELETON_DIRECTORY, skeletons, type Skeleton } from './skeletons.ts'
 import {
   printJson,
   reportProblem,
@@ -18,6 +18,8 @@ import {
 } from './Subcommand.ts'
 
 const SAMPLE = 'raft-traces/sample.ndjson'
+const WORKFLOW = '.github/workflows/raft-conformance.yml'
+const FUZZ_WORKFLOW = '.github/workflows/raft-fuzz.yml'
 
 /**
  * The starter files and their descriptions. Each file has the same relative path in
@@ -25,31 +27,32 @@ const SAMPLE = 'raft-traces/sample.ndjson'
  */
 const starterFiles = [
   [SAMPLE, 'a sample trace of an election and a committed command'],
-  [
-    '.github/workflows/raft-conformance.yml',
-    'a GitHub Actions workflow that checks raft-traces/ on every push',
-  ],
+  [WORKFLOW, 'a GitHub Actions workflow that checks raft-traces/ on every push'],
 ] as const
 
+/** A file to copy from `integrations/`, with its destination and an optional text transform. */
+type FileCopy = readonly [from: string, to: string, transform?: (text: string) => string]
+
 /**
- * Copies `files` from the package directory `from` into the directory `to`, and returns their new
- * paths. If any file cannot be copied, writes nothing and returns a `Problem`.
+ * Copies files from the package, and returns their new paths. If any file cannot be copied, writes
+ * nothing and returns a `Problem`.
  */
 const copy = async (
   io: Io,
-  from: string,
-  files: readonly string[],
-  to: string,
-): Promise<Either<Problem, readonly string[]>> => {
+  copies: readonly FileCopy[],
+): Promise<E.Either<Problem, readonly string[]>> => {
   const texts = new Map<string, string>()
-  for (const file of files) {
-    const text = await io.readText(join(io.packageRoot, from, file))
+  for (const [from, to, transform] of copies) {
+    const text = await io.readText(join(io.packageRoot, 'integrations', from))
     if (text._tag === 'Left') return text
-    texts.set(join(to, file), text.right)
+    texts.set(to, transform?.(text.right) ?? text.right)
   }
-  const created = await io.createFiles(texts)
-  return created._tag === 'Left' ? created : right([...texts.keys()])
+  return E.map(() => [...texts.keys()])(await io.createFiles(texts))
 }
+
+/** Returns the copies of `files` from a directory of `integrations/` into the directory `to`. */
+const copiesOf = (from: string, files: readonly string[], to: string): readonly FileCopy[] =>
+  files.map((file) => [join(from, file), join(to, file)])
 
 /**
  * Returns the path of a documentation page. The standalone executable does not include the
@@ -68,7 +71,7 @@ const runInitRecorder = async (
   options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const copied = await copy(io, join('integrations', 'recorders', language), files, directory)
+  const copied = await copy(io, copiesOf(join('recorders', language), files, directory))
   if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
   const pagePath = await docsPath(io, page)
   const next = `${io.program} check raft-traces/run1/*.ndjson`
@@ -83,6 +86,62 @@ const runInitRecorder = async (
   return EXIT_OK
 }
 
+/** Returns the shell commands that build an adapter and test it with `program`. */
+const fuzzCommands = ({ build, start }: Skeleton, program: string): readonly string[] => [
+  ...(build === undefined ? [] : [build]),
+  `${program} fuzz --adapter "${start}"`,
+]
+
+/**
+ * Returns the copies that make GitHub Actions run both `check` and `fuzz`: the starter files, with
+ * a second job in the workflow. If that workflow already exists, the job gets its own workflow.
+ */
+const workflowCopies = async (
+  io: Io,
+  skeleton: Skeleton,
+  directory: string,
+): Promise<E.Either<Problem, readonly FileCopy[]>> => {
+  const template = join('adapters', 'raft-fuzz.yml')
+  const steps = fuzzCommands(skeleton, 'npx --no raft-conformance')
+  const withSteps = (text: string) => text.replace('COMMANDS', steps.join('\n      - run: '))
+  if (await io.isFile(join(directory, WORKFLOW)))
+    return E.right([[template, join(directory, FUZZ_WORKFLOW), withSteps]])
+  const text = await io.readText(join(io.packageRoot, 'integrations', template))
+  if (text._tag === 'Left') return text
+  const job = withSteps(text.right).replace(/^.*^jobs:\r?\n/ms, '')
+  return E.right([
+    ...copiesOf('starter', [SAMPLE], directory),
+    [join('starter', WORKFLOW), join(directory, WORKFLOW), (workflow) => workflow + job],
+  ])
+}
+
+const runInitAdapter = async (
+  language: keyof typeof skeletons,
+  directory: string,
+  options: CommonOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const skeleton: Skeleton = skeletons[language]
+  const workflow = await workflowCopies(io, skeleton, directory)
+  if (workflow._tag === 'Left') return reportProblem(io, options, workflow.left)
+  const destination = join(directory, SKELETON_DIRECTORY)
+  const sources = copiesOf(join('adapters', language), skeleton.files, destination)
+  const copied = await copy(io, [...sources, ...workflow.right])
+  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  const page = await docsPath(io, 'check/adapters.md')
+  const next = fuzzCommands(skeleton, io.program)
+  if (options.json) await printJson(io, { wrote: copied.right, page, next })
+  else
+    await io.stdout([
+      ...copied.right.map((file) => `wrote ${file}`),
+      `Fill in each TODO in ${join(destination, skeleton.files[0])}, as described in: ${page}`,
+      'Then test your Raft from the root of your repository:',
+      ...next.map((command) => `  ${command}`),
+      ...(skeleton.note === undefined ? [] : [skeleton.note]),
+    ])
+  return EXIT_OK
+}
+
 /** Copies the starter files into `directory`, prints the next steps, and returns the exit code. */
 export const runInit = async (
   directory: string,
@@ -90,7 +149,7 @@ export const runInit = async (
   io: Io,
 ): Promise<ExitCode> => {
   const files = starterFiles.map(([file]) => file)
-  const copied = await copy(io, join('integrations', 'starter'), files, directory)
+  const copied = await copy(io, copiesOf('starter', files, directory))
   if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
   const next = `${io.program} check ${join(directory, SAMPLE)}`
   if (options.json) await printJson(io, { wrote: copied.right, next })
@@ -108,9 +167,12 @@ export const runInit = async (
 
 const help = {
   name: 'init',
-  summary: 'set up trace checking for your Raft implementation',
+  summary: 'set up check or fuzz for your Raft implementation',
   description: `Write a sample trace and a GitHub Actions workflow into your repository, and print the
 next steps. The command fails if one of these files already exists.
+
+With --adapter, also write an adapter skeleton for fuzz into raft-adapter/, and add a job that
+runs fuzz to the workflow. If the workflow already exists, the job gets its own workflow.
 
 With --recorder, copy a recorder into the directory instead. A recorder is source code that
 writes traces, either for a specific Raft library or for any implementation in one language.
@@ -125,6 +187,7 @@ change in raft.go.`,
   examples: [
     ['raft-conformance init', 'set up the repository in the current directory'],
     ['raft-conformance init ../my-raft', 'set up another repository'],
+    ['raft-conformance init --adapter go', 'also write an adapter skeleton in Go'],
     [
       'raft-conformance init --recorder raft-rs src',
       'copy the recorder for the raft-rs library into src',
@@ -134,6 +197,7 @@ change in raft.go.`,
 } as const
 
 interface InitOptions extends CommonOptions {
+  readonly adapter?: keyof typeof skeletons
   readonly lab: boolean
   readonly recorder?: keyof typeof recorders
 }
@@ -145,6 +209,11 @@ export const initCommand: Subcommand = (io, finish) =>
       'root of your repository, or your source directory with --recorder',
       '.',
     )
+    .addOption(
+      new Option('--adapter <language>', 'write an adapter skeleton for fuzz')
+        .choices(Object.keys(skeletons))
+        .conflicts(['lab', 'recorder']),
+    )
     .option('--lab', 'install the recorder for the MIT 6.5840 labs', false)
     .addOption(
       new Option('--recorder <name>', 'copy the recorder for a library or a language')
@@ -152,7 +221,9 @@ export const initCommand: Subcommand = (io, finish) =>
         .conflicts('lab'),
     )
     .action(async (directory: string, options: InitOptions) => {
-      const { lab, recorder } = options
-      if (recorder === undefined) finish(await (lab ? runInitLab : runInit)(directory, options, io))
-      else finish(await runInitRecorder(recorders[recorder], directory, options, io))
+      const { adapter, lab, recorder } = options
+      if (adapter !== undefined) finish(await runInitAdapter(adapter, directory, options, io))
+      else if (recorder !== undefined)
+        finish(await runInitRecorder(recorders[recorder], directory, options, io))
+      else finish(await (lab ? runInitLab : runInit)(directory, options, io))
     })

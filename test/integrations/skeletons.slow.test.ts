@@ -1,0 +1,144 @@
+/** Builds and runs each adapter skeleton with the commands that `init --adapter` prints. */
+import { copyFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import test from 'ava'
+import { run, withTemporaryDirectory } from '../../scripts/running/Process.ts'
+import { SKELETON_DIRECTORY, skeletons, type Skeleton } from '../../src/cli/skeletons.ts'
+
+type Language = keyof typeof skeletons
+
+/**
+ * The replacements that fill in a skeleton with a stub. The stub logs and sends a message on a
+ * timeout, throws on a restart, and leaves the heartbeat unfilled.
+ */
+const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
+  go: {
+    'filledIn = false': 'filledIn = true',
+    'todo("newServer")': '',
+    'todo("timeout")': 'os.Stdout.WriteString("log\\n"); send(object{"dest": "s2"})',
+    'todo("restart")': 'panic("bug in Raft")',
+    'todo("state")': '',
+  },
+  java: {
+    'FILLED_IN = false': 'FILLED_IN = true',
+    'throw todo("Server");': 'this.send = send; } Consumer<Map<String, ?>> send; {',
+    'throw todo("timeout")': 'System.out.println("log"); send.accept(Map.of("dest", "s2"))',
+    'todo("restart")': 'new Exception("bug in Raft")',
+    'throw todo("state")': 'return Map.of()',
+  },
+  python: {
+    'FILLED_IN = False': 'FILLED_IN = True',
+    'todo("__init__")': 'self.send = send',
+    'todo("timeout")': 'print("log"); self.send({"dest": "s2"})',
+    'todo("restart")': 'raise Exception("bug in Raft")',
+    'todo("state")': '{}',
+  },
+  rust: {
+    'bool = false': 'bool = true',
+    'struct Server {}': 'struct Server(Sender<Value>);',
+    'todo("new")': 'Server(_outbox)',
+    'todo("timeout")': 'self.0.send(json!({"dest": "s2"})).unwrap()',
+    'todo("restart")': 'panic!("bug in Raft")',
+    'todo("state")': 'json!({})',
+  },
+  typescript: {
+    'FILLED_IN = false': 'FILLED_IN = true',
+    "todo('timeout')": "{ console.log('log'); _send({ dest: 's2' }) }",
+    "todo('restart')": "{ throw new Error('bug in Raft') }",
+    "todo('state')": '({})',
+  },
+}
+
+/** Copies a skeleton into `directory`, and returns its description. */
+const install = (language: Language, directory: string): Skeleton => {
+  cpSync(join('integrations/adapters', language), directory, { recursive: true })
+  if (language === 'rust') {
+    // Use the same pinned and compiled dependencies as the test vector runner.
+    copyFileSync('integrations/runners/rust/Cargo.lock', join(directory, 'Cargo.lock'))
+    mkdirSync('build/runners/rust', { recursive: true })
+    symlinkSync(resolve('build/runners/rust'), join(directory, 'target'))
+  }
+  if (language !== 'typescript') return skeletons[language]
+  // Node 20 cannot run TypeScript, so use the compiled skeleton.
+  copyFileSync('build/integrations/adapters/typescript/adapter.js', join(directory, 'adapter.js'))
+  return { files: ['adapter.js'], start: skeletons.typescript.start.replace(/\.ts$/, '.js') }
+}
+
+const init = (...options: readonly string[]) => ({ init: { servers: ['s1', 's2'], options } })
+const event = (action: string) => ({ event: { server: 's1', action } })
+
+const READY = {
+  ready: true,
+  does: [
+    'UpdateTerm',
+    'BecomeLeader',
+    'AdvanceCommitIndex',
+    'ApplyEntry',
+    'RequestVote',
+    'AppendEntries',
+  ],
+  options: [],
+}
+const STEP = { state: {}, sent: [{ dest: 's2' }] }
+
+for (const language of Object.keys(skeletons) as Language[])
+  test.serial(
+    `the ${language} skeleton refuses to start until it is filled in, and then follows the protocol`,
+    (t) =>
+      withTemporaryDirectory(async (root) => {
+        const directory = join(root, SKELETON_DIRECTORY)
+        const { files, build = 'true', start } = install(language, directory)
+        const shell = (command: string, input = '') =>
+          run(
+            'env',
+            ['CARGO_PROFILE_DEV_DEBUG=false', 'sh', '-c', `cd '${root}' && ${command}`],
+            input,
+          )
+        const compile = async () => {
+          const { status, output } = await shell(build)
+          t.is(status, 0, output)
+        }
+        const send = (...requests: readonly object[]) =>
+          shell(start, requests.map((request) => `${JSON.stringify(request)}\n`).join(''))
+        const responses = (stdout: string): unknown =>
+          JSON.parse(`[${stdout.trim().replaceAll('\n', ',')}]`)
+
+        await compile()
+        const unfilled = await send(init())
+        t.is(unfilled.status, 0)
+        t.regex(unfilled.stdout, /^\{"refused": ?"fill in each TODO in raft-adapter\/[^"]+"\}\n$/)
+
+        const source = join(directory, files[0])
+        const filledIn = Object.entries(stubs[language]).reduce(
+          (text, [placeholder, code]) => text.replace(placeholder, code),
+          readFileSync(source, 'utf8'),
+        )
+        writeFileSync(source, filledIn)
+        await compile()
+
+        const timeout = event('Timeout')
+        const crashed = await send(
+          init('PreVote'),
+          init(),
+          timeout,
+          timeout,
+          { reset: true },
+          event('Restart'),
+          timeout,
+        )
+        t.deepEqual(responses(crashed.stdout), [
+          { refused: 'PreVote is not implemented' },
+          READY,
+          STEP,
+          STEP,
+          READY,
+        ])
+        t.not(crashed.status, 0)
+        t.regex(crashed.output, /bug in Raft/)
+        t.regex(crashed.output, /\bstep\b/, 'the stack trace must include the caller')
+
+        const unfinished = await send(init(), event('AppendEntries'))
+        t.regex(unfinished.stdout, /\n"?TODO"?\n$/)
+        t.regex(unfinished.output, /fill in heartbeat in raft-adapter/)
+      }),
+  )
