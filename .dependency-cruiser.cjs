@@ -28,6 +28,7 @@ const CHECK_LAYERS = [
   'reasons',
   'deviations',
   'merge',
+  'progress',
   'runs',
 ].map((name) => [name])
 

@@ -1,5 +1,5 @@
 /**
- * The analysis for the `leader` command. Determines which server is leader and, if there is no
+ * Determines for the `progress` command which server is leader and, if there is no
  * leader, which servers could win the next election. It uses each server's possible states and the
  * estimated reachability between servers, and reports `unknown` when the trace is ambiguous.
  */

@@ -1,5 +1,5 @@
 /**
- * Runs a command on several trace files and reports the results, for `check`, `leader`, and
+ * Runs a command on several trace files and reports the results, for `check`, `progress`, and
  * `replay`.
  */
 import * as E from 'fp-ts/lib/Either.js'

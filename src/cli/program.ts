@@ -15,7 +15,7 @@ import { version } from './version.ts'
  */
 const subcommands: ReadonlyMap<string, () => Promise<Subcommand>> = new Map([
   ['check', async () => (await import('./check/check.ts')).checkCommand],
-  ['leader', async () => (await import('./leader/leader.ts')).leaderCommand],
+  ['progress', async () => (await import('./progress/progress.ts')).progressCommand],
   ['init', async () => (await import('./init.ts')).initCommand],
   ['replay', async () => (await import('./replay/replay.ts')).replayCommand],
   ['simulate', async () => (await import('./simulate/simulate.ts')).simulateCommand],

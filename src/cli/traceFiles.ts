@@ -1,4 +1,4 @@
-/** Opens trace files for `check`, `leader`, and `replay`. */
+/** Opens trace files for `check`, `progress`, and `replay`. */
 import type { OptionName } from '../raft/Server.ts'
 import { openSource, pipeSource, textSource, type TraceSource } from '../check/runs/TraceSources.ts'
 import { headerText, lineText } from '../trace/write.ts'

@@ -7,6 +7,7 @@ import { isWaived } from '../check/Verdict.ts'
 import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
+import { showProgressWarnings } from './Progress.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
 import { uncheckedAspects } from './UncheckedAspects.ts'
@@ -198,6 +199,7 @@ export const showCheckedRun = (checked: ReportedRun, verbose = false): readonly 
   ),
   ...showNotes(checked),
   ...(verbose ? showStatistics(checked) : []),
+  ...showProgressWarnings(checked.progress.warnings),
 ]
 
 /** Counts verdicts, as in `1 failed, 2 passed`. */
@@ -233,6 +235,7 @@ export const checkedRunToJson = (checked: ReportedRun) => {
       waived: isWaived(violation, policy),
     })),
     ...monitored,
+    warnings: checked.progress.warnings,
     ...conformance,
     deviations: conformance?.deviations.map((each) => ({
       ...each,

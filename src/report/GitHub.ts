@@ -1,6 +1,7 @@
 /** Formats the results of `check` as GitHub Actions annotations and a Markdown job summary. */
 import { count, plural } from './Format.ts'
 import { showVerdictCounts } from './Check.ts'
+import { MAX_SHOWN_WARNINGS, showProgressWarning } from './Progress.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { showPlace, type TraceOutcome } from './TraceOutcome.ts'
 import { sanitizeLine } from './Sanitize.ts'
@@ -27,6 +28,23 @@ const escapeData = (text: string): string => text.replace(/%/g, '%25').replace(/
 const escapeProperty = (text: string): string =>
   escapeData(sanitizeLine(text)).replace(/:/g, '%3A').replace(/,/g, '%2C')
 
+interface Annotation {
+  readonly level: 'warning' | 'error'
+  readonly title: string
+  readonly path: string | undefined
+  readonly line: number | undefined
+  readonly text: readonly string[]
+}
+
+const commandOf = ({ level, title, path, line, text }: Annotation): string => {
+  const properties = [
+    ...(path === undefined ? [] : [`file=${escapeProperty(path)}`]),
+    ...(path === undefined || line === undefined ? [] : [`line=${line}`]),
+    `title=${escapeProperty(`raft-conformance: ${title}`)}`,
+  ]
+  return `::${level} ${properties.join(',')}::${escapeData(truncate(text, ANNOTATION_LIMITS))}\n`
+}
+
 /**
  * Returns the workflow command that annotates a trace, including a trailing newline. The annotation
  * is a warning for an inconclusive trace and an error otherwise. Returns '' if the trace passed.
@@ -35,15 +53,27 @@ const escapeProperty = (text: string): string =>
  */
 export const annotationOf = (outcome: TraceOutcome, path: string | undefined): string => {
   const { verdict, line, text } = outcome
-  if (verdict === 'passed') return ''
-  const properties = [
-    ...(path === undefined ? [] : [`file=${escapeProperty(path)}`]),
-    ...(path === undefined || line === undefined ? [] : [`line=${line}`]),
-    `title=${escapeProperty(`raft-conformance: ${verdict}`)}`,
-  ]
   const level = verdict === 'inconclusive' ? 'warning' : 'error'
-  return `::${level} ${properties.join(',')}::${escapeData(truncate(text, ANNOTATION_LIMITS))}\n`
+  return verdict === 'passed' ? '' : commandOf({ level, title: verdict, path, line, text })
 }
+
+/**
+ * Returns the workflow commands for a trace's first progress warnings, or '' if it has none.
+ *
+ * @param pathOf returns a file's path in the repository, or undefined for standard input
+ */
+export const progressAnnotationsOf = (
+  { warnings = [] }: TraceOutcome,
+  pathOf: (file: string) => string | undefined,
+): string =>
+  warnings
+    .slice(0, MAX_SHOWN_WARNINGS)
+    .map((warning) => {
+      const { file, line } = warning.since
+      const text = showProgressWarning(warning)
+      return commandOf({ level: 'warning', title: 'stuck', path: pathOf(file), line, text })
+    })
+    .join('')
 
 /** Escapes a string so that Markdown renders it literally. */
 const escapeMarkdown = (text: string): string =>

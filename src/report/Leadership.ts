@@ -1,4 +1,4 @@
-/** Formats the output of the `leader` command: the current leader, or why there is none. */
+/** Formats the current leader, or why there is none, for the `progress` command. */
 import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { RoleTag } from '../trace/Variables.ts'

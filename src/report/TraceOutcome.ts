@@ -1,6 +1,8 @@
 /** The summary of one checked trace that the JUnit, GitHub Actions, and HTML reports share. */
+import type { ProgressWarning } from '../check/progress/ProgressResult.ts'
 import type { Verdict } from '../check/Verdict.ts'
 import { type ReportedRun, sectionsOf, showCheckedRun } from './Check.ts'
+import { plural } from './Format.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import type { JunitCase } from './Junit.ts'
 
@@ -18,18 +20,25 @@ export interface TraceOutcome {
   readonly headline: string
   /** The full report, as printed to the terminal. */
   readonly text: readonly string[]
+  /** Absent if the run has no progress warnings. */
+  readonly warnings?: readonly ProgressWarning[]
   readonly events: number
   readonly seconds: number
 }
 
 export const outcomeOf = (checked: ReportedRun, verbose = false): TraceOutcome => {
   const { run, verdict, safety, seconds = 0 } = checked
+  const { warnings } = checked.progress
   const sections = mostSeriousFirst(sectionsOf(checked))
   return {
     name: run.name,
     ...(sections[0]?.at ?? { file: run.files[0].source.file }),
     verdict,
-    headline: sections.map(({ headline }) => headline).join('; '),
+    headline: [
+      ...sections.map(({ headline }) => headline),
+      ...(warnings.length > 0 ? [plural(warnings.length, 'progress warning')] : []),
+    ].join('; '),
+    ...(warnings.length > 0 && { warnings }),
     text: showCheckedRun(checked, verbose),
     events: safety.events,
     seconds,

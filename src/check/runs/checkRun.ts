@@ -1,4 +1,4 @@
-/** Checks one run: feeds its lines to the safety monitor and to the conformance search. */
+/** Checks one run: feeds its lines to the safety monitor, the progress tracker and the search. */
 import * as E from 'fp-ts/lib/Either.js'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
@@ -9,6 +9,8 @@ import { createInferredOptions } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
+import type { ProgressResult } from '../progress/ProgressResult.ts'
+import { createProgressTracker } from '../progress/ProgressTracker.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import { searchInCausalOrder } from './outOfOrder.ts'
 import { locate, type RunFiles } from './perServerRun.ts'
@@ -40,6 +42,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly policy: CheckPolicy
   readonly verdict: Verdict
   readonly safety: SafetyResult
+  /** Does not affect the verdict. */
+  readonly progress: ProgressResult
   /** Absent if only the safety monitor ran. */
   readonly conformance?: ConformanceResult
   /** The contents of the lines that prove the most serious violation, if they could be reread. */
@@ -144,12 +148,16 @@ const consumeLines = async (reader: RunReader, checkers: Checkers): Promise<void
   while (search === undefined && (await waitForMore()))
 }
 
-/** Runs the monitor and the search. Returns the monitor's result, or the first problem. */
+/** Runs the monitor, the progress tracker and the search. Returns the first problem, if any. */
 const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checkers) => {
   const { monitor, search } = checkers
+  const { upTo = Infinity } = options
+  const tracker = createProgressTracker(run.header)
   let events = 0
   const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
-    monitor.add(line, { file, line: number })
+    const at = { file, line: number }
+    monitor.add(line, at)
+    if (number <= upTo) tracker.add(line, at)
     options.onProgress?.(++events)
   }
   // The merge reads per-server files in an order of its own. The monitor gets a separate pass where
@@ -170,7 +178,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
     : tornLines
-  return E.as(second, { safety, tornLines: tornLines.right })
+  return E.as(second, { safety, progress: tracker.result(), tornLines: tornLines.right })
 }
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
@@ -234,12 +242,12 @@ export const checkRun = async (
 
   const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
-  const { safety, tornLines } = monitored.right
+  const { safety, progress, tornLines } = monitored.right
   const [{ source }, another] = run.files
   if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   return E.right({
-    ...{ run: given, header, policy, safety, tornLines, ...searched },
+    ...{ run: given, header, policy, safety, progress, tornLines, ...searched },
     verdict: verdictOf(safety, searched?.conformance, policy),
     witness: await readWitness(run, safety, policy),
   })

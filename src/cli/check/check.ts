@@ -197,6 +197,8 @@ Safety is "violates", "no violation found", or "inconclusive". A violation is re
 
 Conformance is "conforms", "deviates", or "inconclusive". A line deviates if the TLA+ specification does not allow it. Deviations that are known to be benign, such as pipelining, do not fail a run.
 
+If the trace ends with a stuck follower or a stalled commit, the report has a warning, which does not change the exit code. See "raft-conformance progress".
+
 Each file normally holds one run and gets its own verdict. Servers can also write one file
 each. Such files are detected automatically and merged into one run by matching sent and
 received messages, so no timestamps are needed. To check several such runs at once, put

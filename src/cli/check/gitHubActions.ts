@@ -1,7 +1,7 @@
 /** Publishes the results of `check` to GitHub Actions as annotations and a job summary. */
 import { relative, resolve, sep } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { annotationOf, summaryOf } from '../../report/GitHub.ts'
+import { annotationOf, progressAnnotationsOf, summaryOf } from '../../report/GitHub.ts'
 import type { TraceOutcome } from '../../report/TraceOutcome.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -27,9 +27,12 @@ export const reportToGitHub = async (
   outcomes: readonly TraceOutcome[],
 ): Promise<E.Either<Problem, void>> => {
   if (!isInGitHubActions(io)) return E.right(undefined)
-  io.control(
-    outcomes.map((outcome) => annotationOf(outcome, pathInRepository(io, outcome.file))).join(''),
+  const pathOf = (file: string) => pathInRepository(io, file)
+  const annotations = outcomes.map(
+    (outcome) =>
+      annotationOf(outcome, pathOf(outcome.file)) + progressAnnotationsOf(outcome, pathOf),
   )
+  io.control(annotations.join(''))
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
     ? E.right(undefined)

@@ -1,4 +1,5 @@
-/** Tests the `leader` command on scenario traces and on traces that omit most fields. */
+/** Tests the `progress` command on scenario traces and on traces that omit most fields. */
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { runScenario } from '../../../src/sim/Scenario.ts'
@@ -12,37 +13,104 @@ const traceOf = (...commands: readonly string[]): string => {
   return [headerText(ran.right.header), ...ran.right.lines.map(lineText), ''].join('\n')
 }
 
-const runLeader = async (files: Readonly<Record<string, string>>, ...args: readonly string[]) => {
+const runProgress = async (files: Readonly<Record<string, string>>, ...args: readonly string[]) => {
   const memory = specIo(files)
-  const code = await main(['leader', ...Object.keys(files), ...args], memory.io)
+  const code = await main(['progress', ...Object.keys(files), ...args], memory.io)
   return { code, lines: memory.stdout().trimEnd().split('\n'), stderr: memory.stderr() }
 }
 
 const ELECTED = ['cluster s1 s2 s3', 'timeout s1', 'deliver']
+const COMMITTED = [...ELECTED, 'client s1 x', 'deliver']
 
 /**
- * Repeats scenario commands four times, which drops enough messages for `leader` to infer a
+ * Repeats scenario commands four times, which drops enough messages for `progress` to infer a
  * partition.
  */
 const fourTimes = (...commands: readonly string[]): readonly string[] =>
   Array.from({ length: 4 }, () => commands).flat()
 
-test('leader reports the leader and its followers', async (t) => {
-  const { code, lines } = await runLeader({ 'run.ndjson': traceOf(...ELECTED) })
+test('progress reports the leader and its followers', async (t) => {
+  const { code, lines } = await runProgress({ 'run.ndjson': traceOf(...COMMITTED) })
   t.is(code, 0)
   t.deepEqual(lines, [
-    'run.ndjson:10: s1 is the leader in term 1',
-    '  s2 is a follower in term 1; it last heard from a leader (s1, term 1) at line 7.',
-    '  s3 is a follower in term 1; it last heard from a leader (s1, term 1) at line 8.',
+    'run.ndjson:15: s1 is the leader in term 1',
+    '  s2 is a follower in term 1; it last heard from a leader (s1, term 1) at line 12.',
+    '  s3 is a follower in term 1; it last heard from a leader (s1, term 1) at line 13.',
+    'run.ndjson: progress: no stall found',
+    '  s1 has committed 1 of 1 entry.',
+    '  s2 has acknowledged 1 entry, and last responded at run.ndjson:14.',
+    '  s3 has acknowledged 1 entry, and last responded at run.ndjson:15.',
   ])
 })
 
-test('after a leader crash, leader reports the crashed server and which servers could win', async (t) => {
+test('progress is inconclusive for a leader that has not committed anything', async (t) => {
+  const { code, lines } = await runProgress({ 'run.ndjson': traceOf(...ELECTED, 'client s1 x') })
+  t.is(code, 3)
+  t.true(lines.includes('run.ndjson: progress: inconclusive (the trace shows too little)'))
+  t.regex(lines.at(-1) ?? '', /no recent commit/)
+})
+
+test('progress does not credit a partitioned leader with its earlier commits', async (t) => {
+  const trace = traceOf(...COMMITTED, ...fourTimes('heartbeat s1', 'drop * *'))
+  const { code, lines } = await runProgress({ 'run.ndjson': trace }, '--json')
+  t.is(code, 1)
+  t.like(JSON.parse(lines.join('\n')), [{ isLed: 'no', progress: 'inconclusive' }])
+})
+
+const STUCK = { 'run.ndjson': readFileSync('traces/progress/same-batch-stuck.ndjson', 'utf8') }
+
+const WARNING = [
+  'run.ndjson:48: warning: s3 is not catching up with leader s1 in term 3',
+  '  s3 has acknowledged 2 of 5 entries. 29 exchanges from line 48 to line 110 had no effect.',
+  '  Last request:  AppendEntriesRequest prevLogIndex=2 with 1 entry',
+  '  Last response: AppendEntriesResponse success=true matchIndex=2',
+]
+
+test('progress fails a stuck run, but not at a line before the stall', async (t) => {
+  const { code, lines } = await runProgress(STUCK)
+  t.deepEqual([code, lines.slice(-4)], [1, WARNING])
+  t.is((await runProgress(STUCK, '--line', '50')).code, 0)
+})
+
+test('check warns of a stuck run in text, JSON and annotations, and still passes it', async (t) => {
+  const text = specIo(STUCK, { environment: { GITHUB_ACTIONS: 'true' } })
+  t.is(await main(['check', '--safety-only', 'run.ndjson'], text.io), 0)
+  t.deepEqual(text.stdout().trimEnd().split('\n').slice(-4), WARNING)
+  t.is(
+    text.stderr(),
+    `::warning file=run.ndjson,line=48,title=raft-conformance%3A stuck::${WARNING.join('%0A')}\n`,
+  )
+  const json = specIo(STUCK)
+  t.is(await main(['check', '--safety-only', '--json', 'run.ndjson'], json.io), 0)
+  const since = { file: 'run.ndjson', line: 48 }
+  t.like(JSON.parse(json.stdout()), [
+    { warnings: [{ kind: 'follower-stuck', follower: 's3', since }] },
+  ])
+})
+
+/** Splits a trace of s1, s2 and s3 into one file per server. */
+const perServer = (trace: string): Readonly<Record<string, string>> => {
+  const [header = '', ...lines] = trace.trimEnd().split('\n')
+  return Object.fromEntries(
+    ['s1', 's2', 's3'].map((id) => {
+      const own = lines.filter((line) => line.startsWith(`{"server":"${id}"`))
+      return [`${id}.ndjson`, [header, ...own, ''].join('\n')]
+    }),
+  )
+}
+
+test("with one file per server, a warning refers to the leader's file", async (t) => {
+  const { code, lines } = await runProgress(perServer(STUCK['run.ndjson']))
+  t.is(code, 1)
+  t.regex(lines.at(-4) ?? '', /^s1\.ndjson:\d+: warning: s3 is not catching up/)
+})
+
+test('after a leader crash, progress reports the crashed server and which servers could win', async (t) => {
   const trace = traceOf(
     ...[...ELECTED, 'client s1 x', 'exchange s1 s2', 'drop * *', 'crash s1'],
     ...fourTimes('timeout s3', 'deliver s3 s2', 'deliver s2 s3', 'drop * *'),
   )
-  const { code, lines } = await runLeader({ 'run.ndjson': trace })
+  const { code, lines } = await runProgress({ 'run.ndjson': trace })
   t.is(code, 1)
   t.deepEqual(lines, [
     'run.ndjson:25: there is no leader; s2 could win the next election',
@@ -54,9 +122,9 @@ test('after a leader crash, leader reports the crashed server and which servers 
   ])
 })
 
-test('leader reports that a majority is down', async (t) => {
+test('progress reports that a majority is down', async (t) => {
   const trace = traceOf(...ELECTED, 'crash s1', 'crash s2', ...fourTimes('timeout s3', 'drop * *'))
-  const { code, lines } = await runLeader({ 'run.ndjson': trace })
+  const { code, lines } = await runProgress({ 'run.ndjson': trace })
   t.is(code, 1)
   t.deepEqual(lines, [
     'run.ndjson:14: there is no leader, and none can be elected because a majority is down or partitioned',
@@ -67,7 +135,7 @@ test('leader reports that a majority is down', async (t) => {
   ])
 })
 
-test('after a split vote, leader reports the votes for each candidate', async (t) => {
+test('after a split vote, progress reports the votes for each candidate', async (t) => {
   const four = [
     'cluster s1 s2 s3 s4',
     'timeout s1',
@@ -75,7 +143,7 @@ test('after a split vote, leader reports the votes for each candidate', async (t
     'exchange s1 s3',
     'exchange s2 s4',
   ]
-  const { code, lines } = await runLeader({ 'run.ndjson': traceOf(...four) })
+  const { code, lines } = await runProgress({ 'run.ndjson': traceOf(...four) })
   t.is(code, 1)
   t.is(lines[0], 'run.ndjson:7: there is no leader; any server could win the next election')
   t.regex(lines[1] ?? '', /In this term, s2 and s4 voted for s2[.]$/)
@@ -89,21 +157,21 @@ const partitionedTrace = (options: string): string =>
     ...fourTimes('heartbeat s1', 'exchange s1 s2', 'timeout s3', 'drop * *'),
   )
 
-test('leader reports the effect of a partitioned server with and without PreVote', async (t) => {
-  const basic = await runLeader({ 'run.ndjson': partitionedTrace('') })
-  t.is(basic.code, 0)
-  t.deepEqual(basic.lines.slice(2), [
+test('progress reports the effect of a partitioned server with and without PreVote', async (t) => {
+  const basic = await runProgress({ 'run.ndjson': partitionedTrace('') })
+  t.is(basic.code, 3)
+  t.deepEqual(basic.lines.slice(2, 4), [
     '  s3 is a candidate in term 5; it last heard from a leader (s1, term 1) at line 8.',
     '     It is partitioned from the leader. If it starts an election, the servers that it reaches will adopt its term, which deposes the leader.',
   ])
-  const withPreVote = await runLeader({ 'run.ndjson': partitionedTrace(' with PreVote') })
-  t.deepEqual(withPreVote.lines.slice(2), [
+  const withPreVote = await runProgress({ 'run.ndjson': partitionedTrace(' with PreVote') })
+  t.deepEqual(withPreVote.lines.slice(2, 4), [
     '  s3 is a pre-candidate in term 1; it last heard from a leader (s1, term 1) at line 12.',
     '     It is partitioned from the leader. Servers in contact with the leader will not vote for it.',
   ])
 })
 
-test('leader reports a leader that receives no responses but still blocks elections', async (t) => {
+test('progress reports a leader that receives no responses but still blocks elections', async (t) => {
   const trace = traceOf(
     ...['cluster s1 s2 s3 with PreVote', 'timeout s1', 'deliver', 'heartbeat s1', 'deliver'],
     ...fourTimes(
@@ -115,7 +183,7 @@ test('leader reports a leader that receives no responses but still blocks electi
       'drop * *',
     ),
   )
-  const { code, lines } = await runLeader({ 'run.ndjson': trace })
+  const { code, lines } = await runProgress({ 'run.ndjson': trace })
   t.is(code, 1)
   t.deepEqual(lines, [
     'run.ndjson:39: there is no leader, and no server can currently win an election',
@@ -130,7 +198,7 @@ test('leader reports a leader that receives no responses but still blocks electi
 
 const HEADER = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 
-test('leader reports facts that a sparse trace does not determine as unknown', async (t) => {
+test('progress reports facts that a sparse trace does not determine as unknown', async (t) => {
   const sparse = [
     HEADER,
     '{"server":"s1","action":"Timeout"}',
@@ -144,7 +212,7 @@ test('leader reports facts that a sparse trace does not determine as unknown', a
     '{"server":"s2","action":"HandleRequestVoteRequest"}',
     '',
   ].join('\n')
-  const { lines } = await runLeader({ 'run.ndjson': sparse })
+  const { lines } = await runProgress({ 'run.ndjson': sparse })
   t.deepEqual(lines, [
     'run.ndjson:10: there is no leader; s1 or s2 could win the next election',
     '  s1 is a follower in term 2; the trace does not show it hearing from a leader.',
@@ -156,38 +224,31 @@ test('leader reports facts that a sparse trace does not determine as unknown', a
     '  Partitions may be undetected because s1, s2 and s3 do not log sent messages.',
   ])
   // Line 4 does not show whether the vote was granted. Only line 5 reveals that s1 won.
-  const early = await runLeader({ 'run.ndjson': sparse }, '--line', '4')
+  const early = await runProgress({ 'run.ndjson': sparse }, '--line', '4')
   t.deepEqual(
     [early.code, early.lines[0]],
     [3, 'run.ndjson:4: the trace does not show whether there is a leader'],
   )
 })
 
-test('leader --line works on a single file and is rejected for per-server files', async (t) => {
-  const [header = '', ...lines] = traceOf(...ELECTED)
-    .trimEnd()
-    .split('\n')
-  const before = await runLeader({ 'run.ndjson': [header, ...lines, ''].join('\n') }, '--line', '3')
+test('progress --line works on a single file and is rejected for per-server files', async (t) => {
+  const trace = traceOf(...COMMITTED)
+  const before = await runProgress({ 'run.ndjson': trace }, '--line', '3')
   t.deepEqual(
     [before.code, before.lines[0]],
     [1, 'run.ndjson:3: there is no leader; any server could win the next election'],
   )
-  const logs = Object.fromEntries(
-    ['s1', 's2', 's3'].map((id) => {
-      const own = lines.filter((line) => line.startsWith(`{"server":"${id}"`))
-      return [`${id}.ndjson`, [header, ...own, ''].join('\n')]
-    }),
-  )
-  const merged = await runLeader(logs)
+  const logs = perServer(trace)
+  const merged = await runProgress(logs)
   t.is(merged.code, 0)
   t.regex(merged.lines[0] ?? '', /: s1 is the leader in term 1$/)
-  const rejected = await runLeader(logs, '--line', '3')
+  const rejected = await runProgress(logs, '--line', '3')
   t.is(rejected.code, 2)
   t.regex(rejected.stderr, /a line number requires a single trace file/)
 })
 
-test('leader --json prints the analysis as one document', async (t) => {
-  const { code, lines } = await runLeader({ 'run.ndjson': traceOf(...ELECTED) }, '--json')
+test('progress --json prints the analysis as one document', async (t) => {
+  const { code, lines } = await runProgress({ 'run.ndjson': traceOf(...COMMITTED) }, '--json')
   t.is(code, 0)
   const [{ file, leader, servers }] = JSON.parse(lines.join('\n')) as readonly [
     { file: string; leader: unknown; servers: readonly { server: string; couldWin: string }[] },

@@ -1,0 +1,254 @@
+/** Follows the log, the commitIndex and the followers of one leader through its own lines. */
+import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import { handledTypes, type LoggedMessage } from '../../safety/MonitoredStep.ts'
+import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import {
+  newFollower,
+  recordMatch,
+  recordProbe,
+  recordRequest,
+  recordResponse,
+  recordUnknownResponse,
+  repeated,
+  type TrackedFollower,
+} from './Exchanges.ts'
+import type { ResponseOutline } from './ProgressResult.ts'
+
+/** The facts about a run that determine what an absent field can hide. */
+export interface RunTraits {
+  readonly servers: ReadonlySet<ServerId>
+  /** True if a variable that is logged at all is logged whenever it changes. */
+  readonly logsChanges: boolean
+  readonly mayCompact: boolean
+  readonly writesInBackground: boolean
+  /** The voters, or undefined if they can change. */
+  fixedVoters: VoterSets | undefined
+}
+
+export interface LeaderTerm {
+  readonly id: ServerId
+  readonly term: Term
+  readonly followers: Map<ServerId, TrackedFollower>
+  /** The highest index that the leader is known to have. */
+  lastLogIndex: Index
+  /** True if the log is known to end at `lastLogIndex`. */
+  showsLogEnd: boolean
+  /** The entries from this index on are known to be of the leader's term. */
+  ownFrom: Index
+  durableIndex: Index
+  /** The highest commitIndex that the leader has shown. */
+  commitIndex: Index | undefined
+  /** True if `commitIndex` has been confirmed since the previous exchange. */
+  showsCommitIndex: boolean
+  /** The number of the leader's lines with uncommitted entries since commitIndex rose, if it has. */
+  linesSinceCommit: number
+  /** An index that the leader could commit but has not. */
+  committable: Index | undefined
+  /** The variables that keep their values until they are logged again. */
+  readonly carried: { commitIndex: boolean; matchIndex: boolean; nextIndex: boolean }
+  /** True if the leader has logged a request. */
+  logsSends: boolean
+  /** True if the leader has logged a send without its type or recipient. */
+  hidesRecipients: boolean
+}
+
+export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderTerm => ({
+  id,
+  term,
+  followers: new Map(),
+  lastLogIndex: 0,
+  showsLogEnd: false,
+  ownFrom: Infinity,
+  durableIndex: run.writesInBackground ? 0 : Infinity,
+  commitIndex: undefined,
+  showsCommitIndex: false,
+  linesSinceCommit: Infinity,
+  committable: undefined,
+  carried: { commitIndex: false, matchIndex: false, nextIndex: false },
+  logsSends: false,
+  hidesRecipients: false,
+})
+
+/** Returns the facts about a follower, or undefined if `id` does not name another server. */
+const followerOf = (run: RunTraits, leader: LeaderTerm, id: ServerId | undefined) => {
+  if (id === undefined || id === leader.id || !run.servers.has(id)) return undefined
+  if (!leader.followers.has(id)) leader.followers.set(id, newFollower())
+  return leader.followers.get(id)
+}
+
+/** Returns the last index of a server's log, if the state shows it. */
+export const logEndOf = (run: RunTraits, state: ObservedState): Index | undefined => {
+  const { lastLogIndex, logLength, logTail, log, snapshot } = state
+  if (logTail !== undefined) return logTail.from - 1 + logTail.entries.length
+  const start = snapshot?.lastIncludedIndex ?? (run.mayCompact ? undefined : 0)
+  const endOfLog = log === undefined || start === undefined ? undefined : start + log.length
+  return lastLogIndex ?? logLength ?? endOfLog
+}
+
+const recordEntry = (leader: LeaderTerm, index: Index, term: Term | undefined): void => {
+  if (index > leader.lastLogIndex) leader.lastLogIndex = index
+  if (term === leader.term && index > 0) leader.ownFrom = Math.min(leader.ownFrom, index)
+}
+
+const APPENDING: ReadonlySet<string> = new Set([
+  ...['ClientRequest', 'SessionRequest', 'RegisterClient'],
+  ...['AddServer', 'RemoveServer', 'ChangeConfiguration'],
+])
+
+const recordLog = (run: RunTraits, leader: LeaderTerm, line: TraceLine, state: ObservedState) => {
+  leader.durableIndex = state.durableIndex ?? leader.durableIndex
+  const end = logEndOf(run, state)
+  if (end === undefined) {
+    leader.showsLogEnd &&= !namesOf(line).some((name) => APPENDING.has(name))
+    return
+  }
+  recordEntry(leader, end, state.lastLogTerm ?? (state.logTail?.entries ?? state.log)?.at(-1)?.term)
+  leader.ownFrom = Math.min(leader.ownFrom, end + 1)
+  leader.showsLogEnd = true
+}
+
+/** Records a lower bound on commitIndex. `isExact` is true if the bound is also the value. */
+const recordCommitIndex = (leader: LeaderTerm, index: Index, isExact: boolean): void => {
+  const before = leader.commitIndex
+  leader.showsCommitIndex ||= isExact
+  if (before === undefined ? !isExact && index === 0 : index <= before) return
+  leader.commitIndex = index
+  if (before !== undefined) leader.linesSinceCommit = 0
+  leader.committable = undefined
+  for (const follower of leader.followers.values()) follower.uncommitted = undefined
+}
+
+const ofPeer = (values: Readonly<Record<ServerId, number>> | undefined, id: ServerId) =>
+  values !== undefined && Object.hasOwn(values, id) ? values[id] : undefined
+
+const recordPeers = (run: RunTraits, leader: LeaderTerm, state: ObservedState): void => {
+  for (const [id, match] of Object.entries(state.matchIndex ?? {})) {
+    // A leader may log initial values for servers that are not members.
+    const follower = match > 0 ? followerOf(run, leader, id) : leader.followers.get(id)
+    if (follower === undefined) continue
+    recordMatch(follower, match)
+    follower.hiddenMatch = 0
+  }
+  for (const [id, next] of Object.entries(state.nextIndex ?? {})) {
+    const follower = leader.followers.get(id)
+    if (follower !== undefined) recordProbe(follower, next - 1)
+  }
+  leader.carried.matchIndex ||= run.logsChanges && state.matchIndex !== undefined
+  leader.carried.nextIndex ||= run.logsChanges && state.nextIndex !== undefined
+}
+
+const recordAppendEntries = (leader: LeaderTerm, m: LoggedMessage): void => {
+  const { prevLogIndex, prevLogTerm, entries = [], leaderCommit } = m
+  const end = prevLogIndex === undefined ? 0 : prevLogIndex + entries.length
+  recordEntry(leader, prevLogIndex ?? 0, prevLogTerm)
+  recordEntry(leader, end, entries.at(-1)?.term)
+  // Some leaders cap leaderCommit at the request's last entry.
+  if (leaderCommit !== undefined) recordCommitIndex(leader, leaderCommit, leaderCommit < end)
+}
+
+const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void => {
+  const { type, dest, term = leader.term, prevLogIndex, entries, lastIncludedIndex, offset } = m
+  leader.hidesRecipients ||= type === undefined || dest === undefined
+  if (term !== leader.term) return
+  if (type !== 'AppendEntriesRequest' && type !== 'InstallSnapshotRequest') return
+  if (type === 'AppendEntriesRequest') recordAppendEntries(leader, m)
+  else recordEntry(leader, lastIncludedIndex ?? 0, m.lastIncludedTerm)
+  const follower = followerOf(run, leader, dest)
+  if (follower === undefined) return
+  leader.logsSends = true
+  recordRequest(
+    follower,
+    type === 'AppendEntriesRequest'
+      ? { type, prevLogIndex, entries: entries?.length }
+      : { type, lastIncludedIndex, offset },
+  )
+}
+
+/** Returns the response to a replication request that a line receives, if there is one. */
+const responseOn = (line: TraceLine): ResponseOutline | undefined => {
+  const m: LoggedMessage = line.message ?? {}
+  const type = m.type ?? handledTypes(namesOf(line))[0]
+  if (type === 'AppendEntriesResponse' || m.success !== undefined)
+    return { type: 'AppendEntriesResponse', success: m.success, matchIndex: m.matchIndex }
+  return type === 'InstallSnapshotResponse'
+    ? { type, lastIncludedIndex: m.lastIncludedIndex, offset: m.offset, done: m.done }
+    : undefined
+}
+
+/**
+ * Returns true if a quorum is known to store the entry at `index`. If the voters are unknown, every
+ * server to which the leader sends requests must store it.
+ */
+const isReplicated = (leader: LeaderTerm, voters: VoterSets | undefined, index: Index): boolean => {
+  const stores = (id: ServerId): boolean =>
+    (id === leader.id ? leader.durableIndex : (leader.followers.get(id)?.match ?? 0)) >= index
+  if (voters !== undefined) return isQuorum(voters, stores)
+  const knowsMembers = leader.logsSends && !leader.hidesRecipients
+  return knowsMembers && [leader.id, ...leader.followers.keys()].every(stores)
+}
+
+/** Returns the first index that the leader could commit (§5.4.2), if there is known to be one. */
+const findCommittable = (run: RunTraits, leader: LeaderTerm, { configuration }: ObservedState) => {
+  const index = Math.max((leader.commitIndex ?? Infinity) + 1, leader.ownFrom)
+  if (index > leader.lastLogIndex) return undefined
+  const { voters, newVoters = [] } = configuration ?? {}
+  const quorum = run.fixedVoters ?? (voters && { voters, newVoters })
+  return isReplicated(leader, quorum, index) ? index : undefined
+}
+
+/** Records a received response. Returns its sender if the response completes an exchange. */
+const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceLocation) => {
+  const response = responseOn(line)
+  const { source, term } = line.message ?? {}
+  if (response === undefined || (term !== undefined && term !== leader.term)) return undefined
+  const { lastLogIndex, carried } = leader
+  if (source === undefined)
+    for (const follower of leader.followers.values()) recordUnknownResponse(follower, lastLogIndex)
+  const follower = followerOf(run, leader, source)
+  if (source === undefined || follower === undefined) return undefined
+  const matchIndex =
+    ofPeer(line.state?.matchIndex, source) ?? (carried.matchIndex ? follower.match : undefined)
+  const endsExchange = follower.awaitsResponse || !leader.logsSends
+  follower.showsProbe ||= carried.nextIndex
+  // A response without a term may be from an earlier one, so its index proves nothing.
+  const trusted =
+    term === undefined ? { ...response, matchIndex, lastIncludedIndex: undefined } : response
+  recordResponse(follower, trusted, { at, lastLogIndex, matchIndex, endsExchange })
+  return endsExchange ? follower : undefined
+}
+
+/** Forgets the followers that a line removes, because removing a stuck follower ends its stall. */
+const recordRemovals = ({ followers }: LeaderTerm, line: TraceLine): void => {
+  const { j, newVoters } = line.args ?? {}
+  if (j !== undefined && namesOf(line).some((name) => name.startsWith('Remove')))
+    followers.delete(j)
+  if (newVoters !== undefined)
+    for (const id of followers.keys()) if (!newVoters.includes(id)) followers.delete(id)
+}
+
+/** Records a line that the leader logged during its term. */
+export const recordLeaderLine = (
+  run: RunTraits,
+  leader: LeaderTerm,
+  line: TraceLine,
+  at: TraceLocation,
+): void => {
+  const { state = {}, sent } = line
+  const responder = receive(run, leader, line, at)
+  recordLog(run, leader, line, state)
+  if (state.commitIndex !== undefined) recordCommitIndex(leader, state.commitIndex, true)
+  leader.carried.commitIndex ||= run.logsChanges && state.commitIndex !== undefined
+  recordRemovals(leader, line)
+  recordPeers(run, leader, state)
+  for (const m of sent ?? []) recordSend(run, leader, m)
+  if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
+  if (responder === undefined) return
+  leader.committable = findCommittable(run, leader, state)
+  if (leader.committable === undefined) responder.uncommitted = undefined
+  else if (leader.showsCommitIndex || leader.carried.commitIndex)
+    responder.uncommitted = repeated(responder.uncommitted, at)
+  leader.showsCommitIndex = false
+}

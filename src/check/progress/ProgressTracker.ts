@@ -1,0 +1,208 @@
+/**
+ * Detects a cluster that has a leader but is stuck. A trace has no clock, so the tracker counts
+ * exchanges: a warning says that the same thing happened many times, not that it always would.
+ *
+ * The tracker judges only the leader of the highest term, and only by that server's own lines. The
+ * lines of different servers may therefore come in any order, and memory is linear in the number of
+ * servers. It is independent of the safety monitor and the search.
+ */
+import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import type { LoggedMessage } from '../../safety/MonitoredStep.ts'
+import { sameVoters } from '../../safety/Voters.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
+import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
+import { lacks, newFollower } from './Exchanges.ts'
+import {
+  type LeaderTerm,
+  logEndOf,
+  newLeaderTerm,
+  recordLeaderLine,
+  type RunTraits,
+} from './LeaderTerm.ts'
+import {
+  type ProgressGap,
+  type ProgressResult,
+  type ProgressWarning,
+  type ReplicationStatus,
+  STALL_EXCHANGES,
+} from './ProgressResult.ts'
+
+export interface ProgressTracker {
+  /** Reads the next line. Each server's lines must be in order. */
+  readonly add: (line: TraceLine, at: TraceLocation) => void
+  /** Returns the stalls that persist after the lines so far. A stall that has ended is omitted. */
+  readonly warnings: () => readonly ProgressWarning[]
+  /** Returns the warnings, and whether their absence means anything. */
+  readonly result: () => ProgressResult
+}
+
+const followerStalls = ({ id, term, followers, lastLogIndex }: LeaderTerm) =>
+  [...followers].flatMap(([server, follower]): readonly ProgressWarning[] => {
+    const { ineffective, match, request, response } = follower
+    if (ineffective === undefined || response === undefined) return []
+    const kind = lacks(follower, lastLogIndex) ? 'follower-stuck' : 'exchange-repeats'
+    const details = { matchIndex: match, lastLogIndex, request, response: response.outline }
+    return [{ kind, leader: id, term, follower: server, ...ineffective, ...details }]
+  })
+
+const commitStalls = (leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, followers, commitIndex, committable } = leader
+  const [longest] = [...followers.values()]
+    .flatMap(({ uncommitted }) => uncommitted ?? [])
+    .toSorted((a, b) => b.exchanges - a.exchanges)
+  return longest === undefined || commitIndex === undefined || committable === undefined
+    ? []
+    : [{ kind: 'commit-stalled', leader: id, term, ...longest, commitIndex, committable }]
+}
+
+const warningsOf = (leader: LeaderTerm): readonly ProgressWarning[] =>
+  [...commitStalls(leader), ...followerStalls(leader)].filter(
+    ({ exchanges }) => exchanges >= STALL_EXCHANGES,
+  )
+
+const statusOf = ({ servers, fixedVoters }: RunTraits, leader: LeaderTerm): ReplicationStatus => {
+  const { id, term, followers, showsLogEnd, commitIndex } = leader
+  const isFollower = (server: ServerId): boolean =>
+    server !== id && (followers.has(server) || fixedVoters?.voters.includes(server) === true)
+  return {
+    ...{ leader: id, term, commitIndex },
+    lastLogIndex: showsLogEnd ? leader.lastLogIndex : undefined,
+    followers: [...servers].filter(isFollower).map((server) => {
+      const { match, hiddenMatch, response } = followers.get(server) ?? newFollower()
+      return {
+        server,
+        matchIndex: hiddenMatch > match ? undefined : match,
+        lastResponse: response?.at,
+      }
+    }),
+  }
+}
+
+/** Returns the reasons why a stall could have gone unnoticed. */
+const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
+  const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit } = leader
+  const followers = [...leader.followers.values()]
+  const commits =
+    (lastLogIndex > 0 && (commitIndex ?? 0) >= lastLogIndex) ||
+    linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
+  const isAlone = (run.fixedVoters?.voters.length ?? run.servers.size) === 1
+  const gaps: readonly (ProgressGap | false)[] = [
+    !isAlone && followers.every(({ response }) => response === undefined) && 'responses',
+    followers.some(({ match, hiddenMatch }) => hiddenMatch > match) && 'matchIndex',
+    followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
+    !showsLogEnd && 'lastLogIndex',
+    commitIndex === undefined ? 'commitIndex' : !commits && 'commit',
+  ]
+  return gaps.filter((gap) => gap !== false)
+}
+
+const resultOf = (run: RunTraits, leader: LeaderTerm | undefined): ProgressResult => {
+  if (leader === undefined) return { progress: 'inconclusive', warnings: [], gaps: ['leader'] }
+  const [warnings, replication] = [warningsOf(leader), statusOf(run, leader)]
+  if (warnings.length > 0) return { progress: 'stuck', warnings, gaps: [], replication }
+  const gaps = gapsOf(run, leader)
+  const progress = gaps.length > 0 ? 'inconclusive' : 'no stall found'
+  return { progress, warnings, gaps, replication }
+}
+
+const traitsOf = (header: TraceHeader): RunTraits => {
+  const { servers, initialVoters = servers, options = [], complete = [], membership } = header
+  const mayChange = options.includes('JointConsensus') || options.includes('SingleServerChanges')
+  const isFixed = membership === undefined ? !mayChange : membership === 'fixed'
+  return {
+    servers: new Set(servers),
+    logsChanges: complete.includes('changes') && header.mayLoseLines !== true,
+    mayCompact: options.includes('Compaction'),
+    writesInBackground: options.includes('AsynchronousStorage'),
+    fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
+  }
+}
+
+/** Stops assuming fixed voters if a state shows other voters. */
+const noteVoters = (run: RunTraits, { configuration, snapshot }: ObservedState): void => {
+  const { voters, newVoters = [] } = configuration ?? snapshot?.configuration ?? {}
+  if (voters && run.fixedVoters && !sameVoters({ voters, newVoters }, run.fixedVoters))
+    run.fixedVoters = undefined
+}
+
+/** The latest values that a server has logged. */
+interface LatestValues {
+  term?: Term | undefined
+  lastLogIndex?: Index | undefined
+  commitIndex?: Index | undefined
+}
+
+/** Returns the variables that a new leader is known to have even if its line omits them. */
+const carriedOver = (run: RunTraits, { lastLogIndex, commitIndex }: LatestValues): ObservedState =>
+  run.logsChanges
+    ? {
+        ...(lastLogIndex !== undefined && { lastLogIndex }),
+        ...(commitIndex !== undefined && { commitIndex }),
+      }
+    : {}
+
+const isAppendEntries = ({ type }: LoggedMessage): boolean => type === 'AppendEntriesRequest'
+
+/** Returns the term that a line shows its server to lead, if any. */
+const termLedOn = ({ state, sent }: TraceLine, latest: LatestValues): Term | undefined => {
+  const role = state?.role
+  if (role !== undefined && role !== 'Leader') return undefined
+  const request = sent?.find(isAppendEntries)
+  if (role === undefined && request === undefined) return undefined
+  const term = state?.currentTerm ?? request?.term ?? latest.term
+  return term !== undefined && term >= (latest.term ?? 0) ? term : undefined
+}
+
+const STEPPING_DOWN: ReadonlySet<string> = new Set(['Restart', 'StepDown', 'UpdateTerm', 'Timeout'])
+
+/** Returns true if a line of the leader shows that it no longer leads its term. */
+const stepsDown = ({ term }: LeaderTerm, line: TraceLine): boolean => {
+  const { role, currentTerm = term } = line.state ?? {}
+  if (currentTerm !== term) return true
+  if (role !== undefined) return role !== 'Leader'
+  return namesOf(line).some((name) => STEPPING_DOWN.has(name))
+}
+
+/**
+ * Returns a tracker for one run of one Raft group. It accepts lines with any subset of the fields.
+ * The voters are assumed to be fixed unless the header or a logged `configuration` says otherwise.
+ */
+export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
+  const run = traitsOf(header)
+  const servers = new Map<ServerId, LatestValues>(header.servers.map((id) => [id, {}]))
+  let leader: LeaderTerm | undefined
+  let highestTerm = -1
+
+  const elect = (id: ServerId, term: Term): LeaderTerm => {
+    highestTerm = term
+    return (leader = newLeaderTerm(run, id, term))
+  }
+
+  const add: ProgressTracker['add'] = (line, at) => {
+    const { server, state = {} } = line
+    const latest = servers.get(server)
+    if (latest === undefined) return
+    noteVoters(run, state)
+    latest.term = state.currentTerm ?? latest.term
+    latest.lastLogIndex = logEndOf(run, state) ?? latest.lastLogIndex
+    latest.commitIndex = state.commitIndex ?? latest.commitIndex
+    if (leader?.id === server && stepsDown(leader, line)) leader = undefined
+    const term = termLedOn(line, latest)
+    if (term !== undefined && term > highestTerm)
+      recordLeaderLine(run, elect(server, term), { server, state: carriedOver(run, latest) }, at)
+    if (leader?.id === server) recordLeaderLine(run, leader, line, at)
+  }
+
+  for (const [id, state] of Object.entries(header.initial ?? {})) {
+    noteVoters(run, state)
+    const { currentTerm: term, role } = state
+    servers.set(id, { term })
+    if (role === 'Leader' && term !== undefined && term > highestTerm) elect(id, term)
+  }
+  return {
+    add,
+    warnings: () => (leader === undefined ? [] : warningsOf(leader)),
+    result: () => resultOf(run, leader),
+  }
+}

@@ -1,0 +1,114 @@
+/** Formats the warnings and the result of the progress tracker. */
+import type {
+  FollowerProgress,
+  ProgressGap,
+  ProgressResult,
+  ProgressWarning,
+  ReplicationStatus,
+  RequestOutline,
+  ResponseOutline,
+} from '../check/progress/ProgressResult.ts'
+import { count, plural } from './Format.ts'
+import { showLocation } from './Safety.ts'
+
+/** The number of warnings that are shown in full, so that a report fits on one screen. */
+export const MAX_SHOWN_WARNINGS = 3
+
+const entries = (n: number): string => plural(n, 'entry', 'entries')
+
+/** Formats a message as its type and its logged fields. */
+const showMessage = ({ type, ...fields }: RequestOutline | ResponseOutline): string =>
+  [
+    type,
+    ...Object.entries(fields).flatMap(([name, value]) =>
+      value === undefined
+        ? []
+        : [name === 'entries' ? `with ${entries(Number(value))}` : `${name}=${String(value)}`],
+    ),
+  ].join(' ')
+
+const headlineOf = (warning: ProgressWarning): string => {
+  const leader = `leader ${warning.leader} in term ${count(warning.term)}`
+  switch (warning.kind) {
+    case 'follower-stuck':
+      return `${warning.follower} is not catching up with ${leader}`
+    case 'exchange-repeats':
+      return `${leader} repeats an exchange with ${warning.follower} without effect`
+    case 'commit-stalled':
+      return `${leader} does not advance its commitIndex`
+  }
+}
+
+const detailsOf = (warning: ProgressWarning): readonly string[] => {
+  const { exchanges, since, until } = warning
+  const span = `${plural(exchanges, 'exchange')} from line ${since.line} to line ${until.line}`
+  if (warning.kind === 'commit-stalled')
+    return [
+      `A quorum has acknowledged entry ${count(warning.committable)}, which is from this term, but commitIndex stayed at ${count(warning.commitIndex)} for ${span}.`,
+    ]
+  const { kind, follower, matchIndex, lastLogIndex, request, response } = warning
+  const position = `${follower} has acknowledged ${count(matchIndex)} of ${entries(lastLogIndex)}. `
+  return [
+    `${kind === 'follower-stuck' ? position : ''}${span} had no effect.`,
+    ...(request === undefined ? [] : [`Last request:  ${showMessage(request)}`]),
+    `Last response: ${showMessage(response)}`,
+  ]
+}
+
+/** Formats a warning as `file:line: warning: headline`, followed by its indented evidence. */
+export const showProgressWarning = (warning: ProgressWarning): readonly string[] => [
+  `${showLocation(warning.since)}: warning: ${headlineOf(warning)}`,
+  ...detailsOf(warning).map((line) => `  ${line}`),
+]
+
+/** Formats the first warnings in full, and counts the others. Returns no lines if there are none. */
+export const showProgressWarnings = (warnings: readonly ProgressWarning[]): readonly string[] => {
+  const omitted = warnings.length - MAX_SHOWN_WARNINGS
+  return [
+    ...warnings.slice(0, MAX_SHOWN_WARNINGS).flatMap(showProgressWarning),
+    ...(omitted > 0 ? [`  ${plural(omitted, 'more warning')} omitted; --json lists all.`] : []),
+  ]
+}
+
+const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
+  leader: 'No server is known to be the leader at the end. Log state.role and state.currentTerm.',
+  responses:
+    'The trace shows no response to this leader. Log each AppendEntriesResponse as message, with its source.',
+  matchIndex:
+    'Some responses do not show how far the follower is. Log their source, term, success and matchIndex.',
+  nextIndex:
+    'The trace does not show how the leader reacts to a rejection. Log sent or state.nextIndex.',
+  lastLogIndex: "The trace does not show where the leader's log ends. Log state.lastLogIndex.",
+  commitIndex: "The trace does not show the leader's commitIndex. Log state.commitIndex.",
+  commit:
+    'The trace shows no recent commit by this leader. Record a longer run with client commands.',
+}
+
+const showFollower = ({ server, matchIndex, lastResponse }: FollowerProgress): string => {
+  if (lastResponse === undefined) return `${server} has no logged response in this term.`
+  const position = matchIndex === undefined ? 'an unknown number of entries' : entries(matchIndex)
+  return `${server} has acknowledged ${position}, and last responded at ${showLocation(lastResponse)}.`
+}
+
+const showReplication = (status: ReplicationStatus): readonly string[] => {
+  const { leader, lastLogIndex, commitIndex, followers } = status
+  return [
+    ...(lastLogIndex === undefined || commitIndex === undefined
+      ? []
+      : [`${leader} has committed ${count(commitIndex)} of ${entries(lastLogIndex)}.`]),
+    ...followers.map(showFollower),
+  ]
+}
+
+/** Formats the result for the run called `name`, followed by its warnings. */
+export const showProgressResult = (
+  name: string,
+  { progress, warnings, gaps, replication }: ProgressResult,
+): readonly string[] => [
+  `${name}: progress: ${progress}${progress === 'inconclusive' ? ' (the trace shows too little)' : ''}`,
+  ...[
+    ...(replication === undefined ? [] : showReplication(replication)),
+    ...gaps.map((gap) => GAP_SENTENCES[gap]),
+  ].map((line) => `  ${line}`),
+  ...warnings.flatMap(showProgressWarning),
+]

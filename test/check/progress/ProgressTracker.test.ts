@@ -1,0 +1,208 @@
+/** Tests the progress tracker on handwritten lines of a leader s1 in term 2, with 50 entries. */
+import test from 'ava'
+import { showProgressResult, showProgressWarnings } from '../../../src/report/Progress.ts'
+import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { progressOf } from './correctRuns.ts'
+
+type Lines = readonly TraceLine[]
+
+const LEADING = { role: 'Leader', currentTerm: 2, lastLogIndex: 50, commitIndex: 50 } as const
+
+const resultOf = (lines: Lines, header: Partial<TraceHeader> = {}) =>
+  progressOf({
+    header: { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], ...header },
+    lines,
+  })
+
+const kindsOf = (lines: Lines, header?: Partial<TraceHeader>) =>
+  resultOf(lines, header).warnings.map(({ kind }) => kind)
+
+const times = (n: number, lines: (k: number) => Lines): Lines =>
+  Array.from({ length: n }, (_, k) => lines(k)).flat()
+
+const send = (m: ObservedMessage, state?: ObservedState): TraceLine => ({
+  server: 's1',
+  state: { ...LEADING, ...state },
+  sent: [{ dest: 's2', term: 2, ...m }],
+})
+
+const receive = (m: ObservedMessage, state?: ObservedState): TraceLine => ({
+  server: 's1',
+  state: { ...LEADING, ...state },
+  message: { source: 's2', term: 2, ...m },
+})
+
+const append = (prevLogIndex: number, n: number, state?: ObservedState) =>
+  send(
+    { type: 'AppendEntriesRequest', prevLogIndex, entries: Array.from({ length: n }, () => ({})) },
+    state,
+  )
+
+const accept = (matchIndex: number, state?: ObservedState) =>
+  receive({ type: 'AppendEntriesResponse', success: true, matchIndex }, state)
+
+const reject = receive({ type: 'AppendEntriesResponse', success: false })
+
+const chunk = (offset: number): Lines => [
+  send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 40, offset }),
+  receive({
+    type: 'InstallSnapshotResponse',
+    lastIncludedIndex: 40,
+    offset: offset + 1,
+    done: false,
+  }),
+]
+
+const CAUGHT_UP = [append(50, 0), accept(50)]
+const rejections = (n: number) => times(n, () => [append(9, 1), reject])
+
+test('a warning needs 16 exchanges without effect', (t) => {
+  t.deepEqual(kindsOf(rejections(15)), [])
+  t.deepEqual(kindsOf(rejections(16)), ['follower-stuck'])
+})
+
+const HARMLESS: Readonly<Record<string, Lines>> = {
+  'idle heartbeats': times(40, () => CAUGHT_UP),
+  'idle heartbeats at index 0': [...CAUGHT_UP, ...times(40, () => [append(0, 0), accept(0)])],
+  'a long search for a match': times(40, (k) => [append(49 - k, 1), reject]),
+  'a long search between heartbeats at index 0': times(40, (k) => [
+    append(0, 0),
+    accept(0),
+    append(49 - k, 1),
+    reject,
+  ]),
+  'a long search without logged requests': times(40, () => [reject]),
+  'a burst of requests': [...times(40, () => [append(9, 1)]), ...times(40, () => [accept(10)])],
+  'responses from an earlier term': times(40, () => [
+    append(9, 1),
+    receive({ success: false, term: 1 }),
+  ]),
+  'responses without matchIndex': times(40, (k) => [append(k, 1), receive({ success: true })]),
+  'a long snapshot transfer that starts over once': [...times(40, chunk), ...times(39, chunk)],
+  'a follower that receives a lost log again': [
+    ...CAUGHT_UP,
+    ...times(40, (k) => [append(k, 1), accept(k + 1), append(0, 0), accept(0)]),
+  ],
+  'a stall that has ended': [...rejections(20), ...CAUGHT_UP],
+  'a stall of a leader that restarted': [...rejections(20), { server: 's1', action: 'Restart' }],
+  'a stall of a removed follower': [
+    ...rejections(20),
+    { server: 's1', action: 'RemoveServer', args: { j: 's2' } },
+  ],
+  'a stall that is read after a later leader': [
+    { server: 's3', state: { role: 'Leader', currentTerm: 3 } },
+    ...rejections(20),
+  ],
+  'responses from unknown servers and from the leader itself': times(40, () =>
+    ['s1', 's9', '__proto__'].map((source) => receive({ source, success: true, matchIndex: 0 })),
+  ),
+}
+
+for (const [name, lines] of Object.entries(HARMLESS))
+  test(`there is no warning for ${name}`, (t) => {
+    t.deepEqual(kindsOf(lines), [])
+  })
+
+const STUCK: Readonly<Record<string, Lines>> = {
+  'a leader that ignores rejections and pipelines': times(20, (k) => [append(9 + k, 1), reject]),
+  'a search that starts over forever': times(9, () => times(3, (k) => [append(9 - k, 1), reject])),
+  'a snapshot transfer that starts over forever': times(20, () => times(3, chunk)),
+  'a trace with nextIndex instead of requests': times(20, () => [
+    receive({ success: false }, { nextIndex: { s2: 9 } }),
+  ]),
+  'a trace with matchIndex only in the state': times(20, () => [
+    receive({ success: true }, { matchIndex: { s2: 9 } }),
+  ]),
+  'a trace without roles': rejections(20).map(({ state: _state, ...line }) => line),
+}
+
+for (const [name, lines] of Object.entries(STUCK))
+  test(`a stuck follower is found in ${name}`, (t) => {
+    t.deepEqual(kindsOf(lines), ['follower-stuck'])
+  })
+
+test('an exchange with a follower that is not behind can repeat without effect', (t) => {
+  const installed = [
+    send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 50 }),
+    receive({ type: 'InstallSnapshotResponse', lastIncludedIndex: 50, done: true }),
+  ]
+  for (const exchange of [[append(50, 0), reject], [append(49, 1), accept(50)], installed])
+    t.deepEqual(kindsOf([...CAUGHT_UP, ...times(20, () => exchange)]), ['exchange-repeats'])
+  t.deepEqual(showProgressWarnings(resultOf(times(20, () => installed)).warnings), [
+    'run:5: warning: leader s1 in term 2 repeats an exchange with s2 without effect',
+    '  19 exchanges from line 5 to line 41 had no effect.',
+    '  Last request:  InstallSnapshotRequest lastIncludedIndex=50',
+    '  Last response: InstallSnapshotResponse lastIncludedIndex=50 done=true',
+  ])
+})
+
+const uncommitted = (state: ObservedState): Lines => {
+  const shown = { commitIndex: 49, lastLogTerm: 2, ...state }
+  return times(20, () => [append(50, 0, shown), accept(50, shown)])
+}
+
+test('a commit stalls only if a quorum stores an entry of the current term', (t) => {
+  t.deepEqual(showProgressWarnings(resultOf(uncommitted({})).warnings), [
+    'run:3: warning: leader s1 in term 2 does not advance its commitIndex',
+    '  A quorum has acknowledged entry 50, which is from this term, but commitIndex stayed at 49 for 20 exchanges from line 3 to line 41.',
+  ])
+  t.deepEqual(kindsOf(uncommitted({ lastLogTerm: 1 })), [])
+  t.deepEqual(kindsOf(uncommitted({ durableIndex: 49 })), [])
+  t.deepEqual(kindsOf(uncommitted({}), { servers: ['s1', 's2', 's3', 's4'] }), [])
+  t.deepEqual(
+    kindsOf(uncommitted({ configuration: { voters: ['s1', 's2'], newVoters: ['s3'] } })),
+    [],
+  )
+})
+
+test('an omitted commitIndex is unchanged only if the header says so', (t) => {
+  const lines = uncommitted({}).map((line, k) => (k === 0 ? line : { ...line, state: {} }))
+  t.deepEqual(kindsOf(lines), [])
+  t.deepEqual(kindsOf(lines, { complete: ['changes'] }), ['commit-stalled'])
+})
+
+test('a leader from the header is tracked', (t) => {
+  const lines = times(20, () => [{ ...accept(9), state: { lastLogIndex: 50 } }])
+  t.deepEqual(kindsOf(lines), [])
+  t.deepEqual(kindsOf(lines, { initial: { s1: LEADING } }), ['follower-stuck'])
+})
+
+test('the result is inconclusive unless the trace could have shown a stall', (t) => {
+  const without = (field: keyof typeof LEADING): Lines =>
+    CAUGHT_UP.map((line) => ({
+      ...line,
+      state: Object.fromEntries(Object.entries(LEADING).filter(([name]) => name !== field)),
+    }))
+  const traces = {
+    leader: [{ server: 's1' }],
+    responses: [append(50, 0)],
+    matchIndex: [receive({ success: true })],
+    nextIndex: [reject],
+    lastLogIndex: without('lastLogIndex'),
+    commitIndex: without('commitIndex'),
+    commit: [accept(50, { commitIndex: 49 })],
+  }
+  for (const [gap, lines] of Object.entries(traces)) {
+    const result = resultOf(lines)
+    t.deepEqual([result.progress, result.gaps], ['inconclusive', [gap]])
+    t.notRegex(showProgressResult('run', result).join(), /undefined/)
+  }
+  t.is(resultOf(CAUGHT_UP).progress, 'no stall found')
+})
+
+test('an old commit is no evidence of progress', (t) => {
+  const committed = [accept(49, { commitIndex: 48 }), accept(49, { commitIndex: 49 })]
+  t.is(resultOf(committed).progress, 'no stall found')
+  const waiting = times(40, () => [append(49, 1, { commitIndex: 49 })])
+  t.deepEqual(resultOf([...committed, ...waiting]).gaps, ['commit'])
+})
+
+test('a report of many stuck followers stays short', (t) => {
+  const servers = Array.from({ length: 100 }, (_, k) => `s${k + 1}`)
+  const lines = times(16, () =>
+    servers.map((source) => receive({ source, success: true, matchIndex: 0 })),
+  )
+  const shown = showProgressWarnings(resultOf(lines, { servers }).warnings)
+  t.deepEqual([shown.length, shown.at(-1)], [10, '  96 more warnings omitted; --json lists all.'])
+})
