@@ -2,7 +2,7 @@
  * Detects a cluster that has a leader but is stuck. A trace has no clock, so the tracker counts
  * exchanges: a warning says that the same thing happened many times, not that it always would.
  *
- * The tracker judges only the leader of the highest term, and only by that server's own lines. The
+ * The tracker follows only the leader of the highest term, and only by that server's own lines. The
  * lines of different servers may therefore come in any order, and memory is linear in the number of
  * servers. It is independent of the safety monitor and the search.
  */

@@ -91,7 +91,7 @@ partitioned after it loses four heartbeats or vote requests in a row.`,
   exits: {
     ok: 'every trace has a leader that commits, and no stall was found',
     failed: 'a trace has no leader or is stuck',
-    inconclusive: 'a trace shows too little to judge its progress',
+    inconclusive: 'a trace shows too little to rule out a stall',
   },
   examples: [
     ['raft-conformance progress run.ndjson', 'analyze the end of the trace'],
