@@ -27,8 +27,11 @@ const isConfiguration = ({ configuration }: ObservedEntry): boolean => configura
 
 const recordRequestEntries = ({ logs, findings }: MonitorState, { m, term, at }: MessageFact) => {
   const { prevLogIndex, prevLogTerm: previousTerm, entries = [] } = m
-  count(findings, 'LogMatching', prevLogIndex !== undefined && previousTerm !== undefined)
-  if (prevLogIndex === undefined) return
+  // No entry has term 0, so such a request does not say where its entries belong. A leader may send
+  // one for an index that it has compacted. The follower's log shows whether that does any damage.
+  const isPlaced = prevLogIndex === 0 || (prevLogIndex !== undefined && previousTerm !== 0)
+  count(findings, 'LogMatching', isPlaced && previousTerm !== undefined)
+  if (!isPlaced) return
   if (previousTerm !== undefined)
     recordEntry(logs, term, { index: prevLogIndex, term: previousTerm, at })
   recordEntries(logs, { from: prevLogIndex + 1, entries, previousTerm, leaderTerm: term, at })

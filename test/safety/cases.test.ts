@@ -156,6 +156,7 @@ const SAFE: readonly Case[] = [
     'deposed-leader-reads-new-log',
     'A deposed leader sends its new log and commitIndex with its old term (hashicorp/raft)',
   ],
+  ['previous-term-unknown', 'A follower rejects a request with a prevLogTerm of 0 after index 0'],
   ['response-after-write', 'A follower responds when its write completes'],
   ['file-per-server', 'Each server has its own file and does not log sent messages'],
   ['pipelining-file-per-server', 'A leader pipelines requests, and each server has its own file'],
