@@ -4,11 +4,39 @@ Recording is enabled only if the RAFT_TRACE environment variable names a directo
 writes its own trace file in that directory. See docs/check/instrument.md.
 """
 
+import itertools
 import json
 import os
 import re
 
 _encode = json.JSONEncoder(separators=(",", ":")).encode
+
+
+def _file_name(name):
+    return re.sub(r"[^\w.-]", "_", name)
+
+
+def start_run(name):
+    """Starts a new run, so that one process can record many tests.
+
+    Recorders that this process or its children open afterward write to a new subdirectory of
+    RAFT_TRACE. Its name ends in the first unused number, so the traces of earlier runs are kept.
+
+    Returns:
+        The subdirectory, or None if RAFT_TRACE is not set.
+    """
+    root = os.environ.get("RAFT_TRACE")
+    if not root:
+        return None
+    os.makedirs(root, exist_ok=True)
+    for n in itertools.count(1):
+        run = os.path.join(root, f"{_file_name(name)}-{n}")
+        try:
+            os.mkdir(run)
+        except FileExistsError:
+            continue
+        os.environ["RAFT_TRACE_RUN"] = run
+        return run
 
 
 class Recorder:
@@ -36,8 +64,9 @@ class Recorder:
         self._server, self._lines = server, []
         if not directory:
             return
+        directory = os.environ.get("RAFT_TRACE_RUN") or directory
         os.makedirs(directory, exist_ok=True)
-        self._file = open(os.path.join(directory, re.sub(r"[^\w.-]", "_", server) + ".ndjson"), "a+b")
+        self._file = open(os.path.join(directory, _file_name(server) + ".ndjson"), "a+b")
         # Remove the partial line that a killed server may have left at the end of the file.
         self._file.seek(0)
         self.restarted = self._file.truncate(self._file.read().rfind(b"\n") + 1) > 0

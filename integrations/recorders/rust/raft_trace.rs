@@ -7,10 +7,42 @@
 //! `serde_json::json!` or `format!`. The recorder panics if it cannot write the trace, because a
 //! gap in the trace would look like a bug in the server.
 
+use std::cell::RefCell;
 use std::fmt::Display;
-use std::fs::{create_dir_all, File, OpenOptions};
+use std::fs::{create_dir, create_dir_all, File, OpenOptions};
 use std::io::{self, Read, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+
+static LATEST_RUN: Mutex<Option<PathBuf>> = Mutex::new(None);
+thread_local!(static THREAD_RUN: RefCell<Option<PathBuf>> = const { RefCell::new(None) });
+
+/// Starts a new run, so that one process can record many tests. Returns a new subdirectory of
+/// `RAFT_TRACE`, or `None` if that variable is not set. The subdirectory's name ends in the first
+/// unused number, so the traces of earlier runs are kept.
+///
+/// Recorders that this thread opens afterward write to the subdirectory, so tests can run in
+/// parallel. A thread that has started no run uses the latest run of the process.
+///
+/// # Panics
+///
+/// Panics if the directory cannot be created.
+#[allow(dead_code)] // a program with a single run does not need it
+pub fn start_run(name: impl Display) -> Option<PathBuf> {
+    let root = root()?;
+    let mut n = 1;
+    let run = loop {
+        let run = root.join(format!("{}-{n}", file_name(&name)));
+        match create_dir_all(&root).map(|()| create_dir(&run)) {
+            Ok(Ok(())) => break run,
+            Ok(Err(error)) if error.kind() == io::ErrorKind::AlreadyExists => n += 1,
+            Ok(Err(error)) | Err(error) => panic!("RAFT_TRACE: {}: {}", run.display(), error),
+        }
+    };
+    THREAD_RUN.with(|own| own.replace(Some(run.clone())));
+    *LATEST_RUN.lock().unwrap() = Some(run.clone());
+    Some(run)
+}
 
 /// Writes one server's trace file.
 ///
@@ -34,11 +66,12 @@ impl Recorder {
     ///
     /// Panics if the file cannot be opened.
     pub fn open(server: impl Display, servers: &[impl Display], header: impl Display) -> Recorder {
-        let Some(dir) = std::env::var_os("RAFT_TRACE").filter(|dir| !dir.is_empty()) else {
+        let Some(root) = root() else {
             return Recorder::default();
         };
-        let name = server.to_string().replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_");
-        let path = Path::new(&dir).join(name + ".ndjson");
+        let run = THREAD_RUN.with(|own| own.borrow().clone());
+        let dir = run.or_else(|| LATEST_RUN.lock().unwrap().clone()).unwrap_or(root);
+        let path = dir.join(file_name(&server) + ".ndjson");
         let opened = create_dir_all(&dir).and_then(|()| resume(&path));
         let (file, last_line) = opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {}", path.display(), error));
         let server = format!(r#""server":{}"#, quoted(server));
@@ -85,6 +118,14 @@ impl Recorder {
             self.lines.clear();
         }
     }
+}
+
+fn root() -> Option<PathBuf> {
+    std::env::var_os("RAFT_TRACE").filter(|dir| !dir.is_empty()).map(PathBuf::from)
+}
+
+fn file_name(name: impl Display) -> String {
+    name.to_string().replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_")
 }
 
 /// Opens a file for appending, after removing the partial line that a killed server may have left

@@ -34,6 +34,31 @@ const noop = (): void => undefined
 
 const toJsonLine = (line: object): string => `${JSON.stringify(line)}\n`
 
+const fileName = (name: string): string => name.replace(/[^\p{L}\p{N}.-]/gu, '_')
+
+/**
+ * Starts a new run, so that one process can record many tests. Recorders that this process or its
+ * children open afterward write to a new subdirectory of RAFT_TRACE. Its name ends in the first
+ * unused number, so the traces of earlier runs are kept.
+ *
+ * Returns the subdirectory, or undefined if RAFT_TRACE is not set.
+ */
+export const startRun = (name: string): string | undefined => {
+  const root = env['RAFT_TRACE'] ?? ''
+  if (root === '') return undefined
+  mkdirSync(root, { recursive: true })
+  for (let n = 1; ; n++) {
+    const run = join(root, `${fileName(name)}-${String(n)}`)
+    try {
+      mkdirSync(run)
+      env['RAFT_TRACE_RUN'] = run
+      return run
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    }
+  }
+}
+
 /**
  * Creates a server's trace file, or reopens it for appending after a restart. Returns a recorder
  * that does nothing if RAFT_TRACE is not set. Throws if the file cannot be opened.
@@ -47,11 +72,11 @@ export const openRecorder = (
   servers: readonly string[],
   header: object = {},
 ): Recorder => {
-  const directory = env['RAFT_TRACE'] ?? ''
-  if (directory === '')
-    return { on: false, restarted: false, record: noop, flush: noop, close: noop }
+  const root = env['RAFT_TRACE'] ?? ''
+  if (root === '') return { on: false, restarted: false, record: noop, flush: noop, close: noop }
+  const directory = env['RAFT_TRACE_RUN'] ?? root
   mkdirSync(directory, { recursive: true })
-  const path = join(directory, `${server.replace(/[^\p{L}\p{N}.-]/gu, '_')}.ndjson`)
+  const path = join(directory, `${fileName(server)}.ndjson`)
   const file = openSync(path, 'a')
   // Remove the partial line that a killed server may have left at the end of the file.
   const completeLength = readFileSync(path).lastIndexOf('\n') + 1

@@ -40,13 +40,15 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
 }
 
 const linesIn = (directory: string) =>
-  readdirSync(directory).map((file) => {
-    const lines = readFileSync(join(directory, file), 'utf8').trimEnd().split('\n')
-    return [file, lines.map((line): unknown => JSON.parse(line))]
-  })
+  readdirSync(directory)
+    .filter((file) => file.endsWith('.ndjson'))
+    .map((file) => {
+      const lines = readFileSync(join(directory, file), 'utf8').trimEnd().split('\n')
+      return [file, lines.map((line): unknown => JSON.parse(line))]
+    })
 
 for (const [language, { build, run }] of Object.entries(programs))
-  test(`the ${language} recorder writes only if RAFT_TRACE is set, and only flushed lines survive a crash`, (t) => {
+  test(`the ${language} recorder writes only if RAFT_TRACE is set, keeps only flushed lines after a crash, and separates runs`, (t) => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
     t.teardown(() => rmSync(cwd, { recursive: true }))
     const start = (...args: readonly string[]) =>
@@ -64,6 +66,9 @@ for (const [language, { build, run }] of Object.entries(programs))
     appendFileSync(join(cwd, 'traces/1/s2.ndjson'), '{"server":"s2","act')
     succeeds('RAFT_TRACE=traces/1', ...run, 's3', NOTE)
     t.deepEqual(linesIn(join(cwd, 'traces/1')), linesIn(`${PROGRAMS}/run`))
+    const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
+    for (const n of [1, 2, 3, 4])
+      t.deepEqual(linesIn(join(cwd, `traces/1/a_test-${n}`)), [['s1.ndjson', [header]]])
 
     const { status, stderr } = start('RAFT_TRACE=traces/1/s1.ndjson', ...run, 's1', NOTE)
     t.not(status, 0)

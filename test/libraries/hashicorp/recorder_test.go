@@ -42,6 +42,17 @@ func TestRecorderDiscardsPartialAndUnflushedLinesAfterCrash(t *testing.T) {
 	}
 }
 
+func TestRunsAtTheSameTimeHaveTheirOwnFiles(t *testing.T) {
+	t.Setenv("RAFT_TRACE", t.TempDir())
+	for _, run := range []string{rafttrace.NewRun("test"), rafttrace.NewRun("test")} {
+		trace := rafttrace.OpenIn(run, "a", []string{"a"}, nil)
+		defer trace.Close()
+		if _, err := os.Stat(filepath.Join(run, "a.ndjson")); err != nil || trace.Restarted() {
+			t.Errorf("expected a new trace file in %s (error: %v)", run, err)
+		}
+	}
+}
+
 type fakeTest struct {
 	*testing.T
 	failure string

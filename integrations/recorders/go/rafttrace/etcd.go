@@ -159,7 +159,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 // file, or 0 if there is none. The server may not have compacted its log that far.
 func lastRecordedSnapshot(server string) (index uint64) {
 	const field = `"snapshot":{"lastIncludedIndex":`
-	before, _ := os.ReadFile(tracePath(server)) // the file does not exist on the first start
+	before, _ := os.ReadFile(tracePath(currentRun(), server)) // the file does not exist on the first start
 	if at := bytes.LastIndex(before, []byte(field)); at >= 0 {
 		_, _ = fmt.Sscanf(string(before[at:]), field+"%d", &index)
 	}

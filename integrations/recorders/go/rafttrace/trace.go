@@ -18,6 +18,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"unicode/utf8"
 )
@@ -55,10 +56,15 @@ func On() bool { return os.Getenv("RAFT_TRACE") != "" }
 //
 // Open returns nil if RAFT_TRACE is not set. It exits the program if the file cannot be written.
 func Open(server string, servers []string, header Object) *Recorder {
+	return OpenIn(currentRun(), server, servers, header)
+}
+
+// OpenIn is like Open, but writes to run, a directory from NewRun. Use it in parallel tests.
+func OpenIn(run, server string, servers []string, header Object) *Recorder {
 	if !On() {
 		return nil
 	}
-	path := tracePath(server)
+	path := tracePath(run, server)
 	closeFile(path)
 	must(os.MkdirAll(filepath.Dir(path), 0o777))
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
@@ -136,12 +142,15 @@ func closeFile(path string) {
 	}
 }
 
-func tracePath(server string) string {
-	dir := os.Getenv(runVariable)
-	if dir == "" {
-		dir = os.Getenv("RAFT_TRACE")
+func currentRun() string {
+	if run := os.Getenv(runVariable); run != "" {
+		return run
 	}
-	return filepath.Join(dir, unsafeFileChars.ReplaceAllString(server, "_")+".ndjson")
+	return os.Getenv("RAFT_TRACE")
+}
+
+func tracePath(run, server string) string {
+	return filepath.Join(run, unsafeFileChars.ReplaceAllString(server, "_")+".ndjson")
 }
 
 func with(object, extra Object) Object {
@@ -174,15 +183,14 @@ type Test interface {
 // check`.
 //
 // Call Check before starting the first server, and stop all servers before the test ends. If
-// RAFT_TRACE is not set, Check only logs a message.
+// RAFT_TRACE is not set, Check only logs a message. A parallel test must use NewRun, OpenIn, and
+// CheckRun instead.
 func Check(t Test, flags ...string) {
 	t.Helper()
-	if !On() {
-		t.Logf("skipping the Raft conformance check because RAFT_TRACE is not set")
-		return
+	run := NewRun(t.Name())
+	if On() {
+		t.Setenv(runVariable, run)
 	}
-	run := newRun(t.Name())
-	t.Setenv(runVariable, run)
 	t.Cleanup(func() {
 		t.Helper()
 		CheckRun(t, run, flags...)
@@ -191,9 +199,16 @@ func Check(t Test, flags ...string) {
 
 // CheckRun runs `raft-conformance check` on the trace files in run, a directory. If the trace does
 // not conform, CheckRun fails the test with the checker's report. It also fails the test if there
-// are no trace files or the checker cannot be started.
+// are no trace files or the checker cannot be started. If RAFT_TRACE is not set, CheckRun only logs
+// a message.
+//
+// The RAFT_CHECK_FLAGS environment variable may hold further flags, such as "--accept NAME".
 func CheckRun(t Test, run string, flags ...string) {
 	t.Helper()
+	if !On() {
+		t.Logf("skipping the Raft conformance check because RAFT_TRACE is not set")
+		return
+	}
 	files, _ := filepath.Glob(filepath.Join(run, "*.ndjson"))
 	if len(files) == 0 {
 		t.Errorf("no trace files found in %s", run)
@@ -203,12 +218,13 @@ func CheckRun(t Test, run string, flags ...string) {
 		closeFile(file)
 	}
 	check := exec.Command(checkerPath(), "check", "--one-run")
-	check.Args = append(append(check.Args, flags...), files...)
+	check.Args = append(append(check.Args, flags...), strings.Fields(os.Getenv("RAFT_CHECK_FLAGS"))...)
+	check.Args = append(check.Args, files...)
 	report, err := check.CombinedOutput()
 	if err == nil {
 		t.Logf("%s", bytes.SplitN(report, []byte("\n"), 2)[0])
 	} else if len(report) > 0 {
-		t.Errorf("%s", report)
+		t.Errorf("%sTo pass flags such as --accept to the checker, set RAFT_CHECK_FLAGS.", report)
 	} else {
 		t.Errorf("cannot check %s: %v; install raft-conformance or set RAFT_CONFORMANCE to its path", run, err)
 	}
@@ -228,9 +244,12 @@ func checkerPath() string {
 	return "raft-conformance"
 }
 
-// newRun creates and returns a trace directory for a test. The directory name ends in the first
-// unused number, so the traces of earlier runs are kept.
-func newRun(test string) string {
+// NewRun creates and returns a trace directory for a test. The directory name ends in the first
+// unused number, so the traces of earlier runs are kept. It returns "" if RAFT_TRACE is not set.
+func NewRun(test string) string {
+	if !On() {
+		return ""
+	}
 	dir := os.Getenv("RAFT_TRACE")
 	must(os.MkdirAll(dir, 0o777))
 	for n := 1; ; n++ {

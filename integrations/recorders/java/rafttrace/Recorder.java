@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
@@ -23,6 +24,10 @@ import java.util.TreeSet;
  * the corresponding JSON values. Any other object is written as a string, using {@code toString}.
  */
 public final class Recorder implements AutoCloseable {
+    private static final String ROOT = System.getenv().getOrDefault("RAFT_TRACE", "");
+    private static final ThreadLocal<Path> THREAD_RUN = new ThreadLocal<>();
+    private static volatile Path latestRun = Paths.get(ROOT);
+
     private final String server;
     private final StringBuilder lines = new StringBuilder();
     /** The trace file. Not a FileChannel, which closes if the server's thread is interrupted. */
@@ -39,9 +44,9 @@ public final class Recorder implements AutoCloseable {
      */
     public Recorder(String server, Collection<String> servers, Map<String, ?> header) {
         this.server = server;
-        String directory = System.getenv("RAFT_TRACE");
-        if (directory == null || directory.isEmpty()) return;
-        Path path = Paths.get(directory, server.replaceAll("[^\\p{L}\\p{N}.-]", "_") + ".ndjson");
+        if (ROOT.isEmpty()) return;
+        Path run = THREAD_RUN.get() != null ? THREAD_RUN.get() : latestRun;
+        Path path = run.resolve(fileName(server) + ".ndjson");
         try {
             Files.createDirectories(path.getParent());
             file = new RandomAccessFile(path.toFile(), "rw");
@@ -59,6 +64,31 @@ public final class Recorder implements AutoCloseable {
         if (restarted) return;
         buffer(fields("format", "raft-trace", "version", 1, "servers", new TreeSet<>(servers)), header);
         flush();
+    }
+
+    /**
+     * Starts a new run, so that one process can record many tests. Recorders that this thread opens
+     * afterward write to a new subdirectory of RAFT_TRACE, so tests can run in parallel. A thread
+     * that has started no run uses the latest run of the process.
+     *
+     * @param name the start of the subdirectory's name, which ends in the first unused number
+     * @return the subdirectory, or null if RAFT_TRACE is not set
+     * @throws UncheckedIOException if the subdirectory cannot be created
+     */
+    public static Path startRun(String name) {
+        if (ROOT.isEmpty()) return null;
+        for (int n = 1; ; n++) {
+            Path run = Paths.get(ROOT, fileName(name) + "-" + n);
+            try {
+                Files.createDirectories(run.getParent());
+                THREAD_RUN.set(Files.createDirectory(run));
+                latestRun = run;
+                return run;
+            } catch (IOException error) {
+                boolean isTaken = error instanceof FileAlreadyExistsException && Files.exists(run);
+                if (!isTaken) throw new UncheckedIOException("RAFT_TRACE: " + run, error);
+            }
+        }
     }
 
     /**
@@ -111,6 +141,10 @@ public final class Recorder implements AutoCloseable {
         } catch (IOException error) {
             throw new UncheckedIOException("RAFT_TRACE: cannot close the trace file", error);
         }
+    }
+
+    private static String fileName(String name) {
+        return name.replaceAll("[^\\p{L}\\p{N}.-]", "_");
     }
 
     private void buffer(Map<String, Object> first, Map<String, ?> rest) {

@@ -25,5 +25,10 @@ final class Voter {
 
         trace.record(fields("note", "lost in the crash"));
         trace.close();
+
+        for (int k = 0; k < 2; k++) {
+            Recorder.startRun("a test");
+            new Recorder("s1", servers, fields()).close();
+        }
     }
 }

@@ -2,12 +2,13 @@
 
 Usage: voter.py CANDIDATE NOTE
 
-A second run records a restart in which s2 keeps its term but forgets its vote.
+A second run records a restart in which s2 keeps its term but forgets its vote. The program
+ends with two tests of the same name, each of which gets its own directory.
 """
 
 import sys
 
-from raft_trace import Recorder
+from raft_trace import Recorder, start_run
 
 candidate, note = sys.argv[1:]
 servers = ["s3", "s2", "s1"]
@@ -27,3 +28,7 @@ trace.flush()
 
 trace.record(note="lost in the crash")
 trace.close()
+
+for _ in range(2):
+    start_run("a test")
+    Recorder("s1", servers).close()

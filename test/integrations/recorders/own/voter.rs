@@ -23,4 +23,9 @@ fn main() {
     trace.flush();
 
     trace.record(r#"{"note":"lost in the crash"}"#);
+
+    for _ in 0..2 {
+        raft_trace::start_run("a test");
+        raft_trace::Recorder::open("s1", &servers, "{}");
+    }
 }

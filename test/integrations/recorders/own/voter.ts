@@ -1,6 +1,6 @@
 /** The TypeScript version of voter.py. */
 import { argv } from 'node:process'
-import { openRecorder } from '../../../../integrations/recorders/typescript/raftTrace.ts'
+import { openRecorder, startRun } from '../../../../integrations/recorders/typescript/raftTrace.ts'
 
 const [candidate = '', note] = argv.slice(2)
 const servers = ['s3', 's2', 's1']
@@ -19,3 +19,8 @@ trace.flush()
 
 trace.record({ note: 'lost in the crash' })
 trace.close()
+
+for (let k = 0; k < 2; k++) {
+  startRun('a test')
+  openRecorder('s1', servers).close()
+}
