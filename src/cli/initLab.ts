@@ -56,6 +56,7 @@ type Copy = readonly [from: string, to: string, transform: (text: string) => str
 const copiesFor = (network: string, tests: string, raftSource: string): readonly Copy[] => {
   const recorder: readonly Copy[] = [
     ['lab/raft_trace.go', join(network, 'raft_trace.go'), (text) => text],
+    ['lab/raft_trace_fields.go', join(network, 'raft_trace_fields.go'), (text) => text],
     [
       'rafttrace/trace.go',
       join(network, 'raft_trace_base.go'),
@@ -165,7 +166,7 @@ export const runInitLab = async (
   const wrote = await install(io, network, copiesFor(join(network, '..'), tests, text.right))
   if (wrote._tag === 'Left') return reportProblem(io, options, wrote.left)
   const next = [
-    `(cd ${tests} && RAFT_TRACE=traces go test -run '[^D]$')`,
+    `(cd ${tests} && RAFT_TRACE=traces go test -timeout 30m)`,
     `${io.program} check ${join(tests, 'traces')}/*/*.ndjson`,
   ]
   if (options.json) await printJson(io, { wrote: wrote.right, change, next })

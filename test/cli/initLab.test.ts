@@ -10,7 +10,12 @@ const network = readFileSync(`${LAB}/labrpc/labrpc.go`, 'utf8')
 const raft = readFileSync(`${LAB}/raft/raft.go`, 'utf8')
 const recorder = readFileSync('integrations/recorders/go/lab/raft_trace.go', 'utf8')
 const packaged = Object.fromEntries(
-  ['lab/raft_trace.go', 'lab/raft_trace_test.go', 'rafttrace/trace.go'].map((file) => [
+  [
+    'lab/raft_trace.go',
+    'lab/raft_trace_fields.go',
+    'lab/raft_trace_test.go',
+    'rafttrace/trace.go',
+  ].map((file) => [
     `/package/integrations/recorders/go/${file}`,
     readFileSync(`integrations/recorders/go/${file}`, 'utf8'),
   ]),
@@ -34,6 +39,7 @@ test('init --lab installs the recorder in labrpc and prints the lines to change 
   const { code, stdout, stderr, files } = await initLab(given)
   t.deepEqual([code, stderr], [0, ''])
   t.is(files.get('mine/src/labrpc/raft_trace.go'), recorder)
+  t.true(files.has('mine/src/labrpc/raft_trace_fields.go'))
   t.is(files.get('mine/src/raft1/raft.go'), raft)
   const changed = files.get('mine/src/labrpc/labrpc.go')?.split('\n') ?? []
   t.deepEqual(

@@ -133,7 +133,11 @@ function* everyChangeIsLogged(lines: readonly LocatedLine[]): Iterable<string> {
     for (const name of logged) if (!(name in state)) yield `${at}: ${name} is missing`
     const old = logs.get(server) ?? []
     const { from, entries } = state.logTail ?? { from: old.length + 1, entries: [] }
-    const terms = [...old.slice(0, from - 1), ...entries.map(({ term }) => term)]
+    const { lastIncludedIndex = 0, lastIncludedTerm } = state.snapshot ?? {}
+    // A snapshot replaces the entries through its last index, including any that the log lacked.
+    const compacted = Array.from({ length: lastIncludedIndex }, () => lastIncludedTerm)
+    const kept = old.slice(lastIncludedIndex, from - 1)
+    const terms = [...compacted, ...kept, ...entries.map(({ term }) => term)]
     logs.set(server, terms)
     if (terms.length !== state.lastLogIndex || (terms.at(-1) ?? 0) !== state.lastLogTerm)
       yield `${at}: the logged tails do not end at lastLogIndex and lastLogTerm`

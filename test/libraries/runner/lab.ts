@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
 import type { LibraryBug, LibraryCluster, GoTest, LibrarySuite } from './LibrarySuite.ts'
-import { recorded } from './tools.ts'
+import { recorded, runOrThrow } from './tools.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')
 
@@ -23,13 +23,18 @@ interface InjectedBug extends LibraryBug {
   readonly name: string
   readonly pattern: RegExp
   readonly errors: readonly Replacement[]
+  /** The flags of the sample solution's tests that the bug needs. */
+  readonly design?: readonly string[]
 }
+
+/** Makes the sample solution take snapshots, call from helper goroutines, and append no-ops. */
+const FULL_DESIGN = ['-snapshot-every=4', '-helpers', '-no-ops']
 
 const INJECTED_BUGS: readonly InjectedBug[] = [
   {
     name: 'vote-not-persisted',
     what: 'votedFor is not persisted',
-    errors: [['{rf.currentTerm, rf.votedFor, rf.log}', '{rf.currentTerm, -1, rf.log}']],
+    errors: [['{rf.currentTerm, rf.votedFor, rf.log,', '{rf.currentTerm, -1, rf.log,']],
     pattern: /Restart.votedFor-cleared/,
     seed: 1,
   },
@@ -56,13 +61,14 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
         'args.PrevLogIndex + len(args.Entries)',
       ],
     ],
-    pattern: /matchIndex-lower/,
+    pattern: /HandleAppendEntriesResponse.matchIndex-lower/,
+    design: FULL_DESIGN,
     seed: 1,
   },
   {
     name: 'old-term-counted',
     what: 'a leader commits an entry from an earlier term by counting replicas',
-    errors: [[' && rf.log[n].Term == rf.currentTerm; n--', '; n--']],
+    errors: [[' && rf.entry(n).Term == rf.currentTerm; n--', '; n--']],
     pattern: /CommitOwnTerm|commitIndex-higher/,
     seed: 25,
   },
@@ -79,6 +85,16 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     ],
     pattern: /AcknowledgedEntriesKept|log-shorter/,
     seed: 1,
+  },
+  {
+    name: 'stale-snapshot',
+    what: 'a follower installs a duplicate snapshot and lowers its commitIndex',
+    errors: [
+      ['args.LastIncludedIndex > rf.commitIndex', 'args.LastIncludedIndex >= rf.lastIncludedIndex'],
+    ],
+    pattern: /HandleInstallSnapshotRequest.commitIndex-lower/,
+    design: FULL_DESIGN,
+    seed: 17,
   },
 ]
 
@@ -98,43 +114,75 @@ const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
 /**
  * Sets up a copy of the lab as a student would, injects a bug by applying the replacements in
- * `errors`, and compiles the lab's tests.
+ * `errors`, and compiles the lab's tests. Returns the path of the executable.
  */
-const buildLab = async (
-  name: string,
-  errors: readonly Replacement[],
-  verdict?: Pick<GoTest, 'passes' | 'expectedOutput'>,
-): Promise<LibraryCluster> => {
+const buildLab = async (name: string, errors: readonly Replacement[]): Promise<string> => {
   const directory = await withRecorder(LAB, `lab-${name}`, '--lab')
   replaceIn(join(directory, 'raft', 'raft.go'), [...RECORDER_EDITS, ...errors])
-  const program = await compileGo(directory, 'tests', 'raft')
+  return compileGo(directory, 'tests', 'raft')
+}
+
+/** An expected result of `go test`, which runs with the given environment variables. */
+type TestResult = Pick<GoTest, 'passes' | 'expectedOutput'> & { readonly env?: readonly string[] }
+
+/** Returns the cluster that runs `command`, which is a compiled test followed by its flags. */
+const clusterOf = (
+  name: string,
+  command: readonly string[],
+  result?: TestResult,
+): LibraryCluster => {
   const args = (seed: number, steps: number) => [
-    program,
+    ...command,
     // Skip the check inside the Go test, because the traces of all seeds are checked together
     // later. The separate `goTest` run exercises TestConformance.
     '-test.skip=Conformance',
     `-seed=${String(seed)}`,
     `-rounds=${String(Math.ceil(steps / 50))}`,
   ]
+  const testArgs = (steps: number) => [...(result?.env ?? []), ...args(1, steps)]
   return {
     name: `lab-${name}`,
     log: recorded(args),
-    ...(verdict && { goTest: { args: (steps) => args(1, steps), flags, ...verdict } }),
+    ...(result && { goTest: { args: testArgs, flags, ...result } }),
   }
+}
+
+const TEST_RESULTS: Readonly<Record<string, TestResult>> = {
+  'vote-forgotten': {
+    passes: false,
+    expectedOutput: 'HandleAppendEntriesRequest.votedFor-cleared',
+  },
+  'match-falls': {
+    env: ['RAFT_CHECK_FLAGS=--accept HandleAppendEntriesResponse.matchIndex-lower'],
+    passes: true,
+    expectedOutput: 'safety: no violation found',
+  },
 }
 
 export const lab: LibrarySuite = {
   name: 'lab',
   prepare: async () => {
-    const clusters = [
-      await buildLab('right', [], { passes: true, expectedOutput: 'safety: no violation found' }),
+    const right = await buildLab('right', [])
+    await runOrThrow(await compileGo(join(right, '..', '..'), 'tests', 'labrpc'), [])
+    const clusters: LibraryCluster[] = [
+      clusterOf('right', [right], {
+        passes: true,
+        expectedOutput: 'warning: raft.AppendEntriesReply.Sender is unknown',
+      }),
+      {
+        ...clusterOf('right-full', [right, ...FULL_DESIGN]),
+        features: {
+          'a snapshot that a server takes': /"TakeSnapshot"/,
+          'a snapshot that a leader sends': /"HandleInstallSnapshotResponse".*"done":true/,
+          'a restart from a snapshot': /"Restart".*"lastIncludedIndex":[1-9]/,
+          'a no-op': /"ClientRequest".*"value":"\\u003cnil/,
+          'a vote that a helper goroutine receives': /"HandleRequestVoteResponse"/,
+        },
+      },
     ]
-    for (const { name, errors, ...bug } of INJECTED_BUGS) {
-      const verdict =
-        name === 'vote-forgotten'
-          ? { passes: false, expectedOutput: bug.pattern.source }
-          : undefined
-      clusters.push({ ...(await buildLab(name, errors, verdict)), bugs: [bug] })
+    for (const { name, errors, design = [], ...bug } of INJECTED_BUGS) {
+      const command = [await buildLab(name, errors), ...design]
+      clusters.push({ ...clusterOf(name, command, TEST_RESULTS[name]), bugs: [bug] })
     }
     return clusters
   },

@@ -1,6 +1,6 @@
 // This file records the steps of each Raft server in a course lab, for `raft-conformance check`. It
-// belongs in the lab's labrpc package, where it wraps the simulated network. It uses
-// raft_trace_base.go, the generic Go recorder, to write the trace files.
+// belongs in the lab's labrpc package, where it wraps the simulated network. It reads the servers
+// with raft_trace_fields.go, and writes the trace files with raft_trace_base.go.
 //
 // To record your implementation, change two lines in raft.go:
 //
@@ -15,7 +15,6 @@
 package labrpc
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"log"
@@ -28,39 +27,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"unsafe"
+	"time"
 )
-
-// fieldNames maps each name in Figure 2 of the Raft paper to the names that an implementation may
-// use for it, separated by spaces. If your implementation uses a different name, add it here. Field
-// names are case-insensitive, and "a.b" means field b of field a.
-var fieldNames = map[string]string{
-	"currentTerm": "currentTerm term",
-	"votedFor":    "votedFor voteFor",
-	"role":        "role state status raftState",
-	"log":         "log.entries log logs",
-	"commitIndex": "commitIndex",
-	"lastApplied": "lastApplied",
-	"matchIndex":  "matchIndex",
-	// Fields of a log entry.
-	"entry.term":  "term",
-	"entry.value": "command cmd",
-	// RPC handlers, matched by the suffix of the method name.
-	"RequestVote":   "RequestVote",
-	"AppendEntries": "AppendEntries AppendEntry",
-	// Fields of RPC arguments and replies.
-	"term":         "term",
-	"candidateId":  "candidateId",
-	"lastLogIndex": "lastLogIndex",
-	"lastLogTerm":  "lastLogTerm",
-	"voteGranted":  "voteGranted",
-	"leaderId":     "leaderId",
-	"prevLogIndex": "prevLogIndex",
-	"prevLogTerm":  "prevLogTerm",
-	"entries":      "entries",
-	"leaderCommit": "leaderCommit",
-	"success":      "success",
-}
 
 // Mutex replaces sync.Mutex or sync.RWMutex in the Raft struct. After Record has been called, each
 // critical section between Lock and Unlock is recorded as one step.
@@ -89,23 +57,37 @@ func (m *Mutex) Unlock() {
 // server records one Raft server from its start until it crashes. After a restart, a new server
 // value appends to the same trace file.
 type server struct {
-	me        int
-	peers     []*ClientEnd
-	fields    map[string]reflect.Value // the Raft struct's fields, keyed by their Figure 2 names
-	dead      reflect.Value            // the Raft struct's field that its Kill method sets
-	trace     *Recorder
-	term      int64         // currentTerm at the last observation
-	lastState string        // the last observed state, excluding the log
-	log       reflect.Value // a copy of the last observed log
+	raft  reflect.Value // the Raft struct
+	me    int
+	peers []*ClientEnd
+	run   string // the test's trace directory
+	trace *Recorder
+
+	// The Raft struct's mutex guards these fields.
+	last     state         // the state after the last step
+	entries  reflect.Value // a copy of the log entries after the last step
+	layout   string        // the cached result of keepsDummy
+	snapshot *message      // the last InstallSnapshot request
+
+	mu      sync.Mutex
+	replies []*message // replies whose effect has not shown yet, oldest first
 }
 
-// message is an RPC request or reply that a goroutine has received and is about to handle. For a
-// reply, end is the endpoint that was called. For a request, end is nil.
+// message is an RPC request or reply that a server has received.
 type message struct {
-	kind        string
-	args, reply reflect.Value
-	end         *ClientEnd
+	fields  Object // the message in the trace format
+	unknown Object // the fields that the trace format lacks
+	term    int64
+
+	// These fields are set only for a reply.
+	source       int
+	goroutine    string // the ID of the goroutine that made the call
+	acknowledged int64  // the last index that the reply acknowledges, or -1
+	recorded     bool   // whether the trace already has the reply, in a step that shows no effect
 }
+
+// maxReplies limits the replies that a server remembers. The oldest ones count as lost.
+const maxReplies = 1000
 
 var (
 	// Runs lists the trace directories of the tests that have run so far.
@@ -113,10 +95,8 @@ var (
 
 	recording = On()
 	started   int32    // number of calls to Record
-	received  sync.Map // goroutine ID -> the message that the goroutine is handling
-
-	rolesMu sync.Mutex
-	roles   []string // distinct values of the role field, in order of first appearance
+	requests  sync.Map // goroutine ID -> the *message that the goroutine is handling
+	callers   sync.Map // *ClientEnd -> the *server that calls it
 )
 
 // Wrappers around the labrpc network.
@@ -126,45 +106,59 @@ var (
 func MakeNetwork() *Network {
 	test := regexp.MustCompile(`\.((?:Test|Benchmark)\w+)`).FindSubmatch(debug.Stack())
 	if recording && test != nil {
-		run := newRun(string(test[1]))
+		run := NewRun(string(test[1]))
 		must(os.Setenv(runVariable, run))
 		Runs = append(Runs, run)
 	}
 	return makeNetwork()
 }
 
-// MakeService creates a service whose RequestVote and AppendEntries handlers save each request for
-// the recorder before they handle it.
+// MakeService creates a service whose Raft handlers save each request for the recorder before they
+// handle it.
 func MakeService(receiver interface{}) *Service {
 	service, found := makeService(receiver), map[string]bool{}
 	for name, method := range service.methods {
 		kind, handle := rpcKind(name), method.Func
-		if kind == "" {
+		if !recording || kind == "" {
 			continue
 		}
 		if atomic.LoadInt32(&started) == 0 {
 			log.Fatal("RAFT_TRACE: no server is being recorded; call rf.mu.Record(rf) in Make")
 		}
 		method.Func = reflect.MakeFunc(handle.Type(), func(in []reflect.Value) []reflect.Value {
-			received.Store(goroutineID(), message{kind: kind, args: in[1]})
+			id := goroutineID()
+			requests.Store(id, newRequest(kind, in[1]))
+			defer requests.Delete(id)
 			return handle.Call(in)
 		})
 		service.methods[name], found[kind] = method, true
 	}
-	if len(found) == 1 {
-		must(errors.New("cannot find the RequestVote or AppendEntries handler; add its name to fieldNames in raft_trace.go"))
+	if found["RequestVote"] != found["AppendEntries"] {
+		must(errors.New("cannot find the RequestVote or AppendEntries handler; " + addName))
 	}
 	return service
 }
 
-// Call sends an RPC and reports whether a reply arrived. It saves the reply for the recorder, which
-// assumes that the calling goroutine also handles the reply.
+// Call sends an RPC and reports whether a reply arrived. It saves the reply for the recorder.
+//
+// A crashed server's calls fail. The 2025 tests reconnect such a server while its goroutines may
+// still run, and it could then win an election with steps that are neither persisted nor recorded.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
-	ok := e.call(method, args, reply)
-	if kind := rpcKind(method); kind != "" && ok {
-		received.Store(goroutineID(), message{kind, reflect.ValueOf(args), reflect.ValueOf(reply), e})
+	caller, isRecorded := callers.Load(e)
+	if isRecorded && caller.(*server).hasCrashed() {
+		time.Sleep(100 * time.Millisecond) // like a lost request, so that a retry loop does not spin
+		return false
 	}
-	return ok
+	ok := e.call(method, args, reply)
+	if !isRecorded || !ok {
+		return ok
+	}
+	if kind := rpcKind(method); kind != "" {
+		caller.(*server).receive(e, newReply(kind, reflect.ValueOf(args), reflect.ValueOf(reply)))
+	} else {
+		warnOnce("the RPC %s is unknown, so it is not recorded; %s", method, addName)
+	}
+	return true
 }
 
 // DeleteServer removes a server from the network, which simulates a crash. Steps that the server's
@@ -172,7 +166,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 func (rn *Network) DeleteServer(name interface{}) {
 	if recording {
 		parts := strings.Split(fmt.Sprint(name), "-")
-		path := tracePath("s" + parts[len(parts)-1])
+		path := tracePath(currentRun(), "s"+parts[len(parts)-1])
 		closeFile(path)
 		if file, err := os.Stat(path); err == nil {
 			must(os.Setenv("RAFT_TRACE_"+path, strconv.FormatInt(file.Size(), 10)))
@@ -181,48 +175,75 @@ func (rn *Network) DeleteServer(name interface{}) {
 	rn.deleteServer(name)
 }
 
-// rpcKind returns "RequestVote" or "AppendEntries" if method names one of these RPCs. It returns ""
-// for any other method, including pre-votes, and if recording is disabled.
-func rpcKind(method string) string {
-	for _, kind := range []string{"RequestVote", "AppendEntries"} {
-		for _, name := range strings.Fields(fieldNames[kind]) {
-			if recording && strings.HasSuffix(method, name) && !strings.Contains(method, "Pre") {
-				return kind
-			}
-		}
-	}
-	return ""
-}
-
 func goroutineID() string {
 	text := make([]byte, 32)
 	return strings.Fields(string(text[:runtime.Stack(text, false)]))[1]
+}
+
+func newRequest(kind string, args reflect.Value) *message {
+	m := &message{term: number(args, "term")}
+	m.fields, m.unknown = encodeMessage(kind+"Request", args)
+	if kind == "InstallSnapshot" {
+		m.fields["done"] = true // the labs send a snapshot in one piece
+	}
+	if source := findField(args, "source"); source.IsValid() {
+		m.fields["source"] = serverID(int(intValue(source)))
+	}
+	return m
+}
+
+// newReply converts a reply. The paper's replies do not say which request they belong to, so the
+// term and the acknowledged index come from the request. A reply's own term matters only if it is
+// higher, and many solutions fill it in before they adopt the request's term.
+func newReply(kind string, args, reply reflect.Value) *message {
+	m := &message{goroutine: goroutineID(), acknowledged: -1}
+	m.fields, m.unknown = encodeMessage(kind+"Response", reply)
+	term, _ := m.fields["term"].(int64)
+	m.term = larger(term, number(args, "term"))
+	m.fields["term"] = m.term
+	if m.fields["success"] == true {
+		m.acknowledged = larger(intValue(mustFindField(args, "prevLogIndex"))+int64(newEntries(args).Len()), 0)
+		m.fields["matchIndex"] = m.acknowledged
+	} else if kind == "InstallSnapshot" {
+		index, done := number(args, "lastIncludedIndex"), m.term == number(args, "term")
+		m.fields["lastIncludedIndex"], m.fields["done"] = index, done
+		if done {
+			m.acknowledged = index
+		}
+	}
+	return m
 }
 
 // Trace files.
 
 func serverID(i int) string { return "s" + strconv.Itoa(i) }
 
-// start finds the Figure 2 fields in a Raft struct and opens the server's trace file. If the server
-// is restarting, start also records the state that the server read from its persister.
+// start opens a server's trace file. If the server is restarting, start also records the state that
+// the server read from its persister.
 func start(raft reflect.Value) *server {
-	s := &server{me: int(intValue(fieldByName(raft, "me"))), dead: fieldByName(raft, "dead"), fields: map[string]reflect.Value{}}
-	s.peers = fieldByName(raft, "peers").Interface().([]*ClientEnd)
-	s.open()
-	atomic.AddInt32(&started, 1)
-	for i, name := range []string{"currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied", "matchIndex"} {
-		field := findField(raft, name)
-		if list := name == "log" || name == "matchIndex"; field.IsValid() && list == (field.Kind() == reflect.Slice) {
-			s.fields[name] = field
-		} else if i < 4 { // without the first four fields, some steps would go undetected
-			must(fmt.Errorf("cannot find the field for %s; add its name to fieldNames in raft_trace.go", name))
-		} else {
-			log.Printf("RAFT_TRACE: cannot find the field for %s, so it is not recorded; add its name to fieldNames in raft_trace.go", name)
+	s := &server{raft: raft, me: int(number(raft, "me")), run: currentRun()}
+	s.peers = mustFindField(raft, "peers").Interface().([]*ClientEnd)
+	for _, name := range []string{"commitIndex", "lastApplied", "matchIndex"} {
+		if !findField(raft, name).IsValid() {
+			warnOnce("cannot find the field for %s in %v, so it is not checked; %s", name, raft.Type(), addName)
 		}
 	}
-	s.log = reflect.MakeSlice(s.fields["log"].Type(), 0, 0)
-	if state, _ := s.observe(); s.trace.Restarted() {
-		s.write(Object{"action": "Restart", "state": state})
+	commitIndex, entries := findField(raft, "commitIndex"), mustFindField(raft, "log")
+	if commitIndex.IsValid() && intValue(commitIndex) < 0 && entries.Len() == 0 {
+		must(errors.New("commitIndex starts below 0; the recorder needs log indexes that start at 1, as in Figure 2"))
+	}
+	s.open()
+	for _, end := range s.peers {
+		callers.Store(end, s)
+	}
+	atomic.AddInt32(&started, 1)
+	s.entries = reflect.MakeSlice(entries.Type(), 0, 0)
+	s.last, entries = s.readState()
+	if s.last.role == "" {
+		s.last.role = "Follower"
+	}
+	if tail := s.logTail(s.last, entries, true); s.trace.Restarted() {
+		s.write("Restart", nil, s.last, tail)
 	}
 	return s
 }
@@ -230,7 +251,7 @@ func start(raft reflect.Value) *server {
 func (s *server) open() {
 	// A server that runs in its own process can keep writing after its simulated crash. Truncate
 	// the file to the size that DeleteServer saved.
-	path := tracePath(serverID(s.me))
+	path := tracePath(s.run, serverID(s.me))
 	if size, err := strconv.ParseInt(os.Getenv("RAFT_TRACE_"+path), 10, 64); err == nil {
 		must(os.Truncate(path, size))
 	}
@@ -239,254 +260,231 @@ func (s *server) open() {
 		servers = append(servers, serverID(i))
 	}
 	// Tell the checker that a server's last steps before a crash may be missing from the trace.
-	s.trace = Open(serverID(s.me), servers, Object{
+	s.trace = OpenIn(s.run, serverID(s.me), servers, Object{
 		"logMayLoseTail": true, "complete": []string{"changes"}, "membership": "fixed",
 	})
 }
 
-func (s *server) write(line Object) {
+func (s *server) hasCrashed() bool {
+	isOpen := false
+	s.trace.whileOpen(func() { isOpen = true })
+	return !isOpen
+}
+
+// write appends a line to the trace. A line with a message is named after the message's handler.
+// The action may be empty, and m and logTail may be nil.
+func (s *server) write(action string, m *message, now state, logTail Object) {
+	fields := Object{
+		"currentTerm": now.term, "votedFor": now.votedFor, "role": now.role,
+		"lastLogIndex": now.log.lastIndex, "lastLogTerm": now.log.lastTerm,
+	}
+	if now.log.snapshotIndex > 0 || action == "Restart" {
+		fields["snapshot"] = Object{"lastIncludedIndex": now.log.snapshotIndex, "lastIncludedTerm": now.log.snapshotTerm}
+	}
+	if logTail != nil {
+		fields["logTail"] = logTail
+	}
+	if now.commitIndex >= 0 {
+		fields["commitIndex"] = now.commitIndex
+	}
+	if now.lastApplied >= 0 {
+		fields["lastApplied"] = now.lastApplied
+	}
+	if now.matchIndex != nil {
+		matchIndex := Object{}
+		for i, index := range now.matchIndex {
+			matchIndex[serverID(i)] = index
+		}
+		delete(matchIndex, serverID(s.me))
+		fields["matchIndex"] = matchIndex
+	}
+	line := Object{"state": fields}
+	if m != nil {
+		m.fields["dest"] = serverID(s.me)
+		line["action"], line["message"] = fmt.Sprint("Handle", m.fields["type"]), m.fields
+		if len(m.unknown) > 0 {
+			line["note"] = m.unknown
+		}
+	} else if action != "" {
+		line["action"] = action
+	}
 	s.trace.Record(line)
 	s.trace.Flush()
 }
 
-// Trace lines.
-
-// record writes a line for the critical section that is ending, unless the server did nothing.
-func (s *server) record() {
-	term := s.term
-	state, changed := s.observe()
-	// In some implementations, Kill sets the role field to a fourth value. Treat that as a crash.
-	if role := state["role"]; role != "Follower" && role != "Candidate" && role != "Leader" && s.isKilled() {
-		s.trace.Close()
-	}
-	var handled Object
-	if found, ok := received.LoadAndDelete(goroutineID()); ok {
-		m := found.(message)
-		handled = s.encodeMessage(m)
-		// If a reply has a higher term that the server did not adopt, the server must have dropped
-		// the reply without reading it.
-		if term, hasTerm := handled["term"].(int64); hasTerm && m.end != nil && term > intValue(s.fields["currentTerm"]) {
-			handled = nil
+// logTail returns the part of the log that differs from the last step's, or nil if nothing does. If
+// whole is true, it returns all entries after the snapshot.
+func (s *server) logTail(now state, entries reflect.Value, whole bool) Object {
+	common := 0
+	if !whole {
+		common = commonPrefixLen(s.entries, entries)
+		if common == entries.Len() && common == s.entries.Len() {
+			return nil
 		}
 	}
-	if handled != nil {
-		s.write(Object{"action": fmt.Sprint("Handle", handled["type"]), "message": handled, "state": state})
-	} else if state["role"] == "Candidate" && s.term > term {
-		s.write(Object{"action": "Timeout", "state": state})
-	} else if changed {
-		s.write(Object{"state": state})
+	tail := entries.Slice(common, entries.Len())
+	s.entries = reflect.AppendSlice(s.entries.Slice(0, common), tail)
+	return Object{"from": now.log.snapshotIndex + int64(common) + 1, "entries": encodeEntries(tail)}
+}
+
+// Steps.
+
+// record writes the lines for the critical section that is ending, unless the server did nothing.
+func (s *server) record() {
+	id, before := goroutineID(), s.last
+	var request *message
+	if found, ok := requests.LoadAndDelete(id); ok && found.(*message).fields["source"] != serverID(s.me) {
+		request = found.(*message)
 	}
+	now, entries := s.readState()
+	now.role = s.effectiveRole(now, request)
+	tail := s.logTail(now, entries, now.log.snapshotIndex != before.log.snapshotIndex)
+	changed := tail != nil || !reflect.DeepEqual(now, before)
+	s.last = now
+	switch {
+	case now.role != "Follower" && now.role != "Candidate" && now.role != "Leader" && s.isKilled():
+		// In some solutions, Kill sets the role field to a fourth value. Treat that as a crash.
+		s.trace.Close()
+	case request != nil:
+		s.write("", request, now, tail)
+		if request.fields["type"] == "InstallSnapshotRequest" {
+			s.snapshot = request
+		}
+	case now.role == "Candidate" && now.term > before.term:
+		s.write("Timeout", nil, now, tail)
+	case now.log.snapshotIndex > before.log.snapshotIndex:
+		// A solution may install a snapshot after the handler has returned (CondInstallSnapshot).
+		if s.snapshot != nil && now.log.snapshotIndex > before.commitIndex && s.snapshot.fields["lastIncludedIndex"] == now.log.snapshotIndex {
+			s.write("", s.snapshot, now, tail)
+		} else {
+			s.write("TakeSnapshot", nil, now, tail)
+		}
+	case now.role == "Leader" && now.log.lastIndex > before.log.lastIndex:
+		// A leader may append a no-op in the step that elects it. The specification needs two steps.
+		elected := now
+		elected.log = before.log
+		s.recordReplies(id, before, elected, nil, before.role != "Leader")
+		s.write("ClientRequest", nil, now, tail)
+	default:
+		s.recordReplies(id, before, now, tail, changed)
+	}
+}
+
+// effectiveRole returns the role to record. A server is a candidate from the step in which it
+// increments its term, even if the solution sets the role earlier or has no such role.
+func (s *server) effectiveRole(now state, handled *message) string {
+	if now.role != "Candidate" && now.role != "" {
+		return now.role
+	}
+	if now.role == "Candidate" && (now.term > s.last.term || s.last.role != "Follower") {
+		return "Candidate"
+	}
+	fromLeader := handled != nil && handled.term == now.term && handled.fields["type"] != "RequestVoteRequest"
+	if now.votedFor == serverID(s.me) && !fromLeader && (now.term > s.last.term || s.last.role == "Candidate") {
+		return "Candidate"
+	}
+	return "Follower"
 }
 
 func (s *server) isKilled() bool {
-	return s.dead.Kind() == reflect.Int32 && atomic.LoadInt32(s.dead.Addr().Interface().(*int32)) != 0
+	dead := findField(s.raft, "dead")
+	return dead.Kind() == reflect.Int32 && atomic.LoadInt32(dead.Addr().Interface().(*int32)) != 0
 }
 
-// observe returns the server's state and reports whether it has changed since the last call. The
-// state includes only the part of the log that changed.
-func (s *server) observe() (Object, bool) {
-	state := Object{}
-	for name, field := range s.fields {
-		switch name {
-		case "role":
-			state[name] = roleName(field)
-		case "votedFor":
-			state[name] = nil
-			// No server votes in term 0, so ignore the field's initial value.
-			if n := int(intValue(field)); n >= 0 && n < len(s.peers) && intValue(s.fields["currentTerm"]) > 0 {
-				state[name] = serverID(n)
-			}
-		case "currentTerm", "commitIndex", "lastApplied":
-			state[name] = nonNegative(field)
+// Replies.
+//
+// The goroutine that makes a call may handle the reply at once, in a later critical section, or
+// not at all, or it may pass the reply to another goroutine. So a reply waits in s.replies until a
+// step shows its effect. To the checker, a reply that never has an effect is a lost message.
+
+func (s *server) receive(end *ClientEnd, reply *message) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, peer := range s.peers {
+		if peer == end && i != s.me {
+			reply.source, reply.fields["source"] = i, serverID(i)
+			s.replies = append(s.replies, reply)
 		}
 	}
-	if match, found := s.fields["matchIndex"]; found && state["role"] == "Leader" {
-		matchIndex := Object{}
-		for i := range s.peers {
-			if i != s.me {
-				matchIndex[serverID(i)] = nonNegative(match.Index(i))
-			}
-		}
-		state["matchIndex"] = matchIndex
+	if len(s.replies) > maxReplies {
+		s.replies = s.replies[1:]
 	}
-	text := fmt.Sprint(state)
-	changed := text != s.lastState
-	s.lastState, s.term = text, nonNegative(s.fields["currentTerm"])
-	return state, s.observeLog(state) || changed
 }
 
-// observeLog adds the end and the changed part of the log to state, and reports whether the log
-// has changed.
-func (s *server) observeLog(state Object) bool {
-	log := s.fields["log"]
-	dummies := 0 // 1 if the log starts with a dummy entry at index 0
-	if log.Len() > 0 && nonNegative(mustFindField(log.Index(0), "entry.term")) == 0 {
-		dummies = 1
-	} else if s.log.Len() > 0 && nonNegative(mustFindField(s.log.Index(0), "entry.term")) == 0 {
-		must(errors.New("the log was compacted, but this recorder does not support snapshots; skip the snapshot tests"))
+// recordReplies writes one line for each reply that a step of the given goroutine handled. If there
+// is none, it writes a line only if the state changed.
+func (s *server) recordReplies(goroutine string, before, now state, logTail Object, changed bool) {
+	replies := s.takeReplies(goroutine, before, now)
+	if len(replies) == 0 && changed {
+		s.write("", nil, now, logTail)
 	}
-	state["lastLogIndex"], state["lastLogTerm"] = log.Len()-dummies, 0
-	if log.Len() > 0 {
-		state["lastLogTerm"] = nonNegative(mustFindField(log.Index(log.Len()-1), "entry.term"))
+	for i, reply := range replies {
+		if i == len(replies)-1 {
+			s.write("", reply, now, logTail)
+			break
+		}
+		if before.matchIndex != nil && now.matchIndex != nil {
+			before.matchIndex[reply.source] = now.matchIndex[reply.source]
+		}
+		s.write("", reply, before, nil)
 	}
-	common := commonPrefixLen(s.log, log)
-	changed := common < log.Len() || common < s.log.Len()
-	if !changed && common > 0 {
+}
+
+// takeReplies removes and returns the replies that explain a step. It prefers the goroutine's own
+// reply, so that a mistake in handling that reply is reported with it.
+func (s *server) takeReplies(goroutine string, before, now state) (taken []*message) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// take moves the newest reply that matches to taken, and reports whether there was one.
+	take := func(matches func(*message) bool) bool {
+		for i := len(s.replies) - 1; i >= 0; i-- {
+			if matches(s.replies[i]) {
+				taken = append(taken, s.replies[i])
+				s.replies = append(s.replies[:i], s.replies[i+1:]...)
+				return true
+			}
+		}
 		return false
 	}
-	s.log = reflect.AppendSlice(s.log.Slice(0, common), log.Slice(common, log.Len()))
-	if common < dummies {
-		common = dummies
-	}
-	state["logTail"] = Object{"from": common - dummies + 1, "entries": entries(log.Slice(common, log.Len()))}
-	return changed
-}
-
-// commonPrefixLen returns the number of leading elements that two slices have in common. It
-// compares raw memory, which is much faster than comparing the elements by reflection.
-func commonPrefixLen(a, b reflect.Value) int {
-	x, y := rawBytes(a), rawBytes(b)
-	n := 0
-	if len(x) <= len(y) && bytes.Equal(x, y[:len(x)]) {
-		n = len(x)
-	}
-	for n < len(x) && n < len(y) && x[n] == y[n] {
-		n++
-	}
-	return n / int(a.Type().Elem().Size())
-}
-
-func rawBytes(slice reflect.Value) (content []byte) {
-	length := slice.Len() * int(slice.Type().Elem().Size())
-	header := (*reflect.SliceHeader)(unsafe.Pointer(&content))
-	header.Data, header.Len, header.Cap = slice.Pointer(), length, length
-	return content
-}
-
-func entries(slice reflect.Value) []Object {
-	list := []Object{}
-	for i := 0; i < slice.Len(); i++ {
-		entry := Object{"term": nonNegative(mustFindField(slice.Index(i), "entry.term"))}
-		if value := findField(slice.Index(i), "entry.value"); value.IsValid() {
-			entry["value"] = fmt.Sprint(value)
-		}
-		if entry["term"] != int64(0) { // skip the dummy entry, which has term 0
-			list = append(list, entry)
+	takeAll := func(matches func(*message) bool) {
+		for take(func(m *message) bool { return !m.recorded && m.term == now.term && matches(m) }) {
 		}
 	}
-	return list
-}
-
-// roleName translates the value of an implementation's role field to "Follower", "Candidate", or
-// "Leader". Every server starts as a follower and must be a candidate before it can be leader, so
-// the first three distinct values appear in that order. Any other value is returned as a string.
-func roleName(field reflect.Value) string {
-	value := fmt.Sprint(field)
-	rolesMu.Lock()
-	defer rolesMu.Unlock()
-	for i, name := range []string{"Follower", "Candidate", "Leader"} {
-		if i == len(roles) {
-			roles = append(roles, value)
-		}
-		if roles[i] == value {
-			return name
+	var own *message
+	for _, m := range s.replies {
+		if m.goroutine == goroutine {
+			own = m
 		}
 	}
-	return value
-}
-
-// encodeMessage converts m to the trace format. It returns nil if the server sent m to itself.
-func (s *server) encodeMessage(m message) Object {
-	encoded := Object{"type": m.kind + "Request", "dest": serverID(s.me)}
-	content, fields := m.args, "term lastLogIndex lastLogTerm prevLogIndex prevLogTerm entries leaderCommit"
-	if m.end != nil {
-		encoded["type"] = m.kind + "Response"
-		content, fields = m.reply, "term voteGranted success"
+	takeOwn := func(matches func(*message) bool) bool {
+		return take(func(m *message) bool { return m == own && matches(m) })
 	}
-	for i, end := range s.peers {
-		if end == m.end {
-			encoded["source"] = serverID(i)
-		}
-	}
-	for _, name := range []string{"candidateId", "leaderId"} {
-		if field := findField(m.args, name); m.end == nil && field.IsValid() {
-			encoded["source"] = serverID(int(intValue(field)))
-		}
-	}
-	if encoded["source"] == encoded["dest"] {
-		return nil
-	}
-	for _, name := range strings.Fields(fields) {
-		if field := findField(content, name); !field.IsValid() {
-			continue
-		} else if name == "entries" {
-			encoded[name] = entries(field)
-		} else if name == "voteGranted" || name == "success" {
-			encoded[name] = fmt.Sprint(field) == "true" || fmt.Sprint(field) == "1"
-		} else {
-			encoded[name] = nonNegative(field)
-		}
-	}
-	if encoded["success"] == true {
-		// A Figure 2 reply has no matchIndex, so compute it from the request.
-		encoded["matchIndex"] = nonNegative(reflect.ValueOf(intValue(mustFindField(m.args, "prevLogIndex")) + int64(mustFindField(m.args, "entries").Len())))
-	}
-	return encoded
-}
-
-// Reflection helpers.
-
-// findField returns the struct field that fieldNames lists for name, or the zero Value if the
-// struct has no such field.
-func findField(in reflect.Value, name string) reflect.Value {
-	for _, path := range strings.Fields(fieldNames[name]) {
-		at := in
-		for _, step := range strings.Split(path, ".") {
-			at = fieldByName(at, step)
-		}
-		if at.IsValid() {
-			return at
-		}
-	}
-	return reflect.Value{}
-}
-
-// mustFindField is like findField, but exits the program if the field does not exist.
-func mustFindField(in reflect.Value, name string) reflect.Value {
-	field := findField(in, name)
-	if !field.IsValid() {
-		must(fmt.Errorf("cannot find the field for %s; add its name to fieldNames in raft_trace.go", name))
-	}
-	return field
-}
-
-func fieldByName(in reflect.Value, name string) reflect.Value {
-	in = reflect.Indirect(in)
-	for i := 0; in.Kind() == reflect.Struct && i < in.NumField(); i++ {
-		if strings.EqualFold(in.Type().Field(i).Name, name) {
-			if in.CanAddr() {
-				// Package reflect refuses to copy unexported fields, so access the field by its
-				// address.
-				return reflect.NewAt(in.Field(i).Type(), unsafe.Pointer(in.Field(i).UnsafeAddr())).Elem()
+	switch {
+	case now.term > before.term:
+		hasTerm := func(m *message) bool { return m.term == now.term }
+		_ = takeOwn(hasTerm) || take(hasTerm)
+	case now.role == "Leader" && before.role != "Leader":
+		takeAll(func(m *message) bool { return m.fields["voteGranted"] == true })
+	case now.matchIndex != nil:
+		for i, index := range now.matchIndex {
+			i, index := i, index
+			isFromPeer := func(m *message) bool { return m.source == i }
+			acknowledges := func(m *message) bool { return m.source == i && m.acknowledged == index }
+			isCurrent := func(m *message) bool { return acknowledges(m) && m.term == now.term }
+			if index != before.matchIndex[i] {
+				_ = takeOwn(acknowledges) || take(isCurrent) || takeOwn(isFromPeer) || take(acknowledges)
 			}
-			return in.Field(i)
+		}
+	case now.role == "Leader":
+		// Without matchIndex, the effect of an acknowledgment does not show.
+		takeAll(func(m *message) bool { return m.acknowledged >= 0 })
+	}
+	// The goroutine's own reply counts as handled if it needs no visible effect. It stays in
+	// s.replies in case a later step shows one, which the checker treats as a duplicate.
+	if len(taken) == 0 && own != nil && !own.recorded && own.term <= before.term {
+		if now.matchIndex == nil || own.term < now.term || own.acknowledged <= now.matchIndex[own.source] {
+			own.recorded, taken = true, []*message{own}
 		}
 	}
-	return reflect.Value{}
-}
-
-// nonNegative returns a term or index, replacing a negative placeholder such as -1 with 0.
-func nonNegative(v reflect.Value) int64 {
-	if n := intValue(v); n > 0 {
-		return n
-	}
-	return 0
-}
-
-// intValue returns the value of an integer or a pointer to an integer, or -1 for a nil pointer.
-func intValue(v reflect.Value) int64 {
-	if v.Kind() == reflect.Ptr && v.IsNil() {
-		return -1
-	}
-	return reflect.Indirect(v).Convert(reflect.TypeOf(int64(0))).Int()
+	return taken
 }

@@ -52,7 +52,8 @@ func MakeService(receiver interface{}) *Service {
 	service.name = reflect.Indirect(service.receiver).Type().Name()
 	for i := 0; i < service.receiver.NumMethod(); i++ {
 		// An RPC handler takes a receiver, arguments, and a reply, and returns nothing.
-		if method := service.receiver.Type().Method(i); method.Type.NumIn() == 3 && method.Type.NumOut() == 0 {
+		method := service.receiver.Type().Method(i)
+		if method.Type.NumIn() == 3 && method.Type.In(2).Kind() == reflect.Pointer && method.Type.NumOut() == 0 {
 			service.methods[method.Name] = method
 		}
 	}

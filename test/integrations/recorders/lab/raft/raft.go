@@ -1,4 +1,4 @@
-// Package raft is a sample lab solution that follows Figure 2 of the Raft paper.
+// Package raft is a sample lab solution that follows Figures 2 and 13 of the Raft paper.
 package raft
 
 import (
@@ -11,10 +11,17 @@ import (
 	"lab/labrpc"
 )
 
-// ApplyMsg delivers a committed command to the service.
+// The tests set these variables to select designs that are common among solutions.
+var (
+	useHelpers bool // the goroutine that makes a call passes the reply to another goroutine
+	useNoOps   bool // a new leader appends an entry without a command (§8)
+)
+
+// ApplyMsg delivers a committed command to the service, or a snapshot that ends at CommandIndex.
 type ApplyMsg struct {
 	Command      interface{}
 	CommandIndex int
+	Snapshot     []byte
 }
 
 type Role int
@@ -41,11 +48,14 @@ type Raft struct {
 
 	currentTerm int
 	votedFor    int     // -1 if the server has not voted in this term
-	log         []Entry // log[0] is a dummy entry, so indexes start at 1
+	log         []Entry // log[0] is a dummy entry that stands for the snapshot's last entry
 	commitIndex int
 	lastApplied int
 	nextIndex   []int
 	matchIndex  []int
+
+	snapshot          []byte
+	lastIncludedIndex int
 
 	role    Role
 	votes   int
@@ -60,6 +70,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	rf.committed = sync.NewCond(&rf.mu)
 	rf.nextIndex, rf.matchIndex = make([]int, len(peers)), make([]int, len(peers))
 	rf.readPersist(persister.ReadRaftState())
+	rf.commitIndex = rf.lastIncludedIndex
 	rf.restartTimer()
 	go rf.ticker()
 	go rf.applier()
@@ -84,7 +95,7 @@ func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) 
 	rf.log = append(rf.log, Entry{rf.currentTerm, command})
 	rf.persist()
 	rf.sendEntries()
-	return len(rf.log) - 1, rf.currentTerm, true
+	return rf.lastIndex(), rf.currentTerm, true
 }
 
 // Kill stops the server's goroutines. The tests call it to simulate a crash.
@@ -98,7 +109,7 @@ func (rf *Raft) Kill() {
 func (rf *Raft) persist() {
 	var state bytes.Buffer
 	encoder := gob.NewEncoder(&state)
-	for _, value := range []interface{}{rf.currentTerm, rf.votedFor, rf.log} {
+	for _, value := range []interface{}{rf.currentTerm, rf.votedFor, rf.log, rf.lastIncludedIndex, rf.snapshot} {
 		if err := encoder.Encode(value); err != nil {
 			panic(err)
 		}
@@ -111,10 +122,34 @@ func (rf *Raft) readPersist(state []byte) {
 		return
 	}
 	decoder := gob.NewDecoder(bytes.NewReader(state))
-	for _, value := range []interface{}{&rf.currentTerm, &rf.votedFor, &rf.log} {
+	for _, value := range []interface{}{&rf.currentTerm, &rf.votedFor, &rf.log, &rf.lastIncludedIndex, &rf.snapshot} {
 		if err := decoder.Decode(value); err != nil {
 			panic(err)
 		}
+	}
+}
+
+func (rf *Raft) lastIndex() int { return rf.lastIncludedIndex + len(rf.log) - 1 }
+
+func (rf *Raft) entry(index int) Entry { return rf.log[index-rf.lastIncludedIndex] }
+
+// call sends an RPC to server i. If a reply arrives, call runs handle while it holds the lock.
+func (rf *Raft) call(i int, method string, args, reply interface{}, handle func()) {
+	send := func() bool { return rf.peers[i].Call("Raft."+method, args, reply) }
+	var ok bool
+	if useHelpers {
+		result := make(chan bool)
+		go func() { result <- send() }()
+		ok = <-result
+		// Let other replies overtake this one.
+		time.Sleep(time.Duration(rand.Int63n(int64(heartbeat / 10))))
+	} else {
+		ok = send()
+	}
+	if ok {
+		rf.mu.Lock()
+		defer rf.mu.Unlock()
+		handle()
 	}
 }
 
@@ -143,15 +178,18 @@ func (rf *Raft) applier() {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	for {
-		for rf.lastApplied == rf.commitIndex && !rf.dead {
+		for rf.lastApplied >= rf.commitIndex && !rf.dead {
 			rf.committed.Wait()
 		}
 		if rf.dead {
 			close(rf.applyCh)
 			return
 		}
-		rf.lastApplied++
-		message := ApplyMsg{rf.log[rf.lastApplied].Command, rf.lastApplied}
+		message := ApplyMsg{CommandIndex: rf.lastIncludedIndex, Snapshot: rf.snapshot}
+		if rf.lastApplied >= rf.lastIncludedIndex {
+			message = ApplyMsg{CommandIndex: rf.lastApplied + 1, Command: rf.entry(rf.lastApplied + 1).Command}
+		}
+		rf.lastApplied = message.CommandIndex
 		rf.mu.Unlock()
 		rf.applyCh <- message
 		rf.mu.Lock()
@@ -164,6 +202,12 @@ func (rf *Raft) updateTerm(term int) {
 		rf.currentTerm, rf.votedFor, rf.role = term, -1, Follower
 		rf.persist()
 	}
+}
+
+// becomeFollower reacts to a request from the leader of the current term.
+func (rf *Raft) becomeFollower() {
+	rf.role = Follower
+	rf.restartTimer()
 }
 
 // Leader election (§5.2).
@@ -182,22 +226,17 @@ func (rf *Raft) startElection() {
 	rf.role, rf.votedFor, rf.votes = Candidate, rf.me, 1
 	rf.persist()
 	rf.restartTimer()
-	last := len(rf.log) - 1
-	args := RequestVoteArgs{rf.currentTerm, rf.me, last, rf.log[last].Term}
+	last := rf.lastIndex()
+	args := RequestVoteArgs{rf.currentTerm, rf.me, last, rf.entry(last).Term}
 	for i := range rf.peers {
 		if i != rf.me {
-			go rf.requestVote(i, args)
+			var reply RequestVoteReply
+			go rf.call(i, "RequestVote", &args, &reply, func() { rf.countVote(args, reply) })
 		}
 	}
 }
 
-func (rf *Raft) requestVote(i int, args RequestVoteArgs) {
-	var reply RequestVoteReply
-	if !rf.peers[i].Call("Raft.RequestVote", &args, &reply) {
-		return
-	}
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
+func (rf *Raft) countVote(args RequestVoteArgs, reply RequestVoteReply) {
 	rf.updateTerm(reply.Term)
 	if rf.role != Candidate || rf.currentTerm != args.Term || !reply.VoteGranted {
 		return
@@ -206,8 +245,12 @@ func (rf *Raft) requestVote(i int, args RequestVoteArgs) {
 	if rf.votes > len(rf.peers)/2 {
 		rf.role = Leader
 		for j := range rf.peers {
-			rf.nextIndex[j] = len(rf.log)
+			rf.nextIndex[j] = rf.lastIndex() + 1
 			rf.matchIndex[j] = 0
+		}
+		if useNoOps {
+			rf.log = append(rf.log, Entry{Term: rf.currentTerm})
+			rf.persist()
 		}
 		rf.sendEntries()
 	}
@@ -217,9 +260,9 @@ func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	rf.updateTerm(args.Term)
-	last := len(rf.log) - 1
-	upToDate := args.LastLogTerm > rf.log[last].Term ||
-		args.LastLogTerm == rf.log[last].Term && args.LastLogIndex >= last
+	last := rf.lastIndex()
+	upToDate := args.LastLogTerm > rf.entry(last).Term ||
+		args.LastLogTerm == rf.entry(last).Term && args.LastLogIndex >= last
 	if args.Term == rf.currentTerm && (rf.votedFor == -1 || rf.votedFor == args.CandidateId) && upToDate {
 		rf.votedFor = args.CandidateId
 		rf.persist()
@@ -240,25 +283,23 @@ type AppendEntriesArgs struct {
 type AppendEntriesReply struct {
 	Term    int
 	Success bool
+	Sender  int // the paper has no such field, so the recorder must warn about it
 }
 
 func (rf *Raft) sendEntries() {
 	for i := range rf.peers {
-		if i != rf.me {
-			previous := rf.nextIndex[i] - 1
-			entries := append([]Entry{}, rf.log[previous+1:]...)
-			go rf.append(i, AppendEntriesArgs{rf.currentTerm, rf.me, previous, rf.log[previous].Term, entries, rf.commitIndex})
+		if previous := rf.nextIndex[i] - 1; i != rf.me && previous < rf.lastIncludedIndex {
+			rf.sendSnapshot(i)
+		} else if i != rf.me {
+			entries := append([]Entry{}, rf.log[previous+1-rf.lastIncludedIndex:]...)
+			args := AppendEntriesArgs{rf.currentTerm, rf.me, previous, rf.entry(previous).Term, entries, rf.commitIndex}
+			var reply AppendEntriesReply
+			go rf.call(i, "AppendEntries", &args, &reply, func() { rf.handleAppendReply(i, args, reply) })
 		}
 	}
 }
 
-func (rf *Raft) append(i int, args AppendEntriesArgs) {
-	var reply AppendEntriesReply
-	if !rf.peers[i].Call("Raft.AppendEntries", &args, &reply) {
-		return
-	}
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
+func (rf *Raft) handleAppendReply(i int, args AppendEntriesArgs, reply AppendEntriesReply) {
 	rf.updateTerm(reply.Term)
 	if rf.role != Leader || rf.currentTerm != args.Term {
 		return
@@ -273,7 +314,7 @@ func (rf *Raft) append(i int, args AppendEntriesArgs) {
 }
 
 func (rf *Raft) commit() {
-	for n := len(rf.log) - 1; n > rf.commitIndex && rf.log[n].Term == rf.currentTerm; n-- {
+	for n := rf.lastIndex(); n > rf.commitIndex && rf.entry(n).Term == rf.currentTerm; n-- {
 		replicas := 1
 		for i := range rf.peers {
 			if i != rf.me && rf.matchIndex[i] >= n {
@@ -291,19 +332,22 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	rf.updateTerm(args.Term)
-	reply.Term = rf.currentTerm
+	reply.Term, reply.Sender = rf.currentTerm, rf.me
 	if args.Term < rf.currentTerm {
 		return
 	}
-	rf.role = Follower
-	rf.restartTimer()
-	if args.PrevLogIndex >= len(rf.log) || rf.log[args.PrevLogIndex].Term != args.PrevLogTerm {
+	rf.becomeFollower()
+	if previous := args.PrevLogIndex; previous > rf.lastIndex() || previous >= rf.lastIncludedIndex && rf.entry(previous).Term != args.PrevLogTerm {
 		return
 	}
 	for i, entry := range args.Entries {
 		index := args.PrevLogIndex + 1 + i
-		if index >= len(rf.log) || rf.log[index].Term != entry.Term {
-			rf.log = append(rf.log[:index:index], args.Entries[i:]...)
+		if index <= rf.lastIncludedIndex {
+			continue
+		}
+		if index > rf.lastIndex() || rf.entry(index).Term != entry.Term {
+			kept := index - rf.lastIncludedIndex
+			rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)
 			break
 		}
 	}
@@ -311,6 +355,64 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	reply.Success = true
 	if newCommit := min(args.LeaderCommit, args.PrevLogIndex+len(args.Entries)); newCommit > rf.commitIndex {
 		rf.commitIndex = newCommit
+		rf.committed.Broadcast()
+	}
+}
+
+// Log compaction (§7).
+
+type InstallSnapshotArgs struct {
+	Term, LeaderId, LastIncludedIndex, LastIncludedTerm int
+	Data                                                []byte
+}
+
+type InstallSnapshotReply struct {
+	Term int
+}
+
+// Snapshot replaces the entries through index, which the service has applied, with a snapshot.
+func (rf *Raft) Snapshot(index int, snapshot []byte) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if index > rf.lastIncludedIndex {
+		rf.compact(index, rf.entry(index).Term, snapshot)
+	}
+}
+
+// compact stores a snapshot. It keeps the later entries only if the log has the snapshot's last one.
+func (rf *Raft) compact(index, term int, snapshot []byte) {
+	log := []Entry{{Term: term}}
+	if index >= rf.lastIncludedIndex && index < rf.lastIndex() && rf.entry(index).Term == term {
+		log = append(log, rf.log[index+1-rf.lastIncludedIndex:]...)
+	}
+	rf.log, rf.lastIncludedIndex, rf.snapshot = log, index, snapshot
+	rf.persist()
+}
+
+func (rf *Raft) sendSnapshot(i int) {
+	args := InstallSnapshotArgs{rf.currentTerm, rf.me, rf.lastIncludedIndex, rf.log[0].Term, rf.snapshot}
+	var reply InstallSnapshotReply
+	go rf.call(i, "InstallSnapshot", &args, &reply, func() {
+		rf.updateTerm(reply.Term)
+		if rf.role == Leader && rf.currentTerm == args.Term {
+			rf.matchIndex[i] = max(rf.matchIndex[i], args.LastIncludedIndex)
+			rf.nextIndex[i] = rf.matchIndex[i] + 1
+		}
+	})
+}
+
+func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *InstallSnapshotReply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	rf.updateTerm(args.Term)
+	reply.Term = rf.currentTerm
+	if args.Term < rf.currentTerm {
+		return
+	}
+	rf.becomeFollower()
+	if args.LastIncludedIndex > rf.commitIndex {
+		rf.compact(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)
+		rf.commitIndex = args.LastIncludedIndex
 		rf.committed.Broadcast()
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"math/rand"
 	"runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,7 +15,14 @@ import (
 var (
 	seed   = flag.Int64("seed", 1, "random seed; the same seed reproduces the same run")
 	rounds = flag.Int("rounds", 20, "number of rounds of faults and client requests")
+
+	snapshotEvery = flag.Int("snapshot-every", 0, "number of entries between snapshots, or 0 for none")
 )
+
+func init() {
+	flag.BoolVar(&useHelpers, "helpers", false, "make RPCs in helper goroutines")
+	flag.BoolVar(&useNoOps, "no-ops", false, "begin each term with a no-op entry")
+}
 
 // cluster runs a set of servers and observes them only through their public API.
 type cluster struct {
@@ -83,6 +91,10 @@ func (c *cluster) apply(i int, server *Raft, applyCh chan ApplyMsg) {
 		if c.servers[i] != server {
 			continue // this instance has crashed
 		}
+		if message.Snapshot != nil {
+			c.applied[i] = slices.Clone(c.agreed[:message.CommandIndex])
+			continue
+		}
 		c.applied[i] = append(c.applied[i], message.Command)
 		n := len(c.applied[i])
 		if n > len(c.agreed) {
@@ -91,6 +103,9 @@ func (c *cluster) apply(i int, server *Raft, applyCh chan ApplyMsg) {
 		if message.CommandIndex != n || c.agreed[n-1] != message.Command {
 			c.t.Errorf("server %d applied %v with index %d; expected index %d and command %v",
 				i, message.Command, message.CommandIndex, n, c.agreed[n-1])
+		}
+		if *snapshotEvery > 0 && n%*snapshotEvery == 0 {
+			server.Snapshot(n, []byte("state"))
 		}
 	}
 }

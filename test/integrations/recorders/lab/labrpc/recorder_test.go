@@ -1,0 +1,91 @@
+package labrpc
+
+// These tests cover designs that the sample solution does not use. They compile only after
+// `init --lab` has added the recorder to this package.
+
+import (
+	"reflect"
+	"testing"
+)
+
+type plain struct{ Term int }
+
+type indexed struct{ Index, Term int }
+
+type flat[Entry any] struct {
+	log                                 []Entry
+	lastIncludedIndex, lastIncludedTerm int
+}
+
+type outer struct{ log *nested }
+
+type nested struct {
+	tail_log    []plain
+	snapLastIdx int
+}
+
+func TestLogLayouts(t *testing.T) {
+	// Each log has three entries, from terms 1, 1, and 2. The first two have just been compacted.
+	for name, raft := range map[string]any{
+		"no dummy":                &flat[plain]{[]plain{{2}}, 2, 1},
+		"dummy":                   &flat[plain]{[]plain{{1}, {2}}, 2, 1},
+		"blank dummy":             &flat[plain]{[]plain{{0}, {2}}, 2, 1},
+		"indexes and no dummy":    &flat[indexed]{[]indexed{{3, 2}}, 2, 1},
+		"indexes and blank dummy": &flat[indexed]{[]indexed{{0, 0}, {3, 2}}, 2, 1},
+		"indexes alone":           &struct{ logs []*indexed }{[]*indexed{{2, 1}, {3, 2}}},
+		"nested struct":           &outer{&nested{[]plain{{1}, {2}}, 2}},
+	} {
+		s := &server{raft: reflect.ValueOf(raft).Elem(), run: t.TempDir()}
+		s.last.log.lastIndex = 3
+		if bounds, entries := s.readLog(); bounds != (logBounds{2, 1, 3, 2}) || entries.Len() != 1 {
+			t.Errorf("%s: got %+v and %d entries, want {2 1 3 2} and 1 entry", name, bounds, entries.Len())
+		}
+	}
+}
+
+func TestLayoutIsSettledByTheFirstSnapshot(t *testing.T) {
+	run := t.TempDir()
+	first := &server{raft: reflect.ValueOf(&flat[plain]{nil, 2, 1}).Elem(), run: run}
+	first.last.log.lastIndex = 2
+	first.readLog()
+	// On its own, this step looks like a compaction that leaves a dummy entry.
+	second := &server{raft: reflect.ValueOf(&flat[plain]{[]plain{{1}}, 2, 1}).Elem(), run: run}
+	second.last.log.lastIndex = 2
+	if bounds, _ := second.readLog(); bounds.lastIndex != 3 {
+		t.Errorf("the last index is %d, want 3", bounds.lastIndex)
+	}
+}
+
+func TestReplyAcknowledgesTheNewEntriesInTheRequestsTerm(t *testing.T) {
+	args := struct {
+		Term, PrevLogIdx int
+		Entries          []indexed
+	}{3, 1, []indexed{{1, 1}, {2, 3}}}
+	reply := struct {
+		Term    int
+		Success bool
+	}{2, true}
+	if m := newReply("AppendEntries", reflect.ValueOf(&args), reflect.ValueOf(&reply)); m.term != 3 || m.acknowledged != 2 {
+		t.Errorf("got %v, want term 3 and matchIndex 2", m.fields)
+	}
+}
+
+type Echo struct{}
+
+func (*Echo) Ping(args, reply *plain) { *reply = *args }
+
+func TestCrashedServerCannotCall(t *testing.T) {
+	t.Setenv("RAFT_TRACE", t.TempDir())
+	network, echo := makeNetwork(), MakeServer()
+	echo.AddService(makeService(&Echo{}))
+	network.AddServer(1, echo)
+	end := network.MakeEnd(1)
+	network.Enable(end, true)
+	caller := &server{trace: Open("s0", []string{"s0"}, nil)}
+	callers.Store(end, caller)
+	before := end.Call("Echo.Ping", &plain{1}, &plain{})
+	caller.trace.Close()
+	if after := end.Call("Echo.Ping", &plain{1}, &plain{}); !before || after {
+		t.Errorf("Call returned %v before the crash and %v after it, want true and false", before, after)
+	}
+}
