@@ -29,6 +29,7 @@ import {
 import {
   acknowledgeCommitIndex,
   acknowledgeSnapshotAsEntries,
+  changeConflictHint,
   commitThroughSnapshot,
   installCommittedSnapshot,
   rejectInSnapshot,
@@ -67,6 +68,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'acknowledgment-delayed': withholdAcknowledgment,
     'append-rejected-in-snapshot': rejectInSnapshot,
     'conflict-truncated-on-rejection': truncateOnRejection,
+    'conflict-hint-different': changeConflictHint,
   },
   HandleInstallSnapshotRequest: {
     'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,

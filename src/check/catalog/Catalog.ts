@@ -169,6 +169,12 @@ export const CATALOG = {
     rationale: 'The leader of the current term lacks that entry, so it is not committed.',
     seenIn: 'NATS',
   },
+  'conflict-hint-different': {
+    summary:
+      'With ConflictHint, a follower puts another conflictTerm or conflictIndex in a rejection.',
+    rationale: 'A hint only chooses the next request, which goes through the consistency check.',
+    seenIn: 'no tested library',
+  },
   'snapshot-only-committed': {
     summary:
       "A follower that has a snapshot's last entry commits and acknowledges that entry instead of installing the snapshot.",

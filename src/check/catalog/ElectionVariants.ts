@@ -49,7 +49,7 @@ export const disregardVoteRequest: ActionVariant = (attempt) => {
   const learners = fieldOf(configuration, 'learners') as SetValue
   if (learners.items.includes(fieldOf(messageOf(attempt), 'source'))) return undefined
   const record = context.terms.get(server, view.currentTerm)
-  const knowsLeader = textOf(view.role) === 'Leader' || (record?.acknowledged ?? -1) >= 0
+  const knowsLeader = textOf(view.role) === 'Leader' || record?.hasResponded === true
   return expected === undefined && knowsLeader
     ? { state, sends: respond(attempt, { type: 'RequestVoteResponse', voteGranted: false }) }
     : undefined

@@ -75,6 +75,19 @@ export const truncateOnRejection: ActionVariant = (attempt) => {
   return { ...expected, state: withLog(attempt, expected.state, log) }
 }
 
+export const changeConflictHint: ActionVariant = (attempt) => {
+  const { context, line, expected } = attempt
+  const [response] = expected?.sends ?? []
+  const { conflictTerm, conflictIndex } = line.sent?.find((m) => m.success === false) ?? {}
+  const isRejected = context.options.ConflictHint && responseField(attempt, 'success') === false
+  if (expected === undefined || response === undefined || !isRejected) return undefined
+  const changed = context.vocabulary.withObservedFields(response, {
+    ...(conflictTerm !== undefined && { conflictTerm }),
+    ...(conflictIndex !== undefined && { conflictIndex }),
+  })
+  return changed && changed !== response ? { state: expected.state, sends: [changed] } : undefined
+}
+
 export const acknowledgeSnapshotAsEntries: ActionVariant = (attempt) => {
   const { context, server, line, expected } = attempt
   if (expected === undefined || responseField(attempt, 'done') !== true) return undefined

@@ -14,6 +14,8 @@ export interface TermRecord {
   readonly readRound: number
   /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
   readonly acknowledged: number
+  /** True if the server has accepted or rejected a leader's request. */
+  readonly hasResponded: boolean
   /** True if one of the server's lines does not log its sends. */
   readonly omitsSends: boolean
   /** The highest last log index after a line that does not log its sends. */
@@ -59,6 +61,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       commitIndex: 0,
       readRound: 0,
       acknowledged: -1,
+      hasResponded: false,
       omitsSends: false,
       lastSendableIndex: 0,
       snapshots: [],
@@ -97,8 +100,10 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordSend: (message) => {
       const acknowledged = acknowledgedBy(message)
       const leaderCommit = field(message, 'leaderCommit') as number | undefined
-      if (acknowledged < 0 && leaderCommit === undefined) return
+      const responds = acknowledged >= 0 || field(message, 'success') === false
+      if (!responds && leaderCommit === undefined) return
       const record = recordOf(fieldOf(message, 'source'), numberAt(message, 'term'))
+      if (responds && !record.hasResponded) undo.assign(record, 'hasResponded', true)
       raise(record, 'acknowledged', acknowledged)
       raise(record, 'commitIndex', leaderCommit ?? 0)
       raiseCommit(fieldOf(message, 'source'), leaderCommit ?? 0)

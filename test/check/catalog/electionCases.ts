@@ -16,6 +16,9 @@ import {
   preVote,
   preVoteRequest,
   receive,
+  PROPOSED,
+  rejected,
+  send,
   replicate,
   sendSnapshot,
   snapshot,
@@ -26,6 +29,8 @@ import {
 
 const PRE_VOTE = { options: ['PreVote'] } as const
 const rival = voteRequest('s3', 's2', 1)
+const inThirdTerm = voteRequest('s3', 's2', 3)
+const probe = { ...append('s2', [2, 1]), term: 2 }
 const later = voteRequest('s3', 's2', 2)
 const poll = preVoteRequest('s1', 's2', 1)
 const slowPoll = preVoteRequest('s1', 's3', 1)
@@ -112,6 +117,21 @@ export const ELECTION_CASES = {
         receive(later, [vote(later, false, 1)], { currentTerm: 1 }),
       ],
       nearMiss: [receive(later, [vote(later, false, 1)], { currentTerm: 1 })],
+    },
+    {
+      variant: 'after rejecting a request of the leader',
+      before: [
+        ...PROPOSED,
+        act('s1', 'Restart'),
+        ...elect(voteRequest('s1', 's3', 2, [2, 1])),
+        campaign(inThirdTerm),
+        send(probe),
+      ],
+      benign: [
+        receive(probe, [rejected(probe)]),
+        receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
+      ],
+      nearMiss: [receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 })],
     },
     {
       variant: 'from a former voter',

@@ -183,6 +183,16 @@ export const REPLICATION_CASES = {
       nearMiss: [receive(conflicting, [rejected(conflicting)], { lastLogIndex: 0 })],
     },
   ],
+  'conflict-hint-different': [
+    {
+      header: { options: ['ConflictHint'] },
+      before: [...REELECTED, send(conflicting)],
+      benign: [receive(conflicting, [{ ...rejected(conflicting), conflictIndex: 2 }])],
+      nearMiss: [
+        receive(conflicting, [{ ...rejected(conflicting), conflictIndex: 2, matchIndex: 2 }]),
+      ],
+    },
+  ],
   'snapshot-only-committed': [
     {
       header: COMPACTION,
