@@ -87,6 +87,17 @@ const canTake = (
     : 'never'
 }
 
+/** For each internal action, the fields that reveal whether it ran. Any one of them is enough. */
+const revealingFields: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> = {
+  BecomeCandidate: ['role'],
+  BecomeLeader: ['role'],
+  StepDown: ['role'],
+  AdvanceCommitIndex: ['commitIndex'],
+  AppendNewConfiguration: ['log', 'logTail', 'logLength', 'lastLogIndex'],
+  ApplyEntry: ['lastApplied'],
+  ServeRead: ['readIndex'],
+}
+
 /**
  * Returns whether an input is enabled in all, some or none of a server's possible states, after
  * any internal actions that are consistent with the reported state. Returns 'sometimes' rather than
@@ -105,8 +116,15 @@ export const enabledness = (
       ? []
       : candidateMessages(search, input.message, []).map(({ message }) => message)
   if (input.message !== undefined && m === undefined) return 'never'
+  // The closure is expensive, and adds nothing if the reported state rules out unseen internal actions.
+  const hidesActions = Object.entries(revealingFields).some(
+    ([name, fields]) =>
+      name !== 'ServeRead' &&
+      fields.every((each) => inputContext.reportedState[each] === undefined),
+  )
   const nodes = states
-    .flatMap((state) => closure(search, rootNode(search, state)))
+    .map((state) => rootNode(search, state))
+    .flatMap((root) => (hidesActions ? closure(search, root) : [root]))
     .filter((node) => {
       const configuration = () => context.configurations.of(node)
       return matchesState({ view: node.view, configuration }, inputContext.reportedState)
@@ -115,17 +133,6 @@ export const enabledness = (
   const [only] = results
   if (only === undefined) return 'never'
   return results.size === 1 && search.budget.left > 0 ? only : 'sometimes'
-}
-
-/** For each internal action, the fields that reveal whether it ran. Any one of them is enough. */
-const revealingFields: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> = {
-  BecomeCandidate: ['role'],
-  BecomeLeader: ['role'],
-  StepDown: ['role'],
-  AdvanceCommitIndex: ['commitIndex'],
-  AppendNewConfiguration: ['log', 'logTail', 'logLength', 'lastLogIndex'],
-  ApplyEntry: ['lastApplied'],
-  ServeRead: ['readIndex'],
 }
 
 const takeInternal = (
