@@ -171,8 +171,9 @@ func (n *Node) resetElectionTimer() {
 }
 
 func (n *Node) onElectionTimeout() {
-	// A server may still be needed as leader until its removal is committed.
-	committed, _ := n.log.membersAt(n.commit)
+	// A server may still be needed as leader until its removal is committed. A restart resets
+	// the commit index, but every configuration except the latest is known to be committed.
+	committed, _ := n.log.membersAt(max(n.commit, n.membersIndex-1))
 	if !n.members.isVoter(n.ID) && !committed.isVoter(n.ID) {
 		n.resetElectionTimer()
 		return
