@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,9 +14,12 @@ import (
 
 type object = map[string]any
 
+// fixedOptions lists the options that the library always uses.
+var fixedOptions = []string{"LeaderNoOp", "ConfigurationAppliedLate"}
+
 func name(id uint64) string { return fmt.Sprint("s", id) }
 
-// adapterRequest is a request from `raft-conformance replay --adapter`. See
+// adapterRequest is a request from `raft-conformance fuzz`. See
 // docs/reference/adapter-protocol.md.
 type adapterRequest struct {
 	Init *struct {
@@ -26,10 +30,22 @@ type adapterRequest struct {
 	Event *struct {
 		Server, Action string
 		Args           struct{ V string }
-		// Note identifies the message to deliver by its index in adapter.sent, so the message's
-		// other fields are not decoded.
-		Message *struct{ Note int }
+		Message        *delivery
 	}
+}
+
+// delivery contains the fields of a message that the adapter needs.
+type delivery struct {
+	// Note identifies the message by its index in adapter.sent.
+	Note        int
+	Term        uint64
+	VoteGranted *bool
+}
+
+// ballot identifies a voter's response in the current election or pre-vote of a server.
+type ballot struct {
+	from, to    uint64
+	messageType string
 }
 
 // adapter runs a cluster one requested event at a time. It builds each response from the lines that
@@ -47,6 +63,9 @@ type adapter struct {
 	// Heartbeat responses, keyed by leader. They only prompt the leader to send entries, so the
 	// adapter holds them back until that leader's next AppendEntries event.
 	withheld map[string][]Message
+	// The denials since each server's last election timeout. The library counts only a voter's first
+	// response, so the adapter reports a later grant as lost.
+	denied map[ballot]bool
 }
 
 // serveAdapter reads adapter requests from in until end of file, and writes one response per
@@ -79,7 +98,7 @@ func (a *adapter) handle(req adapterRequest) object {
 		if a.voters == nil {
 			a.voters = a.names
 		}
-		a.options = slices.DeleteFunc(init.Options, func(option string) bool { return option == "LeaderNoOp" })
+		a.options = slices.DeleteFunc(init.Options, func(option string) bool { return slices.Contains(fixedOptions, option) })
 		for k, server := range a.names {
 			if server != name(uint64(k+1)) {
 				return refused("the servers must be named s1, s2, and so on, in order")
@@ -97,10 +116,11 @@ func (a *adapter) handle(req adapterRequest) object {
 	}
 	s := a.servers[req.Event.Server]
 	if req.Event.Message != nil {
-		return a.receive(s, a.sent[req.Event.Message.Note])
+		return a.receive(s, *req.Event.Message)
 	}
 	switch req.Event.Action {
 	case "Timeout", "BecomePreCandidate":
+		maps.DeleteFunc(a.denied, func(b ballot, _ bool) bool { return b.to == s.id })
 		s.Act(func() { _ = s.Campaign() })
 	case "ClientRequest":
 		s.Act(func() { _ = s.Propose([]byte(req.Event.Args.V)) })
@@ -123,13 +143,13 @@ func (a *adapter) handle(req adapterRequest) object {
 func (a *adapter) start() object {
 	check(os.RemoveAll(a.dir))
 	a.servers, a.sent, a.withheld = map[string]*server{}, nil, map[string][]Message{}
-	a.read, a.states = map[uint64]int{}, map[uint64]object{}
+	a.read, a.states, a.denied = map[uint64]int{}, map[uint64]object{}, map[ballot]bool{}
 	for _, s := range startAll(a.library, len(a.names), len(a.voters), a.options, nil) {
 		a.servers[name(s.id)], a.states[s.id] = s, object{}
 	}
 	return object{
 		"ready": true, "implementation": object{"name": "etcd raft", "version": a.library.Version},
-		"options": append([]string{"LeaderNoOp", "ConfigurationAppliedLate"}, a.options...),
+		"options": slices.Concat(fixedOptions, a.options),
 		"does": []string{
 			"UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry",
 			"RequestVote", "RequestPreVote", "AppendEntries", "LeaderContactLapsed",
@@ -137,7 +157,15 @@ func (a *adapter) start() object {
 	}
 }
 
-func (a *adapter) receive(s *server, msg Message) object {
+func (a *adapter) receive(s *server, d delivery) object {
+	msg := a.sent[d.Note]
+	if b := (ballot{msg.From, msg.To, msg.Type}); d.VoteGranted != nil {
+		if !*d.VoteGranted && d.Term == s.Status().Term {
+			a.denied[b] = true
+		} else if *d.VoteGranted && a.denied[b] {
+			return object{"lost": "the library counts only a voter's first response"}
+		}
+	}
 	if msg.Type == "MsgHeartbeatResp" {
 		a.withheld[name(s.id)] = append(a.withheld[name(s.id)], msg)
 		return object{"lost": "a heartbeat response does not change the leader's state"}

@@ -21,7 +21,7 @@ func Main(library Library) {
 	steps := flag.Int("steps", 2000, "total number of steps to run")
 	seed := flag.Uint64("seed", 1, "random seed for the schedule")
 	optionList := flag.String("options", "", "comma-separated options to enable (see docs/reference/options.md)")
-	adapter := flag.Bool("adapter", false, "run as an adapter for raft-conformance replay --adapter")
+	adapter := flag.Bool("adapter", false, "run as an adapter for raft-conformance fuzz")
 	traceLog := flag.String("trace-log", "", "directory for the library's own trace events; requires the with_tla build tag")
 	flag.Parse()
 	if *adapter {

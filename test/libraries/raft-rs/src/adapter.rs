@@ -16,6 +16,9 @@ pub struct AdaptedServer {
     /// The heartbeat responses that this leader has received but not yet handled. Their only effect
     /// is to make it send entries, so they wait until the driver next requests AppendEntries.
     withheld: Vec<Message>,
+    /// The senders and types of the denials since the last election timeout. The library counts only
+    /// a voter's first response, so the adapter reports a later grant as lost.
+    denials: Vec<(u64, MessageType)>,
 }
 
 impl AdaptedServer {
@@ -51,7 +54,7 @@ impl adapter_loop::Server for AdaptedServer {
             let server = Server::new(*id, voters, &[], options.contains(&"PreVote"), false);
             let mut trace = BufReader::new(File::open(file).expect("trace file should exist"));
             trace.skip_until(b'\n').expect("trace should have a header");
-            AdaptedServer { server, trace, state: json!({}), withheld: vec![] }
+            AdaptedServer { server, trace, state: json!({}), withheld: vec![], denials: vec![] }
         };
         ids.iter().map(start_server).collect()
     }
@@ -59,7 +62,10 @@ impl adapter_loop::Server for AdaptedServer {
     fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Message>, String> {
         let server = &mut self.server;
         let sent = match action {
-            "Timeout" | "BecomePreCandidate" => server.act(|node| node.campaign()),
+            "Timeout" | "BecomePreCandidate" => {
+                self.denials.clear();
+                server.act(|node| node.campaign())
+            }
             "ClientRequest" => server.act(|node| node.propose(vec![], text(&args["v"]).into())),
             "AppendEntries" => {
                 let mut sent = server.act(|node| node.tick());
@@ -81,11 +87,20 @@ impl adapter_loop::Server for AdaptedServer {
             self.withheld.push(message);
             return None;
         }
+        if let kind @ (MessageType::MsgRequestVoteResponse | MessageType::MsgRequestPreVoteResponse) = message.get_msg_type() {
+            if message.reject && message.term == self.server.node.raft.term {
+                self.denials.push((message.from, kind));
+            } else if !message.reject && self.denials.contains(&(message.from, kind)) {
+                return None;
+            }
+        }
         let sent = self.server.receive(message);
         self.read_step(sent)
     }
 
     fn state(&mut self) -> Value {
+        // The recorder writes no line for a step that only applies entries, so its value can lag.
+        self.state["lastApplied"] = self.server.node.raft.raft_log.applied().into();
         self.state.clone()
     }
 }
