@@ -33,6 +33,7 @@ const EMBEDDED = [
   'integrations/starter',
   'integrations/recorders',
   'integrations/adapters',
+  'traces/vectors/v1',
   'build/grammar',
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',
 ]

@@ -12,6 +12,7 @@ const TASKS = {
     proof: ['test/proof/main', 'Check the proof that the specification is safe (installs Lean)'],
     mutants: ['test/mutants/runMutants', 'Inject known bugs and check that each one is detected'],
     gallery: ['test/mutants/runGallery', 'Run the whole bug gallery against each faulty core'],
+    fuzz: ['test/long/fuzz/main', 'Measure how many planted bugs and mutants fuzz finds'],
     oracles: ['test/oracles/main', 'Cross-check with TLC (needs Java) and Porcupine (needs Go)'],
     examples: ['test/oracles/tlaplusExamples', 'Run the model checker on tlaplus/Examples'],
     libraries: ['test/libraries/runner/main', 'Check traces of released Raft libraries'],

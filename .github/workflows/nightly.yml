@@ -19,6 +19,8 @@ jobs:
           - npm start -- --up-to all
           - npm run verify -- mutants
           - npm run verify -- gallery
+          - npm run verify -- fuzz planted
+          - npm run verify -- fuzz correct
           - npm run demo -- break --update && git diff --exit-code
           - npm run verify -- oracles models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser

@@ -2,7 +2,7 @@
  * A small Raft implementation (leader election, log replication, and restarts) with an adapter for
  * the protocol in docs/reference/adapter-protocol.md. Test it with:
  *
- *   raft-conformance replay --adapter "node examples/adapters/raft.mjs"
+ *   raft-conformance fuzz --adapter "node examples/adapters/raft.mjs"
  *
  * Unlike raft.py, this example models a system that has one sender thread per peer. Handling an
  * input sends at most a response, and RequestVote and AppendEntries are separate events.
@@ -149,7 +149,7 @@ const restart = (s) => {
   return follower({ ...s, ...volatile, votedFor })
 }
 
-// The adapter. The rest of this file connects the implementation to `raft-conformance replay`.
+// The adapter. The rest of this file connects the implementation to `raft-conformance fuzz`.
 
 const DOES = ['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex', 'ApplyEntry']
 

@@ -2,7 +2,7 @@
 """A small Raft implementation (leader election, log replication, and restarts) with an adapter for
 the protocol in docs/reference/adapter-protocol.md. Test it with:
 
-    raft-conformance replay --adapter "python3 examples/adapters/raft.py"
+    raft-conformance fuzz --adapter "python3 examples/adapters/raft.py"
 
 Variable names follow Figure 2 of the Raft paper. Set RAFT_BUG to a name from BUGS to inject that
 bug and see how it is reported.
@@ -171,7 +171,7 @@ class Server:
         return {"type": kind, "source": self.name, "dest": dest, "term": term, **fields}
 
 
-# The adapter. The rest of this file connects the implementation to `raft-conformance replay`.
+# The adapter. The rest of this file connects the implementation to `raft-conformance fuzz`.
 
 DOES = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
 

@@ -1,168 +1,176 @@
-/**
- * Drives an implementation through its adapter for one run. The specification determines which
- * inputs may be requested next. Each reply becomes a trace line and is validated in the same way as
- * by `raft-conformance check`.
- */
-import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
-import type { CompiledSpec } from '../tla/Tla.ts'
-import type {
-  AdapterInput,
-  LostResponse,
-  RejectedResponse,
-  StepResponse,
-} from '../trace/Adapter.ts'
-import type { ObservedState } from '../trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import type { ConformanceResult } from '../check/ConformanceResult.ts'
-import { createRunSearch, type RunSearchOptions } from '../check/runs/searchRun.ts'
-import { isWaived, type Verdict, verdictOf } from '../check/Verdict.ts'
-import { findContradiction } from '../safety/Contradictions.ts'
-import { createMonitor } from '../safety/Monitor.ts'
+/** Executes one run: creates a cluster, gives it a schedule's inputs, and then lets it recover. */
+import * as E from 'fp-ts/lib/Either.js'
+import { type ConformanceResult, failsRun } from '../check/ConformanceResult.ts'
+import { type CheckPolicy, findPolicyError, isWaived, verdictOf } from '../check/Verdict.ts'
+import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
-import type { ProposedInput } from '../check/search/Enabled.ts'
-import { createNetwork, type Schedule, type ScheduleView } from './Schedule.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
+import {
+  type InitRequest,
+  initText,
+  inputText,
+  type ReadyResponse,
+  type RejectedResponse,
+} from '../trace/Adapter.ts'
+import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import {
+  type CheckedSteps,
+  createCheckedSteps,
+  type StepEnding,
+  type StepFailure,
+} from './CheckedSteps.ts'
+import type { AdapterClient, AdapterFailure, AdapterResult } from './Client.ts'
+import { recover, type Recovery } from './Recovery.ts'
+import type { Inputs, Schedule } from './Schedule.ts'
+import { headerOf, lineOf } from './Transcript.ts'
 
-/** The reason why a run stopped before the end of its schedule. */
+/** The bug that ended a run. */
 export type RunFailure =
-  /** The safety monitor or the search has a finding. The run's report has the details. */
-  | { readonly kind: 'checked' }
-  /** The fields of a response contradict each other. */
-  | { readonly kind: 'invalid'; readonly why: string }
-  /** The implementation rejected an input that the specification enables. */
-  | { readonly kind: 'rejected'; readonly input: AdapterInput; readonly why: string }
-  /** The implementation did not take an enabled action that it declared as automatic. */
-  | { readonly kind: 'omitted'; readonly server: ServerId; readonly action: ActionName }
+  | StepFailure
+  | Extract<Recovery, { readonly kind: 'stuck' }>
+  | { readonly kind: 'crash' | 'hang'; readonly message: string; readonly stderr: string }
 
-/** The file name in the locations of an adapter's trace. */
-export const ADAPTER_TRACE = 'trace'
+/** Everything that the runs of one implementation share. */
+export interface Harness {
+  readonly client: AdapterClient
+  readonly specFor: (header: TraceHeader) => CompiledSpec
+  readonly policy: CheckPolicy
+}
 
-export interface RunReport {
-  /** The number of inputs that the implementation accepted. */
-  readonly driven: number
+export interface RunPlan {
+  readonly cluster: InitRequest
+  readonly schedule: Schedule
   /**
-   * The number of rejected inputs that are not failures, because the specification might not enable
-   * them in the server's actual state.
+   * `recovery` heals the network after the schedule, and expects the cluster to commit a command.
+   * `one server` means that the schedule makes up the messages of all other servers.
    */
-  readonly refused: number
-  /** The number of messages that the implementation ignored. */
-  readonly lost: number
-  /** The number of scheduled inputs that were skipped because they were not enabled. */
-  readonly leftOut: number
-  /** The verdict of the trace, which does not reflect a `rejected` or `omitted` failure. */
-  readonly verdict: Verdict
-  readonly safety: SafetyResult
-  readonly conformance: ConformanceResult
+  readonly mode: 'schedule' | 'recovery' | 'one server'
 }
 
-export interface AdapterRun {
-  /** Returns the next input to request, or undefined if the schedule is finished. */
-  readonly next: () => AdapterInput | undefined
-  /** Checks the reply to an input. Returns the reason to stop, or undefined to continue. */
-  readonly checkReply: (
-    input: AdapterInput,
-    reply: StepResponse | RejectedResponse | LostResponse,
-  ) => RunFailure | undefined
-  /** Finishes the check. Call it once, after the last input. */
-  readonly finish: () => RunReport
-  /** Returns the trace of the run so far, without its header. */
-  readonly lines: () => readonly TraceLine[]
+export interface RunResult {
+  readonly header: TraceHeader
+  /** The trace. If an input crashed the process or was rejected, it is the last line and has no state. */
+  readonly lines: readonly TraceLine[]
+  /** The number of lines that the schedule caused. Any further lines are from the recovery. */
+  readonly scheduled: number
+  /** The number of planned inputs that the schedule skipped. Undefined if it did not finish. */
+  readonly skipped?: number | undefined
+  /** True if every member committed a command after the network had healed. */
+  readonly hasRecovered: boolean
+  readonly failure?: RunFailure | undefined
+  /** Absent if the run was not checked, for example because the process crashed in `init`. */
+  readonly results?: { readonly safety: SafetyResult; readonly conformance?: ConformanceResult }
 }
 
-/** Converts an input to the corresponding fields of a trace line. */
-const lineOf = ({ received, ...rest }: AdapterInput): ProposedInput => ({
-  ...rest,
-  ...(received && { message: received.message }),
-})
+/** Returns the bug that a crash or a hang shows. A protocol error stays a `Left`. */
+export const asRunFailure = (failure: AdapterFailure): E.Either<AdapterFailure, RunFailure> => {
+  const { kind, message, stderr } = failure
+  return kind === 'protocol' ? E.left(failure) : E.right({ kind, message, stderr })
+}
+
+const protocolError = (message: string, request: string) =>
+  E.left<AdapterFailure>({ kind: 'protocol', message, request, stderr: '' })
+
+type Outcome<A> = { readonly value: A } | { readonly failure: RunFailure | undefined }
+
+const endRun = (ending: StepEnding, request: string): E.Either<AdapterFailure, Outcome<never>> =>
+  ending.kind === 'invalid'
+    ? protocolError(ending.why, request)
+    : E.right({ failure: ending.kind === 'stopped' ? undefined : ending })
+
+/** Sends inputs until they end with a value, or until a response ends the run. */
+const drive = async <A>(
+  client: AdapterClient,
+  steps: CheckedSteps,
+  inputs: Inputs<A>,
+): AdapterResult<Outcome<A>> => {
+  for (;;) {
+    const next = inputs.next()
+    if (next.done === true) return E.right({ value: next.value })
+    const response = await client.send(next.value)
+    if (E.isLeft(response)) {
+      steps.lines.push(lineOf(next.value))
+      return E.map((failure: RunFailure) => ({ failure }))(asRunFailure(response.left))
+    }
+    const ending = steps.check(next.value, response.right)
+    if (ending !== undefined) return endRun(ending, inputText(next.value))
+  }
+}
+
+const headerFor = (plan: RunPlan, ready: ReadyResponse, policy: CheckPolicy): TraceHeader => {
+  const { accept = [], waive = [] } = policy
+  const header = headerOf(plan.cluster, ready)
+  return {
+    ...header,
+    accept: [...new Set([...(header.accept ?? []), ...accept])],
+    ...(waive.length > 0 && { waive }),
+    ...(plan.mode === 'one server' && { complete: [], order: 'per-server', inFlight: 'unknown' }),
+  }
+}
+
+const runCluster = async (
+  { client, specFor, policy }: Harness,
+  plan: RunPlan,
+  ready: ReadyResponse,
+): AdapterResult<RunResult> => {
+  const header = headerFor(plan, ready, policy)
+  const conflict = findOptionConflict(header.options ?? []) ?? findPolicyError(header)
+  if (conflict !== undefined) return protocolError(conflict, initText(plan.cluster))
+  const steps = createCheckedSteps(specFor(header), header, ready, policy.strict === true)
+  const first = await drive(client, steps, plan.schedule(steps.view))
+  if (E.isLeft(first)) return first
+  const scheduled = steps.lines.length
+  const skipped = 'value' in first.right ? first.right.value : undefined
+  const second =
+    plan.mode === 'recovery' && skipped !== undefined
+      ? await drive(client, steps, recover(steps.view))
+      : E.right({ failure: 'failure' in first.right ? first.right.failure : undefined })
+  if (E.isLeft(second)) return second
+  const end = 'value' in second.right ? second.right.value : second.right.failure
+  const results = steps.finish()
+  // The monitor finds some violations only at the end of the trace.
+  const isUnsafe = verdictOf(results.safety, undefined, header) === 'failed'
+  const failure = end?.kind === 'recovered' || end?.kind === 'unknown' ? undefined : end
+  return E.right({
+    header: failure?.kind === 'stuck' ? { ...header, note: { scheduled } } : header,
+    ...{ lines: steps.lines, scheduled, skipped, results },
+    hasRecovered: end?.kind === 'recovered',
+    failure: isUnsafe ? { kind: 'checked' } : failure,
+  })
+}
+
+/** Returns the result of a run that was not checked. */
+export const uncheckedRun = (
+  header: TraceHeader,
+  lines: readonly TraceLine[],
+  failure?: RunFailure,
+): RunResult => ({ header, lines, scheduled: lines.length, hasRecovered: false, failure })
 
 /**
- * Creates a run that takes its inputs from `schedule` and checks the replies against the
- * specification.
- *
- * @param does The actions that the implementation takes automatically.
+ * Executes one run. Returns the adapter's reason if it refuses the cluster, and a `Left` if it breaks
+ * the protocol.
  */
-export const createRun = (
-  spec: CompiledSpec,
-  header: TraceHeader,
-  does: readonly ActionName[],
-  schedule: Schedule,
-  options: RunSearchOptions = {},
-): AdapterRun => {
-  const search = createRunSearch(spec, header, options)
-  const { checker, tally } = search
-  const monitor = createMonitor(header, 'real-time', () => ({ file: ADAPTER_TRACE, line: 1 }))
-  const network = createNetwork()
-  /** The state that each server reported most recently. */
-  const reportedStates = new Map<ServerId, ObservedState>()
-  const lines: TraceLine[] = []
-  const count = { refused: 0, lost: 0 }
-  const view: ScheduleView = {
-    servers: header.servers,
-    does: new Set(does),
-    network,
-    isEnabled: (input) => enabled(input) !== 'never',
-  }
-  const enabled = (input: AdapterInput) =>
-    checker.enables(lineOf(input), {
-      reportedState: reportedStates.get(input.server) ?? {},
-      automaticActions: view.does,
-    })
-  const onRejected = (input: AdapterInput, why: string): RunFailure | undefined => {
-    if (enabled(input) === 'always') return { kind: 'rejected', input, why }
-    count.refused++
-    return undefined
-  }
-  /**
-   * Handles an input that the implementation ignored. An ignored message counts as lost, which is
-   * not a failure. Any other ignored input counts as rejected.
-   */
-  const onIgnored = (input: AdapterInput, why: string): RunFailure | undefined => {
-    if (input.received === undefined) return onRejected(input, why)
-    count.lost++
-    return undefined
-  }
-  const step = (input: AdapterInput, { state, sent }: StepResponse): RunFailure | undefined => {
-    const { server } = input
-    const envelopes = sent.map(({ message, ...note }) => ({
-      message: { source: server, ...message },
-      ...note,
-    }))
-    const line = { ...lineOf(input), state, sent: envelopes.map(({ message }) => message) }
-    const why = findContradiction(line)
-    if (why !== undefined) return { kind: 'invalid', why }
-    // Trace line numbers start at 2, after the header.
-    const number = lines.push(line) + 1
-    monitor.add(line, { file: ADAPTER_TRACE, line: number })
-    search.add({ line, number })
-    const violates = monitor.violations().some((each) => !isWaived(each, header))
-    if (violates || tally.firstFailure() !== undefined || tally.hasStopped())
-      return { kind: 'checked' }
-    reportedStates.set(server, state)
-    network.send(envelopes)
-    const [action] = checker.pendingActions(server, {
-      reportedState: state,
-      automaticActions: view.does,
-    })
-    return action && { kind: 'omitted', server, action }
-  }
-  return {
-    next: () => schedule.next(view),
-    checkReply: (input, reply) => {
-      if ('lost' in reply) return onIgnored(input, reply.lost)
-      return 'refused' in reply ? onRejected(input, reply.refused) : step(input, reply)
-    },
-    finish: () => {
-      const [safety, conformance] = [monitor.finish(), tally.result()]
-      const verdict = verdictOf(safety, conformance, { ...header, ...options })
-      return {
-        driven: lines.length,
-        ...count,
-        leftOut: schedule.leftOut(),
-        verdict,
-        safety,
-        conformance,
-      }
-    },
-    lines: () => lines,
-  }
+export const executeRun = async (
+  harness: Harness,
+  plan: RunPlan,
+): AdapterResult<RunResult | RejectedResponse> => {
+  const ready = await harness.client.begin(plan.cluster)
+  if (E.isLeft(ready))
+    return E.map((failure: RunFailure) => uncheckedRun(headerOf(plan.cluster), [], failure))(
+      asRunFailure(ready.left),
+    )
+  return 'refused' in ready.right ? E.right(ready.right) : runCluster(harness, plan, ready.right)
+}
+
+/**
+ * Returns a short name for a run's failure, such as the violated rule, or undefined if the run passed.
+ * Two runs with the same name are assumed to show the same bug.
+ */
+export const failureName = ({ failure, results, header }: RunResult, strict = false) => {
+  if (failure?.kind === 'checked')
+    return (
+      results?.safety.violations.find((each) => !isWaived(each, header))?.rule ??
+      results?.conformance?.deviations.find((each) => failsRun(each, strict))?.name
+    )
+  return failure && 'action' in failure ? `${failure.kind}-${failure.action}` : failure?.kind
 }

@@ -1,102 +1,121 @@
 /**
- * A schedule that replays the inputs of a recorded trace. One step of the implementation may cover
- * several actions of the trace, so actions that the implementation takes automatically are not
- * requested. Inputs that the specification does not enable in the current state are skipped and
- * counted.
+ * A schedule that replays the inputs of a trace. One step of the implementation may cover several actions
+ * of the trace, so actions that the implementation takes automatically are not requested. Inputs that are
+ * not enabled when their turn comes are skipped, which lets shrinking remove any line.
  */
-import type { ActionName } from '../raft/Actions.ts'
+import { receivedBy } from '../check/search/Received.ts'
+import { type ActionName, actions } from '../raft/Actions.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
-import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
-import { receivedBy } from '../check/search/Received.ts'
 import {
-  isRequestable,
+  namesOf,
+  type ObservedArguments,
+  sendsTo,
+  type TraceHeader,
+  type TraceLine,
+} from '../trace/RaftTrace.ts'
+import { messageFields, type ValueKind } from '../trace/Variables.ts'
+import type { RunPlan } from './AdapterRun.ts'
+import {
   isHeartbeat,
-  inputToReceive,
+  isRequestable,
+  mayRequest,
   type Schedule,
   type ScheduleView,
 } from './Schedule.ts'
+import { clusterOf, completesCrash, crashPointOf, replayNoteOf } from './Transcript.ts'
 
-/**
- * The result of translating a trace line: an input to request, 'byItself' if the implementation
- * takes the action automatically, or 'leftOut' if the line cannot be replayed.
- */
-type Translation = AdapterInput | 'byItself' | 'leftOut'
+/** The input for a trace line, or the reason that the line has none. */
+type Translation = AdapterInput | 'automatic' | 'skipped'
 
-const hasSameTypeAndLink = (recorded: ObservedMessage, { message }: AdapterEnvelope): boolean =>
-  'type' in recorded &&
-  'type' in message &&
-  recorded.type === message.type &&
-  recorded.source === message.source &&
-  recorded.dest === message.dest
+/** Returns the message to deliver for a recorded one, or undefined if there is none. */
+type MessageSource = (view: ScheduleView, recorded: ObservedMessage) => AdapterEnvelope | undefined
 
-/**
- * Returns true if the recorded message and the sent message agree on every field that both have.
- */
-const hasSameFields = (recorded: ObservedMessage, { message }: AdapterEnvelope): boolean => {
+const typeOf = (message: ObservedMessage) => ('type' in message ? message.type : undefined)
+
+/** Returns the number of fields that both messages have, but with different values. */
+const distance = (recorded: ObservedMessage, { message }: AdapterEnvelope): number => {
   const sent = new Map<string, unknown>(Object.entries(message))
-  return Object.entries(recorded).every(
-    ([key, value]) => !sent.has(key) || JSON.stringify(value) === JSON.stringify(sent.get(key)),
-  )
+  return Object.entries(recorded).filter(
+    ([key, value]) => sent.has(key) && JSON.stringify(value) !== JSON.stringify(sent.get(key)),
+  ).length
 }
 
 /**
- * Returns the sent message that best matches a recorded one. Prefers an equal message in flight,
- * then an equal message that was already delivered or lost, then the oldest message in flight with
- * the same type, sender, and recipient.
+ * Returns a sent message with the recorded type, sender and recipient. Prefers an equal message in
+ * flight, then an equal message that was already delivered, and then the most similar message in flight.
  */
-const findSentMessage = (
-  { network }: ScheduleView,
-  recorded: ObservedMessage,
-): AdapterEnvelope | undefined => {
-  const inFlight = network.inFlight().filter((envelope) => hasSameTypeAndLink(recorded, envelope))
+const findSentMessage: MessageSource = ({ network }, recorded) => {
+  const isSameKind = ({ message }: AdapterEnvelope): boolean =>
+    typeOf(message) === typeOf(recorded) &&
+    message.source === recorded.source &&
+    message.dest === recorded.dest
+  const isEqual = (each: AdapterEnvelope) => isSameKind(each) && distance(recorded, each) === 0
+  const inFlight = network.inFlight().filter(isSameKind)
   return (
-    inFlight.find((envelope) => hasSameFields(recorded, envelope)) ??
-    network
-      .history()
-      .findLast(
-        (envelope) => hasSameTypeAndLink(recorded, envelope) && hasSameFields(recorded, envelope),
-      ) ??
-    inFlight[0]
+    inFlight.find(isEqual) ??
+    (network.isOrdered ? undefined : network.history().findLast(isEqual)) ??
+    inFlight.toReversed().toSorted((a, b) => distance(recorded, a) - distance(recorded, b))[0]
   )
 }
 
-const receive = (view: ScheduleView, recorded: ObservedMessage): Translation => {
-  const envelope = findSentMessage(view, recorded)
-  const input = envelope && inputToReceive(view, envelope)
-  if (envelope === undefined || input === undefined) return 'leftOut'
-  if (input.action !== 'UpdateTerm') view.network.remove(envelope)
-  return input
+/**
+ * Returns the recorded message itself, for a run in which the other servers take no steps. The message
+ * must have all fields that do not depend on an option.
+ */
+const makeUpMessage: MessageSource = (_view, message) => {
+  if (!('type' in message) || message.dest === undefined) return undefined
+  const kinds = Object.entries<ValueKind<unknown>>(messageFields[message.type])
+  const required = kinds.flatMap(([name, { option }]) => (option === undefined ? [name] : []))
+  const isComplete = ['source', 'term', ...required].every((name) => name in message)
+  return isComplete ? { message: { ...message, dest: message.dest } } : undefined
 }
 
-/**
- * Returns an input that tells the server that a heartbeat is due. Returns 'byItself' (no input is
- * needed) if the server already has a message in flight with the line's request type and recipient.
- */
-const heartbeat = (view: ScheduleView, line: TraceLine, action: ActionName): Translation => {
-  const { server } = line
-  const dest = sendsTo(line) ?? line.sent?.[0]?.dest
-  const type = `${action}Request`
-  const isInFlight = view.network
+/** Returns the input for an action, or undefined if the line lacks an argument other than the command. */
+const withArguments = (
+  { server, args }: TraceLine,
+  action: ActionName,
+): AdapterInput | undefined => {
+  const given: ObservedArguments = { v: 'command', ...args }
+  const names = actions[action].parameters.filter((name) => name !== 'i' && name !== 'm')
+  if (names.some((name) => given[name] === undefined)) return undefined
+  const used = Object.fromEntries(names.map((name) => [name, given[name]]))
+  return { server, action, ...(names.length > 0 && { args: used }) }
+}
+
+const receive = (view: ScheduleView, line: TraceLine, received?: AdapterEnvelope): Translation => {
+  const type = received && typeOf(received.message)
+  if (received === undefined || type === undefined) return 'skipped'
+  const input = (['UpdateTerm', `Handle${type}`] as const)
+    .map((action): AdapterInput => ({ server: line.server, action, received }))
+    .find((each) => mayRequest(view, each))
+  if (input !== undefined && input.action !== 'UpdateTerm') view.network.remove(received)
+  return input ?? 'skipped'
+}
+
+/** Returns true if the line sends one request, and the server has already sent such a request. */
+const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: ActionName): boolean =>
+  network
     .inFlight()
     .some(
       ({ message }) =>
-        'type' in message &&
-        message.type === type &&
-        message.source === server &&
-        (dest === undefined || message.dest === dest),
+        typeOf(message) === `${action}Request` &&
+        message.source === line.server &&
+        message.dest === sendsTo(line),
     )
-  return isInFlight ? 'byItself' : { server, action }
-}
 
-const translateLine = (view: ScheduleView, line: TraceLine): Translation => {
-  const observed = receivedBy(line)
-  if (observed !== undefined) return receive(view, observed)
-  const action = namesOf(line).find((name) => isRequestable(view, name))
-  if (action === undefined) return namesOf(line).length === 0 ? 'leftOut' : 'byItself'
-  if (isHeartbeat(view, action)) return heartbeat(view, line, action)
-  const { server, args } = line
-  return { server, action, ...(args && { args }) }
+const translate = (view: ScheduleView, line: TraceLine, source: MessageSource): Translation => {
+  const message = receivedBy(line)
+  if (message !== undefined) return receive(view, line, source(view, message))
+  const names = namesOf(line)
+  const action = names.find((name) => isRequestable(view, name))
+  if (action === undefined)
+    return names.some((name) => view.does.has(name)) ? 'automatic' : 'skipped'
+  if (isHeartbeat(view, action) && isAlreadySent(view, line, action)) return 'automatic'
+  const input = isHeartbeat(view, action)
+    ? { server: line.server, action }
+    : withArguments(line, action)
+  return input !== undefined && view.isEnabled(input) ? input : 'skipped'
 }
 
 /** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
@@ -107,24 +126,30 @@ const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): b
   JSON.stringify(before.message) === JSON.stringify(line.message)
 
 /** Returns a schedule that replays the inputs in `lines`, in order. */
-export const recordedSchedule = (lines: readonly TraceLine[]): Schedule => {
-  let at = 0
-  let leftOut = 0
+export const recordedSchedule = (lines: readonly TraceLine[], source = findSentMessage): Schedule =>
+  function* (view) {
+    let skipped = 0
+    for (const [k, line] of lines.entries()) {
+      if (completesCrash(line)) continue
+      // If UpdateTerm is automatic, the previous input has already delivered this message.
+      if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
+      const input = translate(view, line, source)
+      const crash = view.canCrash ? crashPointOf(line) : undefined
+      if (input === 'skipped') skipped++
+      else if (input !== 'automatic') yield crash === undefined ? input : { ...input, crash }
+    }
+    return skipped
+  }
+
+/** Returns the plan that replays a trace, followed by a recovery unless its messages were made up. */
+export const replayPlan = (header: TraceHeader, lines: readonly TraceLine[]): RunPlan => {
+  const isMadeUp = header.inFlight === 'unknown'
   return {
-    next: (view) => {
-      while (at < lines.length) {
-        const line = lines[at] as TraceLine
-        const before = lines[at - 1]
-        at++
-        // If UpdateTerm is automatic, the previous input has already delivered this message.
-        if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, before)) continue
-        const choice = translateLine(view, line)
-        if (choice === 'byItself') continue
-        if (choice !== 'leftOut' && view.isEnabled(choice)) return choice
-        leftOut++
-      }
-      return undefined
-    },
-    leftOut: () => leftOut,
+    cluster: clusterOf(header),
+    schedule: recordedSchedule(
+      lines.slice(0, replayNoteOf(header).scheduled),
+      isMadeUp ? makeUpMessage : findSentMessage,
+    ),
+    mode: isMadeUp ? 'one server' : 'recovery',
   }
 }

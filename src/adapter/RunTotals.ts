@@ -1,77 +1,118 @@
-/** Aggregates the reports of several adapter runs. */
-import type { CoverageReport } from '../check/observed/Coverage.ts'
+/** Adds up the runs of an implementation, to report how much they covered. */
 import type { DeviationGroup } from '../check/ConformanceResult.ts'
-import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
-import type { SafetyViolation } from '../safety/SafetyResult.ts'
-import type { RunReport } from './AdapterRun.ts'
+import type { ServerId } from '../raft/Server.ts'
+import type { SafetyRule } from '../safety/Rules.ts'
+import type { ObservedState } from '../trace/Observed.ts'
+import type { TraceLine } from '../trace/RaftTrace.ts'
+import type { RunResult } from './AdapterRun.ts'
+import { termAt } from './search/Situations.ts'
+import { crashPointOf } from './Transcript.ts'
 
-export interface RunTotals extends Omit<RunReport, 'verdict' | 'safety' | 'conformance'> {
-  readonly runs: number
-  /** The number of runs in which the implementation accepted no input. */
-  readonly idle: number
-  readonly coverage: CoverageReport
-  readonly deviations: readonly DeviationGroup[]
-  /** The first violation of each rule. */
-  readonly violations: readonly SafetyViolation[]
-  /** The safety rules that no run checked fully. */
-  readonly uncheckedRules: readonly SafetyRule[]
+type Milestone = (before: ObservedState, line: TraceLine, after: ObservedState) => boolean
+
+const snapshotIndex = ({ snapshot }: ObservedState): number => snapshot?.lastIncludedIndex ?? 0
+
+const commits: Milestone = ({ commitIndex = 0 }, _line, after) =>
+  after.role === 'Leader' && (after.commitIndex ?? 0) > commitIndex
+
+/** Steps that only a deep run contains, and that the names of the actions do not reveal. */
+const MILESTONES = {
+  'leader elected': (before, _line, after) => before.role !== 'Leader' && after.role === 'Leader',
+  'leader deposed': (before, { message }, after) =>
+    before.role === 'Leader' && after.role === 'Follower' && message !== undefined,
+  'entry committed': commits,
+  'entry from an earlier term committed': (before, line, after) =>
+    commits(before, line, after) &&
+    (termAt(after, (before.commitIndex ?? 0) + 1) ?? Infinity) < (after.currentTerm ?? 0),
+  'conflicting entry replaced': (before, { message }, after) =>
+    (message?.entries ?? []).some(({ term }, k) => {
+      const index = (message?.prevLogIndex ?? 0) + 1 + k
+      return termAt(after, index) === term && (termAt(before, index) ?? term) !== term
+    }),
+  'snapshot installed': (before, { message }, after) =>
+    message?.lastIncludedIndex !== undefined && snapshotIndex(after) > snapshotIndex(before),
+  'crash in the middle of a step': (_before, line) =>
+    crashPointOf(line) !== undefined && line.state !== undefined,
+} as const satisfies Readonly<Record<string, Milestone>>
+
+type Counts = Record<string, number>
+
+export interface RunTotals {
+  runs: number
+  events: number
+  /** The number of runs that ended with a command committed on every member. */
+  recovered: number
+  /** The number of runs in which the conformance search stopped early, and the first one's reason. */
+  stopped: number
+  stopReason?: string
+  /** The number of runs that showed enough for the safety monitor to reach a result. */
+  monitored: number
+  /** The number of runs by cluster size, and by option. */
+  readonly sizes: Counts
+  readonly options: Counts
+  /** The number of steps by action, by compared field, and by milestone. Zero means never. */
+  readonly actions: Counts
+  readonly fields: Counts
+  readonly milestones: Counts
+  /** The number of times that each safety rule held, and the number of runs that violated a waived rule. */
+  readonly rules: Partial<Record<SafetyRule, number>>
+  readonly waived: Counts
+  /** The benign and accepted deviations, with their total numbers of lines. */
+  readonly deviations: Record<string, DeviationGroup>
 }
 
-type Counts = Readonly<Record<string, number>>
+export const emptyTotals = (): RunTotals => ({
+  ...{ runs: 0, events: 0, recovered: 0, stopped: 0, monitored: 0, sizes: {}, options: {} },
+  ...{ actions: {}, fields: {}, rules: {}, waived: {}, deviations: {} },
+  milestones: Object.fromEntries(Object.keys(MILESTONES).map((name) => [name, 0])),
+})
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
-
-const sumCounts = (all: readonly Counts[]): Counts => {
-  const total: Record<string, number> = {}
-  for (const counts of all)
-    for (const [name, n] of Object.entries(counts)) total[name] = (total[name] ?? 0) + n
-  return total
+const add = (counts: Partial<Counts>, name: string, n = 1): void => {
+  counts[name] = (counts[name] ?? 0) + n
 }
 
-/** Returns the names that appear in one of `lists` and have no count in any run. */
-const neverCounted = (lists: readonly (readonly string[])[], counts: Counts): readonly string[] =>
-  [...new Set(lists.flat())].filter((name) => counts[name] === undefined)
-
-const sumDeviations = (all: readonly DeviationGroup[]): readonly DeviationGroup[] => {
-  const groups = new Map<string, DeviationGroup>()
-  for (const group of all) {
-    const known = groups.get(group.name)
-    groups.set(group.name, known ? { ...known, lines: known.lines + group.lines } : group)
+const addMilestones = ({ milestones }: RunTotals, lines: readonly TraceLine[]): void => {
+  const states = new Map<ServerId, ObservedState>()
+  const tests = Object.entries<Milestone>(MILESTONES)
+  for (const line of lines) {
+    const { server, state = {} } = line
+    for (const [name, isReached] of tests)
+      if (isReached(states.get(server) ?? {}, line, state)) add(milestones, name)
+    states.set(server, state)
   }
-  return [...groups.values()]
 }
 
-/** Returns the sums of the counts, coverage, and findings in `reports`. */
-export const sumReports = (reports: readonly RunReport[]): RunTotals => {
-  const coverages = reports.map(({ conformance }) => conformance.coverage)
-  const fields = sumCounts(coverages.map((coverage) => coverage.fields))
-  const actions = sumCounts(coverages.map((coverage) => coverage.actions))
-  const violations = reports.flatMap(({ safety }) => safety.violations)
-  return {
-    runs: reports.length,
-    idle: reports.filter(({ driven }) => driven === 0).length,
-    driven: sum(reports.map(({ driven }) => driven)),
-    refused: sum(reports.map(({ refused }) => refused)),
-    lost: sum(reports.map(({ lost }) => lost)),
-    leftOut: sum(reports.map(({ leftOut }) => leftOut)),
-    coverage: {
-      fields,
-      actions,
-      fieldsNeverObserved: neverCounted(
-        coverages.map(({ fieldsNeverObserved }) => fieldsNeverObserved),
-        fields,
-      ),
-      actionsNeverTaken: neverCounted(
-        coverages.map(({ actionsNeverTaken }) => actionsNeverTaken),
-        actions,
-      ),
-    },
-    deviations: sumDeviations(reports.flatMap(({ conformance }) => conformance.deviations)),
-    violations: SAFETY_RULE_NAMES.flatMap(
-      (name) => violations.find(({ rule }) => rule === name) ?? [],
-    ),
-    uncheckedRules: SAFETY_RULE_NAMES.filter((rule) =>
-      reports.every(({ safety }) => !['checked', 'violated'].includes(safety.rules[rule].status)),
-    ),
+/** Adds a run to the totals. */
+export const addRun = (
+  totals: RunTotals,
+  { header, lines, hasRecovered, results }: RunResult,
+): void => {
+  totals.runs++
+  totals.events += lines.length
+  if (hasRecovered) totals.recovered++
+  add(totals.sizes, String(header.servers.length))
+  for (const option of header.options ?? []) add(totals.options, option)
+  addMilestones(totals, lines)
+  if (results?.conformance === undefined) return
+  const { safety, conformance } = results
+  const { coverage, stop, deviations } = conformance
+  if (safety.safety !== 'inconclusive') totals.monitored++
+  if (stop !== undefined) {
+    totals.stopped++
+    totals.stopReason ??= stop.reason
+  }
+  for (const name of coverage.actionsNeverTaken) add(totals.actions, name, 0)
+  for (const [name, n] of Object.entries(coverage.actions)) add(totals.actions, name, n)
+  for (const [name, n] of Object.entries(coverage.fields)) add(totals.fields, name, n)
+  for (const [rule, { held }] of Object.entries(safety.rules)) add(totals.rules, rule, held)
+  for (const { rule } of safety.violations)
+    if (header.waive?.includes(rule) === true) add(totals.waived, rule)
+  for (const group of deviations) {
+    const known = totals.deviations[group.name]
+    totals.deviations[group.name] = known ? { ...known, lines: known.lines + group.lines } : group
   }
 }
+
+/** Returns true if the specification compared any variable in a run's responses. */
+export const showsState = ({ results }: RunResult): boolean =>
+  Object.keys(results?.conformance?.coverage.fields ?? {}).some((name) => name.startsWith('state.'))

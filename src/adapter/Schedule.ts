@@ -1,79 +1,155 @@
-/** Schedules choose the inputs of an adapter run. This module defines their view of the run. */
+/** A schedule chooses the inputs of a run. This module defines its view of the run. */
+import type { ElectionView } from '../check/state/ElectionView.ts'
+import { isPossible } from '../mapping/Correspondence.ts'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
-import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
+import type { Options, ServerId } from '../raft/Server.ts'
+import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
+import type { ObservedState } from '../trace/Observed.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
 export interface AdapterNetwork {
+  /** True if the messages from one server to another must not be reordered or duplicated. */
+  readonly isOrdered: boolean
   readonly send: (messages: readonly AdapterEnvelope[]) => void
   readonly inFlight: () => readonly AdapterEnvelope[]
   /** Returns every message in the order sent, including delivered and lost ones. */
   readonly history: () => readonly AdapterEnvelope[]
-  /** Removes a message that was delivered or lost. Does nothing if the message is not in flight. */
+  /**
+   * Removes a message that was delivered or lost, if it is in flight. An ordered network also loses the
+   * earlier messages on the same link.
+   */
   readonly remove: (envelope: AdapterEnvelope) => void
 }
 
-export const createNetwork = (): AdapterNetwork => {
+export const isOnSameLink = ({ message: a }: AdapterEnvelope, { message: b }: AdapterEnvelope) =>
+  a.source === b.source && a.dest === b.dest
+
+export const createNetwork = (isOrdered = false): AdapterNetwork => {
   const sent: AdapterEnvelope[] = []
-  const inFlight: AdapterEnvelope[] = []
+  let inFlight: readonly AdapterEnvelope[] = []
   return {
+    isOrdered,
     send: (messages) => {
-      sent.push(...messages)
-      inFlight.push(...messages)
+      for (const envelope of messages) sent.push(envelope)
+      inFlight = inFlight.concat(messages)
     },
     inFlight: () => inFlight,
     history: () => sent,
     remove: (envelope) => {
       const at = inFlight.indexOf(envelope)
-      if (at >= 0) inFlight.splice(at, 1)
+      inFlight = inFlight.filter(
+        (each, k) => k > at || (k < at && !(isOrdered && isOnSameLink(each, envelope))),
+      )
     },
   }
 }
 
 export interface ScheduleView {
   readonly servers: readonly ServerId[]
+  /** The options that the implementation uses. */
+  readonly options: Options
   /** The actions that the implementation takes automatically, without being asked. */
   readonly does: ReadonlySet<ActionName>
+  /** True if the adapter can crash a server in the middle of a step. */
+  readonly canCrash: boolean
   readonly network: AdapterNetwork
-  /** Returns false if the specification is known not to enable the input in the current state. */
+  /** Returns the response to a server's last step, or undefined if it has taken none. */
+  readonly latest: (server: ServerId) => StepResponse | undefined
+  /** Returns a server's role, term, last entry and configuration, whether or not it reports them. */
+  readonly statusOf: (server: ServerId) => ElectionView
+  /** Returns false if the input must not be given to the server in its current state. */
   readonly isEnabled: (input: AdapterInput) => boolean
+  /** Returns true if the run has left the specification, in a way that is benign or accepted. */
+  readonly hasDeviated: () => boolean
 }
 
-/** Chooses the inputs of a run, one at a time. */
-export interface Schedule {
-  /** Returns the next input, or undefined if the schedule is finished. */
-  readonly next: (view: ScheduleView) => AdapterInput | undefined
-  /** Returns the number of inputs that were skipped because they were not enabled. */
-  readonly leftOut: () => number
-}
+/** A sequence of inputs that ends with a value. The view reflects each response before the next input. */
+export type Inputs<Result = undefined> = Generator<AdapterInput, Result, undefined>
+
+/** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip. */
+export type Schedule = (view: ScheduleView) => Inputs<number>
+
+/** Returns the state that a server reported last. */
+export const reportedState = (view: ScheduleView, server: ServerId): ObservedState =>
+  view.latest(server)?.state ?? {}
 
 /**
  * Actions that a schedule may request even if the implementation takes them automatically. Such an
  * input names no recipient and stands for the expiry of the heartbeat timer.
  */
-const HEARTBEAT_ACTIONS: ReadonlySet<ActionName> = new Set(['AppendEntries', 'InstallSnapshot'])
+export const HEARTBEAT_ACTIONS: readonly ActionName[] = ['AppendEntries', 'InstallSnapshot']
 
 /** Returns true if requesting the action only tells the server that a heartbeat is due. */
-export const isHeartbeat = ({ does }: ScheduleView, action: ActionName): boolean =>
-  does.has(action) && HEARTBEAT_ACTIONS.has(action)
+export const isHeartbeat = ({ does }: Pick<ScheduleView, 'does'>, action: ActionName): boolean =>
+  does.has(action) && HEARTBEAT_ACTIONS.includes(action)
 
-/** Returns true if a schedule may request the action: it is not automatic, or it is a heartbeat. */
+/** Returns true if the options allow the action, and it is either a heartbeat or not automatic. */
 export const isRequestable = (view: ScheduleView, action: ActionName): boolean =>
-  !view.does.has(action) || isHeartbeat(view, action)
+  isPossible(action, view.options) && (!view.does.has(action) || isHeartbeat(view, action))
+
+/** Returns the action that the election timer triggers. */
+export const electionAction = ({ options }: Pick<ScheduleView, 'options'>): ActionName =>
+  options.PreVote ? 'BecomePreCandidate' : 'Timeout'
+
+/** Returns the timer that an action stands for, if an adapter can report that timer. */
+export const timerOf = (
+  view: Pick<ScheduleView, 'options' | 'does'>,
+  action: ActionName,
+): AdapterTimer | undefined => {
+  if (action === electionAction(view)) return 'election'
+  return isHeartbeat(view, action) ? 'heartbeat' : undefined
+}
+
+/** Returns true if a schedule may request the input now. */
+export const mayRequest = (view: ScheduleView, input: AdapterInput): boolean =>
+  isRequestable(view, input.action) && view.isEnabled(input)
 
 /**
- * Returns the input that receives a message, or undefined if none is enabled. The input is
- * UpdateTerm if the recipient must first adopt the message's term in a separate step.
+ * Yields the inputs that deliver a message: UpdateTerm, if the recipient needs it as a separate step,
+ * and then the message's handler. Returns false if the recipient cannot handle the message.
  */
-export const inputToReceive = (
-  view: ScheduleView,
-  received: AdapterEnvelope,
-): AdapterInput | undefined => {
+export function* deliver(view: ScheduleView, received: AdapterEnvelope): Inputs<boolean> {
   const { message } = received
-  if (!('type' in message)) return undefined
-  const names: readonly ActionName[] = ['UpdateTerm', `Handle${message.type}`]
-  return names
-    .filter((action) => isRequestable(view, action))
-    .map((action): AdapterInput => ({ server: message.dest, action, received }))
-    .find(view.isEnabled)
+  if (!('type' in message)) return false
+  const adoptTerm = { server: message.dest, action: 'UpdateTerm', received } as const
+  if (mayRequest(view, adoptTerm)) yield adoptTerm
+  const handle = { ...adoptTerm, action: `Handle${message.type}` } as const
+  if (!mayRequest(view, handle)) return false
+  yield handle
+  return true
+}
+
+/** Limits the indexes to try, because a reported index is untrusted. */
+const MAX_INDEXES = 1000
+
+const descending = (from: number, to: number): readonly number[] =>
+  Array.from({ length: Math.max(0, Math.min(from - to, MAX_INDEXES)) }, (_, k) => from - k)
+
+/** Returns the inputs for an action that takes no argument, or for every index that a leader could commit. */
+const instancesOf = (view: ScheduleView, server: ServerId, action: ActionName) =>
+  action === 'AdvanceCommitIndex'
+    ? descending(view.statusOf(server).end[1], reportedState(view, server).commitIndex ?? 0).map(
+        (N): AdapterInput => ({ server, action, args: { N } }),
+      )
+    : [{ server, action }]
+
+/** More steps than any server needs in a row, in case its state does not show that it is done. */
+const MAX_OWN_STEPS = 200
+
+/** Has a server take those of the given actions that are not automatic, until none is enabled. */
+export function* takeOwnSteps(
+  view: ScheduleView,
+  server: ServerId,
+  actions: readonly ActionName[],
+): Inputs {
+  const requestable = actions.filter((action) => isRequestable(view, action))
+  for (let k = 0; k < MAX_OWN_STEPS; k++) {
+    const before = view.latest(server)
+    const input = requestable
+      .flatMap((action) => instancesOf(view, server, action))
+      .find(view.isEnabled)
+    if (input !== undefined) yield input
+    if (view.latest(server) === before) return undefined
+  }
+  return undefined
 }

@@ -15,9 +15,10 @@ import { version } from './version.ts'
  */
 const subcommands: ReadonlyMap<string, () => Promise<Subcommand>> = new Map([
   ['check', async () => (await import('./check/check.ts')).checkCommand],
+  ['fuzz', async () => (await import('./fuzz/fuzz.ts')).fuzzCommand],
   ['progress', async () => (await import('./progress/progress.ts')).progressCommand],
   ['init', async () => (await import('./init.ts')).initCommand],
-  ['replay', async () => (await import('./replay/replay.ts')).replayCommand],
+  ['replay', async () => (await import('./replay.ts')).replayCommand],
   ['simulate', async () => (await import('./simulate/simulate.ts')).simulateCommand],
   ['explore', async () => (await import('./explore/explore.ts')).exploreCommand],
   ['tlc', async () => (await import('./explore/tlcCommand.ts')).tlcCommand],

@@ -30,18 +30,29 @@ export const itfOptionsOption = (): Option =>
     .default([], 'none')
 
 /** Returns an option that takes comma-separated names and can be repeated. */
-const namesOption = (list: 'accept' | 'waive', description: string): Option =>
+const namesOption = (
+  list: 'accept' | 'waive',
+  description: string,
+  isAlsoValid?: (name: string) => boolean,
+): Option =>
   new Option(`--${list} <names>`, description)
     .argParser((text: string, before: readonly string[]) => {
       const names = text.split(',')
-      const error = findPolicyError({ [list]: names })
+      const error = findPolicyError({
+        [list]: names.filter((name) => isAlsoValid?.(name) !== true),
+      })
       if (error !== undefined) throw new InvalidArgumentError(`--${error}.`)
       return [...before, ...names]
     })
     .default([], 'none')
 
-export const acceptOption = (): Option =>
-  namesOption('accept', 'comma-separated deviations that do not fail a run, named as in the report')
+/** Returns the `--accept` option. `isAlsoValid` allows names other than those of deviations. */
+export const acceptOption = (isAlsoValid?: (name: string) => boolean): Option =>
+  namesOption(
+    'accept',
+    'comma-separated deviations that do not fail a run, named as in the report',
+    isAlsoValid,
+  )
 
 export const waiveOption = (): Option =>
   namesOption(

@@ -12,7 +12,7 @@ import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { noEvent, type NumberedLine, type OpenTrace } from '../trace/read.ts'
 import type { FileIo, Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
-import { progress } from './progress.ts'
+import { statusLine } from './statusLine.ts'
 import type { CommonOptions } from './Subcommand.ts'
 import { plural } from '../report/Format.ts'
 
@@ -71,7 +71,7 @@ async function* readLines(
   file: string,
   { batches }: Pick<OpenTrace, 'batches'>,
 ): AsyncGenerator<Lines<NumberedLine, Problem>, void> {
-  const progressLine = progress(io)
+  const progressLine = statusLine(io)
   let events = 0
   try {
     for await (const batch of batches) {

@@ -34,7 +34,7 @@ export const showCounts = (title: string, counts: Readonly<Record<string, number
     .join(', ')}`
 
 /** Formats a titled row of names, or returns no lines if `names` is empty. */
-export const showNames = (title: string, names: readonly string[]): readonly string[] =>
+const showNames = (title: string, names: readonly string[]): readonly string[] =>
   names.length === 0 ? [] : [`  ${title.padEnd(15)} ${names.join(', ')}`]
 
 /** Formats one line per nonempty field group (`state`, `message`, `sent`) under a shared title. */
@@ -68,12 +68,6 @@ export const showCoverage = (coverage: CoverageReport): readonly string[] => {
     ),
   ]
 }
-
-/** Returns a suffix naming the Raft options that a verdict assumes, or '' if there are none. */
-export const showOptionsSuffix = ({ options }: { readonly options: readonly string[] }): string =>
-  options.length === 0
-    ? ''
-    : `, with the option${options.length > 1 ? 's' : ''} ${options.join(', ')}`
 
 /** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
 export const sectionsOf = (checked: CheckedRun, verbose = false): readonly ReportSection[] => {

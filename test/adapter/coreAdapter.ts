@@ -3,8 +3,9 @@
  * With 'step', the adapter handles an input and then takes all automatic actions. With 'rule', it
  * runs one rule per input.
  */
+import { tryCatch } from 'fp-ts/lib/Either.js'
 import { isNone, none } from 'fp-ts/lib/Option.js'
-import type { AdapterProcess } from '../../src/cli/io/adapterProcess.ts'
+import type { AdapterProcess } from '../../src/adapter/Client.ts'
 import { eventsIn } from '../../src/conform/transitions/StepReplay.ts'
 import { bind, kindOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Rules, runRule } from '../../src/raft/Actions.ts'
@@ -174,9 +175,15 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
   }
 }
 
-/** Wraps a synchronous adapter function as an `AdapterProcess`. */
+/** Wraps a synchronous adapter function as an `AdapterProcess`. An exception counts as a crash. */
 export const inMemoryAdapter = (respond: (line: string) => string): AdapterProcess => ({
-  request: (line) => Promise.resolve({ _tag: 'Right', right: respond(line) }),
+  request: (line) =>
+    Promise.resolve(
+      tryCatch(
+        () => respond(line),
+        (error) => ({ kind: 'crash', message: String(error) }) as const,
+      ),
+    ),
   stderrTail: () => '',
   close: () => Promise.resolve(),
 })

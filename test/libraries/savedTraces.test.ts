@@ -7,7 +7,7 @@ const DIRECTORY = 'traces/peers'
 
 /**
  * The violated safety rules of each trace, followed by its unexplained deviations. A trace with
- * neither passes: it is correct, or shows a liveness bug that only `replay --adapter` detects.
+ * neither passes: it is correct, or shows a liveness bug that only `fuzz` detects.
  */
 const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   'etcd-3.5.0': ['HandleAppendEntriesResponse.nextIndex-lower at 90'],
@@ -28,8 +28,8 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   'lab-vote-forgotten': ['VoteRetention', 'HandleAppendEntriesRequest.votedFor-cleared at 7'],
   'microraft-0.9-own-vote': [
     'ElectionSafety',
-    'AppendEntriesRequest.sent-unexpectedly at 40',
-    'HandleRequestVoteResponse.log-longer+nextIndex-higher+role-Leader at 40',
+    'AppendEntriesRequest.sent-unexpectedly at 43',
+    'HandleRequestVoteResponse.log-longer+nextIndex-higher+role-Leader at 43',
   ],
   'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
   'pysyncobj-0.3.11-167': ['HandleAppendEntriesResponse.nextIndex-lower at 35'],

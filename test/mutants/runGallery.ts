@@ -3,9 +3,8 @@
  * run only each bug's own gallery entry, whereas this command also shows which other gallery
  * entries detect the bug.
  */
-import { runGallery } from '../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
-import { coreSubject } from '../adapter/gallery/coreSubject.ts'
+import { coreSubject, findingsOf } from '../adapter/gallery/coreSubject.ts'
 import { faultyCores } from './faultyCores.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 
@@ -16,7 +15,7 @@ import { printLine } from '../../scripts/running/CommandLine.ts'
 export const main = async (): Promise<number> => {
   let [hits, crossHits] = [0, 0]
   for (const { name, bug, core } of faultyCores) {
-    const found = (await runGallery(gallery, coreSubject(core)))
+    const found = (await findingsOf(gallery, coreSubject(core)))
       .filter(({ verdict }) => verdict === 'affected')
       .map((finding) => finding.name)
     const others = found.filter((one) => one !== bug)

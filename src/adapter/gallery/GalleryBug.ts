@@ -35,6 +35,8 @@ export interface GalleryBug {
   readonly excludedOption?: OptionName
   /** A capability that the adapter must list in `can`. */
   readonly needs?: AdapterCapability
+  /** If set, the symptom is harmful only under this condition, and is a warning instead of a failure. */
+  readonly harmfulOnlyIf?: string
   /** Earlier gallery entries that also cause this symptom. */
   readonly maskedBy?: readonly string[]
   /**
@@ -53,7 +55,7 @@ export interface GallerySubject {
 /** The result of testing an implementation for one bug. */
 export type GalleryFinding = Pick<
   GalleryBug,
-  'name' | 'catalogNumber' | 'section' | 'seenIn' | 'symptom'
+  'name' | 'catalogNumber' | 'section' | 'seenIn' | 'symptom' | 'harmfulOnlyIf'
 > &
   Verdict
 
@@ -112,7 +114,7 @@ const startCluster = async (
     for (const action of requiredAutomaticActions(wanted))
       assume(
         does.includes(action),
-        `the run needs the implementation to take ${action} automatically, but the adapter does not list it in "does"`,
+        `the test needs the implementation to take ${action} automatically, but the adapter does not list it in "does"`,
       )
     const network = createNetwork()
     return {
@@ -120,6 +122,7 @@ const startCluster = async (
       options,
       does,
       can,
+      isOrdered: ready.network === 'ordered',
       ask,
       network,
       inputs: [],
@@ -150,6 +153,10 @@ const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Ver
     for (let crash = 1; ; crash++) {
       const c = await startCluster(bug, subject)
       const isAffected = await bug.run(c, crash)
+      assume(
+        !c.isOrdered || !isReordered(c),
+        'the test needs to reorder or duplicate messages, but the network is ordered',
+      )
       if (isAffected || bug.needs !== 'crash' || crash === CRASH_POINTS)
         return {
           verdict: isAffected ? 'affected' : 'not affected',
@@ -164,20 +171,19 @@ const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Ver
 }
 
 /**
- * Tests an implementation for each bug in a fresh cluster, and returns one finding per bug. Each
+ * Tests an implementation for each bug in a fresh cluster, and yields one finding per bug. Each
  * run looks only for its own symptom and ignores other deviations from the specification. A symptom
  * that an earlier bug already explains is reported as 'not tested'.
  *
  * @throws Any error from `subject`, except those raised by `abortRun`.
  */
-export const runGallery = async (
+export async function* testForBugs(
   bugs: readonly GalleryBug[],
   subject: GallerySubject,
-): Promise<readonly GalleryFinding[]> => {
-  const findings: GalleryFinding[] = []
+): AsyncGenerator<GalleryFinding, void> {
   const detected = new Set<string>()
   for (const bug of bugs) {
-    const { name, catalogNumber, section, seenIn, symptom, maskedBy = [] } = bug
+    const { name, catalogNumber, section, seenIn, symptom, harmfulOnlyIf, maskedBy = [] } = bug
     const found = await testForBug(bug, subject)
     if (found.verdict === 'affected') detected.add(name)
     const maskingBug = detected.has(name)
@@ -187,7 +193,14 @@ export const runGallery = async (
       maskingBug === undefined
         ? found
         : { verdict: 'not tested', why: `masked by ${maskingBug}, which has the same symptom` }
-    findings.push({ name, catalogNumber, section, seenIn, symptom, ...verdict })
+    yield {
+      name,
+      catalogNumber,
+      section,
+      seenIn,
+      symptom,
+      ...(harmfulOnlyIf && { harmfulOnlyIf }),
+      ...verdict,
+    }
   }
-  return findings
 }

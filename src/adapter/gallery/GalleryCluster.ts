@@ -8,9 +8,8 @@ import type { Index, ServerId, Term, OptionName } from '../../raft/Server.ts'
 import type {
   AdapterEnvelope,
   AdapterInput,
-  LostResponse,
+  EventResponse,
   ReadyResponse,
-  RejectedResponse,
   StepResponse,
 } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration, ObservedState, UntypedMessage } from '../../trace/Observed.ts'
@@ -18,13 +17,13 @@ import type { ObservedArguments } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import type { AdapterNetwork } from '../Schedule.ts'
 
-export type InputReply = StepResponse | RejectedResponse | LostResponse
-
 export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can'> {
   readonly voters: readonly ServerId[]
   readonly options: readonly OptionName[]
-  readonly ask: (input: AdapterInput) => Promise<InputReply>
+  readonly ask: (input: AdapterInput) => Promise<EventResponse>
   readonly network: AdapterNetwork
+  /** True if the adapter's transport cannot reorder or duplicate messages. */
+  readonly isOrdered: boolean
   /** Every input requested so far. */
   readonly inputs: AdapterInput[]
   /** The reply to each server's most recent step. */
@@ -135,7 +134,7 @@ const pendingAction = (c: GalleryCluster, s: ServerId): ActionName | undefined =
  * messages in flight. The server then completes its writes and applies its committed entries,
  * unless it is in `c.slow`.
  */
-export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<InputReply> => {
+export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<EventResponse> => {
   const { server } = input
   assume(
     c.inputs.push(input) <= MAX_INPUTS,

@@ -389,6 +389,7 @@ export const membershipBugs: readonly GalleryBug[] = [
   },
   {
     name: 'AnswerFromBeforeTheRemovalCounts',
+    harmfulOnlyIf: 'a removed server can rejoin under its old id with an empty disk',
     catalogNumber: 59,
     section: '6',
     seenIn: 'tikv/raft-rs#571',

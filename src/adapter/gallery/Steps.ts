@@ -292,7 +292,7 @@ export const shortenRequest = (
   if (lastEntryIndexOf(request) <= index) return request
   assume(
     request.note === undefined || c.can?.includes('shorten') === true,
-    'the run must shorten a request, but the adapter does not list "shorten" in "can"',
+    'the test needs to shorten a request, but the adapter does not list "shorten" in "can"',
   )
   const entries = messageField(request, 'entries').slice(0, index - prevLogIndexOf(request))
   return { ...request, message: { ...request.message, entries } }

@@ -18,7 +18,7 @@ import { EXIT_FAILED, EXIT_INCONCLUSIVE, EXIT_OK, type ExitCode } from '../ExitC
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { processTraces, type TraceHandler } from '../processTraces.ts'
-import { progress } from '../progress.ts'
+import { statusLine } from '../statusLine.ts'
 import { acceptOption, itfOptionsOption, waiveOption } from '../raftOptions.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
@@ -103,7 +103,7 @@ export const checkEach = async (
   io: Io,
   presenter: Omit<TraceHandler<ReportedRun>, 'run'>,
 ): Promise<ExitCode> => {
-  const status = progress(io)
+  const status = statusLine(io)
   const onProgress = (events: number) => status.update(() => `${plural(events, 'event')} read`)
   const runs = await (options.follow
     ? follow(io, paths, options)

@@ -18,7 +18,7 @@ import { type ExitCode, EXIT_FAILED, EXIT_OK } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { type CatalogModel, readCatalog } from './modelCatalog.ts'
 import type { Problem } from '../Problem.ts'
-import { progress } from '../progress.ts'
+import { statusLine } from '../statusLine.ts'
 import {
   type CommonOptions,
   integer,
@@ -69,10 +69,10 @@ const selectModels = (
   return E.right(models.toSorted((a, b) => transitionsIn(b) - transitionsIn(a)))
 }
 
-/** Returns a progress line that sums the progress of all models. */
+/** Returns a status line that sums the progress of all models. */
 const makeProgress = (io: Io, models: readonly CatalogModel[]) => {
   const started = io.now()
-  const line = progress(io)
+  const line = statusLine(io)
   const totalStates = models.reduce((sum, model) => sum + statesIn(model), 0)
   const reached = new Map<string, ConformProgress>()
   return {

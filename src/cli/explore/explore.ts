@@ -18,7 +18,7 @@ import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, EXIT_INVALID_INPUT } from '../
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { problemOfDiagnostic, showProblem } from '../Problem.ts'
-import { progress } from '../progress.ts'
+import { statusLine } from '../statusLine.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
 import { filesOfModel, compileModel, moduleNameOf } from '../spec/SpecFiles.ts'
@@ -186,7 +186,7 @@ const exploreBuiltin = async (
     const [first = '', ...rest] = showProblem(problemOfDiagnostic(notice))
     io.stderr([`note: ${first}`, ...rest])
   }
-  const progressLine = progress(io)
+  const progressLine = statusLine(io)
   let reached = (): SearchProgress => ({ generated: 0, distinct: 0, depth: 0, queued: 0 })
   const { simulate: runs, depth = DEFAULT_DEPTH, seed = 1 } = options
   const search = () =>

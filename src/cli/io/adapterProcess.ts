@@ -3,22 +3,9 @@
  * input and writes one response per line to its standard output.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import type { AdapterProcess, ProcessFailure } from '../../adapter/Client.ts'
 import { show } from '../../trace/explain.ts'
-
-export interface AdapterProcess {
-  /**
-   * Sends one line and returns the response line. If the process exits, times out, or writes
-   * invalid output, returns a description of the failure, such as "exited with code 1". After a
-   * failure, the process is killed and every later request returns the same failure.
-   */
-  readonly request: (line: string, timeoutSeconds: number) => Promise<Either<string, string>>
-  /** Returns the most recent output that the process wrote to standard error. */
-  readonly stderrTail: () => string
-  /** Closes the standard input of the process, and kills the process unless it exits promptly. */
-  readonly close: () => Promise<void>
-}
 
 /** The number of characters of standard error to keep. */
 const STDERR_TAIL_LENGTH = 4000
@@ -69,25 +56,27 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
   const state: {
     stderrTail: string
     /** The first failure. Once it is set, no further requests are sent. */
-    failure?: string
-    onResponse?: (response: Either<string, string>) => void
+    failure?: ProcessFailure
+    onResponse?: (response: E.Either<ProcessFailure, string>) => void
     /** The output received since the last newline. */
     partialLine: string
   } = { stderrTail: '', partialLine: '' }
   const closed = new Promise<void>((done) => child.on('close', () => done()))
 
-  const respond = (response: Either<string, string>): void => {
+  const respond = (response: E.Either<ProcessFailure, string>): void => {
     const { onResponse } = state
     delete state.onResponse
     onResponse?.(response)
   }
-  const fail = (failure: string): void => {
-    state.failure ??= failure
+  const fail = (predicate: string, kind: ProcessFailure['kind'] = 'protocol'): void => {
+    state.failure ??= { kind, message: `the process ${predicate}` }
     kill()
-    respond(left(state.failure))
+    respond(E.left(state.failure))
   }
   child.on('error', ({ message }) => fail(`could not be started: ${message}`))
-  child.on('close', (code, signal) => fail(describeExit(code, signal)))
+  child.on('close', (code, signal) => fail(describeExit(code, signal), 'crash'))
+  // A descendant can keep the pipes open after the process has exited.
+  child.on('exit', () => setTimeout(kill, GRACE_MS).unref())
   // Ignore write errors. If the process stops reading, its exit or the timeout reports the failure.
   child.stdin.on('error', () => undefined)
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -102,7 +91,7 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
     if (line.length > maxLineLength || others.length === 0) return
     state.partialLine = others.pop() ?? ''
     const unexpected = state.onResponse === undefined ? line : others[0]
-    if (unexpected === undefined) respond(right(line))
+    if (unexpected === undefined) respond(E.right(line))
     else fail(`wrote a line when no request was pending: ${show(unexpected)}`)
   }
   child.stdout.on('data', (bytes: Uint8Array) => {
@@ -117,11 +106,11 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
     request: (line, timeoutSeconds) =>
       new Promise((done) => {
         if (state.failure !== undefined) {
-          done(left(state.failure))
+          done(E.left(state.failure))
           return
         }
         const timer = setTimeout(
-          () => fail(`did not respond within ${timeoutSeconds} s`),
+          () => fail(`did not respond within ${timeoutSeconds} s`, 'hang'),
           1000 * timeoutSeconds,
         )
         state.onResponse = (response) => {

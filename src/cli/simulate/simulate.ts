@@ -15,7 +15,7 @@ import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
 import type { Io, TextSink } from '../io/Io.ts'
 import { bufferedWriter, withServerLogs, type Write } from './logFiles.ts'
 import type { Problem } from '../Problem.ts'
-import { type ProgressLine, progress } from '../progress.ts'
+import { type StatusLine, statusLine } from '../statusLine.ts'
 import { raftOptions } from '../raftOptions.ts'
 import {
   type CommonOptions,
@@ -122,7 +122,7 @@ const writeRun = async (
   config: SimulationConfig,
   write: Write,
   perServer: boolean,
-  progressLine: ProgressLine,
+  progressLine: StatusLine,
   record: (operation: ClientOperation) => void,
 ): Promise<SimulationStats> => {
   const run: Generator<SimulatedStep, SimulationStats, undefined> = simulate(config, {}, record)
@@ -269,7 +269,7 @@ export const runSimulate = async (options: SimulateOptions, io: Io): Promise<Exi
   const noFile = options.perServer && options.out === undefined ? NO_FILE : null
   const message = validateConfig(config) ?? noClients ?? noFile ?? stdoutConflict
   if (message !== null) return reportProblem(io, options, { message })
-  const progressLine = progress(io)
+  const progressLine = statusLine(io)
   const history: ClientOperation[] = []
   const run = (write: Write) =>
     writeRun(config, write, options.perServer, progressLine, (operation) => history.push(operation))

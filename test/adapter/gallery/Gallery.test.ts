@@ -2,12 +2,11 @@ import test from 'ava'
 import {
   type GalleryFinding,
   type GallerySubject,
-  runGallery,
 } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
-import { coreSubject } from './coreSubject.ts'
+import { coreSubject, findingsOf } from './coreSubject.ts'
 
 const REJOINS = 'AnswerFromBeforeTheRemovalCounts'
 
@@ -16,7 +15,7 @@ const outcomeOf = (finding: GalleryFinding): string =>
 
 const outcomesFor = async (subject: GallerySubject, ...names: string[]) =>
   (
-    await runGallery(
+    await findingsOf(
       gallery.filter(({ name }) => names.includes(name)),
       subject,
     )
@@ -32,7 +31,7 @@ for (const [how, subject] of Object.entries({
   }),
 }))
   test(`the core ${how} is not affected by any gallery bug`, async (t) => {
-    const open = (await runGallery(gallery, subject)).filter(
+    const open = (await findingsOf(gallery, subject)).filter(
       (finding) =>
         ![
           'not affected',
@@ -92,7 +91,7 @@ test('a bug is not tested if the adapter omits a required field or automatic act
     'the test needs matchIndex, but the adapter does not report it',
   ])
   t.deepEqual(await outcomesFor(coreSubject({ grain: 'rule' }), 'TermGoesBack'), [
-    'the run needs the implementation to take UpdateTerm automatically, but the adapter does not list it in "does"',
+    'the test needs the implementation to take UpdateTerm automatically, but the adapter does not list it in "does"',
   ])
 })
 

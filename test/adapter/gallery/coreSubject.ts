@@ -1,11 +1,17 @@
 /** Connects the core, with or without injected bugs, to the bug gallery. */
 import type { OptionName } from '../../../src/raft/Server.ts'
-import type { GallerySubject } from '../../../src/adapter/gallery/GalleryBug.ts'
-import { type InputReply, abortRun } from '../../../src/adapter/gallery/GalleryCluster.ts'
+import {
+  type GalleryBug,
+  type GalleryFinding,
+  type GallerySubject,
+  testForBugs,
+} from '../../../src/adapter/gallery/GalleryBug.ts'
+import { abortRun } from '../../../src/adapter/gallery/GalleryCluster.ts'
 import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
 import {
   type AdapterEnvelope,
+  type EventResponse,
   initText,
   inputText,
   type ReadyResponse,
@@ -49,10 +55,17 @@ export const coreSubject = (
         return Promise.resolve({
           ...rest,
           ...(sent && { sent: sent.map((message) => ({ message })) }),
-        } as InputReply)
+        } as EventResponse)
       } catch (error) {
         return abortRun(`the core threw an exception: ${String(error)}`)
       }
     },
   }
+}
+
+/** Returns the findings of the given gallery tests. */
+export const findingsOf = async (bugs: readonly GalleryBug[], subject: GallerySubject) => {
+  const findings: GalleryFinding[] = []
+  for await (const finding of testForBugs(bugs, subject)) findings.push(finding)
+  return findings
 }

@@ -16,7 +16,10 @@ const exchange = async (command: string, lines: readonly string[], seconds = TES
 }
 
 const right = (value: string) => ({ _tag: 'Right', right: value })
-const left = (value: string) => ({ _tag: 'Left', left: value })
+const left = (predicate: string, kind = 'protocol') => ({
+  _tag: 'Left',
+  left: { kind, message: `the process ${predicate}` },
+})
 
 test('each request returns the next line that the process writes', async (t) => {
   t.deepEqual(await exchange('cat', ['one', 'two']), {
@@ -32,17 +35,25 @@ test('the adapter command runs in a shell', async (t) => {
 
 test('a process that exits is reported with its exit code and the end of its standard error', async (t) => {
   const { responses, stderrTail } = await exchange('yes no | head -n 5000 >&2; exit 7', ['a', 'b'])
-  t.deepEqual(responses, [left('exited with code 7'), left('exited with code 7')])
+  t.deepEqual(responses, [left('exited with code 7', 'crash'), left('exited with code 7', 'crash')])
   t.is(stderrTail.length, 4000)
 })
 
 test('a process that is killed is reported with the signal', async (t) => {
-  t.deepEqual((await exchange('kill -9 $$', ['a'])).responses, [left('was killed by SIGKILL')])
+  t.deepEqual((await exchange('kill -9 $$', ['a'])).responses, [
+    left('was killed by SIGKILL', 'crash'),
+  ])
+})
+
+test('a process that exits is reported even if a descendant keeps its output open', async (t) => {
+  t.deepEqual((await exchange('sleep 600 & exit 3', ['a'])).responses, [
+    left('exited with code 3', 'crash'),
+  ])
 })
 
 test('a process that does not respond in time is killed', async (t) => {
   t.deepEqual((await exchange('sleep 600', ['a'], 1)).responses, [
-    left('did not respond within 1 s'),
+    left('did not respond within 1 s', 'hang'),
   ])
 })
 

@@ -3,7 +3,7 @@ import test from 'ava'
 import { generated, existingFiles } from '../../../scripts/generate.ts'
 import { specIo } from '../../cli/specIo.ts'
 import { runCheck } from '../../../src/cli/check/check.ts'
-import { runReplay } from '../../../src/cli/replay/replay.ts'
+import { runReplay } from '../../../src/cli/replay.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')

@@ -20,7 +20,7 @@ export interface BugAnalysis {
 }
 
 /**
- * A bug in a released version of a library. If it has no `seed`, `schedule` or `savedTrace`, the bug
+ * A bug in a released version of a library. If it has no `seed` or `savedTrace`, the bug
  * gallery must reproduce it.
  */
 export interface LibraryBug {
@@ -32,13 +32,14 @@ export interface LibraryBug {
   readonly isContained?: boolean
   /** A seed that reproduces the bug. It always runs, regardless of `--seeds`. */
   readonly seed?: number
-  /** A schedule that reproduces the bug through the adapter: `test/libraries/NAME.schedule`. */
-  readonly schedule?: string
-  /** A file in `traces/peers` that shows the bug, if no seed or schedule can reproduce it. */
+  /**
+   * A trace that shows the bug, from `savedTracePath`. If the cluster has an adapter, the trace's
+   * inputs are replayed and the new trace is checked.
+   */
   readonly savedTrace?: string
   /**
-   * For a liveness bug, the action that a server fails to take in the schedule. The trace still
-   * passes, so `replay` has to detect the bug instead of `check`.
+   * For a liveness bug, the action that a server fails to take in the saved trace. That trace
+   * still passes, so `fuzz` has to detect the bug instead of `check`.
    */
   readonly missingAction?: string
   /**
@@ -49,6 +50,9 @@ export interface LibraryBug {
 
 /** Returns the path of one of our bug reports, relative to `docs/results`. */
 export const reportLink = (name: string): string => `reports/${name}.md`
+
+/** Returns the path of a saved trace, relative to the repository. */
+export const savedTracePath = (name: string): string => `traces/peers/${name}.ndjson`
 
 /** Returns the URL of a GitHub issue or pull request. */
 export const issueLink = (repository: string, number: number): string =>
@@ -93,7 +97,7 @@ export interface LibraryCluster {
   /** The deviations to accept that are intended and safe, but not in the catalog. */
   readonly accept?: readonly string[]
   /**
-   * The known bugs of this version. Each bug's seed or schedule must reproduce it, and every trace
+   * The known bugs of this version. Each bug's seed or saved trace must reproduce it, and every trace
    * must either pass or fail because of these bugs.
    */
   readonly bugs?: readonly LibraryBug[]
@@ -112,9 +116,9 @@ export interface LibraryCluster {
    * A Go test that runs the checker itself, which exercises the recorder's `go test` integration.
    */
   readonly goTest?: GoTest
-  /** The command line of the cluster's adapter, for `replay --adapter`. */
+  /** The command line of the cluster's adapter, for `fuzz --adapter`. */
   readonly adapter?: string
-  /** True if the adapter must also pass random walks of the specification. */
+  /** True if the adapter must also pass a short run of `fuzz`. */
   readonly walks?: boolean
 }
 

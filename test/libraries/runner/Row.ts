@@ -13,9 +13,9 @@ export interface ClusterResult {
 }
 
 export interface ConfirmedBug
-  extends BugAnalysis, Pick<LibraryBug, 'what' | 'seed' | 'schedule' | 'savedTrace'> {
+  extends BugAnalysis, Pick<LibraryBug, 'what' | 'seed' | 'savedTrace'> {
   readonly cluster: string
-  /** The most serious result that the bug caused in `check`. Absent if only `replay` found it. */
+  /** The most serious result that the bug caused in `check`. Absent if only `fuzz` found it. */
   readonly result?: 'violates' | 'deviates'
 }
 
@@ -56,7 +56,7 @@ const confirmedBugs = (results: readonly ClusterResult[]): readonly ConfirmedBug
   results
     .flatMap(({ cluster: { name, bugs = [] }, verdicts }) =>
       bugs.map((bug) => {
-        const { what, seed, schedule, savedTrace, analysis } = bug
+        const { what, seed, savedTrace, analysis } = bug
         if (analysis === undefined)
           throw new Error(
             `${name}: bug "${what}" has no analysis; find its cause in the source code`,
@@ -65,7 +65,6 @@ const confirmedBugs = (results: readonly ClusterResult[]): readonly ConfirmedBug
           what,
           cluster: name,
           ...(seed && { seed }),
-          ...(schedule && { schedule }),
           ...(savedTrace && { savedTrace }),
           ...resultOf(bug, verdicts),
           ...analysis,
@@ -126,9 +125,8 @@ export const unsupportedClaims = ({ bugs, gallery = {}, excused = {} }: Row): re
       ),
     ...bugs
       .filter(
-        ({ seed, schedule, savedTrace, like = [] }) =>
-          (seed ?? schedule ?? savedTrace) === undefined &&
-          !like.some((name) => reproduced.includes(name)),
+        ({ seed, savedTrace, like = [] }) =>
+          (seed ?? savedTrace) === undefined && !like.some((name) => reproduced.includes(name)),
       )
       .map(({ what }) => `the gallery does not reproduce this known bug: ${what}`),
   ]

@@ -5,13 +5,16 @@
 import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { OptionName } from '../../../src/raft/Server.ts'
-import { randomWalk } from '../../../src/adapter/RandomWalk.ts'
+import { randomMix } from '../../../src/adapter/search/Plans.ts'
+import { randomWalk } from '../../../src/adapter/search/RandomWalk.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
+import { newRng } from '../../../src/sim/Rng.ts'
 import { drive } from './drive.ts'
 import { staleRejection } from './etcd.ts'
 import {
   issueLink,
   reportLink,
+  savedTracePath,
   type LibraryBug,
   type LibraryCluster,
   type Library,
@@ -42,10 +45,8 @@ const suiteOf = ({ library, build, runs, ...known }: AdaptedLibrary): LibrarySui
     const adapter = commandLine(await build())
     const log = printed((seed, steps) => {
       const [size, ...options] = runs[seed % runs.length] ?? [0]
-      return drive(adapter, {
-        cluster: { servers: serverIds(size), options },
-        ...randomWalk(seed, steps),
-      })
+      const schedule = randomWalk(seed, steps, randomMix(newRng(seed)), new Map())
+      return drive(adapter, { servers: serverIds(size), options }, schedule)
     })
     return [
       {
@@ -60,15 +61,15 @@ const suiteOf = ({ library, build, runs, ...known }: AdaptedLibrary): LibrarySui
   },
 })
 
-/** Returns a bug that a schedule reproduces, linked to our bug report of the same name. */
-const scheduledBug = (
-  schedule: string,
+/** Returns a bug with a saved trace, such as `raftos-0.2.6-stale-vote`, and our report `raftos-stale-vote`. */
+const reportedBug = (
+  trace: string,
   bug: LibraryBug,
   analysis: Omit<BugAnalysis, 'report'>,
 ): LibraryBug => ({
   ...bug,
-  schedule,
-  analysis: { ...analysis, report: reportLink(schedule.replace('/', '-')) },
+  savedTrace: savedTracePath(trace),
+  analysis: { ...analysis, report: reportLink(trace.replace(/-[\d.]+-/, '-')) },
 })
 
 const dragonboat: AdaptedLibrary = {
@@ -91,9 +92,18 @@ const raftIo: AdaptedLibrary = {
     [3, 'PreVote', 'Compaction'],
     [3, 'PreVote'],
   ],
+  accept: [
+    // A pre-candidate counts pre-votes from any earlier term (src/node.rs:1343). The election itself
+    // still needs a quorum of votes.
+    'HandlePreVoteResponse.currentTerm-higher+role-Candidate',
+    'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-set',
+    'RequestVoteRequest.sent-unexpectedly',
+    // A follower responds to a stale snapshot with the index of its own, which is committed.
+    'InstallSnapshotResponse.lastIncludedIndex-higher',
+  ],
   bugs: [
-    scheduledBug(
-      'raft-io/change-too-early',
+    reportedBug(
+      'raft-io-1.0.0-change-too-early',
       {
         what: 'a leader changes the membership before committing an entry from its term',
         pattern: /ChangeAfterOwnCommit|Server.disabled-by-commitIndex/,
@@ -105,8 +115,8 @@ const raftIo: AdaptedLibrary = {
         like: ['ChangeBeforeItsTermIsCommitted'],
       },
     ),
-    scheduledBug(
-      'raft-io/learner-dropped',
+    reportedBug(
+      'raft-io-1.0.0-learner-dropped',
       {
         what: "a new leader's no-op drops the learners",
         pattern: /HandleRequestVoteResponse.log-longer|AppendEntriesRequest.sent-unexpectedly/,
@@ -126,7 +136,6 @@ const raftIo: AdaptedLibrary = {
     {
       what: 'commitIndex decreases',
       pattern: /HandleAppendEntriesRequest.commitIndex-lower/,
-      seed: 1,
       analysis: {
         section: 'replication',
         code: 'src/node.rs:1532, 1582',
@@ -161,16 +170,16 @@ const raftos: AdaptedLibrary = {
   // A server does not respond to a request that makes it step down.
   accept: ['AppendEntriesResponse.not-sent', 'RequestVoteResponse.not-sent'],
   bugs: [
-    scheduledBug(
-      'raftos/half-is-a-majority',
+    reportedBug(
+      'raftos-0.2.6-half-is-a-majority',
       {
         what: 'half of an even-sized cluster counts as a majority',
         pattern: /ElectionQuorum/,
       },
       { section: 'elections', code: 'raftos/state.py:548', losesData: true },
     ),
-    scheduledBug(
-      'raftos/stale-vote',
+    reportedBug(
+      'raftos-0.2.6-stale-vote',
       {
         what: 'a candidate counts stale and duplicate votes',
         pattern: /ElectionQuorum|role-Leader|AppendEntriesRequest.sent-unexpectedly/,
@@ -182,8 +191,8 @@ const raftos: AdaptedLibrary = {
         like: ['VoteOfAnEarlierTermCounts', 'VotesCountedByReply'],
       },
     ),
-    scheduledBug(
-      'raftos/vote-erased',
+    reportedBug(
+      'raftos-0.2.6-vote-erased',
       {
         what: 'a server that restarts or steps down forgets its vote',
         pattern: /SingleVote|VoteRetention|votedFor-cleared/,
@@ -195,16 +204,16 @@ const raftos: AdaptedLibrary = {
         like: ['VoteErasedOnSteppingDown', 'VoteForgottenAtRestart'],
       },
     ),
-    scheduledBug(
-      'raftos/vote-kept',
+    reportedBug(
+      'raftos-0.2.6-vote-kept',
       {
         what: 'a follower keeps its old vote after adopting a higher term',
         pattern: /votedFor-set/,
       },
       { section: 'terms', code: 'raftos/state.py:22-27, 440', losesData: false },
     ),
-    scheduledBug(
-      'raftos/stale-response',
+    reportedBug(
+      'raftos-0.2.6-stale-response',
       {
         what: 'a leader counts a response from an earlier term',
         pattern: /HandleAppendEntriesResponse.matchIndex-higher/,
@@ -219,7 +228,6 @@ const raftos: AdaptedLibrary = {
     {
       what: 'a follower truncates entries that it has acknowledged',
       pattern: /AcknowledgedEntriesKept|HandleAppendEntriesRequest.log-shorter/,
-      seed: 1,
       analysis: {
         section: 'replication',
         code: 'raftos/state.py:410-413',
@@ -241,7 +249,7 @@ const raftos: AdaptedLibrary = {
     },
     {
       what: 'an uncommitted entry from an earlier term blocks all later commits',
-      schedule: 'raftos/stalls',
+      savedTrace: savedTracePath('raftos-0.2.6-stalls'),
       missingAction: 'AdvanceCommitIndex',
       analysis: {
         section: 'commitment',
@@ -265,13 +273,13 @@ const gaggle: AdaptedLibrary = {
   // Gaggle computes the correct quorum size only for an even number of servers.
   runs: [[4]],
   bugs: [
-    scheduledBug(
-      'gaggle/quorum-too-large',
+    reportedBug(
+      'gaggle-2.1.4-quorum-too-large',
       { what: 'two of three servers do not count as a majority', missingAction: 'BecomeLeader' },
       { section: 'elections', code: 'lib/gaggle.js:222, 529', losesData: false },
     ),
-    scheduledBug(
-      'gaggle/heartbeat',
+    reportedBug(
+      'gaggle-2.1.4-heartbeat',
       {
         what: 'a heartbeat makes a follower acknowledge and commit unverified entries',
         pattern:
@@ -284,8 +292,8 @@ const gaggle: AdaptedLibrary = {
         like: ['AcknowledgesItsLastIndex', 'CommitsWhatItHolds'],
       },
     ),
-    scheduledBug(
-      'gaggle/conflict',
+    reportedBug(
+      'gaggle-2.1.4-conflict',
       {
         what: 'a follower keeps conflicting entries',
         pattern: /LogMatching|HandleAppendEntriesRequest.log-different/,

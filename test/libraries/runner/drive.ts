@@ -1,176 +1,100 @@
 /**
- * Records a trace by driving a library through its adapter. Unlike `replay --adapter`, this driver
- * does not consult the specification. A run can therefore continue after a bug, and can include
- * inputs that the library should reject.
+ * Records a trace by driving a library through its adapter. Unlike `fuzz`, this driver does not
+ * consult the specification. A run can therefore continue after a bug, and can include inputs that
+ * the library should reject.
  */
-import { readFileSync } from 'node:fs'
-import type { Either } from 'fp-ts/lib/Either.js'
-import type { OptionName } from '../../../src/raft/Server.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { type AdapterFailure, createClient } from '../../../src/adapter/Client.ts'
+import { recordedSchedule } from '../../../src/adapter/RecordedSchedule.ts'
+import type { Schedule, ScheduleView } from '../../../src/adapter/Schedule.ts'
+import {
+  clusterOf,
+  createTranscript,
+  hasNoEffect,
+  headerOf,
+  type Transcript,
+} from '../../../src/adapter/Transcript.ts'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
-import { sendRequest } from '../../../src/cli/replay/adapter.ts'
-import {
-  createNetwork,
-  inputToReceive,
-  type Schedule,
-  type ScheduleView,
-} from '../../../src/adapter/Schedule.ts'
-import { actions, type ActionName } from '../../../src/raft/Actions.ts'
-import {
-  initText,
-  inputText,
-  readReadyResponse,
-  readStepResponse,
-  type InitRequest,
-  type AdapterInput,
-} from '../../../src/trace/Adapter.ts'
-import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
-import { ACTIONS, FORMAT, VERSION } from '../../../src/trace/RaftTrace.ts'
+import { stable } from '../../../src/raft/Configuration.ts'
+import type { InitRequest } from '../../../src/trace/Adapter.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
-
-/** A cluster configuration and the schedule of inputs to run on it. */
-export interface DriveScript {
-  readonly cluster: InitRequest
-  readonly next: Schedule['next']
-}
-
-const RESPONSE_TIMEOUT_SECONDS = 120
-const MAX_LINE_LENGTH = 2 ** 24
-
-const TIMEOUTS: readonly ActionName[] = ['Timeout', 'BecomePreCandidate', 'LeaderContactLapsed']
+import { TIMEOUT_SECONDS } from './tools.ts'
 
 /**
- * Returns true if a host could plausibly give this input to a server in its current role. The
- * library may still reject the input.
+ * Returns a view that takes each server's status from its last response, and leaves it to the
+ * library to reject an input. The library must therefore take `UpdateTerm` automatically.
  */
-const isPlausible = (
-  { action, received }: AdapterInput,
-  options: readonly OptionName[],
-  { role }: ObservedState = {},
-): boolean => {
-  const { requires, unless } = actions[action]
-  if (unless !== undefined && options.includes(unless)) return false
-  if (requires?.some((option) => options.includes(option)) === false) return false
-  if (received !== undefined || action === 'Restart' || action === 'TakeSnapshot') return true
-  return TIMEOUTS.includes(action) !== (role === 'Leader')
-}
-
-/**
- * Returns the action to record. On a heartbeat timeout, the leader chooses between AppendEntries
- * and InstallSnapshot, so the action depends on the messages that it sent.
- */
-const recordedAction = (action: ActionName, sent: readonly ObservedMessage[]): ActionName => {
-  if (action !== 'AppendEntries' && action !== 'InstallSnapshot') return action
-  return sent.some((message) => 'entries' in message) ? 'AppendEntries' : 'InstallSnapshot'
-}
-
-/**
- * Runs a schedule against an adapter and returns the trace as NDJSON. Throws if the adapter fails
- * or does not support the requested cluster.
- */
-export const drive = async (adapter: string, { cluster, next }: DriveScript): Promise<string> => {
-  const conversation = spawnAdapter(adapter, MAX_LINE_LENGTH)
-  const request = async <A>(requestLine: string, read: (line: string) => Either<string, A>) => {
-    const response = await sendRequest(conversation, requestLine, RESPONSE_TIMEOUT_SECONDS, read)
-    if (response._tag === 'Right') return response.right[0]
-    throw new Error(`${adapter}: ${response.left}\n${conversation.stderrTail()}`)
-  }
-  try {
-    const ready = await request(initText(cluster), readReadyResponse)
-    if ('refused' in ready) throw new Error(`${adapter}: ${ready.refused}`)
-    const { options = cluster.options, implementation = { name: adapter } } = ready
-    const lastStates = new Map<string, ObservedState>()
-    const view: ScheduleView = {
-      servers: cluster.servers,
-      does: new Set(ready.does),
-      network: createNetwork(),
-      isEnabled: (input) => isPlausible(input, options, lastStates.get(input.server)),
+const uncheckedView = ({ view }: Transcript, cluster: InitRequest): ScheduleView => ({
+  ...view,
+  statusOf: (server) => {
+    const { log = [], snapshot, ...state } = view.latest(server)?.state ?? {}
+    return {
+      role: state.role ?? 'Follower',
+      currentTerm: state.currentTerm ?? 0,
+      votedFor: state.votedFor ?? null,
+      heardFromLeader: state.heardFromLeader ?? false,
+      end: [
+        state.lastLogTerm ?? log.at(-1)?.term ?? snapshot?.lastIncludedTerm ?? 0,
+        state.lastLogIndex ?? (snapshot?.lastIncludedIndex ?? 0) + log.length,
+      ],
+      configuration: {
+        ...stable(cluster.initialVoters ?? cluster.servers),
+        ...state.configuration,
+      },
     }
-    const lines = [
-      // The driver gives every input and sees every message, so it logs every step.
-      headerText({
-        format: FORMAT,
-        version: VERSION,
-        ...cluster,
-        options,
-        implementation,
-        complete: ['steps', 'received'],
-      }),
-    ]
-    for (let input = next(view); input !== undefined; input = next(view)) {
-      const { server, action, args, received } = input
-      const result = await request(inputText(input), readStepResponse)
-      if (!('state' in result)) continue
-      const { state } = result
-      const isSame = JSON.stringify(state) === JSON.stringify(lastStates.get(server) ?? state)
-      lastStates.set(server, state)
+  },
+  isEnabled: () => true,
+  hasDeviated: () => false,
+})
+
+/**
+ * Runs a schedule against an adapter and returns the trace as NDJSON. Throws if the adapter fails or
+ * refuses the cluster, or if the schedule has to skip an input.
+ */
+export const drive = async (
+  adapter: string,
+  cluster: InitRequest,
+  schedule: Schedule,
+): Promise<string> => {
+  const client = createClient(() => spawnAdapter(adapter, MAX_LINE_LENGTH), {
+    initTimeout: TIMEOUT_SECONDS,
+    responseTimeout: TIMEOUT_SECONDS,
+  })
+  const orThrow = E.getOrElseW(({ message, request, stderr }: AdapterFailure) => {
+    throw new Error(`${adapter}: ${message}\nrequest: ${request}\n${stderr}`)
+  })
+  try {
+    const ready = orThrow(await client.begin(cluster))
+    if ('refused' in ready) throw new Error(`${adapter}: ${ready.refused}`)
+    const header = headerOf(cluster, ready)
+    const transcript = createTranscript(header, ready)
+    const inputs = schedule(uncheckedView(transcript, cluster))
+    let next = inputs.next()
+    for (; next.done !== true; next = inputs.next()) {
+      const input = next.value
+      const response = orThrow(await client.send(input))
+      if (!('state' in response)) continue
+      const before = transcript.view.latest(input.server) ?? response
+      const lines = transcript.observe(input, response)
       // Omit an input that had no visible effect. Keep messages and restarts, because they can
       // change state that the adapter does not report.
-      if (isSame && result.sent.length === 0 && !received && action !== 'Restart') continue
-      const sent = result.sent.map((one) => ({
-        ...one,
-        message: { ...one.message, source: server },
-      }))
-      view.network.send(sent)
-      const inputFields = { ...(args && { args }), ...(received && { message: received.message }) }
-      const messages = sent.map(({ message }) => message)
-      lines.push(
-        lineText({
-          server,
-          action: recordedAction(action, messages),
-          ...inputFields,
-          state,
-          sent: messages,
-        }),
-      )
+      if (!hasNoEffect(before, response) || input.received || input.action === 'Restart')
+        transcript.lines.push(...lines)
     }
-    return `${lines.join('\n')}\n`
+    if (next.value > 0) throw new Error(`${adapter}: ${next.value} inputs could not be replayed`)
+    return [headerText(header), ...transcript.lines.map(lineText), ''].join('\n')
   } finally {
-    await conversation.close()
+    await client.close()
   }
 }
 
-/**
- * Yields inputs that deliver all in-flight messages from each server in `path` to the next server,
- * in the order in which they were sent.
- */
-function* deliveries(
-  view: ScheduleView,
-  path: readonly string[],
-): Generator<AdapterInput, undefined> {
-  for (const [k, source] of path.entries())
-    for (const one of [...view.network.inFlight()]) {
-      const isOnLink = one.message.source === source && one.message.dest === path[k + 1]
-      const input = isOnLink ? inputToReceive(view, one) : undefined
-      if (input === undefined) continue
-      view.network.remove(one)
-      yield input
-    }
-}
-
-function* inputsOf(
-  view: ScheduleView,
-  file: string,
-  lines: readonly string[],
-): Generator<AdapterInput, undefined> {
-  for (const [k, line] of lines.entries()) {
-    const [server = '', word, value] = line.split(' ')
-    const action = ACTIONS.find((name) => name === word)
-    const args = value && (action === 'ClientRequest' ? { v: value } : { j: value })
-    if (action !== undefined && view.servers.includes(server))
-      yield { server, action, ...(args && { args }) }
-    else if (word === '>') yield* deliveries(view, line.split(' > '))
-    else if (line === 'lose') view.network.inFlight().slice().forEach(view.network.remove)
-    else if (line !== '' && server !== '#')
-      throw new Error(`${file}:${k + 2}: expected a line such as "s1 Timeout", "s1 > s2" or "lose"`)
-  }
-}
-
-/** Reads a `.schedule` file. See `docs/results/bugs-found.md` for the format. */
-export const readSchedule = (file: string): DriveScript => {
-  const [first = '', ...lines] = readFileSync(file, 'utf8').split('\n')
-  let inputs: Generator<AdapterInput, undefined> | undefined
-  return {
-    cluster: JSON.parse(first) as InitRequest,
-    next: (view) => (inputs ??= inputsOf(view, file, lines)).next().value,
-  }
+/** Replays the inputs of a trace, given as NDJSON, and returns the new trace. */
+export const replay = (adapter: string, trace: string): Promise<string> => {
+  const [header, ...lines] = trace
+    .trimEnd()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line))
+  return drive(adapter, clusterOf(header as TraceHeader), recordedSchedule(lines as TraceLine[]))
 }

@@ -1,7 +1,7 @@
 /** Tests hashicorp/raft. Requires Go. */
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
-import type { Library, LibraryBug, LibrarySuite } from './LibrarySuite.ts'
+import { savedTracePath, type Library, type LibraryBug, type LibrarySuite } from './LibrarySuite.ts'
 import { recorded } from './tools.ts'
 
 const build = async (name: string): Promise<string> =>
@@ -17,7 +17,7 @@ const library: Library = { name: 'hashicorp/raft', version: '1.8.0', language: '
 const deposedLeader: LibraryBug = {
   what: "a deposed leader sends its successor's entries and commitIndex under its own term",
   pattern: /^AppendEntries\.disabled-by-role$/,
-  savedTrace: 'traces/peers/hashicorp-1.8.0-deposed-leader.ndjson',
+  savedTrace: savedTracePath('hashicorp-1.8.0-deposed-leader'),
   analysis: {
     section: 'replication',
     code: 'replication.go:572-579',

@@ -3,7 +3,7 @@
  * random schedules and faults, and checks their traces. It can also update the table in
  * `docs/results/implementations.md`.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
@@ -17,9 +17,9 @@ import type { LibraryCluster, Library, LibrarySuite } from './LibrarySuite.ts'
 import { pysyncobj } from './pysyncobj.ts'
 import { raftRs } from './raft-rs.ts'
 import { AFFECTED, rowOf, unsupportedClaims, type Row, type ClusterResult } from './Row.ts'
-import { MEASURED, PAGE, savedTracePath, measured, titleOf, withTable } from './tables.ts'
-import { runJson } from './tools.ts'
-import { report, traceOf, testCluster, runGoTest, testWalks } from './testCluster.ts'
+import { MEASURED, PAGE, measured, titleOf, withTable } from './tables.ts'
+import { fuzzArguments, runJson } from './tools.ts'
+import { report, testCluster, runGoTest, testWalks } from './testCluster.ts'
 
 const RECORDED = [etcd, pysyncobj, raftRs, microRaft]
 const IN_CI = [...RECORDED, etcdTraceLog, hashicorp, lab]
@@ -52,21 +52,14 @@ interface RunOptions {
 
 type Trial = ClusterResult & { readonly cluster: LibraryCluster }
 
-/**
- * Saves a library's table row, regenerates the table, and copies the traces of the library's bug
- * schedules to `traces/peers`.
- */
-const publish = (row: Row, trials: readonly Trial[]): void => {
+/** Saves a library's table row and regenerates the table. */
+const publish = (row: Row): void => {
   const sortKey = (one: Row): string => `${one.language} ${titleOf(one)}`
   const rows = [...measured().filter((one) => titleOf(one) !== titleOf(row)), row].toSorted(
     (a, b) => sortKey(a).localeCompare(sortKey(b), 'en'),
   )
   writeFileSync(MEASURED, `${JSON.stringify(rows, undefined, 1)}\n`)
   writeFileSync(PAGE, withTable(readFileSync(PAGE, 'utf8'), rows))
-  for (const { cluster } of trials)
-    for (const { schedule } of cluster.bugs ?? [])
-      if (schedule !== undefined)
-        cpSync(traceOf(cluster, schedule), savedTracePath(cluster.name, schedule))
 }
 
 const measure = async (
@@ -74,16 +67,12 @@ const measure = async (
   command: string,
   trials: readonly Trial[],
 ): Promise<Row> => {
-  const adapter = trials[0]?.cluster.adapter
+  const { adapter, name = '' } = trials[0]?.cluster ?? {}
   if (adapter === undefined) return rowOf(library, command, trials)
-  printLine(`  raft-conformance replay --adapter "${adapter}" --bugs`)
-  const output = await runJson(['replay', '--adapter', adapter, '--bugs'])
-  return rowOf(
-    library,
-    command,
-    trials,
-    (output as { readonly bugs: readonly GalleryFinding[] }).bugs,
-  )
+  printLine(`  raft-conformance fuzz --adapter "${adapter}" --only gallery`)
+  const output = await runJson([...fuzzArguments(adapter, name), '--only', 'gallery'])
+  const { gallery } = output as { readonly gallery: readonly GalleryFinding[] }
+  return rowOf(library, command, trials, gallery)
 }
 
 const testSuite = async (
@@ -97,7 +86,7 @@ const testSuite = async (
     const { passed, verdicts } = await testCluster(cluster, seeds, steps)
     outcomes.push(passed)
     if (goTest !== undefined) outcomes.push(await runGoTest(cluster, goTest, steps))
-    if (walks) outcomes.push(await testWalks(cluster, seeds))
+    if (walks) outcomes.push(await testWalks(cluster))
     if (library && gallery)
       libraries.set(library, [...(libraries.get(library) ?? []), { cluster, verdicts }])
   }
@@ -114,7 +103,7 @@ const testSuite = async (
         ),
       )
     }
-    if (table && outcomes.every(Boolean)) publish(row, trials)
+    if (table && outcomes.every(Boolean)) publish(row)
   }
   return outcomes
 }

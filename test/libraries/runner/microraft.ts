@@ -3,6 +3,7 @@ import { delimiter, join } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
 import {
   reportLink,
+  savedTracePath,
   type LibraryBug,
   type LibraryCluster,
   type LibrarySuite,
@@ -123,7 +124,9 @@ export const microRaft09: LibrarySuite = {
     )
     return [
       {
-        ...cluster('0.9', command, [{ ...ownVote(522), schedule: 'microraft/own-vote' }]),
+        ...cluster('0.9', command, [
+          { ...ownVote(522), savedTrace: savedTracePath('microraft-0.9-own-vote') },
+        ]),
         adapter: withTrace('microraft', [...command, 'Adapter']),
       },
     ]

@@ -3,7 +3,6 @@
  * `<!-- measured -->` and `<!-- /measured -->`.
  */
 import { readFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { anchorOf } from '../../../scripts/site/Links.ts'
 import { count } from '../../../src/report/Format.ts'
 import type { ConfirmedBug, Row } from './Row.ts'
@@ -20,10 +19,6 @@ export const measured = (): readonly Row[] =>
   JSON.parse(readFileSync(MEASURED, 'utf8')) as readonly Row[]
 
 export const titleOf = ({ name, version }: Row): string => `${name} ${version}`
-
-/** Returns the repository path of the saved trace for a schedule. */
-export const savedTracePath = (cluster: string, schedule: string): string =>
-  `traces/peers/${cluster}-${basename(schedule)}.ndjson`
 
 /** A section with fewer steps than this is listed as barely tested. */
 const MIN_STEPS = 10

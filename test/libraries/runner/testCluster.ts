@@ -17,20 +17,22 @@ import process from 'node:process'
 import { printLine } from '../../../scripts/running/CommandLine.ts'
 import { run } from '../../../scripts/running/Process.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
-import { drive, readSchedule } from './drive.ts'
+import { replay } from './drive.ts'
 import { PROGRAM, type LibraryBug, type LibraryCluster, type GoTest } from './LibrarySuite.ts'
-import { BUILD_ROOT, SOURCES, runJson } from './tools.ts'
+import { BUILD_ROOT, fuzzArguments, runJson } from './tools.ts'
 import { isExpected, isShownBy, type CheckOutput } from './CheckOutput.ts'
 
 const CONCURRENCY = 2
 /** Each `check` process has a warm-up cost, so a second process helps only above this many runs. */
 const RUNS_PER_PROCESS = 12
+/** The number of random runs in which `fuzz` must find no bug. */
+const FUZZ_RUNS = 10
 
 /** The trace files of one run. */
 type Run = readonly string[]
 
 const directoryOf = ({ name }: LibraryCluster, run: number | string): string =>
-  join(BUILD_ROOT, 'traces', name, basename(String(run)))
+  join(BUILD_ROOT, 'traces', name, basename(String(run), '.ndjson').replace(`${name}-`, ''))
 
 const emptyDirectory = (directory: string): string => {
   rmSync(directory, { recursive: true, force: true })
@@ -41,24 +43,19 @@ const emptyDirectory = (directory: string): string => {
 /**
  * Runs the cluster once and returns the trace files.
  *
- * @param run A seed, or the name of a schedule.
+ * @param run A seed, or the path of a saved trace to replay.
  */
 const log = async (cluster: LibraryCluster, run: number | string, steps: number): Promise<Run> => {
   const directory = emptyDirectory(directoryOf(cluster, run))
   if (typeof run === 'number') await cluster.log(directory, run, steps)
-  else
-    writeFileSync(
-      traceOf(cluster, run),
-      await drive(adapterOf(cluster), readSchedule(join(SOURCES, `${run}.schedule`))),
-    )
+  else {
+    const trace = await replay(adapterOf(cluster), readFileSync(run, 'utf8'))
+    writeFileSync(join(directory, 'run.ndjson'), trace)
+  }
   return readdirSync(directory, { encoding: 'utf8', recursive: true })
     .filter((file) => file.endsWith('.ndjson'))
     .map((file) => join(directory, file))
 }
-
-/** Returns the path to which the trace of a schedule is written. */
-export const traceOf = (cluster: LibraryCluster, schedule: string): string =>
-  join(directoryOf(cluster, schedule), 'run.ndjson')
 
 const adapterOf = ({ name, adapter }: LibraryCluster): string => {
   if (adapter === undefined) throw new Error(`${name} has no adapter`)
@@ -99,6 +96,11 @@ const corrupted = (cluster: LibraryCluster, files: Run): readonly Run[] => {
 const acceptFlags = ({ accept = [] }: LibraryCluster): readonly string[] =>
   accept.length === 0 ? [] : ['--accept', accept.join()]
 
+const fuzzCommand = (cluster: LibraryCluster): readonly string[] => [
+  ...fuzzArguments(adapterOf(cluster), cluster.name),
+  ...acceptFlags(cluster),
+]
+
 const checkAll = async (
   runs: readonly Run[],
   cluster: LibraryCluster,
@@ -123,7 +125,7 @@ const recheckCommand = (cluster: LibraryCluster, { file }: CheckOutput): string 
   ].join(' ')
 
 /**
- * Returns true if the bug's own seed or schedule reproduces it. Another run is not enough, because
+ * Returns true if the bug's own seed or saved trace reproduces it. Another run is not enough, because
  * the published results tell readers to use this specific run.
  */
 const isReproduced = async (
@@ -134,13 +136,14 @@ const isReproduced = async (
 ): Promise<boolean> => {
   if (bug.missingAction === undefined)
     return verdicts.some(
-      (one) => one.file.includes(directoryOf(cluster, run) + sep) && isShownBy(bug, one),
+      (one) =>
+        (one.file === run || one.file.includes(directoryOf(cluster, run) + sep)) &&
+        isShownBy(bug, one),
     )
-  const replay = ['replay', '--adapter', adapterOf(cluster), traceOf(cluster, String(run))]
-  const { failure } = (await runJson(replay)) as {
-    readonly failure?: { readonly kind: string; readonly action?: string }
+  const { finding } = (await runJson([...fuzzCommand(cluster), String(run)])) as {
+    readonly finding?: { readonly kind: string; readonly action?: string }
   }
-  return failure?.kind === 'omitted' && failure.action === bug.missingAction
+  return finding?.kind === 'omitted' && finding.action === bug.missingAction
 }
 
 /** Returns a message for each unexpected failure and each known bug that was not reproduced. */
@@ -153,7 +156,7 @@ const problemsOf = async (
     .filter((one) => !isExpected(bugs, one))
     .map((one) => `${one.verdict}: ${recheckCommand(cluster, one)}`)
   for (const bug of bugs) {
-    const run = bug.schedule ?? bug.seed
+    const run = bug.savedTrace ?? bug.seed
     if (run !== undefined && !(await isReproduced(cluster, bug, run, verdicts)))
       problems.push(`${directoryOf(cluster, run)} does not reproduce this known bug: ${bug.what}`)
   }
@@ -190,7 +193,7 @@ export const report = (summary: string, problems: readonly string[]): boolean =>
 }
 
 /**
- * Runs and checks a cluster with seeds 1 through `seeds`, plus the seed, schedule or saved trace of
+ * Runs and checks a cluster with seeds 1 through `seeds`, plus the seed or saved trace of
  * each known bug. Prints a summary, and returns whether the results were as expected along with the verdicts.
  */
 export const testCluster = async (
@@ -200,14 +203,21 @@ export const testCluster = async (
 ): Promise<{ readonly passed: boolean; readonly verdicts: readonly CheckOutput[] }> => {
   const { bugs = [], logsFullState = false, isDriven = false, minSeeds = 0 } = cluster
   const first = Array.from({ length: Math.max(seeds, minSeeds) }, (_, k) => k + 1)
-  const all = [...new Set([...first, ...bugs.flatMap((bug) => bug.schedule ?? bug.seed ?? [])])]
+  const saved = bugs.flatMap(({ savedTrace }) => savedTrace ?? [])
+  const [replayed, onlyChecked] = cluster.adapter === undefined ? [[], saved] : [saved, []]
+  const all = [...new Set([...first, ...bugs.flatMap(({ seed }) => seed ?? []), ...replayed])]
   const runs: Run[] = []
   for (let k = 0; k < all.length; k += CONCURRENCY) {
     const next = all.slice(k, k + CONCURRENCY)
     runs.push(...(await Promise.all(next.map((seed) => log(cluster, seed, steps)))))
   }
-  const saved = bugs.flatMap(({ savedTrace }) => (savedTrace === undefined ? [] : [[savedTrace]]))
-  const verdicts = [...(await checkAll(runs, cluster)), ...(await checkAll(saved, cluster))]
+  const verdicts = [
+    ...(await checkAll(runs, cluster)),
+    ...(await checkAll(
+      onlyChecked.map((file) => [file]),
+      cluster,
+    )),
+  ]
   const passingRun = runs.find(([first = '']) =>
     verdicts.some(({ file, verdict }) => verdict === 'passed' && file.includes(first)),
   )
@@ -229,25 +239,12 @@ export const testCluster = async (
   return { passed: report(summaryOf(cluster, verdicts), problems), verdicts }
 }
 
-/**
- * Drives the cluster's adapter with `seeds` random walks of the specification. Returns true if they
- * all pass.
- */
-export const testWalks = async (cluster: LibraryCluster, seeds: number): Promise<boolean> => {
-  const replay = [
-    'replay',
-    '--adapter',
-    adapterOf(cluster),
-    '--walks',
-    String(seeds),
-    ...acceptFlags(cluster),
-  ]
-  const { status, stdout, output } = await run(process.execPath, [PROGRAM, ...replay])
-  const events = stdout.split('\n').find((line) => line.startsWith('  events')) ?? ''
-  return report(
-    `${cluster.name}: random walks of the specification, events: ${events.slice(18)}`,
-    status === 0 ? [] : [output.slice(0, 2000)],
-  )
+/** Runs `fuzz` on the cluster's adapter, with a fixed seed. Returns true if it passes. */
+export const testWalks = async (cluster: LibraryCluster): Promise<boolean> => {
+  const fuzz = [...fuzzCommand(cluster), '--runs', String(FUZZ_RUNS)]
+  const { status, stdout, output } = await run(process.execPath, [PROGRAM, ...fuzz])
+  const searched = /^ {2}search +(.*)/m.exec(stdout)?.[1] ?? 'no completed search'
+  return report(`${cluster.name}: fuzz, ${searched}`, status === 0 ? [] : [output.slice(0, 2000)])
 }
 
 /** Runs a Go test that invokes the checker. Returns true if its outcome is as expected. */

@@ -10,6 +10,9 @@ import { PROGRAM, type LibraryCluster } from './LibrarySuite.ts'
 export const SOURCES = join('test', 'libraries')
 export const BUILD_ROOT = join('build', 'libraries')
 
+/** The time limit for an adapter's response, which is long enough that a busy machine cannot cause a failure. */
+export const TIMEOUT_SECONDS = 600
+
 /** Runs a command and returns its standard output. Throws if the exit code is not 0. */
 export const runOrThrow = async (command: string, args: readonly string[]): Promise<string> => {
   const { status, stdout, output } = await run(command, args)
@@ -26,6 +29,12 @@ export const runJson = async (args: readonly string[]): Promise<unknown> => {
   if (status === 2 || stdout === '') throw new Error(`${args.join(' ')}:\n${output.slice(-2000)}`)
   return JSON.parse(stdout)
 }
+
+/** Returns the arguments that run `fuzz` on an adapter. A failing run is saved in the build directory. */
+export const fuzzArguments = (adapter: string, name: string): readonly string[] => [
+  ...['fuzz', '--adapter', adapter, '--save', join(BUILD_ROOT, `fuzz-${name}.ndjson`)],
+  ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],
+]
 
 /**
  * Returns a function that runs a program with its recorder enabled.

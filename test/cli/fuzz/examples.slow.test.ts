@@ -12,21 +12,18 @@ import { specIo } from '../specIo.ts'
 /** Maps the command of each example to its injectable bugs and the report expected for each bug. */
 const examples = {
   'python3 examples/adapters/raft.py': {
-    VotesTwice: /violates SingleVote\n[^]*unexplained: RequestVoteResponse\.voteGranted-true/,
+    VotesTwice: /violates SingleVote\n/,
     CommitsOldTerm: /violates CommitOwnTerm\n/,
-    CutsLog:
-      /violates AcknowledgedEntriesKept\n[^]*unexplained: HandleAppendEntriesRequest\.log-shorter/,
+    CutsLog: /violates AcknowledgedEntriesKept\n/,
   },
   'node examples/adapters/raft.mjs': {
-    VoteNotOnDisk: /violates VoteRetention\n[^]*unexplained: Restart\.votedFor-cleared/,
-    LongestLogWins:
-      /violates ElectionRestriction\n[^]*unexplained: RequestVoteResponse\.voteGranted-true/,
-    MatchesWholeLog:
-      /violates AcknowledgedEntriesHeld\n[^]*unexplained: AppendEntriesResponse\.matchIndex-higher/,
+    VoteNotOnDisk: /violates VoteRetention\n/,
+    LongestLogWins: /unexplained: RequestVoteResponse\.voteGranted-true/,
+    MatchesWholeLog: /violates AcknowledgedEntriesHeld\n/,
   },
 }
 
-const replay = async (command: string, ...flags: readonly string[]) => {
+const fuzz = async (command: string, ...flags: readonly string[]) => {
   const { io, stdout, stderr } = specIo({}, { spawnAdapter })
   const timeouts = [
     '--response-timeout',
@@ -34,7 +31,7 @@ const replay = async (command: string, ...flags: readonly string[]) => {
     '--init-timeout',
     String(TEST_TIMEOUT_S),
   ]
-  const code = await main(['replay', '--adapter', command, ...timeouts, ...flags], io)
+  const code = await main(['fuzz', '--adapter', command, ...timeouts, ...flags], io)
   return { code, stdout: stdout(), stderr: stderr() }
 }
 
@@ -45,13 +42,10 @@ test.before('python3 is installed', (t) => {
 
 for (const [command, bugs] of Object.entries(examples)) {
   test(`${command} conforms`, async (t) => {
-    const { code, stdout, stderr } = await replay(command, '--walks', '10')
-    t.deepEqual([code, stderr], [0, ''], stdout)
-    t.regex(stdout, /^raft\.\w+: safety: no violation found in 2,000 events of 10 runs\n/)
-    t.regex(stdout, /^raft\.\w+: conformance: conforms$/m)
-    // The random walks must have exercised the main actions.
-    for (const action of ['BecomeLeader', 'AdvanceCommitIndex', 'ClientRequest', 'Restart'])
-      t.regex(stdout, new RegExp(`\\n {2}actions .*\\b${action} [1-9]`))
+    const { code, stdout, stderr } = await fuzz(command, '--runs', '4')
+    t.is(code, 0, stdout + stderr)
+    t.regex(stdout, /^raft\.\w+: no bug found\n[^]*\n {2}recovery +4 of 4 runs/)
+    t.notRegex(stdout, /known benign/)
   })
 
   test(`every injectable bug in ${command} has a test`, (t) => {
@@ -63,9 +57,8 @@ for (const [command, bugs] of Object.entries(examples)) {
 
   for (const [bug, reason] of Object.entries(bugs))
     test(`${command} with the bug ${bug} fails for the expected reason`, async (t) => {
-      const { code, stdout } = await replay(`RAFT_BUG=${bug} ${command}`)
+      const { code, stdout } = await fuzz(`RAFT_BUG=${bug} ${command}`, '--runs', '50')
       t.is(code, 1)
-      t.regex(stdout, /^seed \d+, line \d+: safety: violates /)
       t.regex(stdout, reason)
     })
 }

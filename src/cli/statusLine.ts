@@ -2,7 +2,7 @@ import { sanitizeLine } from '../report/Sanitize.ts'
 import type { Io } from './io/Io.ts'
 
 /** A status line on the terminal that a long-running command updates in place. */
-export type ProgressLine = {
+export type StatusLine = {
   /**
    * Updates the line. Updates are rate-limited, and `text` is called only when the line is redrawn.
    */
@@ -16,12 +16,12 @@ const INTERVAL_MS = 100
 
 const ERASE_LINE = '\r\u001b[2K'
 
-const silent: ProgressLine = { update: () => undefined, clear: () => undefined }
+const silent: StatusLine = { update: () => undefined, clear: () => undefined }
 
-/** Returns a progress line on standard error, which prints nothing unless that is a terminal. */
-export const progress = (
+/** Returns a status line on standard error, which prints nothing unless that is a terminal. */
+export const statusLine = (
   io: Pick<Io, 'control' | 'stderrIsTerminal' | 'now' | 'width'>,
-): ProgressLine => {
+): StatusLine => {
   if (!io.stderrIsTerminal) return silent
   let lastDrawnMs = Number.NEGATIVE_INFINITY
   let isShown = false

@@ -1,7 +1,7 @@
 import test from 'ava'
-import { main } from '../../../src/cli/program.ts'
-import type { Io } from '../../../src/cli/io/Io.ts'
-import { memoryIo } from '../memoryIo.ts'
+import { main } from '../../src/cli/program.ts'
+import type { Io } from '../../src/cli/io/Io.ts'
+import { memoryIo } from './memoryIo.ts'
 
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 const timeout =

@@ -1,0 +1,108 @@
+/** The client side of the adapter protocol (docs/reference/adapter-protocol.md). */
+import * as E from 'fp-ts/lib/Either.js'
+import {
+  type AdapterInput,
+  type EventResponse,
+  type InitRequest,
+  initText,
+  inputText,
+  type ReadyResponse,
+  readReadyResponse,
+  readStepResponse,
+  type RejectedResponse,
+  resetText,
+} from '../trace/Adapter.ts'
+
+/**
+ * The reason why a process did not respond. A crash or a hang is a bug in the implementation under test.
+ * A protocol error is a bug in its adapter.
+ */
+export interface ProcessFailure {
+  readonly kind: 'crash' | 'hang' | 'protocol'
+  /** A sentence without a final period, such as "the process exited with code 1". */
+  readonly message: string
+}
+
+/** A running adapter. */
+export interface AdapterProcess {
+  /** Sends one line and returns the response line. After a failure, every request fails. */
+  readonly request: (
+    line: string,
+    timeoutSeconds: number,
+  ) => Promise<E.Either<ProcessFailure, string>>
+  /** Returns the most recent output that the process wrote to standard error. */
+  readonly stderrTail: () => string
+  /** Closes the standard input of the process, and kills the process unless it exits promptly. */
+  readonly close: () => Promise<void>
+}
+
+/** A failure, with the request that caused it and the end of the process's standard error. */
+export interface AdapterFailure extends ProcessFailure {
+  readonly request: string
+  readonly stderr: string
+}
+
+export type AdapterResult<A> = Promise<E.Either<AdapterFailure, A>>
+
+export interface AdapterClient {
+  /** Creates a new cluster. Starts a process first if none is running, as after a failure. */
+  readonly begin: (cluster: InitRequest) => AdapterResult<ReadyResponse | RejectedResponse>
+  readonly send: (input: AdapterInput) => AdapterResult<EventResponse>
+  readonly close: () => Promise<void>
+}
+
+/** The time limits for a response, in seconds. */
+export interface AdapterTimeouts {
+  /** The limit for `init` and `reset`, which can include compiling the adapter. */
+  readonly initTimeout: number
+  readonly responseTimeout: number
+}
+
+/**
+ * Returns a client for the adapter that `spawn` starts. Until the adapter has responded once, every
+ * failure is a protocol error, because its command line may simply be wrong.
+ */
+export const createClient = (
+  spawn: () => AdapterProcess,
+  { initTimeout, responseTimeout }: AdapterTimeouts,
+): AdapterClient => {
+  let running: AdapterProcess | undefined
+  let hasResponded = false
+  /** The `init` request of the running process's cluster, which `reset` can repeat. */
+  let lastInit = ''
+  const close = async (): Promise<void> => {
+    const closing = running
+    running = undefined
+    lastInit = ''
+    await closing?.close()
+  }
+  const exchange = async <A>(
+    request: string,
+    timeoutSeconds: number,
+    parse: (line: string) => E.Either<string, A>,
+  ): AdapterResult<A> => {
+    const adapter = (running ??= spawn())
+    const response = E.flatMap(await adapter.request(request, timeoutSeconds), (line) =>
+      E.mapLeft((message: string): ProcessFailure => ({ kind: 'protocol', message }))(parse(line)),
+    )
+    if (E.isRight(response)) {
+      hasResponded = true
+      return response
+    }
+    await close()
+    const { kind, message } = response.left
+    const stderr = adapter.stderrTail()
+    return E.left({ kind: hasResponded ? kind : 'protocol', message, request, stderr })
+  }
+  return {
+    begin: async (cluster) => {
+      const init = initText(cluster)
+      const request = init === lastInit ? resetText : init
+      const response = await exchange(request, initTimeout, readReadyResponse)
+      lastInit = E.isRight(response) && 'ready' in response.right ? init : ''
+      return response
+    },
+    send: (input) => exchange(inputText(input), responseTimeout, readStepResponse),
+    close,
+  }
+}

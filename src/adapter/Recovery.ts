@@ -1,0 +1,230 @@
+/**
+ * The end of a run: the network heals, and the cluster must elect a leader and commit a command on every
+ * member. Time passes in rounds. In each round, the leader sends heartbeats, at most one server's election
+ * timer expires, and the network delivers messages in order. A server that hears from a leader never times
+ * out, because a new election could hide a follower that its leader cannot bring up to date.
+ */
+import { STALL_EXCHANGES } from '../check/progress/ProgressResult.ts'
+import type { ActionName } from '../raft/Actions.ts'
+import { membersOf, votersOf } from '../raft/Configuration.ts'
+import { isQuorum } from '../raft/Quorum.ts'
+import type { Index, ServerId, Term } from '../raft/Server.ts'
+import { internalActions } from '../raft/step.ts'
+import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
+import {
+  deliver,
+  electionAction,
+  HEARTBEAT_ACTIONS,
+  type Inputs,
+  mayRequest,
+  reportedState,
+  type ScheduleView,
+  takeOwnSteps,
+} from './Schedule.ts'
+
+export type Recovery =
+  | { readonly kind: 'recovered' }
+  /** The servers do not report `role` and `commitIndex`, or were still making progress at the end. */
+  | { readonly kind: 'unknown' }
+  /** `why` is a sentence without a final period. */
+  | { readonly kind: 'stuck'; readonly why: string }
+
+/** The number of rounds without progress after which a leader counts as stuck, and `progress` can say why. */
+const MAX_IDLE_ROUNDS = STALL_EXCHANGES + 2
+/** The number of rounds without progress after which servers that hear from no leader time out. */
+const ELECTION_TIMEOUT_ROUNDS = 3
+/** A server times out twice in a row, because its first election may only teach it the current term. */
+const TIMEOUTS_PER_TURN = 2
+const TURNS_PER_SERVER = 4
+/** Ends a round in which the servers never stop sending. */
+const DELIVERIES_PER_SERVER = 30
+/** Ends a recovery in which the servers make progress but never finish. */
+const MAX_ROUNDS = 500
+
+const OWN_STEPS: readonly ActionName[] = [
+  'CompleteWrite',
+  ...internalActions.filter((action) => action !== 'UpdateTerm'),
+]
+
+interface RecoveryState {
+  readonly view: ScheduleView
+  /** The log positions that servers have reached or leaders have tried. A new one counts as progress. */
+  readonly positions: Set<string>
+  /** The replication messages of the current round. */
+  delivered: AdapterEnvelope['message'][]
+  /** The command that must be committed. */
+  command?: { readonly term: Term; readonly index: Index }
+  timeouts: number
+}
+
+function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inputs {
+  const input = choices.find((each) => mayRequest(view, each))
+  if (input !== undefined) yield input
+  return undefined
+}
+
+const leaderOf = ({ servers, statusOf }: ScheduleView): ServerId | undefined =>
+  servers
+    .filter((server) => statusOf(server).role === 'Leader')
+    .toSorted((a, b) => statusOf(b).currentTerm - statusOf(a).currentTerm)[0]
+
+/** Has a server finish its work after an input. A new candidate requests votes. */
+function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
+  yield* takeOwnSteps(view, server, OWN_STEPS)
+  const { role, configuration } = view.statusOf(server)
+  if (role === roleBefore || (role !== 'Candidate' && role !== 'PreCandidate')) return undefined
+  const action = role === 'Candidate' ? 'RequestVote' : 'RequestPreVote'
+  for (const j of votersOf(configuration)) yield* tryInput(view, { server, action, args: { j } })
+  return undefined
+}
+
+function* deliverAll(recovery: RecoveryState): Inputs {
+  const { view, positions } = recovery
+  for (let k = 0; k < DELIVERIES_PER_SERVER * view.servers.length; k++) {
+    const [envelope] = view.network.inFlight()
+    if (envelope === undefined) break
+    const { message } = envelope
+    const { role } = view.statusOf(message.dest)
+    view.network.remove(envelope)
+    yield* deliver(view, envelope)
+    yield* finishStep(view, message.dest, role)
+    if (!('type' in message) || message.type.includes('Vote')) continue
+    recovery.delivered.push(message)
+    positions.add([message.dest, message.term, message.prevLogIndex, message.offset].join())
+  }
+  for (const server of view.servers) {
+    const { commitIndex, lastApplied } = reportedState(view, server)
+    positions.add([server, view.statusOf(server).end, commitIndex, lastApplied].join())
+  }
+  return undefined
+}
+
+function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
+  if (view.does.has('AppendEntries'))
+    return yield* tryInput(view, ...HEARTBEAT_ACTIONS.map((action) => ({ server, action })))
+  const { configuration, end } = view.statusOf(server)
+  for (const j of membersOf(configuration)) {
+    const missing = end[1] + 1 - (reportedState(view, server).nextIndex?.[j] ?? end[1])
+    yield* tryInput(
+      view,
+      ...[missing, 1, 0].map((n) => ({ server, action: 'AppendEntries', args: { j, n } }) as const),
+      { server, action: 'InstallSnapshot', args: { j, n: 1 } },
+    )
+  }
+  return undefined
+}
+
+function* lead(recovery: RecoveryState, server: ServerId): Inputs {
+  const { view } = recovery
+  const { currentTerm: term, end } = view.statusOf(server)
+  if (recovery.command?.term !== term) {
+    yield* tryInput(view, { server, action: 'AbortTransfer' })
+    yield* tryInput(view, {
+      server,
+      action: 'ClientRequest',
+      args: { v: `final-${term}-${end[1] + 1}` },
+    })
+    const [, index] = view.statusOf(server).end
+    if (index > end[1]) recovery.command = { term, index }
+    yield* finishStep(view, server)
+  }
+  return view.statusOf(server).role === 'Leader' ? yield* sendHeartbeats(view, server) : undefined
+}
+
+/** Expires the timers of the servers that have heard from no leader, or no quorum, in the last round. */
+function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): Inputs {
+  const { view, delivered } = recovery
+  const sendersTo = (server: ServerId): readonly ServerId[] =>
+    delivered
+      .filter(
+        ({ dest, term = Infinity }) => dest === server && term >= view.statusOf(server).currentTerm,
+      )
+      .map(({ source = '' }) => source)
+  const hasQuorum = (server: ServerId): boolean =>
+    isQuorum(view.statusOf(server).configuration, [server, ...sendersTo(server)])
+  // Removed servers can disrupt a working leader forever (dissertation §4.2.3), so they stay quiet.
+  const awake =
+    leader !== undefined && hasQuorum(leader)
+      ? membersOf(view.statusOf(leader).configuration)
+      : view.servers
+  const silent = awake.filter((server) =>
+    view.statusOf(server).role === 'Leader'
+      ? !hasQuorum(server)
+      : !sendersTo(server).includes(leader ?? ''),
+  )
+  for (const server of silent) {
+    yield* tryInput(view, { server, action: 'QuorumContactLapsed' })
+    yield* tryInput(view, { server, action: 'LeaderContactLapsed' })
+  }
+  const action = electionAction(view)
+  const candidates = silent.filter(
+    (server) => view.statusOf(server).role !== 'Leader' && mayRequest(view, { server, action }),
+  )
+  const turn = Math.floor(recovery.timeouts / TIMEOUTS_PER_TURN)
+  const server = candidates[turn % candidates.length]
+  if (server === undefined && leader !== undefined) return undefined
+  recovery.timeouts++
+  if (server === undefined) return undefined
+  yield { server, action }
+  return yield* finishStep(view, server)
+}
+
+/** Returns the reason that the cluster has not recovered yet, or undefined if it has. */
+const findShortfall = ({ view, command, timeouts }: RecoveryState): string | undefined => {
+  const leader = leaderOf(view)
+  if (leader === undefined) return `no server became leader in ${timeouts} election timeouts`
+  const { currentTerm, configuration } = view.statusOf(leader)
+  if (command?.term !== currentTerm) return `leader ${leader} accepts no command`
+  const lagging = (field: 'commitIndex' | 'lastApplied', servers: readonly ServerId[]) =>
+    servers.filter((server) => {
+      const state = view.latest(server)?.state ?? { commitIndex: 0 }
+      return (state[field] ?? Infinity) < command.index
+    })
+  if (lagging('commitIndex', [leader]).length > 0)
+    return `leader ${leader} does not commit its entry at index ${command.index}`
+  for (const [field, verb] of [
+    ['commitIndex', 'commit'],
+    ['lastApplied', 'apply'],
+  ] as const) {
+    const servers = lagging(field, membersOf(configuration))
+    if (servers.length > 0)
+      return `leader ${leader} committed index ${command.index}, but ${servers.join(' and ')} did not ${verb} it`
+  }
+  return undefined
+}
+
+const reportsProgress = ({ servers, latest }: ScheduleView): boolean =>
+  servers.every((server) => {
+    const state = latest(server)?.state
+    return state === undefined || (state.role !== undefined && state.commitIndex !== undefined)
+  })
+
+/**
+ * Yields the inputs of a healed cluster, until the cluster has recovered or is stuck. The messages that
+ * are in flight at the start are lost, so that a replay does not depend on them.
+ */
+export function* recover(view: ScheduleView): Inputs<Recovery> {
+  const recovery: RecoveryState = { view, positions: new Set(), delivered: [], timeouts: 0 }
+  const maxTimeouts = TIMEOUTS_PER_TURN * TURNS_PER_SERVER * view.servers.length
+  view.network.inFlight().forEach(view.network.remove)
+  for (const server of view.servers) yield* finishStep(view, server)
+  for (let round = 0, idle = 0; round < MAX_ROUNDS; round++) {
+    const [positions, timeouts] = [recovery.positions.size, recovery.timeouts]
+    if (leaderOf(view) === undefined || idle >= ELECTION_TIMEOUT_ROUNDS)
+      yield* expireTimers(recovery, leaderOf(view))
+    recovery.delivered = []
+    const leader = leaderOf(view)
+    // An election gets a round to itself, because it is faster than the heartbeat interval.
+    if (recovery.timeouts > timeouts) yield* deliverAll(recovery)
+    if (leader !== undefined && leader === leaderOf(view)) yield* lead(recovery, leader)
+    yield* deliverAll(recovery)
+    if (!reportsProgress(view)) return { kind: 'unknown' }
+    const why = findShortfall(recovery)
+    if (why === undefined) return { kind: 'recovered' }
+    idle = recovery.positions.size > positions || recovery.timeouts > timeouts ? 0 : idle + 1
+    const isOutOfTimeouts =
+      recovery.timeouts >= maxTimeouts + (leaderOf(view) === undefined ? 0 : 1)
+    if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts) return { kind: 'stuck', why }
+  }
+  return { kind: 'unknown' }
+}

@@ -1,0 +1,131 @@
+/** Turns the inputs and responses of a run into a trace. */
+import * as t from 'io-ts'
+import { optionsNamed, type ServerId } from '../raft/Server.ts'
+import { findContradiction } from '../safety/Contradictions.ts'
+import type { AdapterInput, InitRequest, ReadyResponse, StepResponse } from '../trace/Adapter.ts'
+import { isObject } from '../trace/Codec.ts'
+import type { ObservedMessage } from '../trace/Observed.ts'
+import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../trace/RaftTrace.ts'
+import { createNetwork, HEARTBEAT_ACTIONS, type ScheduleView } from './Schedule.ts'
+
+/** Returns the header of a run in which every step and every delivery is a request to the adapter. */
+export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHeader => ({
+  format: FORMAT,
+  version: VERSION,
+  ...cluster,
+  ...(ready?.implementation && { implementation: ready.implementation }),
+  options: ready?.options ?? cluster.options,
+  ...(ready?.accept && { accept: ready.accept }),
+  complete: ['steps', 'received'],
+  order: 'real-time',
+})
+
+/** Returns the `init` request for the cluster of a trace. */
+export const clusterOf = (header: TraceHeader): InitRequest => {
+  const { servers, initialVoters, maxSessions, options = [] } = header
+  return {
+    servers,
+    ...(initialVoters && { initialVoters }),
+    ...(maxSessions && { maxSessions }),
+    options,
+  }
+}
+
+/** Accepts the `note` in the header of a saved run. */
+const replayNoteCodec = t.partial({
+  /** The number of lines before the recovery, which a replay repeats by itself. */
+  scheduled: t.number,
+  /** The gallery test that a replay must run, because the run's inputs alone do not show the bug. */
+  gallery: t.string,
+})
+
+export const replayNoteOf = ({ note }: TraceHeader): t.TypeOf<typeof replayNoteCodec> =>
+  replayNoteCodec.is(note) ? note : {}
+
+/** Returns the line for an input. A crash in the middle of the step adds a Restart and a note. */
+export const lineOf = ({ server, action, args, received, crash }: AdapterInput): TraceLine => ({
+  server,
+  ...(crash === undefined ? { action } : { actions: [action, 'Restart'], note: { crash } }),
+  ...(args && { args }),
+  ...(received && { message: received.message }),
+})
+
+/** Returns the crash point in a line that `lineOf` wrote, if it has one. */
+export const crashPointOf = ({ note }: TraceLine): number | undefined => {
+  const crash = isObject(note) ? note['crash'] : undefined
+  return typeof crash === 'number' && Number.isSafeInteger(crash) && crash >= 0 ? crash : undefined
+}
+
+/** Returns true if a line only shows the state after a crash that the previous line's input included. */
+export const completesCrash = (line: TraceLine): boolean =>
+  line.action === 'Restart' && crashPointOf(line) !== undefined
+
+/** Names a heartbeat timeout after the requests that it sent, because the leader chooses their type. */
+const withActualHeartbeat = (
+  input: AdapterInput,
+  sent: readonly ObservedMessage[],
+): AdapterInput => {
+  if (input.args !== undefined || !HEARTBEAT_ACTIONS.includes(input.action)) return input
+  const action = HEARTBEAT_ACTIONS.find((name) =>
+    sent.some((m) => 'type' in m && m.type === `${name}Request`),
+  )
+  return { ...input, action: action ?? input.action }
+}
+
+/** A run's trace, and the part of a schedule's view that does not need the specification. */
+export interface Transcript {
+  readonly view: Omit<ScheduleView, 'statusOf' | 'isEnabled' | 'hasDeviated'>
+  readonly lines: TraceLine[]
+  /** Stores a server's response and puts its messages in flight. Returns the lines for the step. */
+  readonly observe: (input: AdapterInput, response: StepResponse) => readonly TraceLine[]
+}
+
+export const createTranscript = (
+  { servers, options = [] }: TraceHeader,
+  ready: ReadyResponse,
+): Transcript => {
+  const network = createNetwork(ready.network === 'ordered')
+  const responses = new Map<ServerId, StepResponse>()
+  return {
+    view: {
+      servers,
+      options: optionsNamed(options),
+      does: new Set(ready.does),
+      canCrash: ready.can?.includes('crash') === true,
+      network,
+      latest: (server) => responses.get(server),
+    },
+    lines: [],
+    observe: (input, response) => {
+      const { state, digest } = response
+      const sent = response.sent.map((envelope) => ({
+        ...envelope,
+        message: { source: input.server, ...envelope.message },
+      }))
+      responses.set(input.server, response)
+      network.send(sent)
+      const messages = sent.map(({ message }) => message)
+      const line = { ...lineOf(withActualHeartbeat(input, messages)), sent: messages }
+      const after = { state, ...(digest !== undefined && { digest }) }
+      if (input.crash === undefined || messages.length === 0) return [{ ...line, ...after }]
+      // The messages come from the state before the crash, which the response does not show.
+      const { actions: [action = input.action] = [], ...step } = line
+      return [
+        { ...step, action },
+        { server: input.server, action: 'Restart', note: line.note, ...after, sent: [] },
+      ]
+    },
+  }
+}
+
+/** Returns true if a step sent nothing, and left the state as the previous response reported it. */
+export const hasNoEffect = (before: StepResponse | undefined, after: StepResponse): boolean =>
+  after.sent.length === 0 && JSON.stringify(after.state) === JSON.stringify(before?.state)
+
+/** Returns an error message if a response does not make a valid trace line, and undefined if it does. */
+export const findInvalidLine = ({ servers }: TraceHeader, line: TraceLine): string | undefined => {
+  const dest = line.sent?.find((message) => !servers.includes(message.dest ?? ''))?.dest
+  return dest === undefined
+    ? findContradiction(line)
+    : `a message has the dest ${JSON.stringify(dest)}, expected one of ${servers.join(', ')}; use the ids from "init"`
+}

@@ -1,0 +1,120 @@
+/** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
+import * as E from 'fp-ts/lib/Either.js'
+import { type CheckPolicy, verdictOf } from '../../check/Verdict.ts'
+import { createMonitor } from '../../safety/Monitor.ts'
+import { inputText } from '../../trace/Adapter.ts'
+import { asRunFailure, type RunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
+import { ADAPTER_TRACE } from '../CheckedSteps.ts'
+import type { AdapterClient, AdapterFailure, AdapterResult } from '../Client.ts'
+import {
+  createTranscript,
+  findInvalidLine,
+  headerOf,
+  lineOf,
+  type Transcript,
+} from '../Transcript.ts'
+import {
+  type GalleryBug,
+  type GalleryFinding,
+  type GallerySubject,
+  testForBugs,
+} from './GalleryBug.ts'
+import { abortRun } from './GalleryCluster.ts'
+
+/** A test that observed its bug's symptom, or in which the process crashed or hung. */
+export interface FailedGalleryTest {
+  readonly bug: GalleryFinding
+  readonly run: RunResult
+}
+
+export interface GalleryResults {
+  readonly bugs: readonly GalleryFinding[]
+  readonly failed: readonly FailedGalleryTest[]
+}
+
+interface Recording {
+  header: RunResult['header']
+  transcript?: Transcript | undefined
+  failure?: RunFailure | undefined
+  protocolError?: AdapterFailure
+}
+
+/** Returns a subject that records its most recent run. A failure of the process aborts that run. */
+const recordingSubject = (client: AdapterClient, recording: Recording): GallerySubject => {
+  const abort = (failure: AdapterFailure): never => {
+    const bug = asRunFailure(failure)
+    if (E.isLeft(bug)) recording.protocolError = failure
+    else recording.failure = bug.right
+    return abortRun(failure.message)
+  }
+  return {
+    begin: async (cluster) => {
+      Object.assign(recording, {
+        header: headerOf(cluster),
+        transcript: undefined,
+        failure: undefined,
+      })
+      const ready = E.getOrElseW(abort)(await client.begin(cluster))
+      if ('refused' in ready) return ready
+      const header = headerOf(cluster, ready)
+      Object.assign(recording, { header, transcript: createTranscript(header, ready) })
+      return ready
+    },
+    ask: async (input) => {
+      const { transcript } = recording
+      const response = await client.send(input)
+      if (E.isLeft(response)) transcript?.lines.push(lineOf(input))
+      else if ('state' in response.right)
+        for (const line of transcript?.observe(input, response.right) ?? []) {
+          const message = findInvalidLine(recording.header, line)
+          if (message !== undefined)
+            abort({ kind: 'protocol', message, request: inputText(input), stderr: '' })
+          transcript?.lines.push(line)
+        }
+      return E.getOrElseW(abort)(response)
+    },
+  }
+}
+
+/**
+ * Tests an implementation for each of the bugs. Returns a `Left` if the adapter breaks the protocol.
+ *
+ * @param stopsAtCrash skips the remaining tests after a crash or a hang, since each could take a while
+ */
+export const runGallery = async (
+  client: AdapterClient,
+  tests: readonly GalleryBug[],
+  stopsAtCrash: boolean,
+): AdapterResult<GalleryResults> => {
+  const recording: Recording = { header: headerOf({ servers: [], options: [] }) }
+  const bugs: GalleryFinding[] = []
+  const failed: FailedGalleryTest[] = []
+  for await (const bug of testForBugs(tests, recordingSubject(client, recording))) {
+    const { header, transcript, failure, protocolError } = recording
+    if (protocolError !== undefined) return E.left(protocolError)
+    bugs.push(bug)
+    if (bug.verdict === 'affected' || failure !== undefined)
+      failed.push({ bug, run: uncheckedRun(header, transcript?.lines ?? [], failure) })
+    if (failure !== undefined && stopsAtCrash) break
+  }
+  return E.right({ bugs, failed })
+}
+
+/**
+ * Returns a failed test's run with the result of the safety monitor, and with a note that makes a replay
+ * run the test itself. A test can give inputs that the specification does not allow, so its run cannot be
+ * checked for conformance.
+ */
+export const monitorTest = (
+  run: RunResult,
+  { name }: GalleryFinding,
+  { waive = [] }: CheckPolicy,
+): RunResult => {
+  const header = { ...run.header, ...(waive.length > 0 && { waive }), note: { gallery: name } }
+  const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
+  const monitor = createMonitor(header, 'real-time', () => locate(1))
+  run.lines.forEach((line, k) => monitor.add(line, locate(k + 2)))
+  const safety = monitor.finish()
+  const isUnsafe = run.failure === undefined && verdictOf(safety, undefined, header) === 'failed'
+  return { ...run, header, ...(isUnsafe && { failure: { kind: 'checked' }, results: { safety } }) }
+}

@@ -1,0 +1,239 @@
+/** Formats the results of `fuzz` as text and as JSON. */
+import { failureName } from '../adapter/AdapterRun.ts'
+import { findInconclusiveness, type FuzzResults, fuzzVerdict } from '../adapter/Fuzz.ts'
+import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
+import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
+import { scheduleOf } from '../adapter/Shrink.ts'
+import { SKIP_REASONS } from '../adapter/Vectors.ts'
+import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../safety/Rules.ts'
+import { OPTIONS } from '../trace/RaftTrace.ts'
+import { count, plural } from './Format.ts'
+import { type FindingContext, showFinding } from './FuzzFinding.ts'
+import { showFindings } from './Gallery.ts'
+
+type Counts = Readonly<Partial<Record<string, number>>>
+
+const LABEL_WIDTH = 14
+
+/** Formats one line per text, with the label on the first. */
+const labeled = (label: string, ...texts: readonly string[]): readonly string[] =>
+  texts
+    .filter((text) => text !== '')
+    .map((text, k) => `  ${(k === 0 ? label : '').padEnd(LABEL_WIDTH)}${text}`)
+
+const namesWith = (counts: Counts, isWanted: (n: number) => boolean): readonly string[] =>
+  Object.entries(counts).flatMap(([name, n = 0]) => (isWanted(n) ? [name] : []))
+
+const showCounts = (counts: Counts): string =>
+  namesWith(counts, (n) => n > 0)
+    .map((name) => `${name} ${count(counts[name] ?? 0)}`)
+    .join(', ')
+
+const sum = (counts: Counts): number => Object.values(counts).reduce((a: number, b = 0) => a + b, 0)
+
+const withVerdict = (bugs: readonly GalleryFinding[], wanted: GalleryFinding['verdict']) =>
+  bugs.filter(({ verdict }) => verdict === wanted).map(({ name }) => name)
+
+const showGallery = (bugs: readonly GalleryFinding[]): readonly string[] => {
+  const untested = withVerdict(bugs, 'not tested')
+  return labeled(
+    'gallery',
+    `${bugs.length - untested.length} of ${plural(bugs.length, 'known bug')} tested`,
+    ...bugs
+      .filter(({ verdict }) => verdict === 'affected')
+      .map(({ name, symptom, harmfulOnlyIf }) =>
+        harmfulOnlyIf === undefined
+          ? `accepted: ${name}`
+          : `warning: ${symptom}, which is unsafe if ${harmfulOnlyIf} (${name})`,
+      ),
+  )
+}
+
+const showReached = (
+  { totals, gallery, vectors, search, replay }: FuzzResults,
+  verbose: boolean,
+) => {
+  const deviations = Object.values(totals.deviations)
+  const named = (kind: string): string =>
+    deviations.flatMap((group) => (group.kind === kind ? [group.name] : [])).join(', ')
+  return [
+    ...(gallery ? showGallery(gallery) : []),
+    ...labeled(
+      'vectors',
+      vectors ? `${count(vectors.passed)} passed, ${count(sum(vectors.skipped))} skipped` : '',
+    ),
+    ...labeled(
+      'search',
+      search
+        ? `${plural(search.runs, 'run')}, ${plural(search.events, 'event')}, ${plural(search.situations, 'distinct situation')}`
+        : '',
+    ),
+    ...labeled(
+      'replayed',
+      replay
+        ? `${plural(replay.traces, 'trace')}, ${plural(replay.inputs, 'event')}, ${plural(replay.skippedInputs, 'input')} skipped as not enabled`
+        : '',
+    ),
+    ...labeled(
+      'recovery',
+      totals.runs === 0
+        ? ''
+        : `${count(totals.recovered)} of ${plural(totals.runs, 'run')} ended with a commit on every member`,
+    ),
+    ...labeled('servers', Object.keys(totals.sizes).join(', ')),
+    ...labeled('options', OPTIONS.filter((option) => option in totals.options).join(', ')),
+    ...labeled('steps', showCounts(totals.milestones)),
+    ...labeled('actions', verbose ? showCounts(totals.actions) : ''),
+    ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
+    ...labeled('known benign', named('benign')),
+    ...labeled('accepted', named('unexplained')),
+    ...labeled('waived', Object.keys(totals.waived).join(', ')),
+  ]
+}
+
+/** Groups the gallery tests that could not run by their reason, most frequent first. */
+const showUntested = (bugs: readonly GalleryFinding[]): readonly string[] => {
+  const reasons = bugs.flatMap((bug) =>
+    bug.verdict === 'not tested'
+      ? [bug.why.startsWith('the test needs') ? bug.why : 'the adapter refuses their options']
+      : [],
+  )
+  const groups = [...new Set(reasons)]
+    .map((why) => ({ why, tests: reasons.filter((each) => each === why).length }))
+    .toSorted((a, b) => b.tests - a.tests)
+  return [
+    ...groups.slice(0, MAX_REASONS).map(({ why, tests }) => `${plural(tests, 'test')}: ${why}`),
+    groups.length > MAX_REASONS ? '--verbose lists the other reasons' : '',
+  ]
+}
+
+const MAX_REASONS = 4
+
+/** The variables that let the specification check a step exactly. */
+const WANTED_FIELDS = [
+  'currentTerm',
+  'votedFor',
+  'role',
+  'log',
+  'commitIndex',
+  'lastApplied',
+  'nextIndex',
+  'matchIndex',
+]
+
+/** Lists the additions to the adapter that would let `fuzz` test more. */
+const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readonly string[] => {
+  if (supported === undefined || totals.runs === 0) return []
+  const options = OPTIONS.filter(
+    (option) => !supported.features.has(option) && !(option in totals.options),
+  )
+  const sizes = Array.from({ length: MAX_CLUSTER_SIZE }, (_, k) => k + 1).filter(
+    (n) => !supported.sizes.includes(n),
+  )
+  const fields = WANTED_FIELDS.filter((name) => !(`state.${name}` in totals.fields))
+  return labeled(
+    'to test more',
+    options.length === 0
+      ? ''
+      : `support any of these options that your Raft has: ${options.join(', ')}`,
+    sizes.length === 0 ? '' : `support these cluster sizes: ${sizes.join(', ')}`,
+    fields.length === 0 ? '' : `report ${fields.join(', ')} in "state", to find mistakes sooner`,
+    reported.has('digest') ? '' : 'report "digest", to compare the state machines',
+    reported.has('timers')
+      ? ''
+      : 'report "timers", to find timers that are missing or not canceled',
+    ready?.can?.includes('crash') === true
+      ? ''
+      : 'support "crash", to test the order of writes and sends',
+  )
+}
+
+const showNotReached = (results: FuzzResults, verbose: boolean): readonly string[] => {
+  const { totals, gallery = [], vectors, search, replay } = results
+  const never = (counts: Counts): string =>
+    totals.runs === 0 ? '' : namesWith(counts, (n) => n === 0).join(', ')
+  const rules = SAFETY_RULE_NAMES.filter((rule) => totals.rules[rule] === 0)
+  return [
+    ...labeled('gallery', ...showUntested(gallery)),
+    ...labeled(
+      'vectors',
+      ...Object.entries(SKIP_REASONS).map(([reason, text]) => {
+        const skipped: Counts = vectors?.skipped ?? {}
+        return skipped[reason] === undefined ? '' : `${count(skipped[reason])} ${text}`
+      }),
+    ),
+    ...labeled(
+      'runs',
+      totals.stopped === 0
+        ? ''
+        : `${count(totals.stopped)} ended early: ${totals.stopReason ?? ''}`,
+      search?.refused ? `${count(search.refused)} were refused by the adapter` : '',
+      ...(replay?.gaps ?? []),
+    ),
+    ...labeled('steps', never(totals.milestones)),
+    ...labeled('actions', never(totals.actions)),
+    ...labeled(
+      'safety rules',
+      ...(verbose
+        ? rules.map((rule) => `${rule} needs ${SAFETY_RULES[rule].needs}`)
+        : [rules.join(', ')]),
+    ),
+    ...showOffers(results),
+  ]
+}
+
+const nameOf = ({ ready }: FuzzResults): string =>
+  [ready?.implementation?.name ?? 'the implementation', ready?.implementation?.version]
+    .join(' ')
+    .trim()
+
+/** Formats the finding, or else the parts of Raft that were and were not tested. */
+export const showFuzzResults = (
+  results: FuzzResults,
+  context: FindingContext,
+): readonly string[] => {
+  const { finding, gallery = [] } = results
+  const table = context.verbose && gallery.length > 0 ? ['', ...showFindings(gallery)] : []
+  if (finding !== undefined) {
+    const others = withVerdict(gallery, 'affected').filter(
+      (name) => name !== finding.knownBug?.name,
+    )
+    const more =
+      others.length === 0
+        ? []
+        : [`Other gallery tests that observed their symptom: ${others.join(', ')}`]
+    return [...showFinding(finding, context), ...more, ...table]
+  }
+  const why = findInconclusiveness(results)
+  const missed = showNotReached(results, context.verbose)
+  return [
+    `${nameOf(results)}: ${why === undefined ? 'no bug found' : `inconclusive: ${why}`}`,
+    'Reached:',
+    ...showReached(results, context.verbose),
+    ...(missed.length === 0 ? [] : ['Not reached:', ...missed]),
+    ...table,
+  ]
+}
+
+/** Returns the results as a JSON document for `--json`. */
+export const fuzzResultsToJson = (
+  results: FuzzResults,
+  { strict, file, replayCommand }: FindingContext,
+) => {
+  const { finding, ready, gallery, vectors, search, replay, totals } = results
+  const { run, ...origin } = finding ?? {}
+  return {
+    verdict: fuzzVerdict(results),
+    ...(finding === undefined && { why: findInconclusiveness(results) }),
+    implementation: ready?.implementation,
+    finding: run && {
+      name: failureName(run, strict) ?? finding?.knownBug?.name,
+      ...(run.failure ?? { kind: 'symptom' }),
+      ...origin,
+      ...{ events: scheduleOf(run).length, file, replayCommand },
+      violations: run.results?.safety.violations,
+      deviations: run.results?.conformance?.deviations,
+    },
+    ...{ gallery, vectors, search, replay, totals },
+  }
+}

@@ -1,0 +1,204 @@
+/** Formats a bug that `fuzz` found. */
+import { match } from 'ts-pattern'
+import type { RunFailure, RunResult } from '../adapter/AdapterRun.ts'
+import { ADAPTER_TRACE } from '../adapter/CheckedSteps.ts'
+import type { FuzzFinding } from '../adapter/Fuzz.ts'
+import { scheduleOf } from '../adapter/Shrink.ts'
+import { replayNoteOf } from '../adapter/Transcript.ts'
+import { createProgressTracker } from '../check/progress/ProgressTracker.ts'
+import { conformanceSection } from './Deviations.ts'
+import { duration, plural } from './Format.ts'
+import { showProgressWarnings } from './Progress.ts'
+import { showSection } from './ReportSection.ts'
+import { safetySection } from './Safety.ts'
+import { showTextChart } from './TextChart.ts'
+
+export interface FindingContext {
+  readonly strict: boolean
+  readonly verbose: boolean
+  /** The trace file that the line numbers refer to. */
+  readonly file: string
+  /** The shell command that replays the run. */
+  readonly replayCommand: string
+}
+
+/** Without `--verbose`, the chart has at most this many rows. */
+const MAX_ROWS = 40
+/** The number of rows that the chart shows of the recovery of a stuck cluster. */
+const RECOVERY_ROWS = 16
+const STDERR_LINES = 20
+
+const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `  ${line}`)
+
+const showCheckResults = ({ header, lines, results }: RunResult, context: FindingContext) => {
+  if (results === undefined) return []
+  const { strict, verbose, file } = context
+  const witness = lines.map((content, k) => ({ file: ADAPTER_TRACE, line: k + 2, content }))
+  // The adapter protocol guarantees the facts that a trace can only declare in its header.
+  const violations = results.safety.violations.map((each) => ({ ...each, assumptions: [] }))
+  const safety = safetySection(
+    { safety: { ...results.safety, violations }, witness, policy: header },
+    verbose,
+  )
+  const conformance =
+    results.conformance &&
+    conformanceSection(results.conformance, {
+      ...{ strict, verbose, isUnsafe: safety.verdict === 'failed' },
+      locate: ({ line }) => ({ file, line }),
+    })
+  return [safety, ...(conformance ? [conformance] : [])]
+    .filter(({ verdict }) => verdict === 'failed')
+    .flatMap((section) => showSection(`${file}:${section.at?.line ?? 1}`, section))
+}
+
+/** Returns a hint if the run's last step received a message and did nothing. */
+const showIgnoredMessage = ({ lines }: RunResult): readonly string[] => {
+  const last = lines.at(-1)
+  const before = lines.slice(0, -1).findLast(({ server }) => server === last?.server)
+  return last?.message &&
+    last.sent?.length === 0 &&
+    JSON.stringify(last.state) === JSON.stringify(before?.state)
+    ? [`${last.server} ignored the message. If that is intended, respond with {"lost":"REASON"}.`]
+    : []
+}
+
+const showStderr = (stderr: string): readonly string[] =>
+  stderr.trim() === ''
+    ? []
+    : [
+        'Last lines of standard error:',
+        ...indented(stderr.trimEnd().split('\n').slice(-STDERR_LINES)),
+      ]
+
+const showStalls = ({ header, lines }: RunResult, file: string): readonly string[] => {
+  const tracker = createProgressTracker(header)
+  lines.forEach((line, k) => tracker.add(line, { file, line: k + 2 }))
+  return showProgressWarnings(tracker.warnings())
+}
+
+const showFailure = (run: RunResult, failure: RunFailure, context: FindingContext) => {
+  const lastLine = run.lines.length === 0 ? 'init' : `${context.file}:${run.lines.length + 1}`
+  const section = (headline: string, ...body: readonly string[]) => [
+    `${lastLine}: ${headline}`,
+    ...indented(body),
+  ]
+  return match(failure)
+    .with({ kind: 'checked' }, () => [
+      ...showCheckResults(run, context),
+      ...indented(showIgnoredMessage(run)),
+    ])
+    .with({ kind: 'rejected' }, ({ server, action, why }) =>
+      section(
+        `${server} rejected ${action}, which the specification enables`,
+        `Reason given: ${why}`,
+      ),
+    )
+    .with({ kind: 'omitted' }, ({ server, action }) =>
+      section(
+        `${server} did not take ${action}, which the adapter declares as automatic`,
+        'The specification enables this action in the state that the adapter reported.',
+        `Next: fix the server. If it takes ${action} only later by design, remove the action from "does".`,
+      ),
+    )
+    .with({ kind: 'timer' }, ({ server, timer }) =>
+      section(
+        `${server} has no pending ${timer} timer`,
+        timer === 'election'
+          ? 'The server will not start an election if the leader fails (§5.2).'
+          : 'The leader will not send heartbeats or retry lost requests (§5.2, §5.3).',
+      ),
+    )
+    .with({ kind: 'stuck' }, ({ why }) =>
+      section(
+        `the cluster is stuck: ${why}`,
+        `From line ${run.scheduled + 2} on, no server crashes and every message is delivered in order.`,
+        ...showStalls(run, context.file),
+      ),
+    )
+    .with({ kind: 'crash' }, { kind: 'hang' }, ({ kind, message, stderr }) =>
+      section(`${kind}: ${message}`, ...showStderr(stderr)),
+    )
+    .exhaustive()
+}
+
+const showKnownBug = (
+  { knownBug: bug, run }: FuzzFinding,
+  { file }: FindingContext,
+): readonly string[] => {
+  if (bug === undefined) return []
+  const source = `This is the symptom of bug ${bug.catalogNumber} in docs/results/common-bugs.md (source: ${bug.seenIn}).`
+  return run.failure === undefined
+    ? [
+        `${file}: known bug ${bug.name}: ${bug.symptom}`,
+        ...indented([source, `If the behavior is intended and safe, pass --accept ${bug.name}.`]),
+      ]
+    : ['', `The gallery test ${bug.name} observed that ${bug.symptom}.`, source]
+}
+
+const showChart = (run: RunResult, verbose: boolean): readonly string[] => {
+  const end = verbose ? Infinity : scheduleOf(run).length + RECOVERY_ROWS
+  const lines = run.lines.slice(0, end)
+  const start = verbose ? 0 : Math.max(0, lines.length - MAX_ROWS)
+  const omitted = run.lines.length - lines.length + start
+  return lines.length === 0
+    ? []
+    : [
+        ...showTextChart(run.header.servers, lines, start),
+        ...(omitted === 0 ? [] : [`--verbose shows ${plural(omitted, 'more line')}.`]),
+        '',
+      ]
+}
+
+const showOrigin = ({
+  source,
+  run,
+  shrunkFrom,
+  isFlaky,
+  foundAfterMs,
+}: FuzzFinding): readonly string[] => {
+  const { servers, initialVoters = servers, options = [] } = run.header
+  const voters =
+    initialVoters.length < servers.length
+      ? ` (${plural(initialVoters.length, 'initial voter')})`
+      : ''
+  const length = scheduleOf(run).length
+  const shrunk =
+    shrunkFrom === undefined || shrunkFrom === length
+      ? ''
+      : `, and shrunk from ${shrunkFrom} to ${plural(length, 'event')}`
+  return [
+    `Found in ${source} after ${duration(foundAfterMs)}${shrunk}.`,
+    `The cluster has ${plural(servers.length, 'server')}${voters} and ${options.length === 0 ? 'no options' : `uses ${options.join(', ')}`}.`,
+    ...(options.length === 0
+      ? []
+      : [
+          'If your Raft has other options, the response to "init" must list them or refuse the cluster.',
+        ]),
+    ...(run.header.inFlight === 'unknown'
+      ? ['Only one server runs. The messages from the others are made up.']
+      : []),
+    ...(replayNoteOf(run.header).gallery === undefined
+      ? []
+      : [
+          'The test may have removed the last entries of a request, as a smaller batch size would.',
+        ]),
+    ...(isFlaky === true
+      ? [
+          'A replay did not fail in the same way. Make the adapter deterministic: no clock, threads or unseeded randomness.',
+        ]
+      : []),
+  ]
+}
+
+/** Formats the failure, a message chart of the run, and the command that replays it. */
+export const showFinding = (finding: FuzzFinding, context: FindingContext): readonly string[] => {
+  const { run } = finding
+  return [
+    ...(run.failure === undefined ? [] : showFailure(run, run.failure, context)),
+    ...showKnownBug(finding, context),
+    '',
+    ...showChart(run, context.verbose),
+    ...showOrigin(finding),
+    `Replay it: ${context.replayCommand}`,
+  ]
+}

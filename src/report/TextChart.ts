@@ -1,0 +1,107 @@
+/** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
+import { completesCrash, crashPointOf } from '../adapter/Transcript.ts'
+import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
+import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
+import { abbreviate } from './Format.ts'
+
+const LANE_WIDTH = 4
+/** The number of log terms that a row shows, counted from the end of the log. */
+const MAX_TERMS = 8
+
+const showTerms = (entries: readonly { readonly term?: number }[]): string => {
+  const terms = entries.slice(-MAX_TERMS).map(({ term }) => term ?? '?')
+  return `[${entries.length > MAX_TERMS ? '.. ' : ''}${terms.join(' ')}]`
+}
+
+const fieldsOf = (
+  fields: Readonly<Record<string, string | number | undefined>>,
+): readonly string[] =>
+  Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name} ${value}`],
+  )
+
+const showMessage = (m: ObservedMessage): string => {
+  const name =
+    'type' in m ? m.type.replace(/Request$/, '').replace(/Response$/, ' response') : 'message'
+  const position = (index?: number, term?: number) =>
+    index === undefined ? undefined : [index, term].filter((n) => n !== undefined).join('@')
+  const isAccepted = m.voteGranted ?? m.success
+  const details = [
+    ...fieldsOf({ term: m.term }),
+    ...(isAccepted === undefined ? [] : [isAccepted ? 'yes' : 'no']),
+    ...fieldsOf({
+      last: position(m.lastLogIndex ?? m.lastIncludedIndex, m.lastLogTerm ?? m.lastIncludedTerm),
+      prev: position(m.prevLogIndex, m.prevLogTerm),
+      entries: m.entries?.length ? showTerms(m.entries) : undefined,
+      commit: m.leaderCommit,
+      match: isAccepted === true ? m.matchIndex : undefined,
+    }),
+  ]
+  return `${name} (${details.join(', ')})`
+}
+
+const summaryOf = (state: ObservedState): readonly string[] => {
+  const { role, currentTerm, votedFor, log, lastLogIndex, snapshot, commitIndex } = state
+  return [
+    ...(role === undefined ? [] : [role]),
+    ...fieldsOf({
+      term: currentTerm,
+      vote: votedFor === null ? 'none' : votedFor,
+      snapshot: snapshot?.lastIncludedIndex,
+      log: log === undefined ? lastLogIndex : showTerms(log),
+      commit: commitIndex,
+    }),
+  ]
+}
+
+const INITIAL_STATE: ObservedState = {
+  ...{ role: 'Follower', currentTerm: 0, votedFor: null, commitIndex: 0 },
+  ...{ log: [], snapshot: { lastIncludedIndex: 0 } },
+}
+
+const showStep = (line: TraceLine, before: ObservedState): string => {
+  const { message, args = {}, state = before } = line
+  const [action = 'step'] = namesOf(line)
+  const isHeartbeat = /^(AppendEntries|InstallSnapshot)$/.test(action) && line.args === undefined
+  const local = isHeartbeat ? 'Heartbeat timeout' : [action, ...Object.values(args)].join(' ')
+  const input = message ? showMessage(message) : local
+  const known = summaryOf(before)
+  const isNewTerm = state.currentTerm !== before.currentTerm
+  const changes = summaryOf(state).filter(
+    (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
+  )
+  const crash =
+    crashPointOf(line) !== undefined && !completesCrash(line) ? ', cut short by a crash' : ''
+  return `${input}${crash}${changes.length === 0 ? '' : `: ${changes.join(', ')}`}`
+}
+
+/** Draws an arrow from the sender's lane to the server's, or a star for a step without a message. */
+const drawLanes = (servers: readonly string[], { server, message }: TraceLine): string => {
+  const to = LANE_WIDTH * servers.indexOf(server)
+  const from = message?.source === undefined ? to : LANE_WIDTH * servers.indexOf(message.source)
+  return Array.from({ length: LANE_WIDTH * (servers.length - 1) + 1 }, (_, column) => {
+    if (column === to) return from === to ? '*' : '><'.charAt(Number(from > to))
+    if (column === from) return '+'
+    if (column > Math.min(from, to) && column < Math.max(from, to)) return '-'
+    return column % LANE_WIDTH === 0 ? '|' : ' '
+  }).join('')
+}
+
+/**
+ * Returns a heading and one row for each line from index `start` on. A row has the line's number in the
+ * trace file, its input, and the variables that it changed. A message appears when it is received.
+ */
+export const showTextChart = (
+  servers: readonly string[],
+  lines: readonly TraceLine[],
+  start: number,
+): readonly string[] => {
+  const states = new Map<string, ObservedState>()
+  const rows = lines.map((line, k) => {
+    const before = states.get(line.server) ?? INITIAL_STATE
+    states.set(line.server, line.state ?? before)
+    return `${String(k + 2).padStart(4)}  ${drawLanes(servers, line)}   ${abbreviate(showStep(line, before), 160)}`
+  })
+  const heading = servers.map((id) => id.slice(0, LANE_WIDTH - 1).padEnd(LANE_WIDTH)).join('')
+  return [`line  ${heading.trimEnd()}`, ...rows.slice(start)]
+}

@@ -1,0 +1,33 @@
+/** Fuzzes the core with all of its options. Any finding is a bug in `fuzz` or in the core. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { coreAdapter } from '../../adapter/coreAdapter.ts'
+import { fuzzOn, searchOnly } from './fuzzOn.ts'
+
+for (const grain of ['step', 'rule'] as const)
+  test(`the search finds nothing in a core that takes one ${grain} per input`, async (t) => {
+    const { code, stdout } = await fuzzOn(coreAdapter({ grain }), searchOnly(16))
+    t.is(code, 0, stdout)
+    t.regex(stdout, /\n {2}recovery +16 of 16 runs/)
+    t.notRegex(stdout, /known benign|ended early/)
+  })
+
+test('the gallery and the vectors find nothing in the core', async (t) => {
+  const core = coreAdapter({ grain: 'step', executes: true })
+  const { code, stdout } = await fuzzOn(core, ['--only', 'gallery,vectors'])
+  t.is(code, 0, stdout)
+  t.regex(stdout, /\n {2}vectors +[5-7]\d\d passed/)
+})
+
+const golden = Object.fromEntries(
+  readdirSync('traces', { recursive: true, encoding: 'utf8' })
+    .filter((name) => /^[A-Z].*\.ndjson$/.test(name))
+    .map((name) => [name, readFileSync(`traces/${name}`, 'utf8')]),
+)
+
+test('a core that takes one rule per input replays every input of the golden traces', async (t) => {
+  const names = Object.keys(golden)
+  const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'rule' }), names, golden)
+  t.is(code, 0, stdout)
+  t.regex(stdout, new RegExp(`replayed +${names.length} traces, .* 0 inputs skipped`))
+})

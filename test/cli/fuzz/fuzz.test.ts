@@ -1,0 +1,303 @@
+/** Tests the findings of `fuzz`, with the core and faulty versions of it as the implementation. */
+import test from 'ava'
+import { left } from 'fp-ts/lib/Either.js'
+import { none } from 'fp-ts/lib/Option.js'
+import { main } from '../../../src/cli/program.ts'
+import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
+import { HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts'
+import { taken } from '../../../src/raft/Rule.ts'
+import type { StepResponse } from '../../../src/trace/Adapter.ts'
+import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { faultyCores } from '../../mutants/faultyCores.ts'
+import { fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
+
+const basic = (config: Partial<CoreAdapterOptions> = {}): Responder =>
+  coreAdapter({ grain: 'step', options: [], ...config })
+
+const forgetsVote = (): Responder =>
+  basic({
+    rules: {
+      HandleRequestVoteRequest: (constants, server, argument) =>
+        HandleRequestVoteRequest(constants, { ...server, votedFor: null }, argument),
+    },
+  })
+
+/** Returns the core with further fields in each response to a step. */
+const withFields = (fieldsOf: (response: StepResponse, request: string) => object): Responder => {
+  const core = basic()
+  return (line) => {
+    const response = JSON.parse(core(line)) as StepResponse
+    return JSON.stringify(
+      'state' in response ? { ...response, ...fieldsOf(response, line) } : response,
+    )
+  }
+}
+
+const SAVE = ['--save', 'run.ndjson']
+
+test('a failing run is shrunk, saved and drawn, and replays until the bug is fixed', async (t) => {
+  const { code, stdout, io, files } = await fuzzOn(forgetsVote(), [...searchOnly(20), ...SAVE])
+  t.is(code, 1)
+  const saved = { 'run.ndjson': files.get('run.ndjson') ?? '' }
+  const lines = saved['run.ndjson'].trimEnd().split('\n').length
+  t.true(lines <= 6, stdout)
+  t.true(stdout.startsWith(`run.ndjson:${lines}: safety: violates `), stdout)
+  t.regex(stdout, /\n +\d {2}[|+<>\- ]+RequestVote \(term \d, last 0@0\)/)
+  t.regex(stdout, /\nReplay it: npx raft-conformance fuzz --adapter core run\.ndjson\n$/)
+  t.is(await main(['check', 'run.ndjson'], io), 1)
+  t.like(await fuzzOn(forgetsVote(), ['run.ndjson'], saved), { code: 1 })
+  t.like(await fuzzOn(basic(), ['run.ndjson'], saved), { code: 0 })
+})
+
+test('a seed determines the runs, and a larger budget only adds runs', async (t) => {
+  const requestsOf = async (...flags: readonly string[]): Promise<string> => {
+    const [core, requests] = [basic(), [] as string[]]
+    await fuzzOn((line) => core(requests[requests.push(line) - 1] ?? ''), flags)
+    return requests.join('\n')
+  }
+  const one = await requestsOf(...searchOnly(1))
+  let nowMs = 0
+  const timed = await fuzzOn(
+    basic(),
+    ['--only', 'search', '--seconds', '1', '--json'],
+    {},
+    { now: () => (nowMs += 20_000) },
+  )
+  t.like(JSON.parse(timed.stdout), { search: { runs: 1 } })
+  t.regex(timed.stderr, /^\d+ s: searching: 0 runs/)
+  t.true((await requestsOf(...searchOnly(2))).startsWith(`${one}\n`))
+  t.not(await requestsOf(...searchOnly(1), '--seed', '2'), one)
+})
+
+test('a pass says what was reached, what was not, and what the adapter could add', async (t) => {
+  const { code, stdout } = await fuzzOn(basic(), ['--runs', '2'])
+  t.is(code, 0, stdout)
+  t.regex(
+    stdout,
+    /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ known bugs tested\n/,
+  )
+  t.regex(stdout, /\n {2}vectors +[1-9]\d+ passed, \d+ skipped\n {2}search +2 runs/)
+  t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
+  t.regex(
+    stdout,
+    /\nNot reached:\n[^]*\n {2}steps .*snapshot installed[^]*Compaction[^]*report "digest"/,
+  )
+})
+
+test('the gallery names a known bug, and a vector finds a bug that the gallery lacks', async (t) => {
+  const known = faultyCores.find(({ name }) => name === 'CutsWhatMatches')?.core
+  const { code, stdout } = await fuzzOn(basic(known), ['--verbose'])
+  t.is(code, 1)
+  t.regex(
+    stdout,
+    /\nFound in gallery test CutsWhatMatches after .*, and shrunk from \d+ to \d+ events/,
+  )
+  t.regex(stdout, /\nSuffixDropped +27 +7 +not tested: the adapter must support Compaction\n/)
+  const vector = await fuzzOn(forgetsVote(), ['--only', 'vectors', ...SAVE])
+  t.regex(vector.stdout, /\nFound in vector 5\.[\d./]+ after/)
+  const saved = { 'run.ndjson': vector.files.get('run.ndjson') ?? '' }
+  t.like(await fuzzOn(forgetsVote(), ['run.ndjson'], saved), { code: 1 })
+})
+
+test('a symptom that no single step shows is replayed by its gallery test, and can be accepted', async (t) => {
+  const name = 'AppliedSurvivesTheStateMachine'
+  const losesState = (): Responder =>
+    withFields((_response, request) => ({
+      executed: request.includes('"server":"s2"') ? null : 'x',
+    }))
+  const { code, stdout, files } = await fuzzOn(losesState(), ['--only', 'gallery', ...SAVE])
+  t.is(code, 1)
+  t.true(stdout.startsWith(`run.ndjson: known bug ${name}:`), stdout)
+  const saved = { 'run.ndjson': files.get('run.ndjson') ?? '' }
+  t.like(await fuzzOn(losesState(), ['run.ndjson'], saved), { code: 1 })
+  t.like(await fuzzOn(losesState(), ['run.ndjson', '--accept', name], saved), { code: 0 })
+})
+
+const ignoresRejections: CoreAdapterOptions['rules'] = {
+  HandleAppendEntriesResponse: (constants, server, { m }) =>
+    m.type === 'AppendEntriesResponse' && !m.success
+      ? taken(server, [])
+      : HandleAppendEntriesResponse(constants, server, { m }),
+}
+
+const ignoring = (part: string): Responder => {
+  const core = basic()
+  return (line) => (line.includes(part) ? '{"lost":"it is ignored"}' : core(line))
+}
+
+const panicsOn = (part: string): Responder => {
+  const core = basic()
+  return (line) => {
+    if (line.includes(part)) throw new Error('an assertion failed')
+    return core(line)
+  }
+}
+
+const findings: readonly (readonly [title: string, adapter: () => Responder, report: RegExp])[] = [
+  [
+    'rejecting an enabled input',
+    () => basic({ rules: { ClientRequest: () => none } }),
+    /: s\d rejected ClientRequest, which the specification enables\n {2}Reason given: no rule/,
+  ],
+  ['ignoring a timeout', () => ignoring('"Timeout"'), /: s\d rejected Timeout, which/],
+  [
+    'omitting an automatic action',
+    () => basic({ rules: { AdvanceCommitIndex: () => none } }),
+    /: s\d did not take AdvanceCommitIndex, which the adapter declares as automatic/,
+  ],
+  [
+    'ignoring every message',
+    () => ignoring('"message":'),
+    /: the cluster is stuck: no server became leader in \d+ election timeouts\n/,
+  ],
+  [
+    'ignoring every acknowledgment',
+    () => ignoring('"success":true'),
+    /: the cluster is stuck: leader s\d does not commit its entry at index \d+\n/,
+  ],
+  [
+    'never repairing a follower',
+    () => ignoring('"success":false'),
+    /: the cluster is stuck: leader s\d (committed index \d+, but s\d.* did not commit it|does not commit)/,
+  ],
+  [
+    'keeping nextIndex after a rejection',
+    () => basic({ rules: ignoresRejections }),
+    /: deviates \(unexplained: HandleAppendEntriesResponse\.nextIndex-higher\)|the cluster is stuck/,
+  ],
+  [
+    'a panic',
+    () => panicsOn('"success":true'),
+    /^fuzz-crash\.ndjson:\d+: crash: Error: an assertion failed\n/,
+  ],
+  [
+    'a candidate without an election timer',
+    () =>
+      withFields(({ state }) => ({
+        timers: state.role === 'Candidate' ? [] : ['election', 'heartbeat'],
+      })),
+    /: s\d has no pending election timer\n/,
+  ],
+  [
+    'a leader without a heartbeat timer',
+    () => withFields(() => ({ timers: ['election'] })),
+    /: s\d has no pending heartbeat timer\n/,
+  ],
+  [
+    'state machines that differ',
+    () => withFields((_response, request) => ({ digest: /"server":"(\w+)"/.exec(request)?.[1] })),
+    /: safety: violates StateMachineDigest\n/,
+  ],
+]
+
+for (const [title, adapter, report] of findings)
+  test(`the search reports ${title}, and the saved run fails again`, async (t) => {
+    const { code, stdout, files } = await fuzzOn(adapter(), searchOnly(30))
+    t.is(code, 1)
+    t.regex(stdout, report)
+    const [[file, text] = ['', '']] = [...files]
+    t.regex((await fuzzOn(adapter(), [file], { [file]: text })).stdout, report)
+  })
+
+test('a panic in init is a finding, and has a replay command but no trace', async (t) => {
+  const { code, stdout, files } = await fuzzOn(panicsOn('["s1"],"options"'), searchOnly(30))
+  t.deepEqual([code, files.size], [1, 0])
+  t.regex(stdout, /^init: crash: Error: an assertion failed\n/)
+  t.true(
+    stdout.endsWith(`Replay it: echo '{"init":{"servers":["s1"],"options":[]}}' | sh -c core\n`),
+    stdout,
+  )
+})
+
+test('a timer that is left pending fires, and is harmless if the server ignores it', async (t) => {
+  const both = withFields(() => ({ timers: ['election', 'heartbeat'] }))
+  const trace =
+    '{"format":"raft-trace","version":1,"servers":["s1"]}\n{"server":"s1","action":"Timeout"}\n'
+  const given = { 'run.ndjson': `${trace}{"server":"s1","action":"Timeout"}\n` }
+  t.like(await fuzzOn(both, ['run.ndjson'], given), { code: 0 })
+  const campaigns: Responder = (line) =>
+    both(line).replace(/^\{"refused".*/, '{"state":{"role":"Candidate","currentTerm":2},"sent":[]}')
+  t.regex((await fuzzOn(campaigns, ['run.ndjson'], given)).stdout, /^\S+:3: conformance: deviates/)
+})
+
+test('a hang is a finding, and a run that does not replay is reported as nondeterministic', async (t) => {
+  let spawned = 0
+  const spawnAdapter = () => {
+    const core = inMemoryAdapter(basic())
+    const hangs = spawned++ === 0
+    const request: typeof core.request = (line, seconds) =>
+      hangs && line.includes('"event"')
+        ? Promise.resolve(left({ kind: 'hang', message: 'no response' }))
+        : core.request(line, seconds)
+    return { ...core, request }
+  }
+  const { code, stdout } = await fuzzOn(basic(), searchOnly(1), {}, { spawnAdapter })
+  t.is(code, 1)
+  t.regex(
+    stdout,
+    /^fuzz-hang\.ndjson:2: hang: no response\n[^]*A replay did not fail in the same way/,
+  )
+})
+
+test('a benign deviation is a finding only with --strict, unless it is accepted', async (t) => {
+  const understates = (...flags: readonly string[]) => {
+    const core = basic()
+    const respond: Responder = (line) =>
+      core(line).replaceAll(/"leaderCommit":\d+/g, '"leaderCommit":0')
+    const lines = ['{"format":"raft-trace","version":1,"servers":["s1","s2"],"inFlight":"unknown"}']
+    const from = '"source":"s2","dest":"s1","term":1'
+    lines.push(
+      ...[
+        '"action":"Timeout"',
+        `"message":{"type":"RequestVoteResponse",${from},"voteGranted":true}`,
+        '"action":"ClientRequest","args":{"v":"x"}',
+        `"message":{"type":"AppendEntriesResponse",${from},"success":true,"matchIndex":1,"readRound":0}`,
+        '"action":"AppendEntries"',
+      ].map((fields) => `{"server":"s1",${fields}}`),
+    )
+    return fuzzOn(respond, ['run.ndjson', ...flags], { 'run.ndjson': `${lines.join('\n')}\n` })
+  }
+  t.regex(
+    (await understates()).stdout,
+    /: no bug found\n[^]*known benign +leader-commit-understated\n/,
+  )
+  t.regex(
+    (await understates('--strict')).stdout,
+    /\(benign: leader-commit-understated\)[^]* --strict /,
+  )
+  t.like(await understates('--strict', '--accept', 'leader-commit-understated'), { code: 0 })
+})
+
+test('accepting a deviation does not hide a violation, and --json describes the finding', async (t) => {
+  const accept = ['--accept', 'HandleRequestVoteRequest.votedFor-cleared', '--waive', 'ApplyOrder']
+  const { code, stdout } = await fuzzOn(forgetsVote(), [...searchOnly(20), ...accept, '--json'])
+  const { verdict, finding } = JSON.parse(stdout) as FuzzOutput
+  t.deepEqual([code, verdict], [1, 'failed'])
+  t.regex(
+    `${finding?.name ?? ''} in ${finding?.source ?? ''}`,
+    /^(VoteRetention|SingleVote) in run \d+ of seed 1$/,
+  )
+})
+
+test('an ordered network delivers each message at most once, in order, with its note', async (t) => {
+  const core = basic()
+  let sent = 0
+  const delivered = new Map<string, number[]>()
+  const respond: Responder = (line) => {
+    const { event } = JSON.parse(line) as {
+      event?: { message?: { source: string; dest: string; note: number } }
+    }
+    const link = `${event?.message?.source ?? ''} ${event?.message?.dest ?? ''}`
+    if (event?.message) delivered.set(link, [...(delivered.get(link) ?? []), event.message.note])
+    const given = JSON.parse(core(line)) as { readonly sent?: readonly object[] }
+    const noted = given.sent?.map((message) => ({ ...message, note: sent++ }))
+    return JSON.stringify(event ? { ...given, sent: noted } : { ...given, network: 'ordered' })
+  }
+  t.like(await fuzzOn(respond, searchOnly(4)), { code: 0 })
+  t.true([...delivered.values()].flat().length > 200)
+  for (const notes of delivered.values())
+    t.deepEqual(
+      notes,
+      [...new Set(notes)].toSorted((a, b) => a - b),
+    )
+})

@@ -1,0 +1,131 @@
+/**
+ * `npm run verify -- fuzz [planted|correct|mutants] [NAME...] [--seconds N] [--seeds N]`
+ *
+ * Measures how well `fuzz` finds bugs, with no flag other than the time limit.
+ *
+ * - `planted` tests each planted bug of the two Rafts in this directory. They were written without
+ *   knowledge of the core or the gallery. At least 90% of the bugs must be found.
+ * - `correct` tests the same Rafts without a bug, once per seed. Nothing may be found.
+ * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
+ *   mutants differ from the core in ways that no adapter reports.
+ */
+import { execFileSync } from 'node:child_process'
+import { resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
+import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import type { Io } from '../../../src/cli/io/Io.ts'
+import { main as run } from '../../../src/cli/program.ts'
+import { duration } from '../../../src/report/Format.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
+import { coreAdapter, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import type { FuzzOutput } from '../../cli/fuzz/fuzzOn.ts'
+import { specIo } from '../../cli/specIo.ts'
+import { mutants } from '../../mutants/mutants.ts'
+
+interface Subject {
+  readonly name: string
+  readonly spawn: Io['spawnAdapter']
+  readonly seed?: number
+}
+
+const MIN_FOUND = 0.9
+
+/** Builds the two Rafts, and returns the command that starts each one's adapter. */
+const buildRafts = (): readonly (readonly [language: string, command: string])[] => {
+  const program = resolve('build/fuzz/go-raft')
+  execFileSync('go', ['-C', 'test/long/fuzz/go', 'build', '-o', program])
+  return [
+    ['python', 'python3 test/long/fuzz/python/adapter.py'],
+    ['go', program],
+  ]
+}
+
+const commandSubject = (name: string, command: string): Subject => ({
+  name,
+  spawn: (_command, maxLineLength) => spawnAdapter(command, maxLineLength),
+})
+
+/** Reports the votes as a set, as the protocol requires, even if a mutant counts one twice. */
+const show = (state: ObservedState): ObservedState => ({
+  ...state,
+  ...(state.votesGranted && { votesGranted: [...new Set(state.votesGranted)] }),
+})
+
+const SUBJECTS: Readonly<Record<string, (seeds: number) => readonly Subject[]>> = {
+  planted: () =>
+    buildRafts().flatMap(([language, command]) =>
+      execFileSync('sh', ['-c', `${command} --list-bugs`], { encoding: 'utf8' })
+        .trimEnd()
+        .split('\n')
+        .map((line) => line.replace(/\t.*/, ''))
+        .map((bug) => commandSubject(`${language}/${bug}`, `RAFT_BUG=${bug} ${command}`)),
+    ),
+  correct: (seeds) =>
+    buildRafts().flatMap(([language, command]) =>
+      Array.from({ length: seeds }, (_, k) => ({
+        ...commandSubject(`${language}/${k + 1}`, command),
+        seed: k + 1,
+      })),
+    ),
+  mutants: () =>
+    mutants.map(({ name, replaces, options }) => {
+      const used = OPTIONS.filter((option) => options[option])
+      const core = { grain: 'step', rules: replaces, executes: true, options: used } as const
+      return { name, spawn: () => inMemoryAdapter(coreAdapter({ ...core, show })) }
+    }),
+}
+
+const measure = async (
+  { name, spawn, seed = 1 }: Subject,
+  seconds: number,
+): Promise<FuzzOutput> => {
+  const { io, stdout, stderr } = specIo({}, { spawnAdapter: spawn, now: () => performance.now() })
+  const flags = ['--adapter', name, '--seconds', String(seconds), '--seed', String(seed), '--json']
+  if ((await run(['fuzz', ...flags], io)) === 2) printLine(stderr().trimEnd())
+  const output = JSON.parse(stdout()) as FuzzOutput
+  const { verdict, finding, search } = output
+  printLine(
+    finding === undefined
+      ? `${name}: ${verdict}, ${search?.runs ?? 0} runs, ${search?.events ?? 0} events`
+      : `${name}: ${finding.name} in ${finding.source}, ${duration(finding.foundAfterMs)}, ${finding.events} events`,
+  )
+  return output
+}
+
+const median = (numbers: readonly number[]): number =>
+  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0
+
+/** Runs the command. Returns 0 if the results are as expected, 1 if not, and 2 if it could not run. */
+export const main = async (args: readonly string[]): Promise<number> => {
+  try {
+    const { values, positionals } = parseArgs({
+      args: [...args],
+      allowPositionals: true,
+      options: {
+        seconds: { type: 'string', default: '60' },
+        seeds: { type: 'string', default: '20' },
+      },
+    })
+    const [kind = 'planted', ...prefixes] = positionals
+    const subjects = (SUBJECTS[kind]?.(parseIntegerOption('seeds', values.seeds, 1)) ?? []).filter(
+      ({ name }) => prefixes.length === 0 || prefixes.some((prefix) => name.startsWith(prefix)),
+    )
+    if (subjects.length === 0)
+      throw new Error('expected planted, correct or mutants, and then any prefixes of names')
+    const outputs: FuzzOutput[] = []
+    for (const subject of subjects)
+      outputs.push(await measure(subject, parseIntegerOption('seconds', values.seconds, 1)))
+    const findings = outputs.flatMap(({ finding }) => finding ?? [])
+    printLine(`${findings.length} of ${subjects.length} had a finding.`)
+    if (findings.length > 0)
+      printLine(
+        `The medians are ${duration(median(findings.map(({ foundAfterMs }) => foundAfterMs)))} and ${median(findings.map(({ events }) => events))} events.`,
+      )
+    if (kind === 'correct') return outputs.every(({ verdict }) => verdict === 'passed') ? 0 : 1
+    return kind === 'mutants' || findings.length >= MIN_FOUND * subjects.length ? 0 : 1
+  } catch (error) {
+    return reportError(error)
+  }
+}
