@@ -17,7 +17,7 @@ import {
   type CheckedSteps,
   createCheckedSteps,
   type StepEnding,
-  type StepFailure,
+  type ResponseFailure,
 } from './CheckedSteps.ts'
 import type { AdapterClient, AdapterFailure, AdapterResult } from './Client.ts'
 import { recover, type Recovery } from './Recovery.ts'
@@ -26,7 +26,7 @@ import { headerOf, lineOf } from './Transcript.ts'
 
 /** The bug that ended a run. */
 export type RunFailure =
-  | StepFailure
+  | ResponseFailure
   | Extract<Recovery, { readonly kind: 'stuck' }>
   | { readonly kind: 'crash' | 'hang'; readonly message: string; readonly stderr: string }
 

@@ -32,7 +32,7 @@ import {
 } from './Transcript.ts'
 
 /** A bug that one response reveals. */
-export type StepFailure =
+export type ResponseFailure =
   /** The safety monitor or the conformance search has a finding, which its result describes. */
   | { readonly kind: 'checked' }
   /** The server rejected an input that the specification enables. */
@@ -49,7 +49,7 @@ export type StepFailure =
 
 /** A reason to end a run after a response. */
 export type StepEnding =
-  | StepFailure
+  | ResponseFailure
   /** The conformance search reached a limit. */
   | { readonly kind: 'stopped' }
   /** The response is not a valid trace line. */
@@ -151,7 +151,10 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
       return checked
     },
     /** Returns the first thing that a server has left undone after its step. */
-    findOmission: (server: ServerId, { state, timers }: StepResponse): StepFailure | undefined => {
+    findOmission: (
+      server: ServerId,
+      { state, timers }: StepResponse,
+    ): ResponseFailure | undefined => {
       const context = { reportedState: state, automaticActions: observed.does }
       const [action] = checker.pendingActions(server, context)
       if (action !== undefined) return { kind: 'omitted', server, action }
