@@ -134,7 +134,7 @@ const runInitAdapter = async (
   else
     await io.stdout([
       ...copied.right.map((file) => `wrote ${file}`),
-      `Fill in each TODO in ${join(destination, skeleton.files[0])}, as described in: ${page}`,
+      `Fill in each STUB in ${join(destination, skeleton.files[0])}, as described in: ${page}`,
       'Then test your Raft from the root of your repository:',
       ...next.map((command) => `  ${command}`),
       ...(skeleton.note === undefined ? [] : [skeleton.note]),

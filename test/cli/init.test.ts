@@ -163,7 +163,7 @@ for (const [language, { files, start }] of Object.entries(skeletons))
       filesIn(join('integrations/adapters', language)),
     )
     t.true(existsSync(join(directory, 'raft-traces/sample.ndjson')))
-    t.true(stdout.includes(`Fill in each TODO in ${directory}/raft-adapter/${files[0]},`))
+    t.true(stdout.includes(`Fill in each STUB in ${directory}/raft-adapter/${files[0]},`))
     const commands: readonly string[] = stdout.match(/(?<=^ {2}).+/gm) ?? []
     t.is(commands.at(-1), `npx raft-conformance fuzz --adapter "${start}"`)
     t.deepEqual(jobsOf(join(directory, WORKFLOW)), {

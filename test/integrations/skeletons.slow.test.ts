@@ -14,38 +14,38 @@ type Language = keyof typeof skeletons
 const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   go: {
     'filledIn = false': 'filledIn = true',
-    'todo("newServer")': '',
-    'todo("timeout")': 'os.Stdout.WriteString("log\\n"); send(object{"dest": "s2"})',
-    'todo("restart")': 'panic("bug in Raft")',
-    'todo("state")': '',
+    'stub("newServer")': '',
+    'stub("timeout")': 'os.Stdout.WriteString("log\\n"); send(object{"dest": "s2"})',
+    'stub("restart")': 'panic("bug in Raft")',
+    'stub("state")': '',
   },
   java: {
     'FILLED_IN = false': 'FILLED_IN = true',
-    'throw todo("Server");': 'this.send = send; } Consumer<Map<String, ?>> send; {',
-    'throw todo("timeout")': 'System.out.println("log"); send.accept(Map.of("dest", "s2"))',
-    'todo("restart")': 'new Exception("bug in Raft")',
-    'throw todo("state")': 'return Map.of()',
+    'throw stub("Server");': 'this.send = send; } Consumer<Map<String, ?>> send; {',
+    'throw stub("timeout")': 'System.out.println("log"); send.accept(Map.of("dest", "s2"))',
+    'stub("restart")': 'new Exception("bug in Raft")',
+    'throw stub("state")': 'return Map.of()',
   },
   python: {
     'FILLED_IN = False': 'FILLED_IN = True',
-    'todo("__init__")': 'self.send = send',
-    'todo("timeout")': 'print("log"); self.send({"dest": "s2"})',
-    'todo("restart")': 'raise Exception("bug in Raft")',
-    'todo("state")': '{}',
+    'stub("__init__")': 'self.send = send',
+    'stub("timeout")': 'print("log"); self.send({"dest": "s2"})',
+    'stub("restart")': 'raise Exception("bug in Raft")',
+    'stub("state")': '{}',
   },
   rust: {
     'bool = false': 'bool = true',
     'struct Server {}': 'struct Server(Sender<Value>);',
-    'todo("new")': 'Server(_outbox)',
-    'todo("timeout")': 'self.0.send(json!({"dest": "s2"})).unwrap()',
-    'todo("restart")': 'panic!("bug in Raft")',
-    'todo("state")': 'json!({})',
+    'stub("new")': 'Server(_outbox)',
+    'stub("timeout")': 'self.0.send(json!({"dest": "s2"})).unwrap()',
+    'stub("restart")': 'panic!("bug in Raft")',
+    'stub("state")': 'json!({})',
   },
   typescript: {
     'FILLED_IN = false': 'FILLED_IN = true',
-    "todo('timeout')": "{ console.log('log'); _send({ dest: 's2' }) }",
-    "todo('restart')": "{ throw new Error('bug in Raft') }",
-    "todo('state')": '({})',
+    "stub('timeout')": "{ console.log('log'); _send({ dest: 's2' }) }",
+    "stub('restart')": "{ throw new Error('bug in Raft') }",
+    "stub('state')": '({})',
   },
 }
 
@@ -106,7 +106,7 @@ for (const language of Object.keys(skeletons) as Language[])
         await compile()
         const unfilled = await send(init())
         t.is(unfilled.status, 0)
-        t.regex(unfilled.stdout, /^\{"refused": ?"fill in each TODO in raft-adapter\/[^"]+"\}\n$/)
+        t.regex(unfilled.stdout, /^\{"refused": ?"fill in each STUB in raft-adapter\/[^"]+"\}\n$/)
 
         const source = join(directory, files[0])
         const filledIn = Object.entries(stubs[language]).reduce(
@@ -138,7 +138,7 @@ for (const language of Object.keys(skeletons) as Language[])
         t.regex(crashed.output, /\bstep\b/, 'the stack trace must include the caller')
 
         const unfinished = await send(init(), event('AppendEntries'))
-        t.regex(unfinished.stdout, /\n"?TODO"?\n$/)
+        t.regex(unfinished.stdout, /\n"?STUB"?\n$/)
         t.regex(unfinished.output, /fill in heartbeat in raft-adapter/)
       }),
   )

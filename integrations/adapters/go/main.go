@@ -1,6 +1,6 @@
 // This program connects your Raft implementation to `raft-conformance fuzz`.
 //
-// Fill in each TODO, and then set filledIn. Each method of server must finish its work before it
+// Fill in each STUB, and then set filledIn. Each method of server must finish its work before it
 // returns, without real timers or a real network. docs/reference/adapter-protocol.md in
 // raft-conformance defines the states and messages.
 package main
@@ -32,36 +32,36 @@ type server struct{}
 //
 //	send(object{"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": true})
 func newServer(id string, c cluster, send func(object)) *server {
-	todo("newServer") // TODO
+	stub("newServer") // STUB
 	return &server{}
 }
 
 // timeout fires the election timer.
 func (s *server) timeout() {
-	todo("timeout") // TODO
+	stub("timeout") // STUB
 }
 
 // heartbeat fires the leader's heartbeat timer.
 func (s *server) heartbeat() {
-	todo("heartbeat") // TODO
+	stub("heartbeat") // STUB
 }
 
 // clientRequest submits a command without waiting for it to commit. It returns false if the command
 // is rejected.
 func (s *server) clientRequest(command string) bool {
-	todo("clientRequest") // TODO
+	stub("clientRequest") // STUB
 	return true
 }
 
 // receive delivers a message. It returns false if the server drops it without any effect.
 func (s *server) receive(m message) bool {
-	todo("receive") // TODO
+	stub("receive") // STUB
 	return true
 }
 
 // restart replaces the server with a new one that has only the old one's storage.
 func (s *server) restart() {
-	todo("restart") // TODO
+	stub("restart") // STUB
 }
 
 // state returns the server's variables. Omit any that your Raft does not have. For example:
@@ -70,7 +70,7 @@ func (s *server) restart() {
 //		"commitIndex": 0, "lastApplied": 0, "votesGranted": []string{"s1", "s2"},
 //		"nextIndex": map[string]int{"s2": 1}, "matchIndex": map[string]int{"s2": 0}}
 func (s *server) state() object {
-	todo("state") // TODO
+	stub("state") // STUB
 	return object{}
 }
 
@@ -127,7 +127,7 @@ func takeSent() []object {
 // start replaces all servers with new ones, and returns the response to init or reset.
 func start(c cluster) object {
 	if !filledIn {
-		return object{"refused": "fill in each TODO in raft-adapter/main.go, and then set filledIn"}
+		return object{"refused": "fill in each STUB in raft-adapter/main.go, and then set filledIn"}
 	}
 	for _, option := range c.Options {
 		if !slices.Contains(options, option) {
@@ -161,7 +161,7 @@ func step(e event) object {
 	case e.Action == "Restart":
 		s.restart()
 	default:
-		todo("a case for " + e.Action)
+		stub("a case for " + e.Action)
 	}
 	return object{"state": s.state(), "sent": takeSent()}
 }
@@ -172,10 +172,10 @@ func respond(response any) {
 	}
 }
 
-// todo exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
-func todo(name string) {
+// stub exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
+func stub(name string) {
 	log.Printf("fill in %s in raft-adapter/main.go", name)
-	respond("TODO")
+	respond("STUB")
 	os.Exit(2)
 }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * Connects your Raft implementation to {@code raft-conformance fuzz}.
  *
- * <p>Fill in each TODO, and then set FILLED_IN. Each method of Server must finish its work before it
+ * <p>Fill in each STUB, and then set FILLED_IN. Each method of Server must finish its work before it
  * returns, without real timers or a real network. docs/reference/adapter-protocol.md in
  * raft-conformance defines the states and messages.
  */
@@ -28,32 +28,32 @@ public class Adapter {
      * "dest", "s2", "term", 1, "voteGranted", true))}.
      */
     Server(String id, Json cluster, Consumer<Map<String, ?>> send) throws Exception {
-      throw todo("Server"); // TODO
+      throw stub("Server"); // STUB
     }
 
     /** Fires the election timer. */
     void timeout() throws Exception {
-      throw todo("timeout"); // TODO
+      throw stub("timeout"); // STUB
     }
 
     /** Fires the leader's heartbeat timer. */
     void heartbeat() throws Exception {
-      throw todo("heartbeat"); // TODO
+      throw stub("heartbeat"); // STUB
     }
 
     /** Submits a command without waiting for it to commit. Returns false if it is rejected. */
     boolean clientRequest(String command) throws Exception {
-      throw todo("clientRequest"); // TODO
+      throw stub("clientRequest"); // STUB
     }
 
     /** Delivers a message. Returns false if the server drops it without any effect. */
     boolean receive(Json message) throws Exception {
-      throw todo("receive"); // TODO
+      throw stub("receive"); // STUB
     }
 
     /** Replaces the server with a new one that has only the old one's storage. */
     void restart() throws Exception {
-      throw todo("restart"); // TODO
+      throw stub("restart"); // STUB
     }
 
     /**
@@ -63,7 +63,7 @@ public class Adapter {
      * "votesGranted": ["s1", "s2"], "nextIndex": {"s2": 1}, "matchIndex": {"s2": 0}}}
      */
     Map<String, ?> state() throws Exception {
-      throw todo("state"); // TODO
+      throw stub("state"); // STUB
     }
   }
 
@@ -75,7 +75,7 @@ public class Adapter {
 
   /** Replaces all servers with new ones, and returns the response to init or reset. */
   static Map<String, ?> start(Json cluster) throws Exception {
-    if (!FILLED_IN) return Map.of("refused", "fill in each TODO in raft-adapter/Adapter.java, and then set FILLED_IN");
+    if (!FILLED_IN) return Map.of("refused", "fill in each STUB in raft-adapter/Adapter.java, and then set FILLED_IN");
     for (var option : cluster.get("options").strings())
       if (!OPTIONS.contains(option)) return Map.of("refused", option + " is not implemented");
     servers.clear();
@@ -97,7 +97,7 @@ public class Adapter {
         if (!server.clientRequest(command)) return Map.of("refused", "the server rejected the command");
       }
       default -> {
-        if (!action.startsWith("Handle")) throw todo("a case for " + action);
+        if (!action.startsWith("Handle")) throw stub("a case for " + action);
         if (!server.receive(event.get("message"))) return Map.of("lost", "the server dropped the message");
       }
     }
@@ -105,9 +105,9 @@ public class Adapter {
   }
 
   /** Exits after an invalid response, so that {@code fuzz} blames the adapter and not your Raft. */
-  static Error todo(String name) {
+  static Error stub(String name) {
     System.err.println("fill in " + name + " in raft-adapter/Adapter.java");
-    responses.println("TODO");
+    responses.println("STUB");
     System.exit(2);
     return new AssertionError("unreachable");
   }

@@ -1,6 +1,6 @@
 """Connects your Raft implementation to `raft-conformance fuzz`.
 
-Fill in each TODO, and then set FILLED_IN. Each method of Server must finish its work before it
+Fill in each STUB, and then set FILLED_IN. Each method of Server must finish its work before it
 returns, without real timers or a real network. docs/reference/adapter-protocol.md in
 raft-conformance defines the states and messages.
 """
@@ -32,27 +32,27 @@ class Server:
         The server's transport must pass each message to `send` instead of delivering it, as in
         send({"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": True}).
         """
-        todo("__init__")  # TODO
+        stub("__init__")  # STUB
 
     def timeout(self):
         """Fires the election timer."""
-        todo("timeout")  # TODO
+        stub("timeout")  # STUB
 
     def heartbeat(self):
         """Fires the leader's heartbeat timer."""
-        todo("heartbeat")  # TODO
+        stub("heartbeat")  # STUB
 
     def client_request(self, command):
         """Submits a command without waiting for it to commit. Returns False if it is rejected."""
-        return todo("client_request")  # TODO
+        return stub("client_request")  # STUB
 
     def receive(self, message):
         """Delivers a message. Returns False if the server drops it without any effect."""
-        return todo("receive")  # TODO
+        return stub("receive")  # STUB
 
     def restart(self):
         """Replaces the server with a new one that has only the old one's storage."""
-        todo("restart")  # TODO
+        stub("restart")  # STUB
 
     def state(self):
         """Returns the server's variables. Omit any that your Raft does not have.
@@ -61,7 +61,7 @@ class Server:
         "log": [{"term": 1, "value": "x"}], "commitIndex": 0, "lastApplied": 0,
         "votesGranted": ["s1", "s2"], "nextIndex": {"s2": 1}, "matchIndex": {"s2": 0}}
         """
-        return todo("state")  # TODO
+        return stub("state")  # STUB
 
 
 # The rest of this file implements the protocol. Basic Raft needs no changes here.
@@ -72,7 +72,7 @@ servers, sent = {}, []
 def start(cluster):
     """Replaces all servers with new ones, and returns the response to init or reset."""
     if not FILLED_IN:
-        return {"refused": "fill in each TODO in raft-adapter/adapter.py, and then set FILLED_IN"}
+        return {"refused": "fill in each STUB in raft-adapter/adapter.py, and then set FILLED_IN"}
     for option in cluster["options"]:
         if option not in OPTIONS:
             return {"refused": f"{option} is not implemented"}
@@ -99,14 +99,14 @@ def step(event):
     elif action == "Restart":
         server.restart()
     else:
-        todo(f"a case for {action}")
+        stub(f"a case for {action}")
     return {"state": server.state(), "sent": sent}
 
 
-def todo(name):
+def stub(name):
     """Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft."""
     print(f"fill in {name} in raft-adapter/adapter.py", flush=True)
-    print("TODO", file=responses, flush=True)
+    print("STUB", file=responses, flush=True)
     os._exit(2)
 
 

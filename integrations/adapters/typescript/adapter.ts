@@ -1,7 +1,7 @@
 /**
  * Connects your Raft implementation to `raft-conformance fuzz`.
  *
- * Fill in each TODO, and then set FILLED_IN. Each function of a server must finish its work before
+ * Fill in each STUB, and then set FILLED_IN. Each function of a server must finish its work before
  * it returns or its promise resolves, without real timers or a real network.
  * docs/reference/adapter-protocol.md in raft-conformance defines the states and messages.
  */
@@ -32,25 +32,25 @@ const createServer = (
   _cluster: Cluster,
   _send: (message: Message) => void,
 ): Server => {
-  // TODO: Create the server, and the storage that survives its restarts.
+  // STUB: Create the server, and the storage that survives its restarts.
   return {
     /** Fires the election timer. */
-    timeout: () => todo('timeout'), // TODO
+    timeout: () => stub('timeout'), // STUB
 
     /** Fires the leader's heartbeat timer. */
-    heartbeat: () => todo('heartbeat'), // TODO
+    heartbeat: () => stub('heartbeat'), // STUB
 
     /** Submits a command without waiting for it to commit. Returns false if it is rejected. */
-    clientRequest: (_command) => todo('clientRequest'), // TODO
+    clientRequest: (_command) => stub('clientRequest'), // STUB
 
     /** Delivers a message. Returns false if the server drops it without any effect. */
-    receive: (_message) => todo('receive'), // TODO
+    receive: (_message) => stub('receive'), // STUB
 
     /** Replaces the server with a new one that has only the old one's storage. */
-    restart: () => todo('restart'), // TODO
+    restart: () => stub('restart'), // STUB
 
     /** Returns the server's variables. Omit any that your Raft does not have. */
-    state: () => todo('state'), // TODO
+    state: () => stub('state'), // STUB
   }
 }
 
@@ -104,7 +104,7 @@ let sent: Message[] = []
 /** Replaces all servers with new ones, and returns the response to init or reset. */
 const start = (cluster: Cluster): object => {
   if (!FILLED_IN)
-    return { refused: 'fill in each TODO in raft-adapter/adapter.ts, and then set FILLED_IN' }
+    return { refused: 'fill in each STUB in raft-adapter/adapter.ts, and then set FILLED_IN' }
   const unsupported = cluster.options.find((option) => !OPTIONS.includes(option))
   if (unsupported !== undefined) return { refused: `${unsupported} is not implemented` }
   const send = (message: Message) => void sent.push(message)
@@ -126,14 +126,14 @@ const step = async ({ server: id, action, args, message }: Input): Promise<objec
   } else if (action === 'Timeout' || action === 'BecomePreCandidate') await server.timeout()
   else if (action === 'AppendEntries') await server.heartbeat()
   else if (action === 'Restart') await server.restart()
-  else todo(`a case for ${action}`)
+  else stub(`a case for ${action}`)
   return { state: server.state(), sent }
 }
 
 /** Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft. */
-const todo = (name: string): never => {
+const stub = (name: string): never => {
   writeSync(process.stderr.fd, `fill in ${name} in raft-adapter/adapter.ts\n`)
-  writeSync(process.stdout.fd, 'TODO\n')
+  writeSync(process.stdout.fd, 'STUB\n')
   process.exit(2)
 }
 

@@ -7,7 +7,7 @@
 export const SECTIONS = {
   terms: ['terms', /Term/],
   elections: ['elections', /Timeout|[Vv]ote|BecomeLeader|Contact|candidate|term-starts/],
-  replication: ['replication', /append|ClientRequest|-index-|acknowledg|rejection/i],
+  replication: ['replication', /append|ClientRequest|-index-|acknowledg|rejection|conflict/i],
   commitment: ['commitment', /commit|ApplyEntry/i],
   crashes: ['crashes', /Restart|CompleteWrite|recovered|unwritten/],
   membership: ['membership', /configuration|\wServer|Learner|StepDown|StartRound|-member|-voter/i],

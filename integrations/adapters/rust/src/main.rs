@@ -1,6 +1,6 @@
 //! Connects your Raft implementation to `raft-conformance fuzz`.
 //!
-//! Fill in each TODO, and then set `FILLED_IN`. Each method of `Server` must finish its work before
+//! Fill in each STUB, and then set `FILLED_IN`. Each method of `Server` must finish its work before
 //! it returns, without real timers or a real network. Standard output is reserved for responses, so
 //! log with `eprintln!`. docs/reference/adapter-protocol.md in raft-conformance defines the states
 //! and messages.
@@ -30,32 +30,32 @@ impl Server {
     /// as in `json!({"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1,
     /// "voteGranted": true})`.
     fn new(_id: &str, _cluster: &Value, _outbox: Sender<Value>) -> Self {
-        todo("new") // TODO
+        stub("new") // STUB
     }
 
     /// Fires the election timer.
     fn timeout(&mut self) {
-        todo("timeout") // TODO
+        stub("timeout") // STUB
     }
 
     /// Fires the leader's heartbeat timer.
     fn heartbeat(&mut self) {
-        todo("heartbeat") // TODO
+        stub("heartbeat") // STUB
     }
 
     /// Submits a command without waiting for it to commit. Returns false if it is rejected.
     fn client_request(&mut self, _command: &str) -> bool {
-        todo("client_request") // TODO
+        stub("client_request") // STUB
     }
 
     /// Delivers a message. Returns false if the server drops it without any effect.
     fn receive(&mut self, _message: &Value) -> bool {
-        todo("receive") // TODO
+        stub("receive") // STUB
     }
 
     /// Replaces the server with a new one that has only the old one's storage.
     fn restart(&mut self) {
-        todo("restart") // TODO
+        stub("restart") // STUB
     }
 
     /// Returns the server's variables. Omit any that your Raft does not have. For example:
@@ -63,7 +63,7 @@ impl Server {
     /// "log": [{"term": 1, "value": "x"}], "commitIndex": 0, "lastApplied": 0,
     /// "votesGranted": ["s1", "s2"], "nextIndex": {"s2": 1}, "matchIndex": {"s2": 0}})`
     fn state(&self) -> Value {
-        todo("state") // TODO
+        stub("state") // STUB
     }
 }
 
@@ -83,7 +83,7 @@ fn strings(value: &Value) -> impl Iterator<Item = &str> {
 /// Replaces all servers with new ones, and returns the response to init or reset.
 fn start(servers: &mut Servers, cluster: &Value) -> Value {
     if !FILLED_IN {
-        return json!({"refused": "fill in each TODO in raft-adapter/src/main.rs, and then set FILLED_IN"});
+        return json!({"refused": "fill in each STUB in raft-adapter/src/main.rs, and then set FILLED_IN"});
     }
     if let Some(option) = strings(&cluster["options"]).find(|option| !OPTIONS.contains(option)) {
         return json!({"refused": format!("{option} is not implemented")});
@@ -113,15 +113,15 @@ fn step(servers: &mut Servers, event: &Value) -> Value {
                 return json!({"lost": "the server dropped the message"});
             }
         }
-        action => todo(&format!("a case for {action}")),
+        action => stub(&format!("a case for {action}")),
     }
     json!({"state": server.state(), "sent": sent.try_iter().collect::<Value>()})
 }
 
 /// Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
-fn todo(name: &str) -> ! {
+fn stub(name: &str) -> ! {
     eprintln!("fill in {name} in raft-adapter/src/main.rs");
-    println!("TODO");
+    println!("STUB");
     process::exit(2)
 }
 
