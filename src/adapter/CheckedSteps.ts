@@ -94,6 +94,13 @@ const hasConflictingVotes = (lines: readonly TraceLine[], server: ServerId): boo
   return sourcesOf(true).some((source) => sourcesOf(false).includes(source))
 }
 
+const areAlike = (statuses: readonly ElectionView[]): boolean =>
+  new Set(
+    statuses.map(({ role, currentTerm, end, configuration }) =>
+      JSON.stringify([role, currentTerm, end, configuration]),
+    ),
+  ).size === 1
+
 /** Returns the specification's view of a run. */
 const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcript['view']) => {
   const checker = createChecker(spec, header)
@@ -116,10 +123,13 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
   const isRequired = (input: AdapterInput, does = observed.does): boolean =>
     enabledness(input, does) === 'always' &&
     (timerOf(observed, input.action) !== 'election' ||
-      isVoter(statusOf(input.server).configuration, input.server))
+      checker
+        .electionViews(input.server)
+        .every(({ configuration }) => isVoter(configuration, input.server)))
   const view: ScheduleView = {
     ...observed,
     statusOf,
+    isStatusKnown: (server) => areAlike(checker.electionViews(server)),
     isEnabled: (input) => {
       // A server that adopts higher terms by itself can handle any message in any state.
       if (input.received !== undefined && observed.does.has('UpdateTerm')) return true
@@ -161,7 +171,7 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
       if (timers === undefined) return undefined
       const { role, configuration } = statusOf(server)
       const timer = role === 'Leader' ? 'heartbeat' : 'election'
-      if (timers.includes(timer)) return undefined
+      if (timers.includes(timer) || !view.isStatusKnown(server)) return undefined
       const afterSilence = new Set([...observed.does, 'LeaderContactLapsed'] as const)
       const isNeeded =
         timer === 'heartbeat'

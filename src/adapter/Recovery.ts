@@ -24,7 +24,7 @@ import {
 
 export type Recovery =
   | { readonly kind: 'recovered' }
-  /** The servers do not report `role` and `commitIndex`, or were still making progress at the end. */
+  /** The servers report too little of their state, or were still making progress at the end. */
   | { readonly kind: 'unknown' }
   /** `why` is a sentence without a final period. */
   | { readonly kind: 'stuck'; readonly why: string }
@@ -224,7 +224,8 @@ export function* recover(view: ScheduleView): Inputs<Recovery> {
     idle = recovery.positions.size > positions || recovery.timeouts > timeouts ? 0 : idle + 1
     const isOutOfTimeouts =
       recovery.timeouts >= maxTimeouts + (leaderOf(view) === undefined ? 0 : 1)
-    if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts) return { kind: 'stuck', why }
+    if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts)
+      return view.servers.every(view.isStatusKnown) ? { kind: 'stuck', why } : { kind: 'unknown' }
   }
   return { kind: 'unknown' }
 }

@@ -55,8 +55,13 @@ export interface ScheduleView {
   readonly network: AdapterNetwork
   /** Returns the response to a server's last step, or undefined if it has taken none. */
   readonly latest: (server: ServerId) => StepResponse | undefined
-  /** Returns a server's role, term, last entry and configuration, whether or not it reports them. */
+  /**
+   * Returns a server's role, term, last entry and configuration, whether or not it reports them. If the
+   * responses allow several states, it returns one of them.
+   */
   readonly statusOf: (server: ServerId) => ElectionView
+  /** Returns true if the responses determine those four values. A finding must not rest on a guess. */
+  readonly isStatusKnown: (server: ServerId) => boolean
   /** Returns false if the input must not be given to the server in its current state. */
   readonly isEnabled: (input: AdapterInput) => boolean
   /** Returns true if the run has left the specification, in a way that is benign or accepted. */

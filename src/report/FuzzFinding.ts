@@ -6,6 +6,7 @@ import type { FuzzFinding } from '../adapter/Fuzz.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
 import { replayNoteOf } from '../adapter/Transcript.ts'
 import { createProgressTracker } from '../check/progress/ProgressTracker.ts'
+import type { ActionName } from '../raft/Actions.ts'
 import { conformanceSection } from './Deviations.ts'
 import { duration, plural } from './Format.ts'
 import { showProgressWarnings } from './Progress.ts'
@@ -27,6 +28,16 @@ const MAX_ROWS = 40
 /** The number of rows that the chart shows of the recovery of a stuck cluster. */
 const RECOVERY_ROWS = 16
 const STDERR_LINES = 20
+
+/** The expected result of each common automatic action. */
+const OMITTED_EFFECTS: Partial<Record<ActionName, string>> = {
+  BecomeCandidate: 'the pre-candidate should have started an election',
+  BecomeLeader: 'the candidate should have become leader',
+  AdvanceCommitIndex: 'commitIndex should have reached the last entry that a majority stores',
+  ApplyEntry: 'lastApplied should have reached commitIndex',
+  AppendNewConfiguration: 'the leader should have appended the new configuration',
+  StepDown: 'the removed leader should have become a follower',
+}
 
 const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `  ${line}`)
 
@@ -96,7 +107,7 @@ const showFailure = (run: RunResult, failure: RunFailure, context: FindingContex
     .with({ kind: 'omitted' }, ({ server, action }) =>
       section(
         `${server} did not take ${action}, which the adapter declares as automatic`,
-        'The specification enables this action in the state that the adapter reported.',
+        `The specification enables this action in the reported state, so ${OMITTED_EFFECTS[action] ?? 'the state should have changed'}.`,
         `Next: fix the server. If it takes ${action} only later by design, remove the action from "does".`,
       ),
     )

@@ -220,6 +220,80 @@ test('a timer that is left pending fires, and is harmless if the server ignores 
   t.regex((await fuzzOn(campaigns, ['run.ndjson'], given)).stdout, /^\S+:3: conformance: deviates/)
 })
 
+const traceOf = (header: object, ...lines: readonly object[]) => ({
+  'run.ndjson': [{ format: 'raft-trace', version: 1, ...header }, ...lines]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join(''),
+})
+
+test("a candidate may ignore a voter's second response, but not its first", async (t) => {
+  const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 }
+  const replay = (...votes: readonly boolean[]) =>
+    fuzzOn(
+      basic({ rules: { BecomeLeader: () => none } }),
+      ['run.ndjson'],
+      traceOf(
+        { servers: ['s1', 's2'], inFlight: 'unknown' },
+        { server: 's1', action: 'Timeout' },
+        ...votes.map((voteGranted) => ({ server: 's1', message: { ...vote, voteGranted } })),
+      ),
+    )
+  t.like(await replay(false, true), { code: 0 })
+  t.regex((await replay(true)).stdout, /did not take BecomeLeader[^]*should have become leader/)
+})
+
+test('only a voter must campaign when its election timer fires', async (t) => {
+  const replay = (removed: string) => {
+    const core = coreAdapter({ grain: 'step', options: ['SingleServerChanges'] })
+    let timeouts = 0
+    const declines: Responder = (line) =>
+      line.includes('"Timeout"') && timeouts++ > 0 ? '{"refused":"no"}' : core(line)
+    const configuration = { voters: ['s1', 's2', 's3'].filter((id) => id !== removed) }
+    const message = {
+      ...{ type: 'AppendEntriesRequest', source: 's2', dest: 's1', term: 1, leaderCommit: 0 },
+      ...{ prevLogIndex: 0, prevLogTerm: 0, readRound: 0 },
+      entries: [{ term: 1, configuration: { ...configuration, newVoters: [], learners: [] } }],
+    }
+    const timeout = { server: 's1', action: 'Timeout' }
+    const header = { servers: ['s1', 's2', 's3'], inFlight: 'unknown' }
+    const given = traceOf(header, timeout, { server: 's1', message }, timeout)
+    return fuzzOn(declines, ['run.ndjson'], given)
+  }
+  t.like(await replay('s1'), { code: 0 })
+  t.regex((await replay('s3')).stdout, /s1 rejected Timeout/)
+})
+
+test("a missing timer is a finding only if the responses determine the server's state", async (t) => {
+  const receive = (type: string, source: string, dest: string) => ({
+    server: dest,
+    message: { type, source, dest },
+  })
+  const given = traceOf(
+    { servers: ['s1', 's2'] },
+    { server: 's1', action: 'Timeout' },
+    receive('RequestVoteRequest', 's1', 's2'),
+    receive('RequestVoteResponse', 's2', 's1'),
+    { server: 's1', action: 'ClientRequest' },
+    { server: 's1', action: 'AppendEntries' },
+    receive('AppendEntriesRequest', 's1', 's2'),
+  )
+  const dropsTimer = (request: string) =>
+    request.includes('HandleAppendEntriesRequest') ? { timers: [] } : {}
+  const shown = withFields((_response, request) => dropsTimer(request))
+  t.regex((await fuzzOn(shown, ['run.ndjson'], given)).stdout, /s2 has no pending election timer/)
+  const hidden = withFields(({ state: { role }, sent }, request) => ({
+    ...dropsTimer(request),
+    state: { role },
+    sent: sent.map((m) => ({
+      ...Object.fromEntries(Object.entries(m).filter(([key]) => key === 'type' || key === 'dest')),
+      note: m,
+    })),
+  }))
+  const unwrapped: Responder = (line) =>
+    hidden(line.replace(/"message":\{.*"note":(.*)\}\}\}$/, '"message":$1}}'))
+  t.like(await fuzzOn(unwrapped, ['run.ndjson'], given), { code: 0 })
+})
+
 test('a hang is a finding, and a run that does not replay is reported as nondeterministic', async (t) => {
   let spawned = 0
   const spawnAdapter = () => {

@@ -28,6 +28,7 @@ import { TIMEOUT_SECONDS } from './tools.ts'
  */
 const uncheckedView = ({ view }: Transcript, cluster: InitRequest): ScheduleView => ({
   ...view,
+  isStatusKnown: () => true,
   statusOf: (server) => {
     const { log = [], snapshot, ...state } = view.latest(server)?.state ?? {}
     return {
