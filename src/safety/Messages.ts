@@ -4,7 +4,7 @@ import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { recordLeader, recordLogClaim, recordVote } from './Elections.ts'
 import { assuming, count, type Witness } from './Findings.ts'
-import { recordEntries, recordEntry } from './LeaderLogs.ts'
+import { recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
   grantsVote,
@@ -13,6 +13,7 @@ import {
   type MonitoredStep,
 } from './MonitoredStep.ts'
 import { type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
+import { knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
 /** A message whose term is known. */
@@ -25,21 +26,51 @@ interface MessageFact {
 
 const isConfiguration = ({ configuration }: ObservedEntry): boolean => configuration !== undefined
 
-const recordRequestEntries = ({ logs, findings }: MonitorState, { m, term, at }: MessageFact) => {
-  const { prevLogIndex, prevLogTerm: previousTerm, entries = [] } = m
-  // No entry has term 0, so such a request does not say where its entries belong. A leader may send
-  // one for an index that it has compacted. The follower's log shows whether that does any damage.
-  const isPlaced = prevLogIndex === 0 || (prevLogIndex !== undefined && previousTerm !== 0)
-  count(findings, 'LogMatching', isPlaced && previousTerm !== undefined)
-  if (!isPlaced) return
-  if (previousTerm !== undefined)
-    recordEntry(logs, term, { index: prevLogIndex, term: previousTerm, at })
-  recordEntries(logs, { from: prevLogIndex + 1, entries, previousTerm, leaderTerm: term, at })
+/** Returns true if the step is known to have acknowledged or stored the request that it received. */
+const accepts = (step: MonitoredStep, m: LoggedMessage): boolean => {
+  const { server, sent, opaque, lengthBefore, ownerBefore } = step
+  if (m !== step.message || opaque) return false
+  const responses = sent.filter(({ type }) => type === 'AppendEntriesResponse')
+  if (responses.some(({ success }) => success === false)) return false
+  const gainsEntries =
+    knownLess(lengthBefore, server.logLength) ||
+    (server.logOwner === m.term && knownLess(ownerBefore, m.term))
+  return gainsEntries || responses.some(({ success }) => success === true)
 }
 
-const recordContents = (monitor: MonitorState, fact: MessageFact): void => {
+/** Returns true unless a follower may skip the consistency check because `index` is committed. */
+const mustCheck = ({ mayCompact }: MonitorState, step: MonitoredStep, index: number): boolean =>
+  knownLess(step.before.commitIndex, index) &&
+  knownLess(step.server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0), index)
+
+/**
+ * Records the entries of an AppendEntries request. A request whose prevLogIndex and prevLogTerm are
+ * not in its sender's log does no damage if it is rejected. It is therefore evidence only if those
+ * fields agree with known facts, or if a follower accepts it.
+ */
+const recordRequestEntries = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  fact: MessageFact,
+): void => {
+  const { logs, findings } = monitor
+  const { m, term, at } = fact
+  const { prevLogIndex: index, prevLogTerm, entries = [] } = m
+  if (index === undefined) return count(findings, 'LogMatching', false)
+  const agrees = prevLogTerm !== undefined && termAt(logs, term, index) === prevLogTerm
+  // A leader may send a prevLogTerm of 0 for an index that it has compacted. It identifies no entry.
+  const isAccepted = !agrees && prevLogTerm !== 0 && accepts(step, m)
+  const previousTerm =
+    agrees || (isAccepted && mustCheck(monitor, step, index)) ? prevLogTerm : undefined
+  count(findings, 'LogMatching', previousTerm !== undefined)
+  if (previousTerm !== undefined) recordEntry(logs, term, { index, term: previousTerm, at })
+  if (agrees || isAccepted || prevLogTerm === undefined)
+    recordEntries(logs, { from: index + 1, entries, previousTerm, leaderTerm: term, at })
+}
+
+const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: MessageFact): void => {
   const { m, term, sender, at } = fact
-  if (m.type === 'AppendEntriesRequest') recordRequestEntries(monitor, fact)
+  if (m.type === 'AppendEntriesRequest') recordRequestEntries(monitor, step, fact)
   if (sender === undefined) return
   const { lastLogIndex, lastLogTerm = term, dest } = m
   if (m.type === 'RequestVoteRequest' && lastLogIndex !== undefined && lastLogTerm < term)
@@ -74,21 +105,6 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   recordLeaderCommit(monitor, { term, index: m.leaderCommit ?? 0, at, logged: false })
 }
 
-/** Records the facts in any message. Returns undefined if the message's term is unknown. */
-const recordMessage = (
-  monitor: MonitorState,
-  m: LoggedMessage,
-  sender: ServerFacts | undefined,
-  at: Witness,
-): MessageFact | undefined => {
-  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)
-  monitor.logs.votersMayChange ||= m.entries?.some(isConfiguration) === true
-  if (m.term === undefined) return undefined
-  const fact = { m, term: m.term, sender, at }
-  recordContents(monitor, fact)
-  return fact
-}
-
 /** Returns the part of a message that is evidence. A stale request shows only who led its term. */
 const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage => {
   if (!isStaleRequest(step, m)) return m
@@ -96,11 +112,28 @@ const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage => {
   return rest
 }
 
+/** Records the facts in any message. Returns undefined if the message's term is unknown. */
+const recordMessage = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  logged: LoggedMessage,
+  sender: ServerFacts | undefined,
+): MessageFact | undefined => {
+  const { at } = step
+  const m = evidenceIn(step, logged)
+  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)
+  monitor.logs.votersMayChange ||= m.entries?.some(isConfiguration) === true
+  if (m.term === undefined) return undefined
+  const fact = { m, term: m.term, sender, at }
+  recordContents(monitor, step, fact)
+  return fact
+}
+
 /** Records the messages that a step receives and sends. */
 export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, message, sent, at } = step
+  const { server, message, sent } = step
   const sender = message?.source === undefined ? undefined : monitor.servers.get(message.source)
-  const received = message && recordMessage(monitor, evidenceIn(step, message), sender, at)
+  const received = message && recordMessage(monitor, step, message, sender)
   if (received !== undefined) recordReceived(monitor, received)
-  for (const m of sent) recordMessage(monitor, evidenceIn(step, m), server, at)
+  for (const m of sent) recordMessage(monitor, step, m, server)
 }

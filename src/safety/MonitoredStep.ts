@@ -45,6 +45,9 @@ export interface MonitoredStep {
   /** True unless the line names exactly one input. An opaque line may stand for any sequence of steps. */
   readonly opaque: boolean
   readonly before: KnownState
+  /** The server's `logLength` and `logOwner` before the step. */
+  readonly lengthBefore: number | undefined
+  readonly ownerBefore: number | undefined
   /** The variables known after the step. */
   readonly state: KnownState
   readonly term: number | undefined
@@ -229,6 +232,8 @@ export const readStep = (
     restarts,
     opaque,
     before,
+    lengthBefore: server.logLength,
+    ownerBefore: server.logOwner,
     state,
     term,
     minTerm,

@@ -31,7 +31,7 @@ test('full and thinned traces are valid raft-traces', (t) => {
 })
 
 test('correct runs exercise every feature, and the monitor checks every applicable rule', (t) => {
-  const runs = seeds(60).map(correctRun)
+  const runs = seeds(80).map(correctRun)
   const lines = runs.flatMap((run) => run.lines)
   const inputs = ACTIONS.filter((name) => name.startsWith('Handle') && !name.includes('TimeoutNow'))
   const others = ['Restart', 'TakeSnapshot', 'AddServer', 'RemoveServer', 'ChangeConfiguration']

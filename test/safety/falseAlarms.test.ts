@@ -1,7 +1,7 @@
 /** Correct runs that the monitor once reported as violations. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { monitorLines } from './handWritten.ts'
+import { follower, leader, monitorLines } from './handWritten.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, header).violations.map(({ rule }) => rule)
@@ -49,4 +49,46 @@ test('a commit is not checked against a configuration that the leader adopted la
     { server: 's1', state: { ...leading, configuration, lastLogIndex: 2, commitIndex: 1 } },
   ]
   t.deepEqual(rulesViolated(lines, CHANGING), [])
+})
+
+// The leader has the entries [1, 2, 3], but its request says that entry 2 is from term 1.
+const sender = leader('s1', 3, [1, 2, 3])
+const misstated = {
+  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 3 },
+  ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [{ term: 3, value: 'x' }] },
+} as const
+const responds = (success: boolean) =>
+  [{ type: 'AppendEntriesResponse', dest: 's1', term: 3, success }] as const
+
+test('a request that misstates its previous entry violates nothing unless it is accepted', (t) => {
+  for (const message of [misstated, { ...misstated, prevLogIndex: 1, prevLogTerm: 2 }]) {
+    const before = follower('s2', 3, [1, 2])
+    const sends = { ...sender, sent: [message] }
+    for (const receives of [{ message }, { message, sent: responds(false) }]) {
+      const own = [before, { ...before, ...receives }]
+      t.deepEqual(rulesViolated([sends, ...own], {}), [])
+      t.deepEqual(rulesViolated([...own, sends], { order: 'per-server' }), [])
+    }
+  }
+})
+
+test('a follower may accept a wrong prevLogTerm for an entry that it has committed', (t) => {
+  const inState = (log: readonly number[]) => follower('s2', 3, log, { commitIndex: 2 })
+  const accepts = { ...inState([1, 2, 3]), message: misstated, sent: responds(true) }
+  t.deepEqual(rulesViolated([sender, inState([1, 2]), accepts], {}), [])
+})
+
+test('a wrong prevLogTerm that makes a follower keep a conflicting entry is a violation', (t) => {
+  const endingWith = (lastLogIndex: number, lastLogTerm: number): TraceLine => ({
+    server: 's2',
+    state: { role: 'Follower', currentTerm: 3, commitIndex: 0, lastLogIndex, lastLogTerm },
+  })
+  for (const [length, after] of [
+    [2, endingWith(3, 3)],
+    [3, endingWith(3, 3)],
+    [2, { server: 's2', sent: responds(true) }],
+  ] as const) {
+    const lines = [sender, endingWith(length, 1), { ...after, message: misstated }]
+    t.deepEqual(rulesViolated(lines, {}), ['LogMatching'])
+  }
 })

@@ -24,6 +24,7 @@ const HABITS = [
   'sendEagerly',
   'backtrackTooFar',
   'recordLeaderAsVote',
+  'misstatePrevLogTerm',
 ] as const
 
 /** The features that each bug needs. */

@@ -22,10 +22,12 @@ export const replicate = (world: AdversaryWorld, server: TrueServer, dest: strin
   const prevLogIndex = Math.min(peer.next - 1, server.log.length)
   const entries = server.log.slice(prevLogIndex, prevLogIndex + world.dice.pick([0, 1, 1, 2, 8, 8]))
   const lag = world.has('understateLeaderCommit') ? world.dice.below(3) : 0
+  // No follower in this term has an entry from the next one, so the wrong term matches no log.
+  const misstates = world.has('misstatePrevLogTerm') && world.dice.chance(0.1)
   const body = {
     type: 'AppendEntriesRequest',
     prevLogIndex,
-    prevLogTerm: termAt(server, prevLogIndex),
+    prevLogTerm: misstates ? server.term + 1 : termAt(server, prevLogIndex),
     entries,
     leaderCommit: Math.max(0, server.commitIndex - lag),
     ...(world.has('ReadIndex') && { readRound: server.round }),
