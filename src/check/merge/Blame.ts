@@ -15,6 +15,8 @@ export interface BlockedServer {
   readonly line: NumberedLine
   /** The lowest currentTerm among the server's possible states. */
   readonly term: number
+  /** The roles in the server's possible states. */
+  readonly roles: readonly (string | undefined)[]
   /** The lines after `line`, up to the lookahead limit. `reachedEnd` is true if no more follow. */
   readonly later: readonly NumberedLine[]
   readonly reachedEnd: boolean
@@ -80,6 +82,47 @@ const findSend = (sender: BlockedServer | undefined, message: ObservedMessage): 
 }
 
 /**
+ * Compares a blocked server with the period in which it sends requests of this type and term. After
+ * that period, its remaining lines cannot produce a request that its earlier lines could not.
+ */
+const phaseOf = (
+  sender: BlockedServer,
+  request: ObservedMessage,
+): 'before' | 'during' | 'after' => {
+  const { term } = request
+  if (term === undefined || !('type' in request) || term > sender.term) return 'before'
+  // A candidate's log does not change, so all of its requests in a term are the same.
+  if (term < sender.term || request.type.endsWith('VoteRequest')) return 'after'
+  if (!sender.roles.includes('Leader'))
+    return sender.roles.includes('Candidate') ? 'before' : 'after'
+  const { state, message } = sender.line.line
+  return (state?.currentTerm ?? message?.term ?? term) > term ? 'after' : 'during'
+}
+
+/**
+ * Returns the line of a wait-for cycle that most likely receives a malformed request, if one stands
+ * out. Such a line waits forever, and the other lines wait only for the steps that follow it.
+ */
+const findMalformed = (
+  cycle: readonly BlockedServer[],
+  waits: ReadonlyMap<BlockedServer, BlockedReceive>,
+): BlockedServer | undefined => {
+  const requests = cycle.filter(({ line }) => !isResponse(line.line.message))
+  const unsent = requests.filter((one) => waits.get(one)?.sentAt === undefined)
+  const withSender = (phase: ReturnType<typeof phaseOf>) =>
+    unsent.filter(({ line: { line } }) => {
+      const sender = cycle.find(({ server }) => server === line.message?.source)
+      return sender !== undefined && phaseOf(sender, line.message ?? {}) === phase
+    })
+  const [overdue] = withSender('after')
+  if (overdue !== undefined) return overdue
+  const fromLeader = withSender('during')
+  if (fromLeader.length === 1) return fromLeader[0]
+  // If the other lines wait for responses, the sender most likely sent a different request.
+  return requests.length === 1 ? unsent.find(({ reasons }) => reasons.length === 0) : undefined
+}
+
+/**
  * Chooses the line to report when every server with lines left is blocked. In order of preference:
  *
  * 1. A line that receives a message that is never sent, or that names no sender.
@@ -117,12 +160,8 @@ export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
   // that line, because it blocks all the others.
   const [wrong, another] = cycle.filter(({ wasSent }) => wasSent)
   if (wrong !== undefined && another === undefined) return blamed(wrong)
-  // If exactly one line waits for a request and the others wait for responses, blame that line,
-  // provided that its sender is able to send requests but never logs this one. The sender most
-  // likely sent a different request.
-  const [request, otherRequest] = cycle.filter(({ line }) => !isResponse(line.line.message))
-  const isSent = request !== undefined && waits.get(request)?.sentAt !== undefined
-  if (request?.reasons.length === 0 && otherRequest === undefined && !isSent) return blamed(request)
+  const malformed = findMalformed(cycle, waits)
+  if (malformed !== undefined) return blamed(malformed)
   return {
     server: cycle[0]?.server ?? '',
     cycle: cycle.flatMap((one) => waits.get(one) ?? []),

@@ -302,10 +302,12 @@ const lookAhead = async (
   ahead.unshift(...read.reverse())
   const { messages, reasons } = checker.lookAhead(line.line)
   const wasSent = messages > 0
+  const views = checker.views(log.server)
   return {
     server: log.server,
     line,
-    term: Math.min(...checker.views(log.server).map(({ currentTerm }) => currentTerm)),
+    term: Math.min(...views.map(({ currentTerm }) => currentTerm)),
+    roles: views.map(({ role }) => textOf(role)),
     later: ahead.slice(0, -1).reverse(),
     reachedEnd: next === undefined,
     wasSent,

@@ -2,9 +2,19 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { mergeLimits } from '../../../src/check/merge/Merge.ts'
+import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../testTraces.ts'
-import { campaigns, counting, deniesVote, header, merged, without } from './mergedRuns.ts'
+import {
+  campaigns,
+  counting,
+  deniesVote,
+  header,
+  heartbeat,
+  merged,
+  voteRequest,
+  without,
+} from './mergedRuns.ts'
 
 const namesIn = ({ deviations }: { readonly deviations: readonly { readonly name: string }[] }) =>
   deviations.map(({ name }) => name).toSorted()
@@ -111,4 +121,68 @@ test('a line is reported once and in the order of its log, even after backtracki
     }
   }
   t.true(restored > 0)
+})
+
+const receives = (server: string, message: ObservedMessage): TraceLine => ({
+  server,
+  action: 'type' in message ? `Handle${message.type}` : 'UpdateTerm',
+  message: { ...message, dest: server },
+})
+const timeout = (server: string): TraceLine => ({ server, action: 'Timeout' })
+
+/** s1 is elected in term 1 with the vote of s3. No line logs its sends. */
+const election: readonly TraceLine[] = [
+  timeout('s1'),
+  receives('s3', voteRequest('s1', 's3')),
+  {
+    ...receives('s1', { type: 'RequestVoteResponse', source: 's3', term: 1, voteGranted: true }),
+    state: { role: 'Leader' },
+  },
+]
+
+/** s2 receives a malformed request, and later campaigns in term 2. */
+const malformedAppend = (...between: readonly TraceLine[]): readonly TraceLine[] => [
+  ...election,
+  receives('s2', { ...heartbeat, prevLogTerm: 1 }),
+  ...between,
+  timeout('s2'),
+  receives('s1', voteRequest('s2', 's1', 2)),
+]
+
+const MALFORMED: Readonly<Record<string, readonly TraceLine[]>> = {
+  'a leader that is about to be deposed': malformedAppend(),
+  'a leader that has restarted': malformedAppend({ server: 's1', action: 'Restart' }),
+  'a server in a later term': malformedAppend({ server: 's1', action: 'Restart' }, timeout('s1')),
+  'a leader that stays in its term': [
+    ...election,
+    receives('s3', { ...heartbeat, prevLogTerm: 1 }),
+    ...[timeout('s3'), receives('s2', voteRequest('s3', 's2', 2))],
+    timeout('s2'),
+    receives('s1', { type: 'RequestVoteRequest', source: 's2', lastLogIndex: 0 }),
+  ],
+  'a candidate that loses': [
+    ...election.slice(0, 2),
+    timeout('s2'),
+    receives('s1', { ...voteRequest('s2', 's1'), lastLogTerm: 1 }),
+    ...election.slice(2),
+    receives('s2', heartbeat),
+  ],
+}
+
+for (const [sender, lines] of Object.entries(MALFORMED))
+  test(`a malformed request from ${sender} is the only deviation in any order of the files`, async (t) => {
+    const inOneFile = (await checkedRunOf([header, ...lines])).conformance
+    const expected = inOneFile && namesIn(inOneFile)
+    t.regex(expected?.join() ?? '', /^\w+Request\.\w+LogTerm-higher$/)
+    for (const servers of [header.servers, header.servers.toReversed()])
+      t.deepEqual(namesIn(await merged({ header: { ...header, servers }, lines })), expected)
+  })
+
+test('requests that their senders can send only later are reported as a cycle', async (t) => {
+  const lines = [
+    ...election.slice(0, 2),
+    receives('s1', voteRequest('s2', 's1', 2)),
+    ...[receives('s2', heartbeat), timeout('s2')],
+  ]
+  t.regex(namesIn(await merged({ header, lines })).join(), /received-before-sent/)
 })
