@@ -139,6 +139,22 @@ const showWitnessHint = (server: string, reason: Reason): readonly string[] =>
     : []
 
 /**
+ * Explains a matchIndex that is too low after a response. It is not in the catalog of benign
+ * deviations, because resending acknowledged entries loses data if a follower truncates too much.
+ */
+const showLowMatchIndexHint = ({ unexplained }: Divergence): readonly string[] =>
+  unexplained.every(({ name }) =>
+    /^Handle(AppendEntries|InstallSnapshot)Response\.matchIndex-lower(\+nextIndex-lower)?$/.test(
+      name,
+    ),
+  )
+    ? [
+        'This is a known bug (number 19 in "Common Raft bugs"), usually caused by a delayed response. Keep the maximum of the old and the new matchIndex.',
+        'By itself, it is safe: the leader only resends entries and commits later.',
+      ]
+    : []
+
+/**
  * Formats the server's state before the deviating line. Variables that still have their initial
  * values are only counted, except for the few that are always shown.
  */
@@ -213,5 +229,6 @@ export const showDivergence = (
     ...showInitialLogHint(divergence, reason),
     ...showMissingSendHint(reason),
     ...showWitnessHint(server, reason),
+    ...showLowMatchIndexHint(divergence),
   ]
 }

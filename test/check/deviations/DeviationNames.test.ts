@@ -265,3 +265,31 @@ test('a witness conforms if it logs entries without commands, and the report sug
   t.like(await receiving({ term: 1 }), { conformance: 'conforms' })
   t.regex((await receiving({ term: 1, value: 'metadata' })).explanation, /If s2 is a witness/)
 })
+
+test('a delayed response that lowers matchIndex fails, but is explained as safe', async (t) => {
+  const acknowledges = (matchIndex: number, state: object) => ({
+    server: 's1',
+    message: { type: 'AppendEntriesResponse', source: 's2', term: 1, success: true, matchIndex },
+    state,
+  })
+  const reportOn = (state: object) => {
+    const lines = [
+      ...[sends({ prevLogIndex: 1 }), { ...receives, message: { ...heartbeat, prevLogIndex: 1 } }],
+      ...[sends(), receives, acknowledges(2, { matchIndex: { s2: 2 } }), acknowledges(1, state)],
+    ]
+    return checkTrace([header, ...lines].map((line) => JSON.stringify(line)).join('\n'))
+  }
+  for (const more of [{}, { nextIndex: { s2: 2 } }]) {
+    const { verdict, explanation } = await reportOn({ matchIndex: { s2: 1 }, ...more })
+    t.is(verdict, 'failed')
+    t.regex(explanation, /known bug[^]*it is safe[^]*--accept \w+Response\.matchIndex-lower/)
+  }
+  for (const state of [
+    { matchIndex: { s2: 1, s3: 2 } },
+    { matchIndex: { s2: 1 }, votedFor: null },
+  ]) {
+    const { verdict, explanation } = await reportOn(state)
+    t.is(verdict, 'failed')
+    t.notRegex(explanation, /it is safe/)
+  }
+})
