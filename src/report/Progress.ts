@@ -71,15 +71,12 @@ export const showProgressWarnings = (warnings: readonly ProgressWarning[]): read
 }
 
 const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
-  leader: 'No server is known to be the leader at the end. Log state.role and state.currentTerm.',
-  responses:
-    'The trace shows no response to this leader. Log each AppendEntriesResponse as message, with its source.',
-  matchIndex:
-    'Some responses do not show how far the follower is. Log their source, term, success and matchIndex.',
-  nextIndex:
-    'The trace does not show how the leader reacts to a rejection. Log sent or state.nextIndex.',
-  lastLogIndex: "The trace does not show where the leader's log ends. Log state.lastLogIndex.",
-  commitIndex: "The trace does not show the leader's commitIndex. Log state.commitIndex.",
+  leader: 'No server is known to be the leader at the end.',
+  responses: 'The trace shows no response to this leader.',
+  matchIndex: 'Some responses do not show how far the follower is.',
+  nextIndex: 'The trace does not show how the leader reacts to a rejection.',
+  lastLogIndex: "The trace does not show where the leader's log ends.",
+  commitIndex: "The trace does not show the leader's commitIndex.",
   commit:
     'The trace shows no recent commit by this leader. Record a longer run with client commands.',
 }
@@ -103,12 +100,13 @@ const showReplication = (status: ReplicationStatus): readonly string[] => {
 /** Formats the result for the run called `name`, followed by its warnings. */
 export const showProgressResult = (
   name: string,
-  { progress, warnings, gaps, replication }: ProgressResult,
+  { progress, warnings, gaps, missingFields, replication }: ProgressResult,
 ): readonly string[] => [
   `${name}: progress: ${progress}${progress === 'inconclusive' ? ' (the trace shows too little)' : ''}`,
   ...[
     ...(replication === undefined ? [] : showReplication(replication)),
     ...gaps.map((gap) => GAP_SENTENCES[gap]),
+    ...(missingFields.length === 0 ? [] : [`Log ${missingFields.join(', ')}.`]),
   ].map((line) => `  ${line}`),
   ...warnings.flatMap(showProgressWarning),
 ]

@@ -26,6 +26,8 @@ export interface RunTraits {
   readonly writesInBackground: boolean
   /** The voters, or undefined if they can change. */
   fixedVoters: VoterSets | undefined
+  /** True once a line has received a response to a replication request and named its source. */
+  logsResponses: boolean
 }
 
 export interface LeaderTerm {
@@ -53,6 +55,8 @@ export interface LeaderTerm {
   logsSends: boolean
   /** True if the leader has logged a send without its type or recipient. */
   hidesRecipients: boolean
+  /** The fields that a response to this leader has omitted, such as `message.term`. */
+  readonly omittedFields: Set<string>
 }
 
 export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderTerm => ({
@@ -70,6 +74,7 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   carried: { commitIndex: false, matchIndex: false, nextIndex: false },
   logsSends: false,
   hidesRecipients: false,
+  omittedFields: new Set(),
 })
 
 /** Returns the facts about a follower, or undefined if `id` does not name another server. */
@@ -168,7 +173,7 @@ const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void 
 }
 
 /** Returns the response to a replication request that a line receives, if there is one. */
-const responseOn = (line: TraceLine): ResponseOutline | undefined => {
+export const responseOn = (line: TraceLine): ResponseOutline | undefined => {
   const m: LoggedMessage = line.message ?? {}
   const type = m.type ?? handledTypes(namesOf(line))[0]
   if (type === 'AppendEntriesResponse' || m.success !== undefined)
@@ -199,11 +204,26 @@ const findCommittable = (run: RunTraits, leader: LeaderTerm, { configuration }: 
   return isReplicated(leader, quorum, index) ? index : undefined
 }
 
+/** Notes the omitted fields among those that show how far a response's sender is. */
+const noteOmissions = (
+  { omittedFields }: LeaderTerm,
+  { type }: ResponseOutline,
+  m: LoggedMessage,
+) => {
+  const outcome: readonly (keyof LoggedMessage | false)[] =
+    type === 'AppendEntriesResponse'
+      ? ['success', m.success !== false && 'matchIndex']
+      : ['lastIncludedIndex', 'done', m.done === false && 'offset']
+  for (const field of ['source', 'term', ...outcome] as const)
+    if (field !== false && m[field] === undefined) omittedFields.add(`message.${field}`)
+}
+
 /** Records a received response. Returns its sender if the response completes an exchange. */
 const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceLocation) => {
   const response = responseOn(line)
   const { source, term } = line.message ?? {}
   if (response === undefined || (term !== undefined && term !== leader.term)) return undefined
+  noteOmissions(leader, response, line.message ?? {})
   const { lastLogIndex, carried } = leader
   if (source === undefined)
     for (const follower of leader.followers.values()) recordUnknownResponse(follower, lastLogIndex)

@@ -106,6 +106,8 @@ export interface ProgressResult {
   readonly warnings: readonly ProgressWarning[]
   /** Empty unless the result is `inconclusive`. */
   readonly gaps: readonly ProgressGap[]
+  /** The fields that the trace omits and that would close its gaps, such as `state.role`. */
+  readonly missingFields: readonly string[]
   /** Absent if no server is known to lead at the end of the trace. */
   readonly replication?: ReplicationStatus
 }

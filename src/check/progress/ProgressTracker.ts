@@ -18,6 +18,7 @@ import {
   logEndOf,
   newLeaderTerm,
   recordLeaderLine,
+  responseOn,
   type RunTraits,
 } from './LeaderTerm.ts'
 import {
@@ -97,13 +98,41 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
   return gaps.filter((gap) => gap !== false)
 }
 
-const resultOf = (run: RunTraits, leader: LeaderTerm | undefined): ProgressResult => {
-  if (leader === undefined) return { progress: 'inconclusive', warnings: [], gaps: ['leader'] }
+/** Returns the omitted fields that cause a gap. A gap can also mean that the run is too short. */
+const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readonly string[] => {
+  switch (gap) {
+    case 'responses':
+      if (leader.omittedFields.has('message.source')) return ['message.source']
+      return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
+    case 'matchIndex':
+      return [...leader.omittedFields]
+    case 'nextIndex':
+      return [`state.nextIndex (or ${leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'})`]
+    case 'lastLogIndex':
+    case 'commitIndex':
+      return [`state.${gap}`]
+    case 'leader':
+    case 'commit':
+      return []
+  }
+}
+
+const resultOf = (run: RunTraits, leader: LeaderTerm): ProgressResult => {
   const [warnings, replication] = [warningsOf(leader), statusOf(run, leader)]
-  if (warnings.length > 0) return { progress: 'stuck', warnings, gaps: [], replication }
+  if (warnings.length > 0)
+    return { progress: 'stuck', warnings, gaps: [], missingFields: [], replication }
   const gaps = gapsOf(run, leader)
+  const missingFields = [...new Set(gaps.flatMap((gap) => fieldsFor(run, leader, gap)))]
   const progress = gaps.length > 0 ? 'inconclusive' : 'no stall found'
-  return { progress, warnings, gaps, replication }
+  return { progress, warnings, gaps, missingFields, replication }
+}
+
+/** Returns the result if no leader is known. A field is missing if an active server never logs it. */
+const leaderlessResult = (servers: readonly LatestValues[]): ProgressResult => {
+  const missingFields = (['role', 'currentTerm'] as const)
+    .filter((field) => servers.some(({ logs }) => logs?.[field] === false))
+    .map((field) => `state.${field}`)
+  return { progress: 'inconclusive', warnings: [], gaps: ['leader'], missingFields }
 }
 
 const traitsOf = (header: TraceHeader): RunTraits => {
@@ -116,6 +145,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
     mayCompact: options.includes('Compaction'),
     writesInBackground: options.includes('AsynchronousStorage'),
     fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
+    logsResponses: false,
   }
 }
 
@@ -131,6 +161,15 @@ interface LatestValues {
   term?: Term | undefined
   lastLogIndex?: Index | undefined
   commitIndex?: Index | undefined
+  /** Whether any line of the server has each field. Absent until its first line. */
+  logs?: { role: boolean; currentTerm: boolean }
+}
+
+const noteLoggedFields = (run: RunTraits, latest: LatestValues, line: TraceLine): void => {
+  const logs = (latest.logs ??= { role: false, currentTerm: false })
+  logs.role ||= line.state?.role !== undefined
+  logs.currentTerm ||= line.state?.currentTerm !== undefined
+  run.logsResponses ||= line.message?.source !== undefined && responseOn(line) !== undefined
 }
 
 /** Returns the variables that a new leader is known to have even if its line omits them. */
@@ -184,6 +223,7 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
     const latest = servers.get(server)
     if (latest === undefined) return
     noteVoters(run, state)
+    noteLoggedFields(run, latest, line)
     latest.term = state.currentTerm ?? latest.term
     latest.lastLogIndex = logEndOf(run, state) ?? latest.lastLogIndex
     latest.commitIndex = state.commitIndex ?? latest.commitIndex
@@ -203,6 +243,7 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
   return {
     add,
     warnings: () => (leader === undefined ? [] : warningsOf(leader)),
-    result: () => resultOf(run, leader),
+    result: () =>
+      leader === undefined ? leaderlessResult([...servers.values()]) : resultOf(run, leader),
   }
 }

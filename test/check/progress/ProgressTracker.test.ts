@@ -191,6 +191,21 @@ test('the result is inconclusive unless the trace could have shown a stall', (t)
   t.is(resultOf(CAUGHT_UP).progress, 'no stall found')
 })
 
+test('the report suggests only the fields that the trace omits', (t) => {
+  const adviceOn = (...lines: Lines) =>
+    showProgressResult('run', resultOf(lines))
+      .find((line) => line.includes(' Log '))
+      ?.trim()
+  const inState = (state: ObservedState): TraceLine => ({ server: 's1', state })
+  t.is(adviceOn(...CAUGHT_UP, inState({ role: 'Follower', currentTerm: 3 })), undefined)
+  t.is(adviceOn(inState({ currentTerm: 3 })), 'Log state.role.')
+  t.is(adviceOn(inState({ role: 'Leader' })), 'Log state.currentTerm.')
+  t.is(adviceOn(inState({})), 'Log state.role, state.currentTerm.')
+  t.is(adviceOn(receive({ success: true })), 'Log message.matchIndex.')
+  t.is(adviceOn(append(50, 0)), 'Log each AppendEntriesResponse as message.')
+  t.is(adviceOn(...CAUGHT_UP, inState({ ...LEADING, currentTerm: 3 })), undefined)
+})
+
 test('an old commit is no evidence of progress', (t) => {
   const committed = [accept(49, { commitIndex: 48 }), accept(49, { commitIndex: 49 })]
   t.is(resultOf(committed).progress, 'no stall found')
