@@ -10,17 +10,18 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs, stripVTControlCharacters } from 'node:util'
+import { writeBatches } from './batches/writeBatches.ts'
 import { coverageEnvironment, isCovered } from './coverage.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
 
-/** The arguments that select each suite. The browser tests are not compiled. */
+/** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
-  quick: ['build/test/**/!(*.slow).test.js'],
-  slow: ['build/test/**/*.slow.test.js'],
-  browser: ['--config', 'test/browser/ava.config.mjs'],
+  quick: writeBatches,
+  slow: () => ['build/test/**/*.slow.test.js'],
+  browser: () => ['--config', 'test/browser/ava.config.mjs'],
 }
 
 /** Converts a test file or directory under `test/` to a pattern for its compiled files. */
@@ -65,7 +66,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (values.browser && buildSite([]) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
   const counts = await runAva(
-    positionals.length > 0 ? positionals.map(compiled) : suite,
+    positionals.length > 0 ? positionals.map(compiled) : suite(),
     values.coverage ? coverageEnvironment() : {},
   )
   if (values.coverage) counts[isCovered() ? 'passed' : 'failed']++

@@ -88,6 +88,36 @@ test('a skipped test is a failure', (t) => {
   t.is(runIn(t, { 'build/test/a.test.js': skipped }, []).last, '1 passed, 1 failed')
 })
 
+test('the files of a directory share a thread, and keep their own titles', (t) => {
+  const counts = (expected: number) => `${IMPORT}
+    await new Promise((done) => setTimeout(done))
+    const macro = test.macro({ exec: (t, n) => t.is(++globalThis.count, n), title: (s) => s + '!' })
+    globalThis.count = 0
+    test('counts', macro, ${expected})`
+  const files = {
+    'build/test/a.test.js': counts(1),
+    'build/test/in/b.test.js': counts(1),
+    'build/test/in/deep/c.test.js': counts(2),
+  }
+  const { out, last } = runIn(t, files, [])
+  t.is(last, '3 passed, 0 failed')
+  t.regex(out, /✔ in › deep › c › counts!/)
+})
+
+test('a file without tests and a nested test are failures in a shared thread too', (t) => {
+  const { out, last } = runIn(
+    t,
+    {
+      'build/test/one/a.test.js': GOOD,
+      'build/test/one/empty.test.js': IMPORT,
+      'build/test/two/nested.test.js': `${IMPORT}test('a', t => { t.pass(); test('b', t => t.pass()) })`,
+    },
+    [],
+  )
+  t.is(last, '0 passed, 2 failed')
+  t.regex(out, /one\/empty.test.js declares no test/)
+})
+
 test('naming a test’s source file runs only that file', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': 'throw 1' }
   const result = runIn(t, files, ['test/a.test.ts'])

@@ -1,0 +1,31 @@
+import { register } from 'node:module'
+import { deferredHooks, deferredTests } from './deferredAva.ts'
+
+/** Returns "search › Path › " for check/search/Path.test.js. ava adds the name of the batch. */
+const titlePrefix = (file: string): string =>
+  file
+    .replace(/\.test\.js$/, '')
+    .split('/')
+    .slice(1)
+    .map((name) => `${name} › `)
+    .join('')
+
+/**
+ * Loads test files into this ava worker, and runs their tests one after another. Throws if a file
+ * fails to load or declares no test.
+ *
+ * @param files paths relative to `root`
+ */
+export const runBatch = async (root: URL, files: readonly string[]): Promise<void> => {
+  register('./redirectAva.js', import.meta.url)
+  const loaded = []
+  for (const file of files) {
+    await import(new URL(file, root).href)
+    if (deferredTests.length === 0) throw new Error(`${file} declares no test`)
+    loaded.push({ prefix: titlePrefix(file), tests: deferredTests.splice(0) })
+  }
+  // A later declaration would never run, so make it throw.
+  Object.freeze(deferredTests)
+  for (const declare of Object.freeze(deferredHooks)) declare()
+  for (const { prefix, tests } of loaded) for (const declare of tests) declare(prefix)
+}
