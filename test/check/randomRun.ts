@@ -1,9 +1,10 @@
 /**
- * Generates random runs of the Raft core that exercise elections and membership changes. Event
- * probabilities are tuned so that even short runs make progress.
+ * Generates random runs of the simulator's machines without their timers. Unlike in a simulation, a
+ * timeout or membership request can occur in any state. Event probabilities are tuned so that even
+ * short runs make progress.
  */
+import type { HostStep } from '../../src/host/HostStep.ts'
 import type { Event } from '../../src/raft/Event.ts'
-import { diskOf, initialServer, recover } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import {
   constantsOf,
@@ -12,10 +13,11 @@ import {
   type ServerId,
   type OptionName,
 } from '../../src/raft/Server.ts'
-import { step } from '../../src/raft/step.ts'
-import { draw, seeded } from '../../src/sim/Random.ts'
-import { lineOf, restartLine, sentIn } from '../../src/trace/observe.ts'
+import { newRng } from '../../src/sim/Rng.ts'
+import { type Node, restartNode, startNode, stepNode } from '../../src/sim/scenario/Node.ts'
+import { lineOf, restartLine } from '../../src/trace/observe.ts'
 import { FORMAT, VERSION, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
+import { deepFreeze } from '../raft/deepFreeze.ts'
 
 export interface RandomRun {
   readonly servers: readonly ServerId[]
@@ -28,15 +30,6 @@ export interface RandomRun {
 }
 
 type Choose = (bound: number) => number
-
-const chooser = (seed: number): Choose => {
-  let rng = seeded(seed)
-  return (bound) => {
-    const [n, next] = draw(rng, Math.max(1, bound))
-    rng = next
-    return n
-  }
-}
 
 const sameLink = (a: Message, b: Message): boolean => a.source === b.source && a.dest === b.dest
 
@@ -74,46 +67,50 @@ const eventAt = ({ role }: Server, { servers, options }: Constants, choose: Choo
 
 /**
  * Returns a random run's header, constants, and steps. Each step has its trace line and the
- * server's resulting state. Events that trigger no action are skipped.
+ * server's resulting state. Events that trigger no action are skipped. `coreSteps` has the details of
+ * every step except the restarts.
  */
 export const randomRun = ({ steps, seed, ...cluster }: RandomRun) => {
   const constants: Constants = constantsOf(cluster.servers, cluster)
-  const choose = chooser(seed)
+  const rng = newRng(seed)
+  const choose: Choose = (bound) => rng.below(Math.max(1, bound))
   const ordered = cluster.network === 'ordered'
-  const servers = new Map(constants.servers.map((id) => [id, initialServer(constants, id)]))
+  const nodes = new Map(constants.servers.map((id) => [id, startNode(constants, id)]))
   const network: Message[] = []
   const taken: { readonly line: TraceLine; readonly server: Server }[] = []
-  const restart = (before: Server): void => {
-    const after = recover(constants, before.id, diskOf(constants, before))
-    servers.set(before.id, after)
-    taken.push({ line: restartLine(constants, before, after), server: after })
+  const coreSteps: HostStep[] = []
+  const restart = (before: Node): void => {
+    const node = restartNode(constants, before)
+    nodes.set(node.server.id, node)
+    taken.push({ line: restartLine(constants, before.server, node.server), server: node.server })
   }
-  const happens = (before: Server, event: Event): void => {
-    const { server: after, effects, labels } = step(constants, before, event)
-    if (labels.length === 0) return
-    servers.set(before.id, after)
-    network.push(...sentIn(effects))
-    taken.push({ line: lineOf(constants, { before, after, effects, labels }), server: after })
+  const happens = (before: Node, event: Event): void => {
+    const { node, step, sent } = stepNode(constants, null, before, event, null)
+    if (typeof step === 'string') return
+    nodes.set(node.server.id, node)
+    network.push(...sent)
+    coreSteps.push(deepFreeze(step))
+    taken.push({ line: lineOf(constants, step), server: node.server })
   }
   const receives = (): void => {
     const any = choose(network.length)
     const at = ordered ? network.findIndex((m) => sameLink(m, network[any] as Message)) : any
     const message = network[at]
-    const before = message === undefined ? undefined : servers.get(message.dest)
+    const before = message === undefined ? undefined : nodes.get(message.dest)
     if (message === undefined || before === undefined) return
     if (choose(12) > 0 || ordered) network.splice(at, 1)
     if (choose(12) > 0) happens(before, { _tag: 'Receive', message })
   }
   for (let tried = 0; taken.length < steps && tried < steps * 50; tried++) {
-    const all = [...servers.values()]
-    const leaders = all.filter(({ role }) => role._tag === 'Leader')
+    const all = [...nodes.values()]
+    const leaders = all.filter(({ server }) => server.role._tag === 'Leader')
     // While there is a leader, usually pick it, so that follower timeouts rarely disrupt it.
     const calm = leaders.length > 0 && choose(6) > 0
-    const server = pick(calm ? leaders : all, choose)
+    const node = pick(calm ? leaders : all, choose)
     if (network.length > 0 && choose(8) > 0) receives()
-    else if (server !== undefined && choose(25) === 0) restart(server)
-    else if (server !== undefined) happens(server, eventAt(server, constants, choose))
+    else if (node !== undefined && choose(25) === 0) restart(node)
+    else if (node !== undefined) happens(node, eventAt(node.server, constants, choose))
   }
   const header: TraceHeader = { format: FORMAT, version: VERSION, ...cluster }
-  return { header, constants, steps: taken }
+  return { header, constants, steps: taken, coreSteps }
 }

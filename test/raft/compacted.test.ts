@@ -4,29 +4,18 @@
  * hints depend on how much of the log is compacted.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { fc, testProp } from '@fast-check/ava'
+import test from 'ava'
 import { isNone } from 'fp-ts/lib/Option.js'
+import type { HostStep } from '../../src/host/HostStep.ts'
 import { diskAfter, diskOf } from '../../src/raft/Disk.ts'
 import { type Label, runRule } from '../../src/raft/Actions.ts'
 import { contentOf, type Log, discardThrough, slice, termAt } from '../../src/raft/Log.ts'
 import type { Step } from '../../src/raft/Rule.ts'
-import {
-  type Constants,
-  constantsOf,
-  type Index,
-  ofPeer,
-  type Server,
-} from '../../src/raft/Server.ts'
+import { type Constants, type Index, ofPeer, type Server } from '../../src/raft/Server.ts'
 import { configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { applied, initialMachine } from '../../src/raft/StateMachine.ts'
-import {
-  membershipSchedule,
-  type ScheduleStep,
-  runSchedule,
-  readSchedule,
-  schedule,
-  sessionSchedule,
-} from './schedules.ts'
+import { newRng } from '../../src/sim/Rng.ts'
+import { stressRuns } from '../sim/stressRun.ts'
 
 /** Returns server `s` as if it had taken a snapshot just after applying the entry at `index`. */
 const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
@@ -41,9 +30,9 @@ const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
 }
 
 /**
- * Replays the actions of one schedule step. Returns each action with its prior state and result.
+ * Replays the actions of one step. Returns each action with its prior state and result.
  */
-const replayActions = (constants: Constants, { before, labels }: ScheduleStep) => {
+const replayActions = (constants: Constants, { before, labels }: HostStep) => {
   const path: { readonly at: Server; readonly label: Label; readonly result: Step }[] = []
   let at = before
   for (const label of labels) {
@@ -76,58 +65,38 @@ const outcome = (constants: Constants, before: Server, { server, effects }: Step
   disk: comparable(diskAfter(diskOf(constants, before), effects)),
 })
 
-const withOptions = (...options: readonly string[]) =>
-  constantsOf(['s1', 's2', 's3'], { options, maxSessions: 2 })
-const changing = (...options: readonly string[]) =>
-  constantsOf(['s1', 's2', 's3', 's4'], { initialVoters: ['s1', 's2'], options })
+const runs = [
+  ...stressRuns(6, []),
+  ...stressRuns(6, ['LeaderNoOp']),
+  ...stressRuns(6, ['JointConsensus', 'CatchUp', 'CheckQuorum', 'LeadershipTransfer'], 4),
+  ...stressRuns(6, ['SingleServerChanges', 'LeaderNoOp', 'PreVote'], 4),
+  ...stressRuns(8, ['ClientSessions']),
+  ...stressRuns(8, ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp']),
+]
 
-const aRun = fc.oneof(
-  fc.record({
-    constants: fc.constantFrom(withOptions(), withOptions('LeaderNoOp')),
-    moves: schedule,
-  }),
-  fc.record({
-    constants: fc.constantFrom(
-      changing('JointConsensus', 'CatchUp', 'CheckQuorum', 'LeadershipTransfer'),
-      changing('SingleServerChanges', 'LeaderNoOp', 'PreVote'),
-    ),
-    moves: membershipSchedule,
-  }),
-  fc.record({
-    constants: fc.constant(withOptions('ClientSessions')),
-    moves: sessionSchedule,
-  }),
-  fc.record({
-    constants: fc.constant(withOptions('ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp')),
-    moves: readSchedule,
-  }),
-)
-
-testProp(
-  'a server with a snapshot behaves as it would with its full log',
-  [aRun, fc.infiniteStream(fc.nat(100))],
-  (t, { constants, moves }, indexes) => {
-    for (const transition of runSchedule(constants, moves))
-      for (const { at, label, result } of replayActions(constants, transition)) {
-        const index = Number(indexes.next().value) % (at.lastApplied + 1)
-        const twin = compactedAt(constants, at, index)
-        const found = runRule(constants, twin, label)
-        if (sendsDiscarded(at, label, index)) {
-          t.true(isNone(found), label.action)
-          continue
-        }
-        if (isNone(found)) return t.fail(`${label.action} is not enabled after compaction`)
-        const after = compactedAt(constants, result.server, index)
-        const actual = outcome(constants, twin, found.value)
-        const expected = {
-          ...outcome(constants, at, result),
-          server: comparable(after),
-          disk: comparable(diskOf(constants, after)),
-        }
-        // t.deepEqual is slow, so call it only to report a mismatch.
-        if (!isDeepStrictEqual(actual, expected)) t.deepEqual(actual, expected, label.action)
+test('a server with a snapshot behaves as it would with its full log', (t) => {
+  const rng = newRng(1)
+  let discarded = 0
+  for (const { constants, steps } of runs)
+    for (const { at, label, result } of steps.flatMap((step) => replayActions(constants, step))) {
+      const index = rng.below(at.lastApplied + 1)
+      const twin = compactedAt(constants, at, index)
+      const found = runRule(constants, twin, label)
+      if (sendsDiscarded(at, label, index)) {
+        t.true(isNone(found), label.action)
+        discarded += 1
+        continue
       }
-    return t.pass()
-  },
-  { numRuns: 40 },
-)
+      if (isNone(found)) return t.fail(`${label.action} is not enabled after compaction`)
+      const after = compactedAt(constants, result.server, index)
+      const actual = outcome(constants, twin, found.value)
+      const expected = {
+        ...outcome(constants, at, result),
+        server: comparable(after),
+        disk: comparable(diskOf(constants, after)),
+      }
+      // t.deepEqual is slow, so call it only to report a mismatch.
+      if (!isDeepStrictEqual(actual, expected)) t.deepEqual(actual, expected, label.action)
+    }
+  return t.true(discarded > 0, 'a leader needed a compacted entry')
+})

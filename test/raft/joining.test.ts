@@ -1,13 +1,14 @@
 /** Servers that join under an id that is not in `constants.servers`, and servers that rejoin. */
-import { fc } from '@fast-check/ava'
 import test from 'ava'
 import { HandleInstallSnapshotResponse } from '../../src/raft/Compaction.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesResponse } from '../../src/raft/LogReplication.ts'
 import { appendConfiguration } from '../../src/raft/Membership.ts'
-import { constantsOf } from '../../src/raft/Server.ts'
+import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
+import { step } from '../../src/raft/step.ts'
+import { randomRun } from '../check/randomRun.ts'
 import {
   aCandidate,
   aFollower,
@@ -19,7 +20,6 @@ import {
   run,
   withLearners,
 } from './fixtures.ts'
-import { compactionSchedule, membershipSchedule, runSchedule } from './schedules.ts'
 
 const initialVoters = ['s1', 's2']
 const clusterWith = (...options: readonly string[]) =>
@@ -94,25 +94,29 @@ test('with ConfigurationAppliedLate, a new leader tracks the members of both its
   )
 })
 
-for (const [schedule, ...options] of [
-  [membershipSchedule, 'SingleServerChanges', 'LeaderNoOp', 'LeadershipTransfer', 'ReadIndex'],
-  [membershipSchedule, 'JointConsensus', 'PreVote', 'CheckQuorum', 'ConfigurationAppliedLate'],
-  [compactionSchedule, 'JointConsensus', 'Compaction', 'ConflictHint'],
+for (const options of [
+  ['SingleServerChanges', 'LeaderNoOp', 'LeadershipTransfer', 'ReadIndex'],
+  ['JointConsensus', 'PreVote', 'CheckQuorum', 'ConfigurationAppliedLate'],
+  ['JointConsensus', 'Compaction', 'ConflictHint'],
 ] as const)
   test(`servers that know only the initial voters act like servers that know every id: ${options.join(', ')}`, (t) => {
-    const constants = constantsOf([...initialVoters, 'constructor', 's4'], {
-      initialVoters,
-      options: [...options, 'ProgressReset'],
-    })
+    const servers = [...initialVoters, 'constructor', 's4']
+    const cluster = { servers, initialVoters, options: [...options, 'ProgressReset'] } as const
     const leaders = new Set<string>()
-    for (const moves of fc.sample(schedule, { seed: 1, numRuns: 20 })) {
-      const [everyId, initialOnly] = [constants.servers, initialVoters].map((known) =>
-        runSchedule(constants, moves, undefined, known).map(({ after, effects }) => {
-          if (after.role._tag === 'Leader') leaders.add(after.id)
-          return JSON.stringify([after.id, after.commitIndex, effects])
-        }),
-      )
-      t.deepEqual(initialOnly, everyId)
+    for (let seed = 1; seed <= 20; seed++) {
+      const { constants, coreSteps } = randomRun({ ...cluster, steps: 300, seed })
+      const initialOnly = { ...constants, servers: initialVoters }
+      /** Maps each state to its twin. A server that has just started is its own twin. */
+      const twins = new Map<Server, Server>()
+      for (const { before, event, after, effects } of coreSteps) {
+        const twin = step(initialOnly, twins.get(before) ?? before, event)
+        twins.set(after, twin.server)
+        t.is(
+          JSON.stringify([twin.server.commitIndex, twin.effects]),
+          JSON.stringify([after.commitIndex, effects]),
+        )
+        if (after.role._tag === 'Leader') leaders.add(after.id)
+      }
     }
     t.true(leaders.has('constructor') || leaders.has('s4'), 'a server that joined became leader')
   })

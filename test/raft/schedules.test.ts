@@ -1,85 +1,67 @@
-import { fc, testProp } from '@fast-check/ava'
-import test from 'ava'
+/** Properties of every step of the core, in random runs with faults. */
+import { isDeepStrictEqual } from 'node:util'
+import test, { type ExecutionContext } from 'ava'
 import { isNone, isSome } from 'fp-ts/lib/Option.js'
-import { diskOf } from '../../src/raft/Disk.ts'
+import type { HostStep } from '../../src/host/HostStep.ts'
 import { actions, type Label, runRule } from '../../src/raft/Actions.ts'
-import { sameLog, slice, toEntries } from '../../src/raft/Log.ts'
+import { afterCrash, afterWrite, diskAfter, diskOf, recover } from '../../src/raft/Disk.ts'
+import { contentOf, entryAt } from '../../src/raft/Log.ts'
 import { Restart } from '../../src/raft/Restart.ts'
-import { type Constants, constantsOf, type Server } from '../../src/raft/Server.ts'
+import type { Constants, Disk, OptionName, Server } from '../../src/raft/Server.ts'
 import { internalActions } from '../../src/raft/step.ts'
-import { deepFreeze } from './deepFreeze.ts'
-import { toPlain } from './fixtures.ts'
-import {
-  compactionSchedule,
-  membershipSchedule,
-  type ScheduleMove,
-  type ScheduleStep,
-  runSchedule,
-  readSchedule,
-  schedule,
-  sessionSchedule,
-  asyncStorageSchedule,
-} from './schedules.ts'
+import { serverIds } from '../../src/sim/Config.ts'
+import { newRng } from '../../src/sim/Rng.ts'
+import { randomRun } from '../check/randomRun.ts'
+import { stressRun } from '../sim/stressRun.ts'
 
-interface Run {
-  readonly cluster: Constants
-  readonly moves: readonly ScheduleMove[]
-}
+const OPTIONAL = ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'CatchUp'] as const
 
-const basicCluster: fc.Arbitrary<Constants> = fc
-  .record({
-    servers: fc.constantFrom(['s1', 's2'], ['s1', 's2', 's3'], ['s1', 's2', 's3', 's4', 's5']),
-    options: fc.subarray(['ConflictHint', 'LeaderNoOp']),
-  })
-  .map(({ servers, options }) => deepFreeze(constantsOf(servers, { options })))
+/** The options that a run always has, the options that it may have, and the cluster sizes. */
+const families: readonly (readonly [OptionName[], readonly OptionName[], number[]])[] = [
+  [[], [], [2, 3, 5]],
+  [['JointConsensus'], OPTIONAL, [3, 4]],
+  [['SingleServerChanges'], OPTIONAL, [3, 4]],
+  [['ClientSessions'], ['Compaction'], [3]],
+  [['AsynchronousStorage'], [], [3]],
+  [['Compaction'], ['JointConsensus'], [3, 4]],
+  [['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'], ['LeadershipTransfer'], [3]],
+]
 
-/**
- * A cluster with membership changes and a random subset of the election and replication options.
- */
-const membershipCluster: fc.Arbitrary<Constants> = fc
-  .record({
-    servers: fc.constantFrom(['s1', 's2', 's3'], ['s1', 's2', 's3', 's4']),
-    initialVoters: fc.constantFrom(['s1', 's2'], ['s1', 's2', 's3']),
-    options: fc.subarray([
-      'ConflictHint',
-      'LeaderNoOp',
-      'PreVote',
-      'CheckQuorum',
-      'LeadershipTransfer',
-      'CatchUp',
-    ]),
-    changes: fc.constantFrom('JointConsensus', 'SingleServerChanges'),
-  })
-  .map(({ servers, initialVoters, options, changes }) =>
-    deepFreeze(constantsOf(servers, { initialVoters, options: [...options, changes] })),
-  )
-
-const sessionCluster: fc.Arbitrary<Constants> = fc
-  .record({
-    options: fc.subarray(['LeaderNoOp']),
-    maxSessions: fc.integer({ min: 1, max: 3 }),
-  })
-  .map(({ options, maxSessions }) =>
-    deepFreeze(
-      constantsOf(['s1', 's2', 's3'], { options: [...options, 'ClientSessions'], maxSessions }),
-    ),
-  )
-
-/** A cluster with asynchronous log writes. */
-const asyncStorageCluster: fc.Arbitrary<Constants> = fc
-  .subarray(['ConflictHint', 'LeaderNoOp'])
-  .map((options) =>
-    deepFreeze(constantsOf(['s1', 's2', 's3'], { options: [...options, 'AsynchronousStorage'] })),
-  )
-
-const anyRun: fc.Arbitrary<Run> = fc.oneof(
-  fc.record({ cluster: asyncStorageCluster, moves: asyncStorageSchedule }),
-  fc.record({ cluster: sessionCluster, moves: sessionSchedule }),
-  fc.record({ cluster: basicCluster, moves: schedule }),
-  fc.record({ cluster: membershipCluster, moves: membershipSchedule }),
+/** Each seed gives a simulation, and a run in which timeouts and requests occur in any state. */
+const runs = families.flatMap(([required, optional, sizes], family) =>
+  Array.from({ length: 16 }, (_, k) => {
+    const seed = 100 * family + k
+    const rng = newRng(seed + 1000)
+    const extra = [...optional, 'ConflictHint', 'LeaderNoOp'] as const
+    const options = [...required, ...extra.filter(() => rng.happens(0.5))]
+    const servers = serverIds(rng.oneOf(sizes) ?? 3)
+    const simulated = stressRun(seed, options, servers.length)
+    const { initialVoters } = simulated.constants
+    const untimed = randomRun({ servers, initialVoters, options, steps: 150, seed })
+    return [
+      { ...simulated, name: `stressRun ${seed}` },
+      { constants: untimed.constants, steps: untimed.coreSteps, name: `randomRun ${seed}` },
+    ]
+  }).flat(),
 )
 
-const sameLeadership = ({ before, after }: ScheduleStep): boolean =>
+/** Asserts that a property holds in every step. A failure names the run and the step. */
+const always = (t: ExecutionContext, holds: (step: HostStep, constants: Constants) => boolean) => {
+  for (const { name, constants, steps } of runs) {
+    const failed = steps.findIndex((step) => !holds(step, constants))
+    t.is(failed, -1, `${name}, step ${failed}: ${JSON.stringify(steps[failed]?.labels)}`)
+  }
+}
+
+const comparable = (disk: Disk) => ({
+  ...disk,
+  log: contentOf(disk.log),
+  stored: disk.stored.map(contentOf),
+})
+
+const sameState = (a: Disk, b: Disk): boolean => isDeepStrictEqual(comparable(a), comparable(b))
+
+const sameLeadership = ({ before, after }: HostStep): boolean =>
   before.role._tag === 'Leader' &&
   after.role._tag === 'Leader' &&
   before.currentTerm === after.currentTerm
@@ -87,76 +69,58 @@ const sameLeadership = ({ before, after }: ScheduleStep): boolean =>
 const matchIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.matchIndex : {})
 const nextIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.nextIndex : {})
 
-testProp(
-  'bugs 16 and 19: commitIndex is monotonic between restarts, and matchIndex within a term',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    runSchedule(cluster, moves).forEach((transition) => {
-      const { before, after, event } = transition
-      if (event !== null) t.true(after.commitIndex >= before.commitIndex)
-      t.true(after.commitIndex <= after.log.length)
-      if (sameLeadership(transition))
-        Object.entries(matchIndexOf(before)).forEach(([j, match]) => {
-          t.true((matchIndexOf(after)[j] ?? -1) >= match)
-        })
-    })
-    t.pass()
-  },
-)
+test('bugs 16 and 19: commitIndex is monotonic between restarts, and matchIndex within a term', (t) => {
+  always(t, ({ before, after }) => after.commitIndex >= before.commitIndex)
+  always(t, ({ after }) => after.commitIndex <= after.log.length)
+  always(
+    t,
+    (step) =>
+      !sameLeadership(step) ||
+      Object.entries(matchIndexOf(step.before)).every(
+        ([j, match]) => (matchIndexOf(step.after)[j] ?? -1) >= match,
+      ),
+  )
+})
 
-testProp(
-  'bug 20: nextIndex is always greater than matchIndex',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    runSchedule(cluster, moves).forEach(({ after }) => {
-      Object.entries(nextIndexOf(after)).forEach(([j, next]) => {
-        t.true(next > (matchIndexOf(after)[j] ?? next))
-      })
-    })
-    t.pass()
-  },
-)
+test('bug 20: nextIndex is always greater than matchIndex', (t) => {
+  always(t, ({ after }) =>
+    Object.entries(nextIndexOf(after)).every(
+      ([j, next]) => next > (matchIndexOf(after)[j] ?? next),
+    ),
+  )
+})
 
-testProp(
-  'bug 8: after every step, the disk matches the persistent state of the server',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    runSchedule(cluster, moves).forEach(({ after, world }) => {
-      const disk = world.disks[after.id]
-      const durable = diskOf(cluster, after)
-      t.true(disk !== undefined && sameLog(disk.log, durable.log))
-      t.deepEqual({ ...disk, log: null }, { ...durable, log: null })
-    })
-    t.pass()
-  },
-)
+test('bug 8: after every step, the disk matches the persistent state of the server', (t) => {
+  always(t, ({ before, after, labels, effects }, constants) => {
+    const completed = labels.filter(({ action }) => action === 'CompleteWrite')
+    const disk = completed.reduce(afterWrite, diskOf(constants, before))
+    return sameState(diskAfter(disk, effects), diskOf(constants, after))
+  })
+})
 
-testProp(
-  'bugs 25 and 33 to 36: Election Safety and State Machine Safety hold under random faults and membership changes',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    const leaders = new Map<number, string>()
-    const applied: string[] = []
-    runSchedule(cluster, moves).forEach(({ after }) => {
-      if (after.role._tag === 'Leader') {
-        t.is(leaders.get(after.currentTerm) ?? after.id, after.id)
-        leaders.set(after.currentTerm, after.id)
-      }
-      slice(after.log, 1, after.lastApplied).forEach((entry, k) => {
-        t.is(applied[k] ?? JSON.stringify(entry), JSON.stringify(entry))
-        applied[k] = JSON.stringify(entry)
-      })
-    })
-    t.pass()
-  },
-)
+test('bugs 25 and 33 to 36: Election Safety and State Machine Safety hold under random faults and membership changes', (t) => {
+  for (const { name, steps } of runs) {
+    const first = new Map<string, unknown>()
+    const assertUnique = (key: string, value: unknown): void => {
+      if (!first.has(key)) first.set(key, value)
+      if (!isDeepStrictEqual(value, first.get(key))) t.fail(`${name} has two ${key}`)
+    }
+    for (const { after } of steps) {
+      if (after.role._tag === 'Leader')
+        assertUnique(`leaders in term ${after.currentTerm}`, after.id)
+      for (let k = after.snapshot.lastIncludedIndex + 1; k <= after.lastApplied; k++)
+        assertUnique(`applied entries at index ${k}`, entryAt(after.log, k))
+    }
+  }
+  t.pass()
+})
 
 /**
- * Returns the label of the idempotent message handler that ran in a move, or undefined if none ran.
+ * Returns the label of the idempotent message handler that ran in a step, or undefined if none ran.
  * Two cases are not idempotent: a duplicate AppendEntries rejection lowers nextIndex again, and a
  * TimeoutNow request changes the term.
  */
-const idempotentHandler = ({ labels }: ScheduleStep): Label | undefined =>
+const idempotentHandler = ({ labels }: HostStep): Label | undefined =>
   labels.find(
     (label) =>
       'm' in label &&
@@ -165,19 +129,14 @@ const idempotentHandler = ({ labels }: ScheduleStep): Label | undefined =>
       !(label.m.type === 'AppendEntriesResponse' && !label.m.success),
   )
 
-testProp(
-  'bug 25: message handlers are idempotent, except for AppendEntries rejections and TimeoutNow',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    runSchedule(cluster, moves).forEach((transition) => {
-      const handled = idempotentHandler(transition)
-      if (handled === undefined) return
-      const again = runRule(cluster, transition.after, handled)
-      if (isSome(again)) t.deepEqual(toPlain(again.value.server), toPlain(transition.after))
-    })
-    t.pass()
-  },
-)
+test('bug 25: message handlers are idempotent, except for AppendEntries rejections and TimeoutNow', (t) => {
+  always(t, (step, constants) => {
+    const handled = idempotentHandler(step)
+    if (handled === undefined) return true
+    const again = runRule(constants, step.after, handled)
+    return isNone(again) || sameState(again.value.server, step.after)
+  })
+})
 
 const internalLabels = ({ id: i, log }: Server): readonly Label[] =>
   internalActions.flatMap((action): readonly Label[] => {
@@ -186,72 +145,37 @@ const internalLabels = ({ id: i, log }: Server): readonly Label[] =>
     return Array.from({ length: log.length }, (_, k) => ({ action, i, N: k + 1 }))
   })
 
-testProp('no internal action is enabled after a step', [anyRun], (t, { cluster, moves }) => {
-  runSchedule(cluster, moves)
-    .filter(({ event }) => event !== null)
-    .forEach(({ after }) => {
-      internalLabels(after).forEach((label) => {
-        t.true(isNone(runRule(cluster, after, label)), label.action)
-      })
-    })
-  t.pass()
+test('no internal action is enabled after a step', (t) => {
+  always(t, ({ after }, constants) =>
+    internalLabels(after).every((label) => isNone(runRule(constants, after, label))),
+  )
 })
 
-testProp(
-  'Restart is always enabled, and recovers the log and vote from disk',
-  [anyRun],
-  (t, { cluster, moves }) => {
-    runSchedule(cluster, moves).forEach(({ after }) => {
-      const once = Restart(cluster, after, {})
-      if (isNone(once)) return t.fail('Restart should be enabled in every state')
-      t.deepEqual(toEntries(once.value.server.log), toEntries(diskOf(cluster, after).log))
-      t.is(once.value.server.votedFor, after.votedFor)
-    })
-    t.pass()
-  },
-)
+test('Restart is always enabled, and recovers the state on disk', (t) => {
+  always(t, ({ after }, constants) => {
+    const restarted = Restart(constants, after, {})
+    const recovered = recover(constants, after.id, afterCrash(diskOf(constants, after)))
+    return isSome(restarted) && sameState(restarted.value.server, recovered)
+  })
+})
 
-const histories = (
-  cluster: Constants,
-  moves: typeof schedule,
-): readonly (readonly ScheduleStep[])[] =>
-  fc.sample(moves, { seed: 5, numRuns: 60 }).map((chosen) => runSchedule(cluster, chosen))
-
-const actionsOf = (transition: readonly ScheduleStep[]): ReadonlySet<string> =>
-  new Set(transition.flatMap(({ labels }) => labels.map(({ action }) => action)))
-
-test('random schedules reach commits, log truncations, later terms and restarts', (t) => {
-  const runs = histories(constantsOf(['s1', 's2', 's3']), schedule)
-  const countRuns = (reached: (transition: ScheduleStep) => boolean): number =>
-    runs.filter((history) => history.some(reached)).length
-  t.true(countRuns(({ after }) => after.commitIndex > 2) > 10, 'commitment')
-  t.true(countRuns(({ before, after }) => after.log.length < before.log.length) > 0, 'truncation')
+test('the runs reach commits, log truncations, later terms and restarts', (t) => {
+  const countRuns = (reached: (step: HostStep, k: number, steps: readonly HostStep[]) => boolean) =>
+    runs.filter(({ steps }) => steps.some(reached)).length
+  t.true(countRuns(({ after }) => after.commitIndex > 2) > 100, 'commitment')
+  t.true(countRuns(({ before, after }) => after.log.length < before.log.length) > 3, 'truncation')
   t.true(
-    countRuns(({ after }) => after.role._tag === 'Leader' && after.currentTerm > 2) > 5,
+    countRuns(({ after }) => after.role._tag === 'Leader' && after.currentTerm > 2) > 50,
     'terms',
   )
-  t.true(countRuns(({ event, before }) => event === null && before.log.length > 0) > 5, 'restarts')
+  const followsRestart = ({ before }: HostStep, k: number, steps: readonly HostStep[]) =>
+    before.log.length > 0 && !steps.slice(0, k).some(({ after }) => after === before)
+  t.true(countRuns(followsRestart) > 50, 'restarts')
 })
 
-test('random schedules cover every action, given the options that it requires', (t) => {
-  const cluster = (...options: readonly string[]): Constants =>
-    constantsOf(['s1', 's2', 's3', 's4'], { initialVoters: ['s1', 's2'], options })
-  const runs = [
-    histories(
-      cluster('PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'),
-      membershipSchedule,
-    ),
-    histories(cluster('SingleServerChanges', 'LeaderNoOp'), membershipSchedule),
-    histories(cluster('Compaction'), compactionSchedule),
-    histories(cluster('ClientSessions'), sessionSchedule),
-    histories(cluster('CheckQuorum', 'LeaderNoOp', 'ReadIndex', 'LeaseRead'), readSchedule),
-    histories(cluster('AsynchronousStorage'), asyncStorageSchedule),
-  ]
-  t.deepEqual(
-    [...actionsOf(runs.flat(2))].toSorted(),
-    Object.keys(actions)
-      // A restart goes through `recover` rather than `step`, so it has no label.
-      .filter((name) => name !== 'Restart')
-      .toSorted(),
-  )
+test('the runs cover every action', (t) => {
+  const taken = runs.flatMap(({ steps }) => steps.flatMap(({ labels }) => labels))
+  // A restart goes through `recover` rather than `step`, so it has no label.
+  const names = new Set([...taken.map(({ action }) => action), 'Restart'])
+  t.deepEqual([...names].toSorted(), Object.keys(actions).toSorted())
 })
