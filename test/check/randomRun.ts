@@ -25,6 +25,7 @@ export interface RandomRun {
   readonly options: readonly OptionName[]
   /** With `ordered`, messages can be lost but are never reordered on a link or duplicated. */
   readonly network?: 'ordered'
+  readonly maxSessions?: number
   readonly steps: number
   readonly seed: number
 }
@@ -52,7 +53,19 @@ const request = (servers: readonly ServerId[], choose: Choose): Event => {
   return pick(requests, choose) ?? { _tag: 'TransferTimeout' }
 }
 
-const eventAt = ({ role }: Server, { servers, options }: Constants, choose: Choose): Event => {
+/** Returns a registration, or a request that may be a duplicate or name an unknown session. */
+const sessionEvent = ({ machine }: Server, choose: Choose): Event =>
+  choose(4) === 0
+    ? { _tag: 'RegisterClient' }
+    : {
+        _tag: 'SessionRequest',
+        clientId: machine.sessions[choose(machine.sessions.length + 1)]?.clientId ?? 0,
+        sequenceNum: 1 + choose(3),
+        value: `v${choose(3)}`,
+      }
+
+const eventAt = (server: Server, { servers, options }: Constants, choose: Choose): Event => {
+  const { role } = server
   if (options.Compaction && choose(15) === 0) return { _tag: 'TakeSnapshot' }
   if (options.AsynchronousStorage && choose(2) === 0) return { _tag: 'WriteCompleted' }
   if (options.ReadIndex && role._tag === 'Leader' && choose(3) === 0) return { _tag: 'Read' }
@@ -61,6 +74,7 @@ const eventAt = ({ role }: Server, { servers, options }: Constants, choose: Choo
     return { _tag: rare === 0 ? 'LeaderContactTimeout' : 'ElectionTimeout' }
   if (rare === 0) return { _tag: 'QuorumContactTimeout' }
   if (rare === 1) return { _tag: 'TransferTimeout' }
+  if (rare < 6 && options.ClientSessions) return sessionEvent(server, choose)
   if (rare < 6) return { _tag: 'ClientRequest', value: `v${choose(3)}` }
   return rare < 8 ? { _tag: 'HeartbeatTimeout' } : request(servers, choose)
 }

@@ -1,18 +1,10 @@
 /** Trace validation of client sessions, in log entries and in snapshots. */
 import test from 'ava'
-import { fc } from '@fast-check/ava'
 import { createReplay } from '../../src/conform/replay/Replay.ts'
-import { type Constants, constantsOf } from '../../src/raft/Server.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { headerWith, lineOf, restartLine } from '../../src/trace/observe.ts'
-import { runSchedule, sessionSchedule } from '../raft/schedules.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { randomRun } from './randomRun.ts'
 import { createTraceChecker } from './testTraces.ts'
-
-const constants: Constants = constantsOf(['s1', 's2', 's3'], {
-  options: ['ClientSessions', 'Compaction'],
-  maxSessions: 1,
-})
 
 interface Logged {
   readonly header: TraceHeader
@@ -23,18 +15,17 @@ const sendsSessions = ({ lines }: Logged): boolean =>
   JSON.stringify(lines).includes('"sessions":[{')
 
 /** Traces of random runs in which clients retry their requests. */
-const allRuns: readonly Logged[] = fc
-  .sample(sessionSchedule, { seed: 7, numRuns: 400 })
-  .map((moves) => ({
-    header: headerWith(constants),
-    lines: runSchedule(constants, moves).flatMap(({ before, after, event, labels, effects }) => {
-      if (event === null) return [restartLine(constants, before, after)]
-      return labels.length === 0 ? [] : [lineOf(constants, { before, after, labels, effects })]
-    }),
-  }))
+const allRuns: readonly Logged[] = Array.from({ length: 200 }, (_, seed) => {
+  const servers = ['s1', 's2', 's3']
+  const { header, steps } = randomRun({
+    ...{ servers, initialVoters: servers, maxSessions: 1, steps: 250, seed },
+    options: ['ClientSessions', 'Compaction'],
+  })
+  return { header, lines: steps.map(({ line }) => line) }
+})
 
 /** Eight arbitrary runs, plus four in which a server sends a snapshot that contains a session. */
-const runs = [...allRuns.slice(0, 8), ...allRuns.filter(sendsSessions).slice(0, 4)]
+const runs = [...allRuns.slice(0, 8), ...allRuns.slice(8).filter(sendsSessions).slice(0, 4)]
 
 test('runs with sessions and snapshots conform and replay on the core', async (t) => {
   const check = createTraceChecker(await raftSpecification())
@@ -43,7 +34,6 @@ test('runs with sessions and snapshots conform and replay on the core', async (t
     const replay = createReplay(header)
     for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   }
-  t.is(headerWith(constants).maxSessions, 1)
 })
 
 test('the arguments of a session request may be omitted if the line shows the new entry', async (t) => {
@@ -104,7 +94,7 @@ test('sending a snapshot without its sessions deviates', async (t) => {
     }),
   })
   const withSessions = runs.filter(sendsSessions)
-  t.is(withSessions.length, 4)
+  t.true(withSessions.length >= 4)
   for (const { header, lines } of withSessions)
     t.is(check({ header, lines: lines.map(withoutSessions) }).conformance, 'deviates')
 })

@@ -1,28 +1,18 @@
-import { fc } from '@fast-check/ava'
 import test from 'ava'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
-import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import type { HostStep } from '../../src/host/HostStep.ts'
 import { bind, instancesOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { contentOf } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Step } from '../../src/raft/Rule.ts'
-import { type Constants, constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
+import { type Constants, type Disk, type Server } from '../../src/raft/Server.ts'
 import { afterCrash, diskAfter, diskOf, afterWrite } from '../../src/raft/Disk.ts'
 import { serverIds } from '../../src/sim/Config.ts'
-import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { noOptions } from '../raft/fixtures.ts'
-import {
-  compactionSchedule,
-  membershipSchedule,
-  type ScheduleMove,
-  type ScheduleStep,
-  runSchedule,
-  readSchedule,
-  schedule,
-  sessionSchedule,
-  asyncStorageSchedule,
-} from '../raft/schedules.ts'
+import { sentIn } from '../../src/trace/observe.ts'
+import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
+import { randomRun } from '../check/randomRun.ts'
+import { stressRun } from '../sim/stressRun.ts'
 import type { Mutant } from './Mutant.ts'
 import { mutants } from './mutants.ts'
 
@@ -114,98 +104,55 @@ const differenceAt = (
   return applied(faulty) === applied(correct) ? 'none' : 'application'
 }
 
-/** Returns true if the options enable membership changes. */
-const hasMembershipChanges = ({
-  JointConsensus,
-  SingleServerChanges,
-}: Mutant['options']): boolean => JointConsensus === true || SingleServerChanges === true
-
-const cluster = ({ name, options, minServers = 3 }: Mutant): Constants => ({
-  ...constantsOf(serverIds(minServers), {
-    ...(hasMembershipChanges(options) && { initialVoters: ['s1', 's2'] }),
-    // Allow only one session, so that sessions expire early. The RestoreLastPieceOnly mutant needs
-    // two sessions to show its bug.
-    maxSessions: name === 'RestoreLastPieceOnly' ? 2 : 1,
-  }),
-  options: { ...noOptions, ...options },
-})
-
-const schedules = fc.sample(schedule, { seed: 11, numRuns: 300 })
-const compactingSchedules = fc.sample(compactionSchedule, { seed: 11, numRuns: 1_500 })
-/** The compaction schedules, with each client request replaced by a client registration. */
-const registeringSchedules = compactingSchedules.map((moves) =>
-  moves.map((move) =>
-    move.kind === 'ClientRequest' ? { ...move, kind: 'RegisterClient' as const } : move,
-  ),
-)
-/** A schedule in which s3 joins, becomes leader, removes itself and restarts. This is rare at random. */
-const removedLeaderRestarts: readonly ScheduleMove[] = (
-  [
-    { kind: 'ElectionTimeout', at: 0 },
-    { kind: 'ClientRequest', at: 0 },
-    { kind: 'AddServer', of: 2, leader: 0 },
-    { kind: 'ElectionTimeout', at: 2 },
-    { kind: 'ClientRequest', at: 2 },
-    { kind: 'RemoveServer', of: 2, leader: 0 },
-    { kind: 'Restart', at: 2 },
-  ] as const
-).flatMap((move) => [move, ...RA.replicate(20, { kind: 'Deliver', nth: 0, again: false } as const)])
-const eventfulSchedules = [
-  ...fc.sample(membershipSchedule, { seed: 11, numRuns: 600 }),
-  removedLeaderRestarts,
-]
-const readingSchedules = fc.sample(readSchedule, { seed: 11, numRuns: 300 })
-const writingSchedules = fc.sample(asyncStorageSchedule, { seed: 11, numRuns: 300 })
-/** The schedules for asynchronous writes, with each restart replaced by a snapshot. */
-const writingAndCompactingSchedules = writingSchedules.map((moves) =>
-  moves.map((move) =>
-    move.kind === 'Restart' ? { ...move, kind: 'TakeSnapshot' as const } : move,
-  ),
-)
-const sessionSchedules = fc.sample(sessionSchedule, { seed: 11, numRuns: 300 })
-
-/** Returns random schedules that exercise the feature that the mutant changes. */
-const schedulesFor = ({ section, options }: Mutant) => {
-  if (section === 'D 6.3') return sessionSchedules
-  if (section === 'D 10.2')
-    return options.Compaction === true ? writingAndCompactingSchedules : writingSchedules
-  if (options.Compaction === true)
-    return options.ClientSessions === true ? registeringSchedules : compactingSchedules
-  if (section === 'D 6.4' && !hasMembershipChanges(options)) return readingSchedules
-  return /^[58]/.test(section) ? schedules : eventfulSchedules
-}
-
-/** Returns the server's state before a step, after each of the step's rules, and after the step. */
+/** Returns the server's state before a step and after each of the step's rules. */
 const intermediateStates = (
   constants: Constants,
-  { before, labels, after }: ScheduleStep,
+  { before, labels }: HostStep,
 ): readonly Server[] => {
   const path = [before]
   labels.forEach((label) => {
     const result = runRule(constants, path.at(-1) ?? before, label)
     if (isSome(result)) path.push(result.value.server)
   })
-  return [...path, after]
+  return path
+}
+
+const SIMULATIONS = 60
+const UNTIMED_RUNS = 600
+
+/** Yields simulations, and then untimed runs, which also have requests that no real client makes. */
+function* runsFor({ options, minServers = 3 }: Mutant) {
+  const names = OPTIONS.filter((name) => options[name])
+  for (let seed = 1; seed <= SIMULATIONS; seed++) yield stressRun(seed, names, minServers)
+  const servers = serverIds(minServers)
+  const initialVoters = options.SingleServerChanges ? servers.slice(0, 2) : servers
+  for (let seed = 1; seed <= UNTIMED_RUNS; seed++) {
+    const run = randomRun({ servers, initialVoters, options: names, steps: 300, seed })
+    yield { constants: run.constants, steps: run.coreSteps }
+  }
 }
 
 /**
- * Runs the correct core on random schedules. In each state reached, compares the mutant's rules
- * with the correct ones and yields the kind of difference.
+ * Simulates the correct core. In each state reached, compares the mutant's rules with the correct
+ * ones and yields the kind of difference. The rules get the server's latest messages, and a sample
+ * of older ones, which the network could have delayed or duplicated.
  */
 function* differences(mutant: Mutant): Generator<Difference> {
-  const constants = cluster(mutant)
-  const moves = function* (): Generator<ScheduleStep> {
-    for (const chosen of schedulesFor(mutant))
-      yield* runSchedule(constants, chosen, {
-        maxEntries: mutant.options.Compaction || mutant.options.AsynchronousStorage ? 4 : 1,
-        maxChunks: 1,
-      })
+  const { replaces } = mutant
+  const replaced = ACTIONS.filter((name) => name in replaces)
+  for (const { constants, steps } of runsFor(mutant)) {
+    const sent: Message[] = []
+    for (const step of steps) {
+      sent.push(...sentIn(step.effects))
+      const messages = sent
+        .filter(({ dest }) => dest === step.after.id)
+        .filter((_, k, { length }) => length - k <= 4 || (length - k) % 8 === 0)
+      for (const server of intermediateStates(constants, step))
+        for (const action of replaced)
+          for (const label of instances(action, constants, server, messages))
+            yield differenceAt(replaces, constants, server, label)
+    }
   }
-  for (const moved of moves())
-    for (const server of intermediateStates(constants, moved))
-      for (const action of ACTIONS.filter((name) => name in mutant.replaces))
-        for (const label of instances(action, constants, server, moved.world.network))
-          yield differenceAt(mutant.replaces, constants, server, label)
 }
 
 mutants.forEach((mutant) => {
@@ -215,7 +162,7 @@ mutants.forEach((mutant) => {
       t.is(difference, mutant.breaks)
       return
     }
-    t.fail('the mutant matches the core in every state that the schedules reach')
+    t.fail('the mutant matches the core in every state that the runs reach')
   })
 })
 
