@@ -34,7 +34,7 @@ const schemas = () =>
 export const generated = {
   golden: {
     directory: 'traces',
-    pattern: /^(?!deviations|examples|peers|progress|safety).*\.(ndjson|itf\.json)$/,
+    pattern: /^(?!deviations|examples|libraries|progress|safety).*\.(ndjson|itf\.json)$/,
     texts: golden,
   },
   scenarios: { directory: 'traces', pattern: /\.scenario$/, texts: scenarios },

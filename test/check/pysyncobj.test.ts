@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { checkedRunOf, findingsOf } from './testTraces.ts'
 
 const findingsIn = async (name: string) =>
-  findingsOf(await checkedRunOf(readFileSync(`traces/peers/pysyncobj-${name}.ndjson`, 'utf8')))
+  findingsOf(await checkedRunOf(readFileSync(`traces/libraries/pysyncobj-${name}.ndjson`, 'utf8')))
 
 test('bakwc/PySyncObj#166: a follower lowers its commitIndex to that of a new leader', async (t) => {
   const { unexplained, violations } = await findingsIn('0.3.11-166')

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkedRunOf, findingsOf } from '../check/testTraces.ts'
 
-const DIRECTORY = 'traces/peers'
+const DIRECTORY = 'traces/libraries'
 
 /**
  * The violated safety rules of each trace, followed by its unexplained deviations. A trace with
@@ -106,9 +106,7 @@ test('every saved trace of a library has a pinned result', (t) => {
     Object.keys(FINDINGS)
       .map((name) => `${name}.ndjson`)
       .toSorted(),
-    readdirSync(DIRECTORY)
-      .filter((file) => file !== 'measured.json')
-      .toSorted(),
+    readdirSync(DIRECTORY).toSorted(),
   )
 })
 

@@ -4,7 +4,7 @@ import { main } from '../../src/cli/program.ts'
 import { openTrace } from '../../src/trace/read.ts'
 import { specIo } from '../cli/specIo.ts'
 
-const log = readFileSync('traces/peers/etcd-3.7.0-trace-log.ndjson', 'utf8')
+const log = readFileSync('traces/libraries/etcd-3.7.0-trace-log.ndjson', 'utf8')
 
 const check = async (text: string, ...flags: readonly string[]) => {
   const { io, stdout, stderr } = specIo({ 'etcd.ndjson': text })

@@ -25,8 +25,8 @@ for (const [name, expected] of Object.entries(STUCK))
   })
 
 test('no saved trace of a library has a warning', async (t) => {
-  for (const file of readdirSync('traces/peers').filter((name) => name.endsWith('.ndjson')))
-    t.deepEqual((await progressIn(`traces/peers/${file}`)).warnings, [], file)
+  for (const file of readdirSync('traces/libraries').filter((name) => name.endsWith('.ndjson')))
+    t.deepEqual((await progressIn(`traces/libraries/${file}`)).warnings, [], file)
 })
 
 test('correct runs have no warning after any line, whether full or thinned', (t) => {

@@ -76,7 +76,7 @@ test('nextIndex cannot exceed the last log index plus one', async (t) => {
 })
 
 test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is an unexplained deviation', async (t) => {
-  const run = await checkedRunOf(readFileSync('traces/peers/etcd-3.5.0.ndjson', 'utf8'))
+  const run = await checkedRunOf(readFileSync('traces/libraries/etcd-3.5.0.ndjson', 'utf8'))
   t.deepEqual(findingsOf(run).unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 90'])
   t.deepEqual(run.safety.violations, [])
 })

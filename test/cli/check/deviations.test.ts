@@ -143,7 +143,7 @@ const findings = async (files: Readonly<Record<string, string>>, ...flags: reado
 }
 
 test('splitting a trace into per-server files does not change the findings', async (t) => {
-  const traces = ['traces/deviations', 'traces/peers'].flatMap((directory) =>
+  const traces = ['traces/deviations', 'traces/libraries'].flatMap((directory) =>
     readdirSync(directory).map((name) => `${directory}/${name}`),
   )
   // Two traces are excluded. The etcd trace log is not in raft-trace format. In the MicroRaft
@@ -168,7 +168,7 @@ test('splitting a trace into per-server files does not change the findings', asy
   }
   // Only the order of lines proves that a commit came too early.
   t.deepEqual(needingOrder, [
-    'traces/peers/pysyncobj-0.3.11-169.ndjson: CommitOwnTerm, split: none',
+    'traces/libraries/pysyncobj-0.3.11-169.ndjson: CommitOwnTerm, split: none',
   ])
   t.true(named.length > 20)
 })

@@ -237,7 +237,7 @@ test.serial(
 test.serial(
   '--follow rejects an etcd trace log',
   rejects,
-  () => follow(['traces/peers/etcd-3.7.0-trace-log.ndjson']),
+  () => follow(['traces/libraries/etcd-3.7.0-trace-log.ndjson']),
   /must be read in full/,
 )
 test.serial(

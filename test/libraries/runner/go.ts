@@ -2,8 +2,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
-import { PROGRAM } from './LibrarySuite.ts'
-import { runOrThrow } from './tools.ts'
+import { PROGRAM, runOrThrow } from './tools.ts'
 
 /**
  * Copies a Go module to the build directory and installs a recorder with `raft-conformance init`,

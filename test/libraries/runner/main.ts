@@ -1,148 +1,166 @@
-/**
- * Implements `npm run verify -- libraries`, which runs clusters of released Raft libraries with
- * random schedules and faults, and checks their traces. It can also update the table in
- * `docs/results/implementations.md`.
- */
-import { readFileSync, writeFileSync } from 'node:fs'
+/** Implements `npm run verify -- libraries`, which tests released Raft libraries. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
 import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
-import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
-import { adapted } from './adapterOnly.ts'
-import { etcd } from './etcd.ts'
-import { etcdTraceLog } from './etcdTraceLog.ts'
-import { hashicorp, hashicorpFaults } from './hashicorp.ts'
-import { lab } from './lab.ts'
-import { microRaft09, microRaft } from './microraft.ts'
-import type { LibraryCluster, Library, LibrarySuite } from './LibrarySuite.ts'
-import { pysyncobj } from './pysyncobj.ts'
-import { raftRs } from './raft-rs.ts'
-import { AFFECTED, rowOf, unsupportedClaims, type Row, type ClusterResult } from './Row.ts'
-import { MEASURED, PAGE, measured, titleOf, withTable } from './tables.ts'
-import { fuzzArguments, runJson } from './tools.ts'
-import { report, testCluster, runGoTest, testWalks } from './testCluster.ts'
+import { count } from '../../../src/report/Format.ts'
+import { LIBRARIES } from './libraries.ts'
+import type { Library } from './Library.ts'
+import { RESULTS_PAGES, withResults } from './pages.ts'
+import {
+  applicableTests,
+  hasResult,
+  type LibraryResults,
+  resultsFileOf,
+  savedResultsOf,
+  unexplainedResults,
+} from './Results.ts'
+import { searchLibrary, traceDirectoryOf } from './search.ts'
+import { report, runJson, TIMEOUT_SECONDS } from './tools.ts'
 
-const RECORDED = [etcd, pysyncobj, raftRs, microRaft]
-const IN_CI = [...RECORDED, etcdTraceLog, hashicorp, lab]
-const IN_TABLE = [...RECORDED, hashicorpFaults, microRaft09, ...adapted]
-const SUITES = [...IN_TABLE, etcdTraceLog, hashicorp, lab]
+const IDS = LIBRARIES.map(({ id }) => id).join(', ')
 
-const namesOf = (suites: readonly LibrarySuite[]): string =>
-  suites.map(({ name }) => name).join(', ')
+const USAGE = `Usage: npm run verify -- libraries [NAME...] [OPTIONS]
 
-const USAGE = `npm run verify -- libraries [NAME...] [--seeds N] [--steps N] [--table]
+Run the bug gallery and a random search on each library, and compare the findings with its known bugs.
 
-Run clusters of Raft libraries and check their traces, which are saved in build/libraries/traces.
-With NAME or --table, also run the bug gallery against each library that has an adapter.
+  NAME           any of: ${IDS}
+  --stepped      select the libraries that run deterministically (default: all)
+  --runs N       number of runs in the search (default: 6)
+  --seconds N    duration of the search, instead of --runs
+  --seed N       random seed (default: 1)
+  --publish      save the results that are as expected, and regenerate the pages in docs/results
+  --reproducers  instead, run each bug's stand-alone program with and without its fix
 
-  NAME        one of: ${namesOf(SUITES)}
-              default: ${namesOf(IN_CI)}
-  --seeds N   number of runs per cluster (default: 50)
-  --steps N   number of steps per run (default: 2000)
-  --table     write passing results to ${PAGE}; without NAME, measure every library
-
-Exit code: 0 if all results are as expected, 1 if any is not, 2 if a library could not be run.
+Exit code: 0 if all results are as expected, 1 if any is not, and 2 if a library could not be run.
 `
 
-interface RunOptions {
-  readonly seeds: number
-  readonly steps: number
-  readonly gallery: boolean
-  readonly table: boolean
+interface SearchBudget {
+  readonly seed: number
+  readonly runs: number
+  readonly seconds: number | undefined
 }
 
-type Trial = ClusterResult & { readonly cluster: LibraryCluster }
-
-/** Saves a library's table row and regenerates the table. */
-const publish = (row: Row): void => {
-  const sortKey = (one: Row): string => `${one.language} ${titleOf(one)}`
-  const rows = [...measured().filter((one) => titleOf(one) !== titleOf(row)), row].toSorted(
-    (a, b) => sortKey(a).localeCompare(sortKey(b), 'en'),
-  )
-  writeFileSync(MEASURED, `${JSON.stringify(rows, undefined, 1)}\n`)
-  writeFileSync(PAGE, withTable(readFileSync(PAGE, 'utf8'), rows))
-}
-
-const measure = async (
+const runGallery = async (
   library: Library,
-  command: string,
-  trials: readonly Trial[],
-): Promise<Row> => {
-  const { adapter, name = '' } = trials[0]?.cluster ?? {}
-  if (adapter === undefined) return rowOf(library, command, trials)
-  printLine(`  raft-conformance fuzz --adapter "${adapter}" --only gallery`)
-  const output = await runJson([...fuzzArguments(adapter, name), '--only', 'gallery'])
-  const { gallery } = output as { readonly gallery: readonly GalleryFinding[] }
-  return rowOf(library, command, trials, gallery)
+  adapter: string,
+): Promise<LibraryResults['gallery']> => {
+  const directory = traceDirectoryOf(library)
+  const { gallery } = (await runJson([
+    ...['fuzz', '--adapter', `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`],
+    ...['--only', 'gallery', '--save', `${directory}/gallery.ndjson`],
+    ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],
+  ])) as { readonly gallery: readonly GalleryFinding[] }
+  return Object.fromEntries(gallery.map((it) => [it.name, 'why' in it ? it.why : it.verdict]))
 }
 
-const testSuite = async (
-  suite: LibrarySuite,
-  { seeds, steps, gallery, table }: RunOptions,
-): Promise<readonly boolean[]> => {
-  const outcomes: boolean[] = []
-  const libraries = new Map<Library, readonly Trial[]>()
-  for (const cluster of await suite.prepare()) {
-    const { goTest, walks = false, library } = cluster
-    const { passed, verdicts } = await testCluster(cluster, seeds, steps)
-    outcomes.push(passed)
-    if (goTest !== undefined) outcomes.push(await runGoTest(cluster, goTest, steps))
-    if (walks) outcomes.push(await testWalks(cluster))
-    if (library && gallery)
-      libraries.set(library, [...(libraries.get(library) ?? []), { cluster, verdicts }])
+const summaryOf = (library: Library, results: LibraryResults): string => {
+  const applicable = applicableTests(library, results)
+  const tested = applicable.filter((name) => hasResult(results.gallery[name]))
+  return [
+    `${library.id}: ${results.runs} runs, ${count(results.events)} events`,
+    `${tested.length} of ${applicable.length} gallery tests`,
+    ...Object.entries(results.failures).map(([name, runs]) => `${runs} with ${name}`),
+  ].join(', ')
+}
+
+/** Returns a message for each gallery test whose result differs from the published one. */
+const changedResults = (library: Library, { gallery }: LibraryResults): readonly string[] =>
+  Object.entries(existsSync(resultsFileOf(library)) ? savedResultsOf(library).gallery : {})
+    .filter(([name, outcome]) => hasResult(outcome) && gallery[name] !== outcome)
+    .map(([name, outcome]) => `${name} was "${outcome}", and is now "${gallery[name] ?? 'gone'}"`)
+
+const testLibrary = async (library: Library, budget: SearchBudget, publish: boolean) => {
+  const harness = await library.build()
+  const startMs = performance.now()
+  const elapsed = (): number => (performance.now() - startMs) / 1000
+  const { totals, problems } = await searchLibrary(library, harness, {
+    seed: budget.seed,
+    continues: (runs) => (budget.seconds ? elapsed() < budget.seconds : runs < budget.runs),
+  })
+  const results: LibraryResults = {
+    seconds: Math.round(elapsed()),
+    ...totals,
+    gallery: 'adapter' in harness ? await runGallery(library, harness.adapter) : {},
   }
-  for (const [library, trials] of libraries) {
-    const row = await measure(library, `${suite.name} --seeds ${seeds} --steps ${steps}`, trials)
-    if (row.gallery !== undefined) {
-      const shown = Object.entries(row.gallery).flatMap(([name, it]) =>
-        it === AFFECTED ? name : [],
-      )
-      outcomes.push(
-        report(
-          `${titleOf(row)}: the gallery reproduces ${shown.join(', ') || 'no bugs'}`,
-          unsupportedClaims(row),
-        ),
-      )
-    }
-    if (table && outcomes.every(Boolean)) publish(row)
+  const text = `${JSON.stringify(results, undefined, 2)}\n`
+  writeFileSync(`${traceDirectoryOf(library)}/results.json`, text)
+  const isExpected = report(summaryOf(library, results), [
+    ...problems,
+    ...unexplainedResults(library, results),
+    ...(publish ? [] : changedResults(library, results)),
+  ])
+  if (publish && isExpected) writeFileSync(resultsFileOf(library), text)
+  return [isExpected]
+}
+
+const testReproducers = async ({ id, bugs }: Library): Promise<readonly boolean[]> => {
+  const outcomes: boolean[] = []
+  for (const { title, reproduce } of bugs) {
+    if (reproduce === undefined) continue
+    const [released, fixed] = [await reproduce(false), await reproduce(true)]
+    const isReproduced = released.status === 1 && released.output.includes('REPRODUCED')
+    outcomes.push(
+      report(`${id}: ${title}`, [
+        ...(isReproduced ? [] : [`the bug did not occur:\n${released.output.slice(-2000)}`]),
+        ...(fixed.status === 0 ? [] : [`the fix did not help:\n${fixed.output.slice(-2000)}`]),
+      ]),
+    )
   }
   return outcomes
 }
 
-const suiteNamed = (name: string): LibrarySuite => {
-  const suite = SUITES.find((one) => one.name === name)
-  if (suite === undefined)
-    throw new Error(`unknown library "${name}"; expected one of: ${namesOf(SUITES)}`)
-  return suite
+const writePages = (): void => {
+  const all = LIBRARIES.filter((library) => existsSync(resultsFileOf(library))).map((library) => ({
+    library,
+    results: savedResultsOf(library),
+  }))
+  for (const page of RESULTS_PAGES)
+    writeFileSync(page, withResults(readFileSync(page, 'utf8'), all))
+}
+
+const libraryNamed = (name: string): Library => {
+  const library = LIBRARIES.find(({ id }) => id === name)
+  if (library === undefined) throw new Error(`unknown library "${name}"; expected one of: ${IDS}`)
+  return library
 }
 
 /** Runs the command and returns its exit code, as described in `USAGE`. */
 export const main = async (args: readonly string[]): Promise<number> => {
   try {
+    const flag = { type: 'boolean', default: false } as const
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
       options: {
-        help: { type: 'boolean', short: 'h' },
-        seeds: { type: 'string', default: '50' },
-        steps: { type: 'string', default: '2000' },
-        table: { type: 'boolean', default: false },
+        ...{ help: flag, stepped: flag, publish: flag, reproducers: flag },
+        runs: { type: 'string', default: '6' },
+        seconds: { type: 'string' },
+        seed: { type: 'string', default: '1' },
       },
     })
-    if (values.help === true) {
+    if (values.help) {
       printLine(USAGE)
       return 0
     }
-    const { table } = values
-    const seeds = parseIntegerOption('seeds', values.seeds, 1)
-    const steps = parseIntegerOption('steps', values.steps, 1)
-    const all = table ? IN_TABLE : IN_CI
-    const suites = positionals.length === 0 ? all : positionals.map(suiteNamed)
-    const passed: boolean[] = []
-    for (const suite of suites)
-      passed.push(...(await testSuite(suite, { seeds, steps, table, gallery: suites !== IN_CI })))
-    const failed = passed.filter((ok) => !ok).length
-    printLine(`${String(passed.length - failed)} passed, ${String(failed)} failed`)
-    return failed === 0 ? 0 : 1
+    const budget = {
+      seed: parseIntegerOption('seed', values.seed, 0),
+      runs: parseIntegerOption('runs', values.runs, 1),
+      seconds:
+        values.seconds === undefined ? undefined : parseIntegerOption('seconds', values.seconds, 1),
+    }
+    const named = positionals.length === 0 ? LIBRARIES : positionals.map(libraryNamed)
+    const outcomes: boolean[] = []
+    for (const library of named.filter(({ isThreaded }) => !(values.stepped && isThreaded)))
+      outcomes.push(
+        ...(await (values.reproducers
+          ? testReproducers(library)
+          : testLibrary(library, budget, values.publish))),
+      )
+    if (values.publish) writePages()
+    const failed = outcomes.filter((isExpected) => !isExpected).length
+    printLine(`${outcomes.length - failed} passed, ${failed} failed`)
+    return failed === 0 && outcomes.length > 0 ? 0 : 1
   } catch (error) {
     return reportError(error)
   }

@@ -1,12 +1,14 @@
 /**
  * Helpers for building and running library drivers. If a tool fails, the error includes its output.
  */
-import { existsSync, writeFileSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import process from 'node:process'
+import { printLine } from '../../../scripts/running/CommandLine.ts'
 import { run } from '../../../scripts/running/Process.ts'
-import { PROGRAM, type LibraryCluster } from './LibrarySuite.ts'
 
+/** The path of the compiled `raft-conformance` executable. */
+export const PROGRAM = 'build/src/cli/bin.js'
 export const SOURCES = join('test', 'libraries')
 export const BUILD_ROOT = join('build', 'libraries')
 
@@ -30,28 +32,18 @@ export const runJson = async (args: readonly string[]): Promise<unknown> => {
   return JSON.parse(stdout)
 }
 
-/** Returns the arguments that run `fuzz` on an adapter. A failing run is saved in the build directory. */
-export const fuzzArguments = (adapter: string, name: string): readonly string[] => [
-  ...['fuzz', '--adapter', adapter, '--save', join(BUILD_ROOT, `fuzz-${name}.ndjson`)],
-  ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],
-]
+/** Creates a directory, or deletes its contents. Returns the directory. */
+export const emptyDirectory = (directory: string): string => {
+  rmSync(directory, { recursive: true, force: true })
+  mkdirSync(directory, { recursive: true })
+  return directory
+}
 
-/**
- * Returns a function that runs a program with its recorder enabled.
- *
- * @param args Returns the `env` arguments that run the program.
- */
-export const recorded =
-  (args: (seed: number, steps: number) => readonly string[]): LibraryCluster['log'] =>
-  (directory, seed, steps) =>
-    runOrThrow('env', [`RAFT_TRACE=${resolve(directory)}`, ...args(seed, steps)])
-
-/** Returns a function that saves the string produced by `trace` as the run's only trace file. */
-export const printed =
-  (trace: (seed: number, steps: number) => Promise<string>): LibraryCluster['log'] =>
-  async (directory, seed, steps) => {
-    writeFileSync(join(directory, 'run.ndjson'), await trace(seed, steps))
-  }
+/** Prints a result with any problems listed below it. Returns true if there are no problems. */
+export const report = (summary: string, problems: readonly string[]): boolean => {
+  printLine([`${problems.length === 0 ? '✓' : '✗'} ${summary}`, ...problems].join('\n  '))
+  return problems.length === 0
+}
 
 /** Returns a shell command that runs `env` with the given arguments, quoted as needed. */
 export const commandLine = (args: readonly string[]): string =>
@@ -61,10 +53,6 @@ export const commandLine = (args: readonly string[]): string =>
       /^[\w=:./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`,
     ),
   ].join(' ')
-
-/** Returns the command line of an adapter that reads its responses from its recorder's trace. */
-export const withTrace = (name: string, args: readonly string[]): string =>
-  commandLine([`RAFT_TRACE=${join(BUILD_ROOT, `${name}-adapter`)}`, ...args])
 
 /**
  * Builds a Rust driver and returns the path of the executable. Uses a debug build, because

@@ -5,9 +5,15 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compileGo, withRecorder } from './go.ts'
-import type { LibraryBug, LibraryCluster, GoTest, LibrarySuite } from './LibrarySuite.ts'
-import { recorded, runOrThrow } from './tools.ts'
+import { compileGo, withRecorder } from '../runner/go.ts'
+import { runOrThrow } from '../runner/tools.ts'
+import {
+  type ExpectedBug,
+  type GoTest,
+  recorded,
+  type RecordedCluster,
+  type RecorderSuite,
+} from './RecorderSuite.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')
 
@@ -19,9 +25,8 @@ const RECORDER_EDITS: readonly Replacement[] = [
   ['\tgo rf.ticker()', '\trf.mu.Record(rf)\n\tgo rf.ticker()'],
 ]
 
-interface InjectedBug extends LibraryBug {
+interface InjectedBug extends ExpectedBug {
   readonly name: string
-  readonly pattern: RegExp
   readonly errors: readonly Replacement[]
   /** The flags of the sample solution's tests that the bug needs. */
   readonly design?: readonly string[]
@@ -130,7 +135,7 @@ const clusterOf = (
   name: string,
   command: readonly string[],
   result?: TestResult,
-): LibraryCluster => {
+): RecordedCluster => {
   const args = (seed: number, steps: number) => [
     ...command,
     // Skip the check inside the Go test, because the traces of all seeds are checked together
@@ -159,12 +164,12 @@ const TEST_RESULTS: Readonly<Record<string, TestResult>> = {
   },
 }
 
-export const lab: LibrarySuite = {
+export const lab: RecorderSuite = {
   name: 'lab',
   prepare: async () => {
     const right = await buildLab('right', [])
     await runOrThrow(await compileGo(join(right, '..', '..'), 'tests', 'labrpc'), [])
-    const clusters: LibraryCluster[] = [
+    const clusters: RecordedCluster[] = [
       clusterOf('right', [right], {
         passes: true,
         expectedOutput: 'warning: raft.AppendEntriesReply.Sender is unknown',
@@ -182,7 +187,7 @@ export const lab: LibrarySuite = {
     ]
     for (const { name, errors, design = [], ...bug } of INJECTED_BUGS) {
       const command = [await buildLab(name, errors), ...design]
-      clusters.push({ ...clusterOf(name, command, TEST_RESULTS[name]), bugs: [bug] })
+      clusters.push({ ...clusterOf(name, command, TEST_RESULTS[name]), bug })
     }
     return clusters
   },

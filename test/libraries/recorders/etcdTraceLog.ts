@@ -1,8 +1,8 @@
 /** Tests the reader of etcd's own trace format against the released library. Requires Go. */
 import { join } from 'node:path'
-import { compileGo, withRecorder } from './go.ts'
-import type { LibrarySuite } from './LibrarySuite.ts'
-import { runOrThrow, SOURCES } from './tools.ts'
+import { compileGo, withRecorder } from '../runner/go.ts'
+import type { RecorderSuite } from './RecorderSuite.ts'
+import { runOrThrow, SOURCES } from '../runner/tools.ts'
 
 /** The driver's options for each run. Successive seeds cycle through this list. */
 const OPTIONS = [
@@ -41,7 +41,7 @@ const FEATURES = {
   'a partition': injected('partition'),
 }
 
-export const etcdTraceLog: LibrarySuite = {
+export const etcdTraceLog: RecorderSuite = {
   name: 'etcd-trace-log',
   prepare: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd-trace-log', '--recorder=etcd')

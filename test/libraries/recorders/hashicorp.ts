@@ -1,0 +1,22 @@
+/** Tests the recorder for hashicorp/raft with a fixed sequence of faults. Requires Go. */
+import { join } from 'node:path'
+import { compileGo, withRecorder } from '../runner/go.ts'
+import { SOURCES } from '../runner/tools.ts'
+import { recorded, type RecorderSuite } from './RecorderSuite.ts'
+
+export const hashicorpRecorder: RecorderSuite = {
+  name: 'hashicorp',
+  prepare: async () => {
+    const module = join(SOURCES, 'hashicorp')
+    const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
+    const program = await compileGo(directory, 'tests', '.')
+    const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
+    const goTest = {
+      args: () => args(1),
+      flags: ['-check', '-forgetful'],
+      passes: false,
+      expectedOutput: 'violates TermMonotonicity',
+    }
+    return [{ name: 'hashicorp-recorder', log: recorded(args), goTest }]
+  },
+}

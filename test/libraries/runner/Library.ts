@@ -1,0 +1,83 @@
+/**
+ * Describes a Raft library under test. The strings in a description are Markdown, and appear in the
+ * pages of `docs/results`.
+ */
+import type { ProcessResult } from '../../../scripts/running/Process.ts'
+import type { OptionName } from '../../../src/raft/Server.ts'
+
+/** A harness for a library that can be run one step at a time. */
+export interface SteppedHarness {
+  /** The shell command that starts the adapter. */
+  readonly adapter: string
+  /**
+   * True if the adapter runs the library's recorder from `integrations/recorders`. After each run, the
+   * directory in `RAFT_TRACE` must hold the recorder's trace of that run and nothing else.
+   */
+  readonly hasRecorder?: true
+}
+
+/** A harness for a library with its own threads. It drives the network, and records a trace. */
+export interface ThreadedHarness {
+  /** Runs a cluster under the faults that the seed selects, and writes its trace to an empty directory. */
+  readonly record: (directory: string, seed: number) => Promise<unknown>
+}
+
+export interface LibraryBug {
+  /** A sentence without a final period. */
+  readonly title: string
+  /** True if the bug can lose a committed entry, apply different entries or serve a stale read. */
+  readonly losesData: boolean
+  /** The conditions and the impact. It says whether the impact was observed or inferred. */
+  readonly details: string
+  /** The files and lines in the released package. */
+  readonly code: string
+  /** "No report found", or a link to the upstream issue. */
+  readonly status: string
+  /** Matches the first failure of a run that shows the bug: a safety rule, a deviation, `stuck` or `crash`. */
+  readonly pattern?: RegExp
+  /** The gallery tests that show the bug. */
+  readonly galleryTests?: readonly string[]
+  /** The name of our report in `docs/results/reports`, without the extension. */
+  readonly report?: string
+  /**
+   * Runs the report's stand-alone program against the released package, or against a copy with the
+   * report's fix. The program exits with 1 and prints `REPRODUCED` if the bug occurs, and otherwise with 0.
+   */
+  readonly reproduce?: (isFixed: boolean) => Promise<ProcessResult>
+}
+
+/**
+ * A feature that a library can lack. `chunks` are snapshots that the Raft layer sends in several
+ * messages, and `reordering` is a transport that can reorder or duplicate messages.
+ */
+export type LibraryFeature = OptionName | 'chunks' | 'reordering'
+
+export interface Library {
+  /** The library's directory in `test/libraries`, and its name on the command line. */
+  readonly id: string
+  readonly name: string
+  readonly url: string
+  readonly language: string
+  readonly version: string
+  /** The release date as YYYY-MM-DD, according to the package registry. */
+  readonly released: string
+  /** True if `build` returns a `ThreadedHarness`. A seed does not reproduce the runs of such a library. */
+  readonly isThreaded?: true
+  /** A short paragraph on the harness: the parts of the library that run, and the parts that it replaces. */
+  readonly harness: string
+  /** For each feature that the library lacks, the evidence. Features that share a string share a line. */
+  readonly lacks: Partial<Record<LibraryFeature, string>>
+  /** For each option that the library cannot turn off, the evidence. */
+  readonly alwaysUses?: Partial<Record<OptionName, string>>
+  /** The requests and faults that the harness avoids, each with its reason. */
+  readonly restrictions: readonly string[]
+  /** For each accepted deviation or gallery symptom, the reason why it is harmless. */
+  readonly accepted: Readonly<Record<string, string>>
+  readonly bugs: readonly LibraryBug[]
+  /** Installs the library and builds the harness. Throws if a tool fails. */
+  readonly build: () => Promise<SteppedHarness | ThreadedHarness>
+}
+
+/** Returns a Markdown link to a GitHub issue or pull request. */
+export const issueLink = (repository: string, number: number): string =>
+  `[${repository}#${number}](https://github.com/${repository}/issues/${number})`

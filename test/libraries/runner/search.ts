@@ -1,0 +1,157 @@
+/**
+ * Searches for bugs in a library. Unlike `fuzz`, the search continues after a run that shows a known
+ * bug. It saves the first run of each kind of failure in `build/libraries/traces`.
+ */
+import { cpSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { executeRun, failureName } from '../../../src/adapter/AdapterRun.ts'
+import { type AdapterFailure, createClient } from '../../../src/adapter/Client.ts'
+import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
+import { probe, searchPlans } from '../../../src/adapter/search/Plans.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
+import { headerText, lineText } from '../../../src/trace/write.ts'
+import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
+import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
+import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
+import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './tools.ts'
+
+type Counts = Record<string, number>
+
+export interface SearchTotals {
+  runs: number
+  events: number
+  /** The number of runs without a verdict. */
+  inconclusive: number
+  /** The number of steps per action of the specification. */
+  readonly actions: Counts
+  /** The number of runs per first failure. */
+  readonly failures: Counts
+}
+
+interface Search {
+  readonly library: Library
+  readonly seed: number
+  readonly continues: (runs: number) => boolean
+  readonly totals: SearchTotals
+  /** The faults of the harness or the recorder. */
+  readonly problems: string[]
+}
+
+interface RunSummary {
+  readonly events: number
+  readonly actions: Readonly<Counts>
+  readonly failure: string | undefined
+  readonly isInconclusive: boolean
+}
+
+/** The number of passing runs in which an adapter's recorder is checked as well. */
+const RECORDED_RUNS = 6
+
+/** Returns the directory that holds the traces of a library's last search. */
+export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 'traces', id)
+
+const acceptedDeviations = ({ accepted }: Library): readonly string[] =>
+  Object.keys(accepted).filter((name) => !gallery.some((test) => test.name === name))
+
+/** Adds a run to the totals. Returns the path under which to save it, if it is the first of its kind. */
+const addRun = ({ library, totals }: Search, run: RunSummary): string | undefined => {
+  const { events, actions, failure, isInconclusive } = run
+  totals.runs++
+  totals.events += events
+  for (const [name, n] of Object.entries(actions))
+    totals.actions[name] = (totals.actions[name] ?? 0) + n
+  if (failure === undefined)
+    return isInconclusive && ++totals.inconclusive === 1
+      ? join(traceDirectoryOf(library), 'inconclusive')
+      : undefined
+  totals.failures[failure] = (totals.failures[failure] ?? 0) + 1
+  return totals.failures[failure] === 1 ? join(traceDirectoryOf(library), failure) : undefined
+}
+
+/** Checks the recorder's traces of runs that passed through the adapter. */
+const checkRecordings = async ({ library, problems }: Search, directories: readonly string[]) => {
+  const runs = directories.map(tracesIn)
+  if (runs.flat().length === 0) return void problems.push('no passing run was recorded')
+  for (const output of await checkFiles(runs.flat(), acceptedDeviations(library)))
+    if (output.verdict === 'failed')
+      problems.push(`${output.file}: only the recorder's trace fails: ${failuresOf(output).join()}`)
+  for (const files of runs) problems.push(...(await falseDeclarations(files)))
+}
+
+const orThrow = E.getOrElseW(({ message, request, stderr }: AdapterFailure) => {
+  throw new Error(`the adapter failed: ${message}\nrequest: ${request}\n${stderr}`)
+})
+
+const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHarness) => {
+  const { library, seed, continues, totals } = search
+  const live = resolve(traceDirectoryOf(library), 'recorder')
+  const client = createClient(
+    () => spawnAdapter(`export RAFT_TRACE='${live}'; ${adapter}`, MAX_LINE_LENGTH),
+    { initTimeout: TIMEOUT_SECONDS, responseTimeout: TIMEOUT_SECONDS },
+  )
+  const specFor = createSpecCache(await raftSpecification())
+  const harness = { client, specFor, policy: { accept: acceptedDeviations(library) } }
+  const recordings: string[] = []
+  try {
+    const plans = searchPlans(seed, orThrow(await probe(client)), new Map())
+    while (continues(totals.runs)) {
+      const run = orThrow(await executeRun(harness, plans.next().value))
+      if ('refused' in run) continue
+      const { header, lines, results } = run
+      const failure = failureName(run)
+      const path = addRun(search, {
+        events: lines.length,
+        actions: results?.conformance?.coverage.actions ?? {},
+        failure,
+        isInconclusive: !run.hasRecovered,
+      })
+      if (path !== undefined)
+        writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
+      if (hasRecorder && failure === undefined && recordings.length < RECORDED_RUNS) {
+        recordings.push(`${live}-${totals.runs}`)
+        cpSync(live, `${live}-${totals.runs}`, { recursive: true })
+      }
+    }
+  } finally {
+    await client.close()
+  }
+  if (hasRecorder) await checkRecordings(search, recordings)
+}
+
+const searchThreaded = async (search: Search, { record }: ThreadedHarness) => {
+  const { library, seed, continues, totals, problems } = search
+  const directory = resolve(traceDirectoryOf(library), 'last')
+  while (continues(totals.runs)) {
+    await record(emptyDirectory(directory), seed + totals.runs)
+    const files = tracesIn(directory)
+    for (const output of await checkFiles(files, acceptedDeviations(library))) {
+      const { events, coverage, verdict } = output
+      const [failure] = failuresOf(output)
+      const isInconclusive = verdict === 'inconclusive'
+      const path = addRun(search, { events, actions: coverage.actions, failure, isInconclusive })
+      if (path !== undefined) cpSync(directory, path, { recursive: true })
+      // A bug in the library can look like a missing line, so only passing runs are audited.
+      if (verdict === 'passed') problems.push(...(await falseDeclarations(files)))
+    }
+  }
+}
+
+/**
+ * Runs a library's harness for as long as `continues` returns true. Returns the totals, and a message
+ * for each fault of the harness. Throws if the harness cannot run.
+ */
+export const searchLibrary = async (
+  library: Library,
+  harness: SteppedHarness | ThreadedHarness,
+  settings: Pick<Search, 'seed' | 'continues'>,
+): Promise<Pick<Search, 'totals' | 'problems'>> => {
+  const totals = { runs: 0, events: 0, inconclusive: 0, actions: {}, failures: {} }
+  const search: Search = { library, ...settings, totals, problems: [] }
+  emptyDirectory(traceDirectoryOf(library))
+  await ('adapter' in harness ? searchStepped(search, harness) : searchThreaded(search, harness))
+  return search
+}
