@@ -27,10 +27,10 @@ jobs:
           - npm run verify -- soak
           - npm run verify -- faults --seconds 3600 --rate 15 --seed $GITHUB_RUN_NUMBER
           - npm run verify -- faults --bugs
-          - npm run verify -- libraries lab --seeds 100 --steps 1000
+          - npm run verify -- recorders --seeds 100 --steps 1000
           - npm run verify -- bench
-          - npm run verify -- libraries etcd raft-rs microraft
-          - npm run verify -- libraries --table --seeds 12 --steps 500
+          - npm run verify -- libraries --seconds 600 --seed $GITHUB_RUN_NUMBER
+          - npm run verify -- libraries --reproducers
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -9,13 +9,13 @@ const explanationOf = async (trace: string): Promise<readonly string[]> => {
 }
 
 test('a mismatched variable is explained by its values and its Figure 2 rule', async (t) => {
-  const [sentence = '', rule = ''] = await explanationOf('peers/lab-vote-forgotten')
+  const [sentence = '', rule = ''] = await explanationOf('libraries/lab-vote-forgotten')
   t.is(sentence, '  s2 has votedFor = null (expected "s1") after HandleAppendEntriesRequest.')
   t.regex(rule, /^ {2}Figure 2: a server votes at most once per term/)
 })
 
 test('a mismatched message is explained by its values and its Figure 2 rule', async (t) => {
-  const [sentence = '', rule = ''] = await explanationOf('peers/gaggle-2.1.4-heartbeat')
+  const [sentence = '', rule = ''] = await explanationOf('libraries/gaggle-2.1.4-heartbeat')
   t.is(sentence, '  s3 sent an AppendEntriesResponse with matchIndex = 1 (expected 0).')
   t.regex(rule, /^ {2}Figure 2: a server replies with its current term/)
 })
