@@ -94,6 +94,10 @@ const hasConflictingVotes = (lines: readonly TraceLine[], server: ServerId): boo
   return sourcesOf(true).some((source) => sourcesOf(false).includes(source))
 }
 
+/** Returns true if a correct leader may decline the input. Not every Raft has learners, or lets a leader remove itself. */
+const isOptional = ({ server, action, args }: AdapterInput): boolean =>
+  action === 'AddLearner' || (action === 'RemoveServer' && args?.j === server)
+
 const areAlike = (statuses: readonly ElectionView[]): boolean =>
   new Set(
     statuses.map(({ role, currentTerm, end, configuration }) =>
@@ -197,7 +201,7 @@ export const createCheckedSteps = (
   }))
   const tally = createTally(header, strict)
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
-    if (!isRequired(input)) return undefined
+    if (isOptional(input) || !isRequired(input)) return undefined
     lines.push(lineOf(input))
     return { kind: 'rejected', server: input.server, action: input.action, why }
   }
