@@ -56,10 +56,14 @@ const compact = async (c: GalleryCluster, s: ServerId): Promise<Index> => {
   return snapshotIndexOf(c, s)
 }
 
-/** Has s1 commit and compact an entry that s3 is missing. Returns the entry's index. */
-const compactPastFollower = async (c: GalleryCluster): Promise<Index> => {
-  await proposeAndReplicate(c, 's1', 's2')
-  return compact(c, 's1')
+/**
+ * Has s1 commit two entries that s3 is missing, and has `server` compact them. One entry is not enough,
+ * because a log may keep the snapshot's last entry. Returns lastIncludedIndex.
+ */
+const compactPastFollower = async (c: GalleryCluster, server = 's1'): Promise<Index> => {
+  await propose(c, 's1', 2)
+  await replicate(c, 's1', 's2')
+  return compact(c, server)
 }
 
 const isChunk = (envelope: AdapterEnvelope): boolean => hasType('InstallSnapshotRequest', envelope)
@@ -175,8 +179,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     optionSets,
     run: async (c) => {
       await bootstrap(c)
-      await proposeAndReplicate(c, 's1', 's2')
-      await compact(c, 's2')
+      await compactPastFollower(c, 's2')
       await elect(c, 's2', 's3')
       await install(c, 's2', 's3')
       return termOf(c, 's3') < termOf(c, 's2')
@@ -348,7 +351,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       await startChange(c, 'RemoveServer', 's5')
-      await replicate(c, 's1', 's2', 's4')
+      await proposeAndReplicate(c, 's1', 's2', 's4')
       await compact(c, 's1')
       assume(
         !hasVoter(configurationOf(c, 's1'), 's5'),

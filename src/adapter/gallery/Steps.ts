@@ -315,7 +315,14 @@ export const catchUp = async (
     const before = progress()
     for (const peer of peers) {
       if (k > 0) await sendHeartbeat(c, leader, peer)
+      const last = lastIndexOf(c, peer)
       await exchange(c, [leader, peer])
+      // A leader may retry a rejected request only with its next heartbeat. That heartbeat must go to
+      // this peer, or else the retry is dropped.
+      if (k > 0 && lastIndexOf(c, peer) === last && !hasAll(peer)) {
+        await sendHeartbeat(c, leader, peer)
+        await exchange(c, [leader, peer])
+      }
     }
     if (k > 0 && progress() === before && peers.every(hasAll)) return true
   }
