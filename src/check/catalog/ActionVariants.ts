@@ -32,6 +32,7 @@ import {
   changeConflictHint,
   commitThroughSnapshot,
   installCommittedSnapshot,
+  omitChunkResponse,
   rejectInSnapshot,
   truncateOnRejection,
   understateMatchIndex,
@@ -72,6 +73,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   },
   HandleInstallSnapshotRequest: {
     'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,
+    'chunk-response-omitted': omitChunkResponse,
     'snapshot-only-committed': commitThroughSnapshot,
     'snapshot-installed-without-need': installCommittedSnapshot,
     'campaign-continues-after-snapshot': continueCampaign,

@@ -92,6 +92,11 @@ export const CATALOG = {
     rationale: 'The leader only resends entries.',
     seenIn: 'etcd-io/raft, hashicorp/raft, raft-rs',
   },
+  'pipelined-snapshot': {
+    summary: 'A leader sends the next snapshot chunk without waiting for a response.',
+    rationale: 'The follower still accepts chunks only in order.',
+    seenIn: 'PySyncObj',
+  },
   'append-before-match-index': {
     summary:
       'A leader sends a request whose prevLogIndex is below matchIndex, such as a heartbeat with prevLogIndex 0.',
@@ -136,6 +141,11 @@ export const CATALOG = {
     summary: 'A server does not respond to a request that it rejects.',
     rationale: 'The effect is the same as losing the response.',
     seenIn: 'raftos, PySyncObj',
+  },
+  'chunk-response-omitted': {
+    summary: 'A follower does not respond to a snapshot chunk other than the last one.',
+    rationale: 'The effect is the same as losing the response.',
+    seenIn: 'PySyncObj',
   },
   'acknowledgment-delayed': {
     summary: 'A follower acknowledges entries in a later step, when they are on stable storage.',

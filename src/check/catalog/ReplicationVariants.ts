@@ -100,6 +100,12 @@ export const acknowledgeSnapshotAsEntries: ActionVariant = (attempt) => {
   return { state: expected.state, sends }
 }
 
+export const omitChunkResponse: ActionVariant = (attempt) => {
+  const { line, expected } = attempt
+  const isPartial = field(messageOf(attempt), 'done') === false
+  return expected && isPartial && line.sent ? { state: expected.state, sends: [] } : undefined
+}
+
 export const commitThroughSnapshot: ActionVariant = (attempt) => {
   const { view } = attempt
   const index = numberAt(messageOf(attempt), 'lastIncludedIndex')

@@ -107,7 +107,14 @@ const truthfulAppend = (
   return matchesMessage(message, m) ? message : undefined
 }
 
-/** Returns the request that `m` describes if it carries a snapshot that the leader has had. */
+/** The ranges of a snapshot's two chunks that one request can carry. */
+const CHUNK_RANGES = [
+  [1, 2],
+  [0, 1],
+  [0, 2],
+] as const
+
+/** Returns the request that `m` describes if it carries all or part of a snapshot that the leader has had. */
 const truthfulSnapshot = (
   { vocabulary, evaluate }: CatalogContext,
   m: Addressed,
@@ -115,15 +122,28 @@ const truthfulSnapshot = (
 ): FunctionValue | undefined =>
   snapshots
     .filter((snapshot) => numberAt(snapshot, 'lastIncludedIndex') > 0)
-    .map((snapshot) =>
-      vocabulary.request(m, {
-        lastIncludedIndex: fieldOf(snapshot, 'lastIncludedIndex'),
-        lastIncludedTerm: fieldOf(snapshot, 'lastIncludedTerm'),
-        configuration: fieldOf(snapshot, 'configuration'),
-        ...{ offset: 0, data: evaluate('DataOf', [fieldOf(snapshot, 'machine')]), done: true },
-      }),
-    )
+    .flatMap((snapshot) => {
+      const chunks = evaluate('DataOf', [fieldOf(snapshot, 'machine')]) as SequenceValue
+      const all = [at(chunks, 1), at(chunks, 2)]
+      return CHUNK_RANGES.map(([offset, end]) =>
+        vocabulary.request(m, {
+          lastIncludedIndex: fieldOf(snapshot, 'lastIncludedIndex'),
+          lastIncludedTerm: fieldOf(snapshot, 'lastIncludedTerm'),
+          configuration: fieldOf(snapshot, 'configuration'),
+          data: vocabulary.interner.sequence(all.slice(offset, end)),
+          ...{ offset, done: end === all.length },
+        }),
+      )
+    })
     .findLast((message) => matchesMessage(message, m))
+
+const namedSnapshot = (request: FunctionValue | undefined) =>
+  named(
+    request,
+    request && numberAt(request, 'offset') > 0
+      ? 'pipelined-snapshot'
+      : 'snapshot-sent-without-need',
+  )
 
 /** Names the way in which a request's prevLogIndex differs from the leader's nextIndex - 1. */
 const indexDeviations = (view: ServerView, request: FunctionValue): readonly BenignDeviation[] => {
@@ -161,7 +181,7 @@ const sendAppend = ({ context, server, state, view }: Situation, m: Addressed) =
 const sendSnapshot = ({ context, view }: Situation, m: Addressed) => {
   const leads = textOf(view.role) === 'Leader' && view.currentTerm === m.term
   const leader = leads ? leaderFacts(context, m, view) : undefined
-  return named(leader && truthfulSnapshot(context, m, leader), 'snapshot-sent-without-need')
+  return namedSnapshot(leader && truthfulSnapshot(context, m, leader))
 }
 
 /** Allows an acknowledgment of durable entries that end with an entry from the current leader. */
@@ -268,7 +288,7 @@ export const truthfulReceipt = (
       return receiveAppend(context, m)
     case 'InstallSnapshotRequest': {
       const leader = leaderFacts(context, m)
-      return named(leader && truthfulSnapshot(context, m, leader), 'snapshot-sent-without-need')
+      return namedSnapshot(leader && truthfulSnapshot(context, m, leader))
     }
     case 'RequestVoteResponse':
       return receiveVote(context, m)

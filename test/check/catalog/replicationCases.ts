@@ -176,6 +176,14 @@ export const REPLICATION_CASES = {
     accepted(toS3, 2),
     accepted(toS3, 3),
   ),
+  'chunk-response-omitted': [
+    {
+      header: COMPACTION,
+      before: [...COMPACTED, sendSnapshot({ ...toS3, done: false }), sendSnapshot(toS3)],
+      benign: [{ ...receive({ ...toS3, done: false }), action: 'HandleInstallSnapshotRequest' }],
+      nearMiss: [{ ...receive(toS3), action: 'HandleInstallSnapshotRequest' }],
+    },
+  ],
   'conflict-truncated-on-rejection': [
     {
       before: [...REELECTED, send(conflicting)],

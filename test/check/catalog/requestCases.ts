@@ -152,6 +152,14 @@ export const REQUEST_CASES = {
       nearMissHeader: { options: ['LeadershipTransfer', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] },
     },
   ],
+  'pipelined-snapshot': [
+    {
+      header: COMPACTION,
+      before: [...COMPACTED, sendSnapshot({ ...snapshot('s3', 2), done: false })],
+      benign: [sendSnapshot({ ...snapshot('s3', 2), offset: 1 })],
+      nearMiss: [sendSnapshot({ ...snapshot('s3', 2), offset: 1, done: false })],
+    },
+  ],
   'snapshot-sent-without-need': [
     {
       header: COMPACTION,
