@@ -103,9 +103,10 @@ function* everyCountedResponseIsLogged(
   lines: readonly LocatedLine[],
   { servers, initialVoters = servers }: TraceHeader,
 ): Iterable<string> {
-  // The test clusters keep at least two voters, or else do not change their voters.
   const majority = Math.floor(initialVoters.length / 2)
-  const othersNeeded = lines.some(changesVoters) ? Math.min(1, majority) : majority
+  const hasSoleVoter = lines.some(({ state }) => state?.configuration?.voters?.length === 1)
+  const fewest = hasSoleVoter ? 0 : Math.min(1, majority)
+  const othersNeeded = lines.some(changesVoters) ? fewest : majority
   const byTerm = new Map<string, Heard>()
   for (const step of withStates(lines)) {
     const { server, message, at } = step.line
