@@ -24,18 +24,12 @@ import raft_trace
 ROLES = ("Follower", "Candidate", "Leader")
 NO_OP, MEMBERSHIP = 1, 2
 
-# Maps the (index, term) of a membership change or snapshot to the resulting voters. The entry
-# itself names only the server that joins or leaves.
+# Maps the (index, term) of a membership change to the resulting voters. The entry itself
+# names only the server that joins or leaves.
 voters_after = {}
 
 # The message types that have an equivalent in Raft. The others forward client commands.
 RAFT_MESSAGE_TYPES = ("request_vote", "response_vote", "append_entries", "next_node_idx", "timeout_now")
-
-# Through version 0.3.11, a response's next_node_idx is the index of the request's last entry if
-# the request had entries, and the following index otherwise. The leader always assumes the second
-# meaning, so its matchIndex lags by one. For those versions, the trace records the index that the
-# follower meant and omits the leader's matchIndex.
-RESPONDS_WITH_LAST_INDEX = tuple(int(part) for part in VERSION.split(".")) < (0, 3, 12)
 
 
 def private(server, name):
@@ -72,8 +66,13 @@ def voters_of(server):
 
 
 def snapshot_of(server):
-    """Returns the snapshot's last index and term, which are those of the log's first entry."""
-    index, term = private(server, "raftLog")[0][1:]
+    """Returns the last index and term of a server's dump, or zeros if it has none.
+
+    A compacted log starts with the last two entries that the dump covers.
+    """
+    log = private(server, "raftLog")
+    has_dump = log[0][1] > 1 or (len(log) > 1 and os.path.isfile(server.conf.fullDumpFile or ""))
+    _, index, term = log[1 if has_dump else 0]
     return {"lastIncludedIndex": index_of(index), "lastIncludedTerm": term}
 
 
@@ -85,16 +84,22 @@ def state_of(server):
         "currentTerm": private(server, "raftCurrentTerm"),
         "votedFor": private(server, "votedForNodeId"),
         "role": role,
-        "commitIndex": index_of(private(server, "raftCommitIndex")),
+        # Loading a dump does not raise the library's commit index.
+        "commitIndex": max(index_of(private(server, "raftCommitIndex")), snapshot["lastIncludedIndex"]),
         "lastApplied": index_of(private(server, "raftLastApplied")),
     }
     if snapshot["lastIncludedIndex"] > 0 or server.conf.fullDumpFile:
         state["snapshot"] = snapshot
     if role == "Leader":
         state["nextIndex"] = peer_indexes(server, private(server, "raftNextIndex"))
-        if not RESPONDS_WITH_LAST_INDEX:
-            state["matchIndex"] = peer_indexes(server, private(server, "raftMatchIndex"))
+        state["matchIndex"] = peer_indexes(server, private(server, "raftMatchIndex"))
     return state
+
+
+def entries_from(server, raw_index):
+    """Returns the raw entries from an index through the end of a server's log."""
+    log = private(server, "raftLog")
+    return log[max(raw_index - log[0][1], 0) :]
 
 
 def peer_indexes(server, raw):
@@ -103,65 +108,32 @@ def peer_indexes(server, raw):
     return {node.id: index_of(index) for node, index in raw.items() if node in peers}
 
 
-def is_partial_chunk(raw):
-    """Returns True if a message is a snapshot chunk other than the final chunk."""
-    return "serialized" in raw and not raw["serialized"][2]
-
-
-def snapshot_messages(raw, envelope, server):
-    """Converts a snapshot chunk to a list of trace messages.
-
-    A partial chunk only tells the follower that there is a leader, so it becomes a heartbeat
-    from the end of the leader's log. The final chunk becomes an InstallSnapshot request,
-    followed by an AppendEntries request with the first entry after the snapshot.
-    """
-    log = private(server, "raftLog")
-    is_last = not is_partial_chunk(raw)
-    before = log[0] if is_last else log[-1]
-    request = {
-        "type": "AppendEntriesRequest",
-        **envelope,
-        "prevLogIndex": index_of(before[1]),
-        "prevLogTerm": before[2],
-        "entries": [entry_of(log[1])] if is_last else [],
-        "leaderCommit": index_of(raw["commit_index"]),
-    }
-    if not is_last:
-        return [request]
-    install = {"type": "InstallSnapshotRequest", **envelope, **snapshot_of(server)}
-    return [{**install, "offset": 0, "done": True}, request]
-
-
-def messages_of(raw, source, dest, server, request):
-    """Converts a PySyncObj message to a list of zero, one, or two trace messages.
-
-    The list is empty if Raft has no equivalent message. `server` is the SyncObj that is sending
-    or receiving the message. If it is sending a response, `request` is the corresponding
-    request.
-    """
-    acknowledges_chunk = raw["type"] == "next_node_idx" and not raw["success"] and not raw["reset"]
-    if raw["type"] not in RAFT_MESSAGE_TYPES or raw.get("transmission") in ("start", "process") or acknowledges_chunk:
-        return []
-    term = private(server, "raftCurrentTerm")  # append_entries responses have no term
-    envelope = {"source": source, "dest": dest, "term": raw.get("term", term)}
-    if "serialized" in raw:
-        return snapshot_messages(raw, envelope, server)
-    return [message_of(raw, envelope, server, request)]
-
-
 def entries_in(raw, server):
     """Returns the entries of an append_entries request.
 
     An entry that is too large for one message is sent in fragments, so it is read from the
     server's log instead.
     """
-    log = private(server, "raftLog")
-    offset = (raw["prevLogIdx"] or 0) + 1 - log[0][1]
-    return raw["entries"] if "entries" in raw else log[offset : offset + 1]
+    return raw["entries"] if "entries" in raw else entries_from(server, (raw["prevLogIdx"] or 0) + 1)[:1]
 
 
-def message_of(raw, envelope, server, request):
+def message_of(raw, source, dest, server):
+    """Converts a message that `server` sends or receives. Returns None if Raft has no equivalent."""
     kind = raw["type"]
+    acknowledges_fragment = kind == "next_node_idx" and not raw["success"] and not raw["reset"]
+    if kind not in RAFT_MESSAGE_TYPES or raw.get("transmission") in ("start", "process") or acknowledges_fragment:
+        return None
+    is_sender = source == server.selfNode.id
+    envelope = {"source": source, "dest": dest}
+    # A next_node_idx response carries no term, so only its sender knows the term.
+    if "term" in raw or is_sender:
+        envelope["term"] = raw.get("term", private(server, "raftCurrentTerm"))
+    if "serialized" in raw:
+        # A snapshot in the specification has two chunks. The library ends a dump with an empty
+        # chunk, which becomes the second one. Every other chunk becomes the first one.
+        done = bool(raw["serialized"] and raw["serialized"][2])
+        snapshot = snapshot_of(server) if is_sender else {}
+        return {"type": "InstallSnapshotRequest", **envelope, **snapshot, "offset": int(done), "done": done}
     if kind == "request_vote":
         return {
             "type": "RequestVoteRequest",
@@ -188,13 +160,11 @@ def message_of(raw, envelope, server, request):
             "entries": [entry_of(entry) for entry in entries_in(raw, server)],
             "leaderCommit": index_of(raw["commit_index"]),
         }
-    has_last_index = RESPONDS_WITH_LAST_INDEX and len(request.get("entries", ())) > 0
-    last = raw["next_node_idx"] - (0 if has_last_index else 1)
     return {
         "type": "AppendEntriesResponse",
         **envelope,
         "success": raw["success"],
-        "matchIndex": index_of(last) if raw["success"] else 0,
+        "matchIndex": index_of(raw["next_node_idx"] - 1) if raw["success"] else 0,
     }
 
 
@@ -203,35 +173,46 @@ class Recorder:
 
     def __init__(self, server, joining):
         self.id = server.selfNode.id
-        self.servers = sorted({*joining, *voters_of(server)})
-        self.is_member = self.id not in joining
+        self.is_joining = self.id in joining
         self.sent = []
-        self.request = None  # the message being handled
+        self.is_receiving = False
         self.timeout_now = None  # a TimeoutNow request that will trigger the next election
         self.state = state_of(server)
-        # The commitIndex loaded from disk at a restart, which may be lower than the snapshot's last
-        # index. In the paper, commitIndex is volatile.
-        self.loaded_commit_index = None
         self.next_index = 2  # PySyncObj's index of the next entry to record
-        voters = [i for i in self.servers if i not in joining]
-        self.trace = raft_trace.Recorder(self.id, self.servers, **HEADER, initialVoters=voters)
+        servers = sorted({*joining, *voters_of(server)})
+        voters = [i for i in servers if i not in joining]
+        self.trace = raft_trace.Recorder(self.id, servers, **HEADER, initialVoters=voters)
         self.outbox = deque()
         self.send = private(server, "transport").send
 
         def hold(node, raw):
-            if node.id in self.servers:
-                self.sent += messages_of(raw, self.id, node.id, server, self.request)
+            message = message_of(raw, self.id, node.id, server)
+            if message and node not in server.readonlyNodes:
+                self.sent.append(message)
             self.outbox.append((node, raw))
             return True
 
         private(server, "transport").send = hold
         if self.trace.restarted:
-            self.next_index = private(server, "raftLog")[0][1] + 1
-            self.loaded_commit_index = private(server, "raftCommitIndex")
             self.record_line(server, action="Restart")
-            # Record commitIndex on a separate line. On the Restart line, it would make the checker
-            # search for lost steps that explain the value.
-            self.record_line(server)
+
+    def close(self, server):
+        """Closes the trace file, and lets the server send its messages directly again."""
+        private(server, "transport").send = self.send
+        self.trace.close()
+
+    def is_known_voter(self, server):
+        """Returns True if the server's role or log shows that it is a voter.
+
+        The library always counts the server itself, so its voters are wrong until the server has
+        received the entry that adds it.
+        """
+        if self.state["role"] != "Follower":
+            return True
+        log = private(server, "raftLog")[:]
+        changes = (change_of(command) for command, _, _ in reversed(log) if command[0] == MEMBERSHIP)
+        latest = next((kind for kind, name in changes if name == self.id), None)
+        return latest == "add" if latest else log[0][1] == 1 and not self.is_joining
 
     def release(self):
         """Sends the messages that were held back until their steps had been recorded."""
@@ -241,7 +222,7 @@ class Recorder:
     def record_pending(self, server):
         """Records the step that the server has taken on its own since the last line, if any."""
         before, after = self.state, state_of(server)
-        new = private(server, "raftLog")[self.next_index - private(server, "raftLog")[0][1] :]
+        new = entries_from(server, self.next_index)
         is_new_term = after["currentTerm"] > before["currentTerm"]
         if is_new_term and self.timeout_now is not None:
             self.record_line(server, action="HandleTimeoutNowRequest", message=self.timeout_now)
@@ -259,6 +240,8 @@ class Recorder:
             self.record_line(server, actions=actions, args={"j": self.sent[0]["dest"]})
         elif self.sent:
             self.record_line(server, action=self.sent[0]["type"].removesuffix("Request"))
+        elif after["role"] == "Leader" and after["commitIndex"] > before["commitIndex"]:
+            self.record_line(server, action="AdvanceCommitIndex")
 
     def record_append(self, server, new):
         """Records that a leader appended entries.
@@ -280,19 +263,16 @@ class Recorder:
     def record_line(self, server, **line):
         """Writes a trace line, adding the messages sent and the server's current state."""
         self.state, self.timeout_now = state_of(server), None
-        committed = private(server, "raftCommitIndex")
-        if line.get("action") == "Restart":
-            del self.state["commitIndex"], self.state["lastApplied"]
-        elif committed == self.loaded_commit_index:
-            self.state["commitIndex"] = max(self.state["commitIndex"], self.state["lastApplied"])
         log = private(server, "raftLog")
         last = log[-1][1]
-        first = max(min(self.next_index, last + 1), log[0][1] + 1)
-        entries = log[first - log[0][1] :]
-        # A joining server has no configuration until its log contains a membership change.
-        self.is_member |= save_changes(server, entries)
-        if server.conf.dynamicMembershipChange and self.is_member:
+        first = max(min(self.next_index, last + 1), snapshot_of(server)["lastIncludedIndex"] + 2)
+        entries = entries_from(server, first)
+        if server.conf.dynamicMembershipChange and self.is_known_voter(server):
+            save_changes(server, entries)
             self.state["configuration"] = {"voters": voters_of(server)}
+        if server.conf.dynamicMembershipChange and "matchIndex" in self.state:
+            # The library resets the matchIndex of a server that rejoins, which `check` cannot infer.
+            self.state["matchIndex"] = {j: index for j, index in self.state["matchIndex"].items() if index > 0}
         end = {"lastLogIndex": index_of(last), "lastLogTerm": log[-1][2]}
         tail = {"from": index_of(first), "entries": [entry_of(entry) for entry in entries]}
         state = self.state | end | ({"logTail": tail} if entries or last + 1 < self.next_index else {})
@@ -308,46 +288,38 @@ class Recorder:
         """Passes a message to the server by calling `handle`, and records the resulting step."""
         self.record_pending(server)
         before = state_of(server)
-        self.request = raw
+        self.is_receiving = True
         handle(server, node, raw)
-        self.request = None
-        is_ignored = raw.get("term", before["currentTerm"]) < before["currentTerm"] or is_partial_chunk(raw)
-        if node.id not in self.servers or (is_ignored and state_of(server) == before):
+        self.is_receiving = False
+        is_stale = raw.get("term", before["currentTerm"]) < before["currentTerm"]
+        if node in server.readonlyNodes or (is_stale and state_of(server) == before):
             return
-        if raw["type"] == "append_entries" and self.sent and self.sent[-1].get("success"):
-            log = private(server, "raftLog")
-            prev_index = log[0][1] if "serialized" in raw else raw["prevLogIdx"]
-            self.next_index = min(self.next_index, prev_index + 1)
-            save_changes(server, log[max(self.next_index - log[0][1], 1) :])
-        messages = messages_of(raw, node.id, self.id, server, None)
-        if not messages:
-            return
+        if raw.get("prevLogIdx") and self.sent and self.sent[-1].get("success"):
+            self.next_index = min(self.next_index, raw["prevLogIdx"] + 1)
+        message = message_of(raw, node.id, self.id, server)
         if raw["type"] == "timeout_now":
-            self.timeout_now = messages[0]  # the election starts on the next tick
-            return
-        if raw["type"] == "next_node_idx":
-            del messages[0]["term"]  # the response does not carry a term
-        if is_partial_chunk(raw):
-            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # not in the chunk itself
-        *first, last = messages
-        for message in first:
-            self.trace.record(action="Handle" + message["type"], message=message)
-        self.record_line(server, action="Handle" + last["type"], message=last)
+            self.timeout_now = message  # the election starts on the next tick
+        elif message:
+            self.record_line(server, action="Handle" + message["type"], message=message)
+
+
+def change_of(command):
+    """Returns the kind of a membership change, "add" or "rem", and the ID of the server."""
+    return pickle.loads(command[1:])[:2]
 
 
 def save_changes(server, entries):
     """Saves the resulting voters of each membership change in `entries`, a suffix of the log.
 
     The voters are computed by undoing the changes, starting from the server's current
-    configuration. Returns True if `entries` contains a membership change.
+    configuration.
     """
     voters = set(voters_of(server))
     changes = [entry for entry in reversed(entries) if entry[0][0] == MEMBERSHIP]
     for command, index, term in changes:
         voters_after.setdefault((index, term), sorted(voters))
-        kind, name = pickle.loads(command[1:])[:2]
+        kind, name = change_of(command)
         (voters.discard if kind == "add" else voters.add)(name)
-    return bool(changes)
 
 
 def action_for(raw):
@@ -355,15 +327,8 @@ def action_for(raw):
     command = raw[0]
     if command[0] != MEMBERSHIP:
         return {"action": "ClientRequest"}
-    kind, name = pickle.loads(command[1:])[:2]
+    kind, name = change_of(command)
     return {"action": "AddServer" if kind == "add" else "RemoveServer", "args": {"j": name}}
-
-
-def load_snapshot(server):
-    """Loads the snapshot now instead of in the first tick, so that the Restart line includes it."""
-    if private(server, "needLoadDumpFile") and os.path.isfile(server.conf.fullDumpFile or ""):
-        private(server, "loadDumpFile")(clearJournal=False)
-        server._SyncObj__needLoadDumpFile = False
 
 
 HEADER = {
@@ -374,6 +339,7 @@ HEADER = {
 }
 
 recorders = WeakKeyDictionary()
+original_methods = {}
 
 
 def record(joining=()):
@@ -388,14 +354,16 @@ def record(joining=()):
         return
 
     def patch(name, around):
-        original = getattr(SyncObj, name)
+        original = original_methods.setdefault(name, getattr(SyncObj, name))
         setattr(SyncObj, name, wraps(original)(lambda self, *args: around(original, self, *args)))
 
-    def tick(original, server, *args):
-        """Runs and records a tick. Recording starts at the first tick with a ready transport."""
-        if server not in recorders and server.selfNode is not None and private(server, "transport").ready:
-            load_snapshot(server)
+    def start(original, server):
+        """Starts recording in the first tick, after the server has loaded its dump."""
+        if server not in recorders and server.selfNode is not None and not private(server, "needLoadDumpFile"):
             recorders[server] = Recorder(server, joining)
+        return original(server)
+
+    def tick(original, server, *args):
         if server in recorders:
             recorders[server].record_pending(server)  # record steps that other threads triggered
         original(server, *args)
@@ -412,7 +380,7 @@ def record(joining=()):
 
     def as_separate_step(original, server):
         """Records any pending step first, so that the call becomes a separate step."""
-        if server in recorders and recorders[server].request is None:
+        if server in recorders and not recorders[server].is_receiving:
             recorders[server].record_pending(server)
         original(server)
 
@@ -420,3 +388,15 @@ def record(joining=()):
     patch("_SyncObj__onMessageReceived", receive)
     for name in ("_checkCommandsToApply", "_SyncObj__tryLogCompaction"):
         patch(name, as_separate_step)
+    # A tick calls one of these methods before it starts an election or applies an entry.
+    for name in ("_SyncObj__connectedToAnyone", "_SyncObj__applyLogEntries"):
+        patch(name, start)
+
+
+def stop():
+    """Closes the traces of all servers and undoes `record`. Call it while no server is in a tick."""
+    for name, original in original_methods.items():
+        setattr(SyncObj, name, original)
+    for server, recorder in recorders.items():
+        recorder.close(server)
+    recorders.clear()
