@@ -1,4 +1,4 @@
-/** Bugs in released versions of PySyncObj, in traces recorded by `test/libraries/pysyncobj`. */
+/** Bugs in released versions of PySyncObj, in saved traces. */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
 import { checkedRunOf, findingsOf } from './testTraces.ts'

@@ -1,82 +1,188 @@
-"""The adapter for PySyncObj. Links are FIFO, so reordered and duplicate messages are dropped."""
+"""The adapter for PySyncObj. See docs/reference/adapter-protocol.md."""
+
+import json
+import os
+import shutil
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from pysyncobj.version import VERSION
 
-from adapter_loop import serve
-from cluster import Cluster, log_of
-from pysyncobj_trace import state_of
+import pysyncobj_trace
+from cluster import ELECTION_TIMEOUT_SECS, Cluster, Id
+from pysyncobj_trace import entries_from, entry_of, private, save_changes, state_of, voters_after, voters_of
 
-# The election timeout is longer than all the heartbeat intervals of a run combined. HEARTBEAT_SECS
-# is slightly longer than one heartbeat interval.
-ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS = 1000, 0.11
+OPTIONS = ["LeaderNoOp", "LeadershipTransfer", "SingleServerChanges", "ProgressReset", "Compaction"]
+READY = {
+    "ready": True,
+    "implementation": {"name": "pysyncobj", "version": VERSION},
+    "does": [
+        *("UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry"),
+        *("RequestVote", "AppendEntries", "InstallSnapshot"),
+    ],
+    "network": "ordered",
+    "can": ["crash", "meanwhile", "shorten"],
+}
+HEARTBEAT_SECS = 0.11  # slightly more than appendEntriesPeriod
 
 
-class AdaptedCluster(Cluster):
-    def __init__(self, ids):
-        super().__init__(ids, ids, ELECTION_TIMEOUT_SECS, batch=2**16, atomic_snapshots=False, directory=None)
-        self.count = 0
+def with_plain_commands(entries):
+    """Returns trace entries with the client's commands instead of the calls that wrap them."""
+    return [{**entry, "value": json.loads(entry["value"])[1][0]} if entry.get("value") else entry for entry in entries]
 
-    def tick(self, i, seconds):
-        self.now += seconds
-        self.servers[i]._onTick(0.0)
 
-    def deliver(self, message):
-        """Delivers a message and drops the earlier messages on its link.
+class Run:
+    """Translates between the adapter protocol and one cluster."""
 
-        Returns False, and does nothing, if the given message is no longer in flight.
-        """
-        i, j = message["source"], message["dest"]
-        notes = [encoded["note"] for _, [encoded] in self.links[i, j]]
-        if message["note"] not in notes:
-            return False
-        for _ in range(notes.index(message["note"])):
-            self.links[i, j].popleft()
-        if "entries" in message:
-            [raw], _ = self.links[i, j][0]
-            del raw["entries"][len(message["entries"]) :]
-        self.receive(i, j)
-        if self.servers[j]._isLeader():
-            # Tick the leader, because it commits only on a tick. After a rejection, also advance
-            # its clock, because it retries only with its next heartbeat.
-            self.tick(j, 0 if message.get("success", True) else HEARTBEAT_SECS)
-        return True
+    def __init__(self, ids, voters, options):
+        self.directory = TemporaryDirectory()
+        self.transfer_targets = {}
+        self.voters_at = {(1, 0): voters}  # the voters in effect at each raw (index, term)
+        voters_after.clear()
+        if traces := os.environ.get("RAFT_TRACE"):
+            shutil.rmtree(traces, ignore_errors=True)
+        pysyncobj_trace.record(joining=[i for i in ids if i not in voters])
+        self.cluster = Cluster(ids, voters, options, Path(self.directory.name))
 
-    def variables(self, i):
-        state = state_of(self.servers[i])
-        # Omit lastApplied, because it lags until the follower's next tick.
-        del state["lastApplied"]
-        return {**state, "log": terms_of(log_of(self.servers[i]).values())}
+    def close(self):
+        pysyncobj_trace.stop()
+        self.cluster.destroy()
+        self.directory.cleanup()
 
-    def handle_event(self, event):
-        i = event["server"]
-        before = self.variables(i)
+    def handle(self, event):
+        """Returns the response to an event."""
+        cluster, i, crash_point = self.cluster, event["server"], event.get("crash")
+        first_packet = len(cluster.packets)
+        if crash_point:
+            # The recorder delays sends until the end of a step, which would hide a late write.
+            pysyncobj_trace.stop()
+        cluster.begin_step(i, crash_point)
+        if refusal := self.receive(event["message"]) if "message" in event else self.perform(i, event):
+            return refusal
+        if "meanwhile" in event:
+            self.receive(event["meanwhile"])
+        self.save_voters(cluster.servers[i])
+        if crash_point:
+            cluster.restart(i)
+        server = cluster.servers[i]
+        return {
+            "state": self.state(server),
+            "sent": [self.envelope(packet) for packet in cluster.packets[first_packet:]],
+            "executed": server.executed,
+            "digest": str(server.checksum),
+        }
+
+    def receive(self, message):
+        """Delivers a message. Returns a response only if the message is lost."""
+        i, packet = message["dest"], self.cluster.packets[message["note"]]
+        server, transport = self.cluster.servers[i], self.cluster.transports[i]
+        if transport.is_lost(packet):
+            return {"lost": "the connection was closed"}
+        term = server.raftCurrentTerm
+        transport.receive(packet, len(message.get("entries", ())))
+        self.cluster.tick(i)
+        if message["type"] == "TimeoutNowRequest" and server.raftCurrentTerm == term <= message["term"]:
+            return {"lost": "a server ignores TimeoutNow unless it knows the sender as its leader"}
+        return None
+
+    def perform(self, i, event):
+        """Gives a server an input other than a message. Returns a response only if it is refused."""
+        server, args = self.cluster.servers[i], event.get("args", {})
+        seconds, errors = 0.0, []
+
+        def on_result(_, error):
+            errors.append(error)
+
         match event["action"]:
+            case "Timeout" if not self.is_voter(server):
+                return {"refused": "only voters start elections in this harness"}
             case "Timeout":
-                self.tick(i, 2 * ELECTION_TIMEOUT_SECS + 1)
-            case "AppendEntries":
-                self.tick(i, HEARTBEAT_SECS)
+                seconds = ELECTION_TIMEOUT_SECS + 2
+            case "AppendEntries" | "InstallSnapshot":
+                seconds = HEARTBEAT_SECS
             case "ClientRequest":
-                self.servers[i].submit(event["args"]["v"])
-                self.servers[i]._checkCommandsToApply()
+                server.submit(args["v"])
             case "Restart":
-                self.restart(i)
-            case _:
-                if not self.deliver(event["message"]):
-                    return {"lost": "the library's transport drops reordered and duplicate messages"}
-                is_vote = event["action"] == "HandleRequestVoteResponse"
-                if not (is_vote or self.sent) and self.variables(i) == before:
-                    return {"lost": "the server ignored the message"}
-        for message in self.sent:
-            self.count += 1
-            message["note"] = self.count
-            if "entries" in message:
-                message["entries"] = terms_of(message["entries"])
-        return {"state": self.variables(i), "sent": self.take_sent()}
+                self.cluster.restart(i)
+            case "TakeSnapshot":
+                server.forceLogCompaction()
+            case "AddServer":
+                server.addNodeToCluster(Id(args["j"]), on_result)
+            case "RemoveServer":
+                server.removeNodeFromCluster(Id(args["j"]), on_result)
+            # The library has no pending transfers: it sends TimeoutNow at once or denies the request.
+            case "TransferLeadership":
+                self.transfer_targets[i] = Id(args["j"])
+            case "AbortTransfer":
+                del self.transfer_targets[i]
+            case "TimeoutNow":
+                server.transferLeadership(self.transfer_targets[i], on_result)
+            case action:
+                return {"refused": f"the library has no {action}"}
+        self.cluster.tick(i, seconds)
+        return {"refused": f"the library returned FAIL_REASON {errors[0]}"} if any(errors) else None
+
+    def save_voters(self, server):
+        """Saves the voters in effect at each entry that the server has just appended as leader."""
+        voters = None
+        for entry in private(server, "raftLog")[:]:
+            if entry[1:] not in self.voters_at:
+                save_changes(server, [entry])
+            voters = self.voters_at.setdefault(entry[1:], voters_after.get(entry[1:], voters))
+
+    def is_voter(self, server, position=-1):
+        """Returns True if the server is a voter as of the entry at a position in its log."""
+        return server.selfNode.id in self.voters_at[private(server, "raftLog")[position][1:]]
+
+    def configuration(self, server, voters, position):
+        """Returns a configuration. The library always counts the server itself, so its log decides that."""
+        return {"voters": [j for j in voters if j != server.selfNode.id or self.is_voter(server, position)]}
+
+    def state(self, server):
+        state = state_of(server)
+        covered = state.get("snapshot", {}).get("lastIncludedIndex", 0)
+        state["log"] = with_plain_commands(map(entry_of, entries_from(server, covered + 2)))
+        if server.conf.dynamicMembershipChange:
+            state["configuration"] = self.configuration(server, voters_of(server), -1)
+            if covered > 0:
+                dumped = sorted(node.id for node in private(server, "serializer").deserialize()[3])
+                state["snapshot"]["configuration"] = self.configuration(server, dumped, 1)
+        return state
+
+    @staticmethod
+    def envelope(packet):
+        message = {**packet.message, "note": packet.number}
+        if "entries" in message:
+            message["entries"] = with_plain_commands(message["entries"])
+        return message
 
 
-def terms_of(entries):
-    """Returns entries with only their terms, because PySyncObj wraps each command in a call."""
-    return [{"term": entry["term"]} for entry in entries]
+def options_for(requested):
+    """Returns the options that a cluster uses. The library cannot turn off the added ones."""
+    used = {*requested, "LeaderNoOp"}
+    if "SingleServerChanges" in used:
+        used.add("ProgressReset")
+    return [option for option in OPTIONS if option in used]
 
 
-serve(AdaptedCluster, {"name": "pysyncobj", "version": VERSION}, ["LeaderNoOp"], can=["shorten"])
+def main():
+    run = None
+    for line in sys.stdin:
+        request = json.loads(line)
+        if "init" in request:
+            init = request["init"]
+        if "event" in request:
+            response = run.handle(request["event"])
+        elif unsupported := [option for option in init["options"] if option not in OPTIONS]:
+            response = {"refused": f"the library has no {unsupported[0]}"}
+        else:
+            if run:
+                run.close()
+            options = options_for(init["options"])
+            run = Run(init["servers"], init.get("initialVoters", init["servers"]), options)
+            response = {**READY, "options": options}
+        print(json.dumps(response), flush=True)
+
+
+main()

@@ -1,54 +1,21 @@
-"""Runs PySyncObj servers in one process, with simulated links and a simulated clock."""
+"""Runs PySyncObj servers in one process, with their own files, a simulated network and simulated clocks."""
 
-from collections import deque
+import pickle
+import zlib
+from dataclasses import dataclass
 
-from pysyncobj import SyncObj, SyncObjConf, replicated, syncobj
-from pysyncobj.journal import MemoryJournal
+from pysyncobj import SyncObj, SyncObjConf, journal, replicated, serializer, syncobj
 from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
-from pysyncobj_trace import (
-    MEMBERSHIP,
-    entry_of,
-    index_of,
-    is_partial_chunk,
-    messages_of,
-    private,
-    state_of,
-    voters_after,
-    voters_of,
-)
+from pysyncobj_trace import message_of
 
-NEVER = 1e9
-
-
-def log_of(server):
-    """Returns a server's log entries in the trace format, keyed by index."""
-    return {index_of(entry[1]): entry_of(entry) for entry in private(server, "raftLog")[1:]}
-
-
-def latest_change(server):
-    """Returns the raw (index, term) of the last membership change in the log, or None."""
-    log = private(server, "raftLog")[:]
-    return next(((k, term) for command, k, term in reversed(log) if command[0] == MEMBERSHIP), None)
-
-
-def is_compacted(raw, server):
-    """Returns True if the server has compacted the entry before a request's entries.
-
-    PySyncObj rejects such a request, whereas the specification accepts it. The trace treats both
-    the request and its response as lost.
-    """
-    return 0 < (raw.get("prevLogIdx") or 0) < private(server, "raftLog")[0][1]
-
-
-def is_redundant_snapshot(messages, server):
-    """Returns True if `messages` has a snapshot that ends at, or just before, commitIndex.
-
-    PySyncObj would install that snapshot again, which the specification does not model.
-    """
-    commit_index = index_of(private(server, "raftCommitIndex"))
-    return any(commit_index - m.get("lastIncludedIndex", commit_index + 1) in (0, 1) for m in messages)
+# The election timeout is longer than all the heartbeat intervals of a run combined.
+ELECTION_TIMEOUT_SECS = 10_000
+NEVER = 1e12
+# Small limits make a leader split its entries into batches and its dump into chunks.
+BATCH_BYTES = 150
+CHUNK_BYTES = 200
 
 
 class Id(Node):
@@ -57,234 +24,177 @@ class Id(Node):
     def __hash__(self):
         return int(self.id[1:])
 
+    def __reduce__(self):
+        return Id, (self.id,)
 
-class NoOpServer(SyncObj):
-    """A server whose state machine ignores its commands."""
+
+class Server(SyncObj):
+    """A state machine that keeps its last command and a checksum of all commands."""
+
+    def __init__(self, *args, **kwargs):
+        super().__init__(*args, **kwargs)
+        self.executed = None
+        self.checksum = 0
 
     @replicated
     def submit(self, command):
-        pass
+        self.executed = command
+        self.checksum = zlib.crc32(command.encode(), self.checksum)
+
+
+@dataclass
+class Packet:
+    """A message as the library sent it, and its translation to the trace format."""
+
+    number: int
+    data: bytes
+    message: dict
 
 
 class SimulatedTransport(Transport):
-    """One server's connection to the simulated network."""
+    """One server's end of the network. It lasts until the server restarts."""
 
     ready = True
 
-    def __init__(self, send, known, on_add, on_drop):
-        """Creates a transport.
-
-        Args:
-            send: Called with a node and a message to send.
-            known: The IDs of the servers that this server connects to.
-            on_add: Called with the ID of a server that is added to `known`.
-            on_drop: Called with the ID of a server that is removed from `known`.
-        """
+    def __init__(self, cluster, owner):
         super().__init__(None, None, None)
-        self.send = send
-        self.known = known
-        self.on_add = on_add
-        self.on_drop = on_drop
+        self.cluster = cluster
+        self.owner = owner
+        self.last_received = {}  # for each sender, the number of its last packet
+        self.dropped_at = {}  # for each removed server, the number of packets before its removal
 
-    def addNode(self, node):
-        self.known.add(node.id)
-        self.on_add(node.id)
+    def send(self, node, raw):
+        self.cluster.send(self.owner, node.id, raw)
+        return True
 
     def dropNode(self, node):
-        self.known.discard(node.id)
-        self.on_drop(node.id)
+        self.dropped_at[node.id] = len(self.cluster.packets)
+
+    def is_lost(self, packet):
+        """Returns True if the packet's TCP connection must have closed before the packet arrived."""
+        source, raw = packet.message["source"], pickle.loads(packet.data)
+        if packet.message["type"].endswith("Response"):
+            is_peer = Id(source) in self.cluster.servers[self.owner].otherNodes
+            return not is_peer or packet.number < self.dropped_at.get(source, 0)
+        # The chunks of a dump share a connection, so a lost chunk takes the later ones with it.
+        continues_dump = "serialized" in raw and not raw["serialized"][1]
+        return continues_dump and self.last_received.get(source) != packet.number - 1
+
+    def receive(self, packet, entry_count):
+        """Passes a packet to the server, with only the first `entry_count` of its entries."""
+        source, raw = packet.message["source"], pickle.loads(packet.data)
+        if "entries" in raw:
+            del raw["entries"][entry_count:]
+        self.last_received[source] = packet.number
+        self._onMessageReceived(Id(source), raw)
 
 
 class Cluster:
-    """A cluster whose links behave like TCP: they are FIFO and lose messages when they break."""
+    """The servers of one run. Only one cluster can be in use at a time."""
 
-    def __init__(self, ids, voters, election_timeout_secs, batch, atomic_snapshots, directory):
-        """Starts the servers and connects them.
+    current = None
 
-        Args:
-            ids: The IDs of all servers.
-            voters: The IDs of the initial voters.
-            election_timeout_secs: The minimum election timeout. The maximum is twice as long.
-            batch: The maximum number of command bytes per message.
-            atomic_snapshots: Whether all chunks of a snapshot are delivered in one step.
-            directory: Where servers store their files, or None to keep journals in memory.
-        """
-        self.ids = ids
+    def __init__(self, ids, voters, options, directory):
+        Cluster.current = self
         self.voters = voters
-        self.election_timeout_secs = election_timeout_secs
-        self.batch = batch
-        self.atomic_snapshots = atomic_snapshots
-        self.directory = directory
-        self.now = 0.0
-        syncobj.monotonicTime = lambda: self.now
-        self.journals = {i: MemoryJournal() for i in ids}
-        self.transports = {}
+        self.options = options
+        self.directories = {i: directory / i for i in ids}
+        self.clocks = dict.fromkeys(ids, 0.0)
         self.servers = {}
-        self.logs = {i: {} for i in ids}
-        self.links = {(i, j): deque() for i in ids for j in ids if i != j}
-        self.connected = set()
-        self.removed = set()
-        self.request = None
-        self.sent = []
+        self.transports = {}
+        self.packets = []
+        self.running = None  # the ID of the server that is taking a step
+        self.effects_left = None  # the number of writes and sends before that server crashes
+        self.files_at_crash = None
         for i in ids:
+            self.directories[i].mkdir()
             self.start(i)
-        for i, j in self.links:
-            if i < j:
-                self.connect(i, j)
 
     def start(self, i):
-        """Starts server i from the contents of its journal."""
-        files = {}
-        if self.directory is None:
-            syncobj.createJournal = lambda _: self.journals[i]
-        else:
-            files = {"journalFile": f"{self.directory}/{i}", "fullDumpFile": f"{self.directory}/{i}.dump"}
+        """Starts server i from its files, always with the initial voters as its partners."""
+        self.running = i
+        directory = self.directories[i]
         conf = SyncObjConf(
             autoTick=False,
-            appendEntriesBatchSizeBytes=self.batch,
-            raftMinTimeout=self.election_timeout_secs,
-            raftMaxTimeout=2 * self.election_timeout_secs,
+            journalFile=str(directory / "journal"),
+            fullDumpFile=str(directory / "dump") if "Compaction" in self.options else None,
+            dynamicMembershipChange="SingleServerChanges" in self.options,
+            appendEntriesBatchSizeBytes=BATCH_BYTES,
+            logCompactionBatchSize=CHUNK_BYTES,
+            raftMinTimeout=ELECTION_TIMEOUT_SECS,
+            raftMaxTimeout=ELECTION_TIMEOUT_SECS + 1,
             connectionTimeout=NEVER,
             leaderFallbackTimeout=NEVER,
             logCompactionMinTime=NEVER,
             logCompactionMinEntries=NEVER,
-            dynamicMembershipChange=self.voters != self.ids,
             useFork=False,
-            **files,
         )
-        others = [j for j in self.voters if j != i]
-        self.transports[i] = SimulatedTransport(
-            lambda node, raw: self.send(i, node.id, raw),
-            set(others),
-            lambda j: self.connect(i, j),
-            lambda j: self.disconnect(i, j),
-        )
-        nodes = [Id(j) for j in others]
-        self.servers[i] = NoOpServer(Id(i), nodes, conf, nodeClass=Id, transport=self.transports[i])
+        self.transports[i] = SimulatedTransport(self, i)
+        partners = [Id(j) for j in self.voters if j != i]
+        self.servers[i] = Server(Id(i), partners, conf, nodeClass=Id, transport=self.transports[i])
+        for j in self.directories.keys() - {i}:
+            self.transports[i]._onNodeConnected(Id(j))
+        self.tick(i)
+
+    def tick(self, i, seconds=0.0):
+        """Advances server i's clock, and lets the server finish its work.
+
+        That takes two ticks: the first appends commands or writes a dump, and the second commits
+        the commands or trims the journal.
+        """
+        self.clocks[i] += seconds
+        self.servers[i].doTick()
+        self.servers[i].doTick()
+
+    def begin_step(self, i, crash_point):
+        """Prepares a step of server i that crashes after `crash_point` writes and sends, if given."""
+        self.running, self.effects_left, self.files_at_crash = i, crash_point, None
 
     def send(self, i, j, raw):
-        if (i, j) not in self.connected:
-            return False
-        messages = messages_of(raw, i, j, self.servers[i], self.request)
-        if raw["type"] == "next_node_idx" and is_compacted(self.request, self.servers[i]):
-            messages = []
-        link = self.links[i, j]
-        continues = self.atomic_snapshots and link and is_partial_chunk(link[-1][0][-1])
-        arriving = link.pop()[0] if continues else []
-        link.append(([*arriving, raw], messages))
-        self.sent.extend(messages)
-        return True
+        if self.files_at_crash is None:
+            message = message_of(raw, i, j, self.servers[i])
+            self.packets.append(Packet(len(self.packets), pickle.dumps(raw), message))
+            self.count_effect()
 
-    def connect(self, i, j):
-        """Connects servers i and j if each has the other in its configuration."""
-        if i not in self.transports[j].known or j not in self.transports[i].known:
-            return
-        for a, b in ((i, j), (j, i)):
-            self.connected.add((a, b))
-            self.transports[a]._onNodeConnected(Id(b))
+    def count_effect(self):
+        """Counts a write or a send, and copies the server's files at the crash point.
 
-    def disconnect(self, i, j):
-        for a, b in ((i, j), (j, i)):
-            self.connected.discard((a, b))
-            self.links[a, b].clear()
-            self.transports[a]._onNodeDisconnected(Id(b))
+        The server finishes its step, because the library would catch an exception. Its later sends
+        are dropped, and `restart` undoes its later writes.
+        """
+        if self.effects_left:
+            self.effects_left -= 1
+            if self.effects_left == 0:
+                self.files_at_crash = {path: path.read_bytes() for path in self.directories[self.running].iterdir()}
 
     def restart(self, i):
-        """Crashes and restarts server i. Its journal survives, but in-flight messages are lost."""
-        peers = [j for j in self.ids if (i, j) in self.connected]
-        for j in peers:
-            self.disconnect(i, j)
-        if self.directory is not None:
-            journal = private(self.servers[i], "raftLog")
-            journal.onOneSecondTimer()  # write commitIndex to disk before the crash
-            journal._destroy()
+        self.servers[i].destroy()
+        if self.files_at_crash is not None:
+            for path in list(self.directories[i].iterdir()):
+                path.unlink()
+            for path, contents in self.files_at_crash.items():
+                path.write_bytes(contents)
+        self.begin_step(i, None)
         self.start(i)
-        if self.directory is not None:
-            self.servers[i]._onTick(0.0)  # loads the snapshot before any message arrives
-        for j in peers:
-            self.connect(i, j)
 
-    def receive(self, i, j):
-        """Delivers the oldest in-flight message from server i to server j.
+    def destroy(self):
+        for server in self.servers.values():
+            server.destroy()
 
-        Returns the corresponding trace messages, or an empty list if the message counts as lost.
-        """
-        arriving, messages = self.links[i, j].popleft()
-        server = self.servers[j]
-        if is_redundant_snapshot(messages, server):
-            self.disconnect(i, j)
-            return []
-        for self.request in arriving:
-            self.transports[j]._onMessageReceived(Id(i), self.request)
-        return [] if is_compacted(self.request, server) else messages
 
-    def compact(self, i, crashes):
-        """Makes server i take a snapshot and compact its log.
+def count_as_write(owner, name):
+    """Makes each call of a function in the library a crash point."""
+    original = getattr(owner, name)
 
-        If `crashes` is true, the server clears its journal but does not rewrite the remaining
-        entries, as if it had crashed in between. Returns True if any entries were discarded.
-        """
-        server = self.servers[i]
-        log = private(server, "raftLog")
-        covered = log[: private(server, "raftLastApplied") - log[0][1]]
-        if covered:
-            voters_after[covered[-1][1:]] = self.voters_in(covered)
-        if crashes:
-            log.add = lambda *entry: None
-        server.forceLogCompaction()
-        private(server, "tryLogCompaction")()  # the first call writes the snapshot
-        private(server, "tryLogCompaction")()  # the second call compacts the log
-        return len(covered) > 1
+    def counted(*args):
+        original(*args)
+        Cluster.current.count_effect()
 
-    def is_member(self, i):
-        """Returns True if server i is a voter according to its own log."""
-        return i in self.voters_in(private(self.servers[i], "raftLog")[:])
+    setattr(owner, name, counted)
 
-    def voters_in(self, log):
-        """Returns the voters in effect at the end of `log`, which may be a prefix of a log."""
-        found = (voters_after[entry[1:]] for entry in reversed(log) if entry[1:] in voters_after)
-        return next(found, self.voters)
 
-    def change(self, i, j, waits):
-        """Asks leader i to add server j if j is not a voter, and to remove j otherwise.
-
-        Does nothing if a removal would leave fewer than three voters, or if this leader has
-        already removed j in its term. If `waits` is true, also does nothing until the previous
-        change is committed. Returns "AddServer" or "RemoveServer", or None if the leader
-        appended no change.
-        """
-        server = self.servers[i]
-        latest = latest_change(server)
-        if waits and latest is not None and latest[0] > private(server, "raftCommitIndex"):
-            return None
-        is_removal = j in voters_of(server)
-        leadership = (i, private(server, "raftCurrentTerm"))
-        if (leadership, j) in self.removed or (is_removal and len(voters_of(server)) <= 3):
-            return None
-        (server.removeNodeFromCluster if is_removal else server.addNodeToCluster)(Id(j))
-        server._checkCommandsToApply()
-        if latest_change(server) == latest:
-            return None
-        voters_after[latest_change(server)] = voters_of(server)
-        if is_removal:
-            self.removed.add((leadership, j))
-        return "RemoveServer" if is_removal else "AddServer"
-
-    def take_sent(self):
-        """Returns the trace messages that were sent since the last call."""
-        sent, self.sent = self.sent, []
-        return sent
-
-    def observe(self, i):
-        """Returns server i's state, with the part of its log that changed since the last call."""
-        before, after = self.logs[i], log_of(self.servers[i])
-        self.logs[i] = after
-        state = state_of(self.servers[i])
-        if self.voters != self.ids and self.is_member(i):
-            state["configuration"] = {"voters": voters_of(self.servers[i])}
-        changed = [k for k, entry in after.items() if entry != before.get(k)]
-        if not changed and max(after, default=0) == max(before, default=0):
-            return state
-        first = min(changed, default=max(after, default=0) + 1)
-        entries = [entry for k, entry in after.items() if k >= first]
-        return {**state, "logTail": {"from": first, "entries": entries}}
+syncobj.monotonicTime = lambda: Cluster.current.clocks[Cluster.current.running]
+# A change to the journal takes effect when its header points to the new end.
+count_as_write(journal.FileJournal, "_FileJournal__setLastRecordOffset")
+count_as_write(journal.MetaStorer, "storeMeta")
+count_as_write(serializer, "atomicReplace")

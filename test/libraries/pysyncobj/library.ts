@@ -1,15 +1,186 @@
-import type { Library } from '../runner/Library.ts'
+/** Describes PySyncObj. Requires Python with pip, and `patch` for the reproducers. */
+import { cpSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { issueLink, type Library, type LibraryBug } from '../runner/Library.ts'
+import { BUILD_ROOT, commandLine, python, runOrThrow, SOURCES } from '../runner/tools.ts'
+
+const ID = 'pysyncobj'
+const VERSION = '0.3.17'
+
+/** Returns a function that runs a program from `reproducers` on a copy of the library. */
+const reproducer =
+  (program: string, fix = program): NonNullable<LibraryBug['reproduce']> =>
+  (isFixed) =>
+    withTemporaryDirectory(async (copy) => {
+      const directory = resolve(SOURCES, ID, 'reproducers')
+      await python(ID, VERSION, 'adapter.py') // Installs the library.
+      cpSync(join(BUILD_ROOT, `${ID}-${VERSION}`, ID), join(copy, ID), { recursive: true })
+      if (isFixed) await runOrThrow('patch', ['-p1', '-d', copy, '-i', `${directory}/${fix}.patch`])
+      return run('env', [`PYTHONPATH=${copy}`, 'python3', '-B', `${directory}/${program}.py`])
+    })
+
+const NO_REPORT = 'No report found'
+
+const bugs: readonly LibraryBug[] = [
+  {
+    title: 'A follower truncates entries that it has acknowledged',
+    losesData: true,
+    details:
+      'A resent batch deletes the entries after it, which happens once several batches are in flight. We observed lost writes after the leader failed, with the default batch size.',
+    code: 'syncobj.py:991-1004',
+    status: NO_REPORT,
+    pattern: /^(AcknowledgedEntriesKept$|HandleAppendEntriesRequest\..*log-shorter)/,
+    report: 'pysyncobj-log-truncation',
+    reproduce: reproducer('log_truncation'),
+  },
+  {
+    title: 'A leader counts a response from an earlier term',
+    losesData: true,
+    details:
+      'Responses carry no term, so one that arrives after its recipient is reelected sets matchIndex or nextIndex for the new log. We observed a lost write with five servers.',
+    code: 'syncobj.py:1070-1082',
+    status: NO_REPORT,
+    pattern: /^(AcknowledgedEntriesHeld$|HandleAppendEntriesResponse\..*(match|next)Index-higher)/,
+    galleryTests: ['ResponseOfAnEarlierTermCounts'],
+    report: 'pysyncobj-stale-response',
+    reproduce: reproducer('stale_response'),
+  },
+  {
+    title: 'A snapshot chunk makes a follower commit unverified entries',
+    losesData: true,
+    details:
+      'A follower with uncommitted entries applies them when the first chunk of a snapshot arrives. We observed a successful response for a write that no other server stored.',
+    code: 'syncobj.py:1032-1033',
+    status: NO_REPORT,
+    pattern: /^(StateMachineSafety$|HandleInstallSnapshotRequest\.commitIndex-higher)/,
+    galleryTests: ['ChunkCommits'],
+    report: 'pysyncobj-chunk-commits',
+    reproduce: reproducer('chunk_commits'),
+  },
+  {
+    title: 'A stale snapshot discards committed entries',
+    losesData: true,
+    details:
+      'A follower replaces its whole log with a snapshot that the leader has sent twice. We observed a lost write after the leader failed.',
+    code: 'syncobj.py:1022-1025',
+    status: NO_REPORT,
+    pattern:
+      /^(AcknowledgedEntriesKept$|HandleInstallSnapshotRequest\..*(log-shorter|lastApplied-lower))/,
+    report: 'pysyncobj-stale-snapshot',
+    reproduce: reproducer('stale_snapshot'),
+  },
+  {
+    title: 'A restart during compaction empties the log',
+    losesData: true,
+    details:
+      'A server that stops after it writes a snapshot, and before it has trimmed its journal, restarts without the later entries. We observed a lost write after the leader failed as well.',
+    code: 'syncobj.py:1489-1495, journal.py:252-256',
+    status: NO_REPORT,
+    pattern: /^AcknowledgedEntriesKept$/,
+    galleryTests: ['CrashInCompactionLosesTheLog'],
+    report: 'pysyncobj-compaction-crash',
+    reproduce: reproducer('compaction_crash'),
+  },
+  {
+    title: 'A membership change starts before the previous one is committed',
+    losesData: true,
+    details:
+      'The check for a pending change has no effect. The documentation tells callers to wait for each change; we observed a lost write with a caller that does not.',
+    code: 'syncobj.py:1361-1369',
+    status: NO_REPORT,
+    galleryTests: ['ServerRemovedDuringAChange'],
+    report: 'pysyncobj-concurrent-changes',
+    reproduce: reproducer('concurrent_changes'),
+  },
+  {
+    title: 'A superseded membership change takes effect again',
+    losesData: true,
+    details:
+      'Applying a change repeats it, although a later entry has reversed it. We observed two disjoint majorities and a lost write, with a caller that waits for each change.',
+    code: 'syncobj.py:887-890',
+    status: NO_REPORT,
+    pattern: /^(ApplyEntry|HandleAppendEntriesRequest)\.configuration-different$/,
+    galleryTests: ['ChangeMadeAgainWhenApplied'],
+    report: 'pysyncobj-change-reapplied',
+    reproduce: reproducer('change_reapplied'),
+  },
+  {
+    title: 'A restarted server ignores the membership changes in its log',
+    losesData: true,
+    details:
+      'After a restart, a change takes effect only when it is applied again. We observed two disjoint majorities and a lost write, after a restart that closely followed two changes.',
+    code: 'syncobj.py:624-627, 885-890',
+    status: `No report found; ${issueLink('bakwc/PySyncObj', 133)} is related`,
+    // After a crash in the middle of a step, the server's next step shows the wrong voters.
+    pattern: /^\w+\.configuration-different$/,
+    report: 'pysyncobj-change-reapplied',
+    reproduce: reproducer('restart_membership', 'change_reapplied'),
+  },
+  {
+    title: 'A snapshot includes a membership change from after its last index',
+    losesData: true,
+    details:
+      'A follower that installs the snapshot keeps the change even if it is never committed. We observed two disjoint majorities and a lost write after one further change.',
+    code: 'syncobj.py:1469-1470',
+    status: NO_REPORT,
+    pattern: /^SnapshotConfiguration$/,
+    galleryTests: ['LatestConfigurationCovered'],
+    report: 'pysyncobj-snapshot-membership',
+    reproduce: reproducer('snapshot_membership'),
+  },
+  {
+    title: 'A follower with a conflicting entry never catches up if it is several batches behind',
+    losesData: false,
+    details:
+      'The rejection of the last batch overwrites the lower nextIndex from the rejection of the first. We observed a connected majority that commits nothing, with the default batch size. By the code, this lasts until the leader compacts its log.',
+    code: 'syncobj.py:1077-1078',
+    status: NO_REPORT,
+    pattern: /^stuck$/,
+    reproduce: reproducer('stuck_follower'),
+  },
+]
+
+const NO_READS = 'Reads use the local object, without any check of leadership.'
+const ONE_CHANGE =
+  '`addNodeToCluster` and `removeNodeFromCluster` change one voter, as soon as the entry is appended (`syncobj.py:526`, `1009-1013`).'
 
 export const pySyncObj: Library = {
-  ...{
-    id: 'pysyncobj',
-    name: 'pysyncobj',
-    url: '',
-    language: '',
-    version: '',
-    released: '',
-    harness: '',
+  id: ID,
+  name: 'PySyncObj',
+  url: 'https://github.com/bakwc/PySyncObj',
+  language: 'Python',
+  version: VERSION,
+  released: '2026-08-30',
+  harness:
+    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
+  lacks: {
+    PreVote: 'An election timeout increments the term at once (`syncobj.py:635-640`).',
+    CheckQuorum:
+      'A leader steps down after `leaderFallbackTimeout`, but there is no leader stickiness: every vote request with a higher term is honored (`syncobj.py:920`).',
+    ConflictHint:
+      'A rejection gives only the next index to try, and no conflicting term (`syncobj.py:985-990`).',
+    JointConsensus: ONE_CHANGE,
+    CatchUp: ONE_CHANGE,
+    ConfigurationAppliedLate: ONE_CHANGE,
+    ReadIndex: NO_READS,
+    LeaseRead: NO_READS,
+    ClientSessions: 'Commands carry no client ID, and are not deduplicated (`syncobj.py:892-907`).',
+    AsynchronousStorage: 'The tick that appends an entry also writes it (`journal.py:218-225`).',
+    reordering: 'Each pair of servers shares one TCP connection (`transport.py`).',
   },
-  ...{ lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.reject(new Error('no harness')),
+  alwaysUses: { LeaderNoOp: 'Every new leader appends a no-op (`syncobj.py:1225-1227`).' },
+  restrictions: [
+    `A crash kills the process, but loses no completed write. The library does not sync its files (${issueLink('bakwc/PySyncObj', 84)}).`,
+    'A server starts no election while its own log says that it is no voter.',
+    'If a snapshot chunk is lost, so are the later chunks of that transfer. A reconnection in the middle of a long transfer is not simulated.',
+    'Snapshots are written without `fork`, and the journal is trimmed in the same step.',
+    'Read-only nodes, `leaderFallbackTimeout`, commands that a follower forwards, and commands that are larger than a batch are not exercised.',
+  ],
+  accepted: {},
+  bugs,
+  build: async () => ({
+    adapter: commandLine(await python(ID, VERSION, 'adapter.py')),
+    hasRecorder: true,
+  }),
 }

@@ -83,10 +83,6 @@ export const python = async (
       ...['-m', 'pip', 'install', '--target', directory, '--no-deps', '--require-hashes'],
       ...['-r', join(SOURCES, library, `${version}.txt`)],
     ])
-  const path = [
-    directory,
-    join('integrations', 'recorders', 'python'),
-    join(SOURCES, 'adapter'),
-  ].join(delimiter)
+  const path = [directory, join('integrations', 'recorders', 'python')].join(delimiter)
   return [`PYTHONPATH=${path}`, 'python3', '-B', join(SOURCES, library, script)]
 }
