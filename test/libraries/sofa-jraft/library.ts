@@ -1,15 +1,142 @@
-import type { Library } from '../runner/Library.ts'
+import { createHash } from 'node:crypto'
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { delimiter, join, resolve } from 'node:path'
+import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import type { Library, ThreadedHarness } from '../runner/Library.ts'
+import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
+
+const VERSION = '1.4.1'
+const SOURCE = join(SOURCES, 'sofa-jraft')
+const BUILD = resolve(BUILD_ROOT, 'sofa-jraft')
+const JARS = join(BUILD, 'jars')
+/** The SHA-256 checksum of all the jars that `pom.xml` selects, concatenated in the order of their names. */
+const JARS_SHA256 = 'e48ac68d6d56b0457615253cf95352c90edfe122edd688469eac8695bcc9a6e3'
+/** The number of trace lines per run. */
+const LINES = 2500
+/** Flags that save CPU time in a short-lived JVM. */
+const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
+
+const installJars = async (): Promise<void> => {
+  if (!existsSync(JARS))
+    await runOrThrow('mvn', [
+      ...['-B', '-ntp', '-f', join(SOURCE, 'pom.xml')],
+      ...['dependency:copy-dependencies', `-DoutputDirectory=${JARS}`],
+    ])
+  const hash = createHash('sha256')
+  for (const jar of readdirSync(JARS).toSorted()) hash.update(readFileSync(join(JARS, jar)))
+  const sha256 = hash.digest('hex')
+  if (sha256 !== JARS_SHA256)
+    throw new Error(
+      `${JARS} has SHA-256 checksum ${sha256}, expected ${JARS_SHA256}. Delete the directory and try again.`,
+    )
+}
+
+/** Compiles Java files into a directory. Returns the flags that run them, ahead of the library's classes. */
+const compile = async (directory: string, files: readonly string[]): Promise<readonly string[]> => {
+  const classPath = [directory, join(JARS, '*')].join(delimiter)
+  await runOrThrow('javac', [
+    ...JVM_FLAGS.map((flag) => `-J${flag}`),
+    ...['-proc:none', '-cp', classPath, '-sourcepath', directory, '-d', directory, ...files],
+  ])
+  return [...JVM_FLAGS, '-cp', classPath]
+}
+
+const build = async (): Promise<ThreadedHarness> => {
+  await installJars()
+  const classes = emptyDirectory(join(BUILD, 'classes'))
+  cpSync(join(SOURCE, 'META-INF'), join(classes, 'META-INF'), { recursive: true })
+  const flags = await compile(classes, [
+    ...readdirSync(join(SOURCE, 'harness')).map((file) => join(SOURCE, 'harness', file)),
+    'integrations/recorders/java/rafttrace/Recorder.java',
+  ])
+  return {
+    record: (directory, seed) =>
+      withTemporaryDirectory((snapshots) =>
+        runOrThrow('env', [
+          ...[`RAFT_TRACE=${directory}`, 'java', ...flags],
+          ...['harness.Main', String(seed), String(LINES), snapshots],
+        ]),
+      ),
+  }
+}
+
+/** Extracts the library's `NodeImpl.java` into a directory and applies a patch. Returns the file. */
+const patchedNode = async (directory: string, patch: string): Promise<string> => {
+  const file = 'com/alipay/sofa/jraft/core/NodeImpl.java'
+  const sources = join(JARS, `jraft-core-${VERSION}-sources.jar`)
+  await runOrThrow('sh', ['-c', 'cd "$0" && jar xf "$1" "$2"', directory, sources, file])
+  await runOrThrow('patch', [join(directory, file), patch])
+  return join(directory, file)
+}
+
+const reproducer = (name: string) => async (isFixed: boolean) => {
+  await installJars()
+  const path = (file: string) => join(SOURCE, 'reproducers', file)
+  return withTemporaryDirectory(async (directory) => {
+    const fix = isFixed ? [await patchedNode(directory, path(`${name}.patch`))] : []
+    const flags = await compile(directory, [path('Group.java'), path(`${name}.java`), ...fix])
+    return run('java', [...flags, name, directory])
+  })
+}
 
 export const sofaJraft: Library = {
-  ...{
-    id: 'sofa-jraft',
-    name: 'sofa-jraft',
-    url: '',
-    language: '',
-    version: '',
-    released: '',
-    harness: '',
+  id: 'sofa-jraft',
+  name: 'SOFAJRaft',
+  url: 'https://github.com/sofastack/sofa-jraft',
+  language: 'Java',
+  version: VERSION,
+  released: '2026-06-15',
+  isThreaded: true,
+  harness:
+    "Five nodes run with the library's Disruptor threads and snapshot files. The harness replaces the transport, the log and vote storage, the clock, the timers and the thread pools, and reads private fields after each step. It derives the pre-candidate role, read rounds and acknowledged indexes from the messages. It omits errors, responses that a node discards, and the calls that the trace format lacks: forwarded reads, snapshot downloads and TimeoutNow responses.",
+  lacks: {
+    SingleServerChanges:
+      'Every change of the voters goes through a joint configuration (`ConfigurationCtx.nextStage`).',
+    ClientSessions: 'A `Task` has no client ID or sequence number.',
+    ConfigurationAppliedLate:
+      'A node uses a configuration as soon as it appends it (`NodeImpl.checkAndSetConfiguration`).',
   },
-  ...{ lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.reject(new Error('no harness')),
+  alwaysUses: {
+    PreVote: '`NodeImpl.handleElectionTimeout` always starts with pre-votes.',
+  },
+  restrictions: [
+    'A node gets its next input only when its threads are idle. Races between its handlers, and log writes that outlast a step, are not tested.',
+    'A snapshot is downloaded within one step, and a download is not retried.',
+    "A crash between two writes also loses the messages of that step, so a leader's entries never outrun its disk.",
+    'Lease reads, election priorities and `resetPeers` are not used.',
+    'A learner is removed before it becomes a voter, because `ConfigurationEntry.isValid` rejects a direct promotion.',
+  ],
+  accepted: {
+    'QuorumContactLapsed.option-missing':
+      'A leader steps down without a quorum, but it does not disregard vote requests, so the trace cannot declare CheckQuorum.',
+    'TimeoutNowRequest.sent-unexpectedly':
+      'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
+    'UpdateTerm.disabled-by-currentTerm':
+      'A leader adopts the term of a TimeoutNow response, which the specification lacks. A server may move to a later term at any time.',
+  },
+  bugs: [
+    {
+      title: 'A read during a membership change needs no majority of the old voters',
+      losesData: true,
+      details:
+        'In a joint configuration, a leader confirms a `ReadOnlySafe` read with the new voters alone. It also counts itself when it is not one of them. If the old voters have elected another leader, the read misses acknowledged writes (observed).',
+      code: 'NodeImpl.java:1590-1596, 1613-1621, 1655-1665',
+      status: 'No report found',
+      pattern: /^ServeRead\.disabled$/,
+      report: 'sofa-jraft-stale-read',
+      reproduce: reproducer('StaleRead'),
+    },
+    {
+      title: 'A restart during a change to one voter marks the whole log as committed',
+      losesData: true,
+      details:
+        'A node restarts with a joint configuration whose new side has one voter. If it then leads, a follower can apply an entry that a later leader replaces, and the state machines diverge (observed).',
+      code: 'NodeImpl.java:1138-1143',
+      status: 'No report found',
+      pattern: /^Restart\.commitIndex-higher$/,
+      report: 'sofa-jraft-uncommitted-apply',
+      reproduce: reproducer('UncommittedApply'),
+    },
+  ],
+  build,
 }

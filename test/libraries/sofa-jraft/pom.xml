@@ -1,0 +1,20 @@
+<!-- Lists the jars for the harness and the reproducers. The sources are needed only to try a fix. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>raft-conformance</groupId>
+  <artifactId>sofa-jraft</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-core</artifactId>
+      <version>1.4.1</version>
+    </dependency>
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-core</artifactId>
+      <version>1.4.1</version>
+      <classifier>sources</classifier>
+    </dependency>
+  </dependencies>
+</project>
