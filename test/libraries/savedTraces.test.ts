@@ -99,6 +99,8 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'Restart.votedFor-cleared at 6',
   ],
   'raftos-0.2.6-vote-kept': ['HandleRequestVoteRequest.votedFor-set at 10'],
+  'sofa-jraft-1.4.1-faults': [],
+  'sofa-jraft-1.4.1-joint-read': ['ServeRead.disabled at 213'],
 }
 
 test('every saved trace of a library has a pinned result', (t) => {

@@ -108,6 +108,8 @@ function* everyCountedResponseIsLogged(
   const fewest = hasSoleVoter ? 0 : Math.min(1, majority)
   const othersNeeded = lines.some(changesVoters) ? fewest : majority
   const byTerm = new Map<string, Heard>()
+  // A server needs no responses in a term in which it has been the only voter.
+  const soleVoterTerms = new Set<string>()
   for (const step of withStates(lines)) {
     const { server, message, at } = step.line
     const key = `${server} ${step.after.currentTerm ?? 0}`
@@ -119,7 +121,9 @@ function* everyCountedResponseIsLogged(
       source,
       Math.max(heard.acknowledged.get(source) ?? 0, acknowledged(message)),
     )
-    const problem = step.after.role === 'Leader' && unexplainedProgress(step, heard, othersNeeded)
+    if (step.after.configuration?.voters?.join() === server) soleVoterTerms.add(key)
+    const needed = soleVoterTerms.has(key) ? 0 : othersNeeded
+    const problem = step.after.role === 'Leader' && unexplainedProgress(step, heard, needed)
     if (typeof problem === 'string') yield `${at}: ${problem}`
   }
 }

@@ -79,6 +79,9 @@ const reproducer = (name: string) => async (isFixed: boolean) => {
   })
 }
 
+const EARLIER_QUORUM =
+  'A leader commits an entry with a quorum of the configuration in which it appended that entry. The safety monitor still checks that quorum.'
+
 export const sofaJraft: Library = {
   id: 'sofa-jraft',
   name: 'SOFAJRaft',
@@ -109,6 +112,8 @@ export const sofaJraft: Library = {
   accepted: {
     'QuorumContactLapsed.option-missing':
       'A leader steps down without a quorum, but it does not disregard vote requests, so the trace cannot declare CheckQuorum.',
+    'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher': EARLIER_QUORUM,
+    'AppendEntriesRequest.leaderCommit-higher': EARLIER_QUORUM,
     'TimeoutNowRequest.sent-unexpectedly':
       'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
     'UpdateTerm.disabled-by-currentTerm':

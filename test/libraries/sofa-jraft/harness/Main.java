@@ -26,6 +26,9 @@ public final class Main {
     private final Network network = new Network();
     private final List<String> initialVoters = IDS.subList(0, 3 + random.nextInt(3));
     private final int maxEntriesPerRequest = pick(List.of(1, 3, 1024));
+    /** False in half of the runs, so that a failing read cannot hide the other failures of every run. */
+    private final boolean hasReads = random.nextBoolean();
+
     private final Trace trace;
     private int requestCount;
 
@@ -86,7 +89,7 @@ public final class Main {
     private void request() {
         Server leader = leader();
         int number = ++requestCount;
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(hasReads ? 20 : 15)) {
             case 0 -> leader.step(null, () -> changeVoters(leader));
             case 1 -> leader.step(null, () -> changeLearners(leader));
             case 2 -> leader.transferLeadership(pick(IDS));
@@ -94,8 +97,8 @@ public final class Main {
                 Server server = random.nextBoolean() ? leader : anyServer();
                 server.step(null, () -> server.node.snapshot(null));
             }
-            case 6, 7, 8 -> leader.read("r" + number);
-            case 9, 10 -> anyServer().read("r" + number);
+            case 15, 16, 17 -> leader.read("r" + number);
+            case 18, 19 -> anyServer().read("r" + number);
             default -> leader.step(null, () -> leader.node.apply(new Task(command("x" + number), null)));
         }
     }
