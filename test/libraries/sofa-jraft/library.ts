@@ -135,7 +135,7 @@ export const sofaJraft: Library = {
       title: 'A restart during a change to one voter marks the whole log as committed',
       losesData: true,
       details:
-        'A node restarts with a joint configuration whose new side has one voter. If it then leads, a follower can apply an entry that a later leader replaces, and the state machines diverge (observed).',
+        'A node restarts with a joint configuration whose new side has one voter. If it then leads, a follower can apply an entry that a later leader replaces, and the state machines diverge (observed). The search also counts restarts with a stable configuration of one voter under this bug, although we saw no damage from those.',
       code: 'NodeImpl.java:1138-1143',
       status: 'No report found',
       pattern: /^Restart\.commitIndex-higher$/,

@@ -194,7 +194,8 @@ final class Observer {
         if (isFirst || now.snapshotIndex != before.snapshotIndex) state.put("snapshot", snapshot());
         if (isFirst || !now.log.equals(before.log) || state.containsKey("snapshot")) state.put("logTail", logTail(now));
         boolean hasConfiguration = !now.configuration.get("voters").equals(List.of());
-        if (hasConfiguration && (isFirst || !now.configuration.equals(before.configuration)))
+        boolean isElected = !isFirst && now.leads() && !before.leads();
+        if (hasConfiguration && (isFirst || isElected || !now.configuration.equals(before.configuration)))
             state.put("configuration", now.configuration);
         Map<String, Object> line = fields("server", id);
         line.putAll(input);
