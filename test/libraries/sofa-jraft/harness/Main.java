@@ -28,12 +28,14 @@ public final class Main {
     private final int maxEntriesPerRequest = pick(List.of(1, 3, 1024));
     /** False in half of the runs, so that a failing read cannot hide the other failures of every run. */
     private final boolean hasReads = random.nextBoolean();
+    /** True in a fifth of the runs. A power failure loses a step's line, so {@code check} can conclude less. */
+    private final boolean hasPowerFailures = random.nextInt(5) == 0;
 
     private final Trace trace;
     private int requestCount;
 
     private Main(long seed) {
-        trace = new Trace(IDS, initialVoters, seed);
+        trace = new Trace(IDS, initialVoters, seed, hasPowerFailures);
     }
 
     public static void main(String[] args) throws Exception {
@@ -140,7 +142,9 @@ public final class Main {
                 victim.crash();
                 start(victim.id, victim.disk);
             }
-            case 5 -> victim.disk.losePowerAfter(random.nextInt(4));
+            case 5 -> {
+                if (hasPowerFailures) victim.disk.losePowerAfter(random.nextInt(4));
+            }
             default -> network.heal();
         }
     }

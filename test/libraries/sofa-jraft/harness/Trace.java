@@ -31,7 +31,7 @@ final class Trace {
     private final Set<String> started = new HashSet<>();
     private int length;
 
-    Trace(List<String> servers, List<String> initialVoters, long seed) {
+    Trace(List<String> servers, List<String> initialVoters, long seed, boolean mayLoseTail) {
         recorder = new Recorder("cluster", servers, fields(
                 "implementation", fields("name", "sofa-jraft", "version", "1.4.1"),
                 "seed", seed,
@@ -40,7 +40,7 @@ final class Trace {
                 "complete", List.of("changes", "steps", "received"),
                 "order", "real-time",
                 "membership", "on-append",
-                "logMayLoseTail", true));
+                "logMayLoseTail", mayLoseTail));
     }
 
     int length() {
