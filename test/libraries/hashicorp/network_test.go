@@ -1,10 +1,10 @@
 package hashicorp
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"math/rand/v2"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,111 +14,112 @@ import (
 
 // rpcTimeout is how long a caller waits for a response. The request can still be delivered after
 // the caller has timed out.
-const rpcTimeout = 200 * time.Millisecond
+const rpcTimeout = time.Second
 
+// network provides in-memory connections for the library's NetworkTransport. Like TCP, each
+// connection delivers its bytes in order until it breaks.
 type network struct {
 	unreliable atomic.Bool
-	calls      atomic.Int64 // number of RPCs that received a response
+	segments   atomic.Int64 // number of requests and responses that were delivered
 
-	mu       sync.Mutex
-	random   *rand.Rand
-	inboxes  map[raft.ServerAddress]chan raft.RPC
-	isolated raft.ServerAddress
+	mu        sync.Mutex
+	random    *rand.Rand
+	listeners map[raft.ServerAddress]*listener
+	minority  map[raft.ServerAddress]bool
 }
 
 func newNetwork(seed uint64) *network {
-	return &network{random: rand.New(rand.NewPCG(seed, 0)), inboxes: map[raft.ServerAddress]chan raft.RPC{}}
+	return &network{random: rand.New(rand.NewPCG(seed, 0)), listeners: map[raft.ServerAddress]*listener{}}
 }
 
-// isolate partitions one server from all others and heals any previous partition. An empty id only
-// heals the partition.
-func (n *network) isolate(id string) {
+// partition separates the given servers from all others, and heals any previous partition.
+func (n *network) partition(ids ...string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.isolated = raft.ServerAddress(id)
-}
-
-// transmit sleeps for a random network delay and returns the recipient's inbox, or nil if the
-// message is lost.
-func (n *network) transmit(from, to raft.ServerAddress) chan raft.RPC {
-	n.mu.Lock()
-	inbox, maxDelay, chance := n.inboxes[to], 10*time.Millisecond, n.random.IntN(100)
-	if from == n.isolated || to == n.isolated || n.unreliable.Load() && chance < 3 {
-		inbox = nil
-	} else if n.unreliable.Load() && chance < 6 {
-		maxDelay = 5 * rpcTimeout
+	n.minority = map[raft.ServerAddress]bool{}
+	for _, id := range ids {
+		n.minority[raft.ServerAddress(id)] = true
 	}
-	delay := 1 + time.Duration(n.random.Int64N(int64(maxDelay)))
-	n.mu.Unlock()
-	time.Sleep(delay)
-	return inbox
 }
 
-// socket is one server's Transport. The embedded InmemTransport provides the address methods.
-type socket struct {
-	*raft.InmemTransport
-	network *network
-	inbox   chan raft.RPC
-}
-
-func (n *network) newSocket(id string) socket {
+// delay returns a random duration of at most usual. In an unreliable run, one in 50 can be up to
+// worst.
+func (n *network) delay(usual, worst time.Duration) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	address, inmem := raft.NewInmemTransport(raft.ServerAddress(id))
-	n.inboxes[address] = make(chan raft.RPC)
-	return socket{inmem, n, n.inboxes[address]}
-}
-
-func call[Request, Response any](s socket, to raft.ServerAddress, request Request, response *Response, data io.Reader) error {
-	handled, returned := make(chan raft.RPCResponse, 1), make(chan raft.RPCResponse, 1)
-	go func() {
-		select {
-		case s.network.transmit(s.LocalAddr(), to) <- raft.RPC{Command: &request, Reader: data, RespChan: handled}:
-		case <-time.After(rpcTimeout):
-		}
-		if resp := await(handled); resp.Error == nil && s.network.transmit(to, s.LocalAddr()) != nil {
-			returned <- resp
-		}
-	}()
-	resp := await(returned)
-	if resp.Error == nil {
-		s.network.calls.Add(1)
-		*response = *resp.Response.(*Response)
+	if n.unreliable.Load() && n.random.IntN(50) == 0 {
+		usual = worst
 	}
-	return resp.Error
+	return 1 + time.Duration(n.random.Int64N(int64(usual)))
 }
 
-func await(responses chan raft.RPCResponse) raft.RPCResponse {
+func (n *network) drops(from, to *listener) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.listeners[from.address] != from || n.minority[from.address] != n.minority[to.address] ||
+		n.unreliable.Load() && n.random.IntN(100) == 0
+}
+
+// relay copies one direction of a connection with delays, and breaks the connection on a loss.
+func (n *network) relay(from, to *listener, source, sink net.Conn) {
+	defer sink.Close()
+	buffer := make([]byte, 1<<16)
+	for {
+		size, err := source.Read(buffer)
+		if err != nil || n.drops(from, to) {
+			return
+		}
+		time.Sleep(n.delay(10*time.Millisecond, 2*rpcTimeout))
+		if _, err := sink.Write(buffer[:size]); err != nil {
+			return
+		}
+		n.segments.Add(1)
+	}
+}
+
+// listener is the StreamLayer of one server, until that server restarts.
+type listener struct {
+	network  *network
+	address  raft.ServerAddress
+	accepted chan net.Conn
+	closed   chan struct{}
+}
+
+// listen returns a transport with the default settings, which pipelines requests and handles
+// heartbeats on the fast path. Earlier transports with this address can no longer send.
+func (n *network) listen(id string) *raft.NetworkTransport {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	l := &listener{n, raft.ServerAddress(id), make(chan net.Conn), make(chan struct{})}
+	n.listeners[l.address] = l
+	return raft.NewNetworkTransport(l, 3, rpcTimeout, io.Discard)
+}
+
+func (l *listener) Dial(address raft.ServerAddress, _ time.Duration) (net.Conn, error) {
+	l.network.mu.Lock()
+	peer := l.network.listeners[address]
+	l.network.mu.Unlock()
+	client, near := net.Pipe()
+	far, server := net.Pipe()
 	select {
-	case resp := <-responses:
-		return resp
-	case <-time.After(rpcTimeout):
-		return raft.RPCResponse{Error: errors.New("RPC timed out")}
+	case peer.accepted <- server:
+	case <-peer.closed:
+		return nil, errors.New("connection refused")
+	}
+	go l.network.relay(l, peer, near, far)
+	go l.network.relay(peer, l, far, near)
+	return client, nil
+}
+
+func (l *listener) Accept() (net.Conn, error) {
+	select {
+	case conn := <-l.accepted:
+		return conn, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
 	}
 }
 
-func (s socket) Consumer() <-chan raft.RPC { return s.inbox }
+func (l *listener) Close() error { close(l.closed); return nil }
 
-func (s socket) AppendEntries(_ raft.ServerID, to raft.ServerAddress, m *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	return call(s, to, *m, resp, nil)
-}
-
-func (s socket) RequestVote(_ raft.ServerID, to raft.ServerAddress, m *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	return call(s, to, *m, resp, nil)
-}
-
-func (s socket) RequestPreVote(_ raft.ServerID, to raft.ServerAddress, m *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	return call(s, to, *m, resp, nil)
-}
-
-func (s socket) TimeoutNow(_ raft.ServerID, to raft.ServerAddress, m *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	return call(s, to, *m, resp, nil)
-}
-
-func (s socket) InstallSnapshot(_ raft.ServerID, to raft.ServerAddress, m *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	snapshot, err := io.ReadAll(data)
-	if err != nil {
-		return err
-	}
-	return call(s, to, *m, resp, bytes.NewReader(snapshot))
-}
+func (l *listener) Addr() net.Addr { return &net.UnixAddr{Name: string(l.address)} }
