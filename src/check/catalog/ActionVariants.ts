@@ -6,6 +6,7 @@ import type { ActionInSearch, ActionVariant } from './ActionInSearch.ts'
 import type { BenignDeviation } from './Catalog.ts'
 import type { ActionOutcome } from './CatalogContext.ts'
 import {
+  commitBeforeChange,
   commitSecondVoter,
   commitStoredByAll,
   keepCommitIndex,
@@ -81,6 +82,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   AdvanceCommitIndex: {
     'earlier-term-committed-by-all': commitStoredByAll,
     'second-voter-committed-alone': commitSecondVoter,
+    'committed-by-previous-voters': commitBeforeChange,
   },
   Restart: {
     'commit-index-recovered': keepCommitIndex,

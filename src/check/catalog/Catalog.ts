@@ -209,6 +209,12 @@ export const CATALOG = {
     rationale: 'Every majority of the two voters includes the first one.',
     seenIn: 'hashicorp/raft',
   },
+  'committed-by-previous-voters': {
+    summary:
+      'A leader commits an entry from before its latest single-server change with a majority of the previous voters.',
+    rationale: 'Every server that uses the new configuration has the entry.',
+    seenIn: 'hashicorp/raft',
+  },
   'commit-index-learned-from-vote': {
     summary:
       "A server raises its commitIndex, at most to the sender's, when it handles a vote or pre-vote message.",

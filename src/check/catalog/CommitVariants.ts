@@ -67,6 +67,20 @@ export const commitSecondVoter: ActionVariant = (attempt) =>
     return addsSecondVoter && termOfEntry(view, index) === view.currentTerm
   })
 
+/**
+ * Counts the voters that were in effect when the entry was appended. A server that uses the later
+ * configuration has that configuration's entry, and so has this entry too.
+ */
+export const commitBeforeChange: ActionVariant = (attempt) =>
+  commitIf(attempt, (index) => {
+    const { context, server, view } = attempt
+    if (!context.options.SingleServerChanges || context.options.ConfigurationAppliedLate)
+      return false
+    const voters = votersAt(attempt, index)
+    const replicas = voters.filter((j) => j === server || peerIndex(view.matchIndex, j) >= index)
+    return 2 * replicas.length > voters.length && termOfEntry(view, index) === view.currentTerm
+  })
+
 /** Returns `outcome` with the logged commitIndex, if the sender of the vote message had reached it. */
 export const withCommitFromVote = (
   attempt: ActionInSearch,

@@ -255,6 +255,20 @@ export const REPLICATION_CASES = {
       nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
     },
   ],
+  'committed-by-previous-voters': [
+    {
+      header: { options: ['SingleServerChanges'] },
+      before: [
+        ...COMMITTED,
+        propose('s1'),
+        propose('s1'),
+        ...replicate(append('s2', [2, 1], [entry(1)], 2)),
+        { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
+      ],
+      benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
+      nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 4 })],
+    },
+  ],
   'commit-index-learned-from-vote': [
     {
       before: STORED_BY_S3,
