@@ -18,7 +18,13 @@ export const recorders = {
   },
   hashicorp: {
     language: 'go',
-    files: ['rafttrace/trace.go', 'rafttrace/hashicorp.go', 'rafttrace/hashicorp_encode.go', 'rafttrace/hashicorp_steps.go', 'rafttrace/hashicorp_wrappers.go'],
+    files: [
+      'rafttrace/trace.go',
+      'rafttrace/hashicorp.go',
+      'rafttrace/hashicorp_encode.go',
+      'rafttrace/hashicorp_steps.go',
+      'rafttrace/hashicorp_wrappers.go',
+    ],
     page: 'check/libraries.md',
   },
   pysyncobj: {

@@ -73,8 +73,10 @@ func (c *cluster) makeRequest(random *rand.Rand) {
 	switch chance := random.IntN(100); {
 	case chance < 10:
 		go other.Raft.Snapshot()
-	case chance < 14:
-		node.LeadershipTransferToServer(id, address)
+	case chance < 16:
+		if slices.Contains(node.GetConfiguration().Configuration().Servers, raft.Server{Suffrage: raft.Voter, ID: id, Address: address}) {
+			node.LeadershipTransferToServer(id, address)
+		}
 	case chance < 34:
 		go changeMembership(node, id, random.IntN(100))
 	case chance < 50:

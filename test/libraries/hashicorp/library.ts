@@ -1,15 +1,158 @@
-import type { Library } from '../runner/Library.ts'
+/** Describes hashicorp/raft, and builds its harness and its reproducers. Requires Go. */
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { run } from '../../../scripts/running/Process.ts'
+import { checkFiles, tracesIn } from '../runner/CheckOutput.ts'
+import { compileGo, withRecorder } from '../runner/go.ts'
+import { issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
+import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
+
+const MODULE = join(SOURCES, 'hashicorp')
+const PACKAGE = 'github.com/hashicorp/raft'
+
+interface RecordedObject {
+  readonly initial?: object
+  /** The position of a line among the lines of all servers. */
+  readonly note?: number
+}
+
+/** Replaces the servers' files with one file in real-time order, so that stale reads are detected. */
+const mergeTraces = (directory: string): string => {
+  const files = tracesIn(directory).map((file) =>
+    readFileSync(file, 'utf8')
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as RecordedObject),
+  )
+  const initial = Object.fromEntries(files.flatMap(([head]) => Object.entries(head?.initial ?? {})))
+  const lines = files
+    .flatMap((file) => file.slice(1))
+    .toSorted((a, b) => (a.note ?? 0) - (b.note ?? 0))
+    .map((line) => ({ ...line, note: undefined }))
+  const header = { ...files[0]?.[0], initial, order: 'real-time' }
+  const path = join(emptyDirectory(directory), 'run.ndjson')
+  writeFileSync(path, [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''))
+  return path
+}
+
+const build = async (): Promise<ThreadedHarness> => {
+  const module = await withRecorder(MODULE, 'hashicorp-faults', '--recorder=hashicorp')
+  const program = await compileGo(module, 'tests', '.')
+  return {
+    record: async (directory, seed) => {
+      const args = [`RAFT_TRACE=${directory}`, program, '-test.run=Faults', `-seed=${seed}`]
+      const { status, output } = await run('env', args)
+      const trace = mergeTraces(directory)
+      if (status === 0) return
+      // The library can panic after a bug has corrupted its state. The trace must show that bug.
+      const [result] = await checkFiles([trace], Object.keys(accepted))
+      if (result?.verdict !== 'failed') throw new Error(`seed ${seed}: ${output.slice(0, 4000)}`)
+    },
+  }
+}
+
+/** Returns a function that runs one test in `reproducers`, with or without the named patch. */
+const reproducer = (test: string, patch: string) => async (isFixed: boolean) => {
+  const module = resolve(BUILD_ROOT, 'hashicorp-reproducers')
+  const go = (...args: readonly string[]) => runOrThrow('go', ['-C', module, ...args])
+  rmSync(module, { recursive: true, force: true })
+  cpSync(MODULE, module, { recursive: true, filter: (path) => !/hashicorp.\w+\.go$/.test(path) })
+  if (isFixed) {
+    await go('mod', 'vendor')
+    const file = join(module, 'reproducers', `${patch}.patch`)
+    await runOrThrow('patch', ['-d', join(module, 'vendor', PACKAGE), '-p1', '-i', file])
+  }
+  return run(await compileGo(module, 'tests', 'reproducers'), [`-test.run=${test}`])
+}
+
+const withReason = (reason: string, ...names: readonly string[]) =>
+  Object.fromEntries(names.map((name) => [name, reason]))
+
+const accepted: Library['accepted'] = {
+  'ClientRequest.log-different':
+    'A membership change that has no effect still appends an entry, which repeats the configuration.',
+  'RemoveServer.log-different':
+    '`DemoteVoter` turns a voter into a learner in one step. It changes the quorum like a removal.',
+  ...withReason(
+    'A former leader can still send a snapshot under its old term. A snapshot has only committed entries.',
+    ...['InstallSnapshot.disabled-by-role', 'InstallSnapshotRequest.never-sent'],
+  ),
+  ...withReason(
+    'TimeoutNow has no term, so a late request still starts an election. Any server may do that.',
+    'HandleTimeoutNowRequest.currentTerm-higher',
+    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate',
+    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-different',
+    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-set',
+    'RequestVoteRequest.sent-unexpectedly',
+  ),
+}
 
 export const hashicorp: Library = {
-  ...{
-    id: 'hashicorp',
-    name: 'hashicorp',
-    url: '',
-    language: '',
-    version: '',
-    released: '',
-    harness: '',
+  id: 'hashicorp',
+  name: 'hashicorp/raft',
+  url: 'https://github.com/hashicorp/raft',
+  language: 'Go',
+  version: '1.8.0',
+  released: '2026-09-16',
+  isThreaded: true,
+  harness:
+    "Up to five whole servers run with our recorder in virtual time, on the library's `NetworkTransport` with pipelining and the heartbeat fast path. The connections and the disks are simulated. The recorder logs a campaign's requests when it begins, omits denied votes that change nothing, and shows the bootstrap configuration as a no-op.",
+  lacks: {
+    JointConsensus: 'Each configuration entry changes one server (`nextConfiguration`).',
+    CatchUp: '`AddVoter` adds a voter at once, and the `Staging` suffrage is deprecated.',
+    ClientSessions: '`Apply` takes no client ID or sequence number.',
+    LeaseRead: '`LeaderLeaseTimeout` only makes a leader step down, and serves no reads.',
+    AsynchronousStorage: 'The main goroutine waits for `StoreLogs`.',
+    ConfigurationAppliedLate:
+      'A configuration takes effect when it is appended (`appendConfigurationEntry`).',
+    chunks: 'One InstallSnapshot request streams the whole snapshot.',
   },
-  ...{ lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.reject(new Error('no harness')),
+  alwaysUses: {
+    LeaderNoOp: '`runLeader` always appends a no-op.',
+    CheckQuorum: '`ValidateConfig` requires a `LeaderLeaseTimeout`.',
+  },
+  restrictions: [
+    'Reads use `VerifyLeader`, once the leader has committed an entry in its term. They are checked for freshness, but not against the read rounds of the specification, so the table does not count them.',
+    'Leadership is transferred only to voters. `LeadershipTransferToServer` also accepts a nonvoter, which then campaigns repeatedly; the specification cannot follow such a candidate.',
+    "A server's outgoing requests wait while its main goroutine handles a request, so that the recorder can order them.",
+    'The harness does not use `Restore`, `RecoverCluster`, `RestoreCommittedLogs`, a `MonotonicLogStore` or earlier protocol versions. Disk operations never return errors.',
+  ],
+  accepted,
+  bugs: [
+    {
+      title: 'A heartbeat changes the term while the main goroutine acts on the old one',
+      losesData: true,
+      details:
+        'A candidate that receives a heartbeat on the fast path can still count a delayed vote, and become a second leader of the new term. We observed a lost write and diverging state machines, with no crash or slow disk.',
+      code: 'raft.go:320-385, 1449, 1480-1485',
+      status: issueLink('hashicorp/raft', 695),
+      pattern:
+        /^(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role$/,
+      report: 'hashicorp-fast-path',
+      reproduce: reproducer('FastPath', 'fast-path'),
+    },
+    {
+      title: "A deposed leader sends its successor's entries and commit index under its own term",
+      losesData: true,
+      details:
+        'A replication goroutine keeps reading the log after its server steps down. Such requests are common and mostly harmless. With five voters and a slow log read, we observed a follower that applied uncommitted commands instead of an acknowledged write.',
+      code: 'replication.go:570-583',
+      status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
+      pattern: /^AppendEntries\.disabled-by-(role|currentTerm)$/,
+      report: 'hashicorp-deposed-leader',
+      reproduce: reproducer('DeposedLeader', 'deposed-leader'),
+    },
+    {
+      title: 'A crash between the two writes of a vote leaves a vote that was never granted',
+      losesData: true,
+      details:
+        "The server restarts with a vote for an earlier term's candidate, and repeats it without comparing logs. With PreVote disabled, we observed a lost write. A candidate can also crash before it stores its own vote, which is harmless.",
+      code: 'raft.go:1721-1728, 2153-2161',
+      status: `${issueLink('hashicorp/raft', 661)} reports the separate writes.`,
+      pattern: /^Restart\.votedFor-(set|different|cleared)$/,
+      report: 'hashicorp-torn-vote',
+      reproduce: reproducer('TornVote', 'torn-vote'),
+    },
+  ],
+  build,
 }

@@ -122,6 +122,7 @@ type step struct {
 	request        Object
 	demoted, voted bool
 	entries        []*raft.Log
+	recorded       bool // a snapshot is recorded as soon as it is stored
 }
 
 // do runs task on the recorder goroutine and waits for it to finish. If the recorder is closed, do

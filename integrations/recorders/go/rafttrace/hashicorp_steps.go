@@ -95,12 +95,16 @@ func votersOf(configuration raft.Configuration) (ids []string) {
 	return ids
 }
 
-// withEntries moves the end of the log to the last of entries, and adds them to line.
+// withEntries moves the end of the log to the last of entries, and adds them to line. A
+// follower can store entries that its snapshot already covers, which the line omits.
 func (w *watcher) withEntries(line Object, entries []*raft.Log) Object {
-	if len(entries) > 0 && entries[len(entries)-1].Index > bootstrapEntry.index {
-		last := entries[len(entries)-1]
-		w.last = position{last.Index, last.Term}
-		line["state"] = Object{"logTail": Object{"from": entries[0].Index, "entries": encodeEntries(entries)}}
+	if len(entries) == 0 {
+		return line
+	}
+	last := entries[len(entries)-1]
+	w.last = position{last.Index, last.Term}
+	if k := slices.IndexFunc(entries, func(entry *raft.Log) bool { return entry.Index > w.snapshot.index }); k >= 0 {
+		line["state"] = Object{"logTail": Object{"from": entries[k].Index, "entries": encodeEntries(entries[k:])}}
 	}
 	return line
 }
@@ -138,10 +142,11 @@ func (w *watcher) changeLine(next raft.Configuration) Object {
 func (w *watcher) onResponseSent(resp raft.RPCResponse) {
 	s := w.handling
 	response, accepted := encodeResponse(s.request, resp.Response)
+	if resp.Error != nil || s.recorded {
+		return
+	}
 	if response == nil {
-		if resp.Error == nil {
-			w.timeoutNow = s.request
-		}
+		w.timeoutNow = s.request
 		return
 	}
 	// The response has the term in which the request was handled, except in a pre-vote.
@@ -161,6 +166,17 @@ func (w *watcher) onResponseSent(resp raft.RPCResponse) {
 		w.commit = max(w.raft.CommitIndex(), w.snapshot.index)
 		w.write(w.withEntries(handleLine(s.request), s.entries), response)
 	}
+}
+
+// onSnapshotStored reports whether the snapshot is the one that the main goroutine is installing.
+// If so, it records the request as handled, because a crash can no longer undo it.
+func (w *watcher) onSnapshotStored(end position) (isInstalled bool) {
+	if w.handling == nil || w.handling.request["lastIncludedIndex"] != end.index {
+		return false
+	}
+	w.onResponseSent(raft.RPCResponse{Response: &raft.InstallSnapshotResponse{Term: w.handling.request["term"].(uint64), Success: true}})
+	w.handling.recorded = true
+	return true
 }
 
 // The heartbeat fast path.

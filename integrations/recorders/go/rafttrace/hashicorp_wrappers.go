@@ -236,9 +236,9 @@ func (s snapshotSink) Close() error {
 	if err := s.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	w, isLocal := s.w, false
-	w.do(w.main, func() { isLocal = w.handling == nil || w.handling.request["lastIncludedIndex"] != s.end.index })
-	if isLocal {
+	w, isInstalled := s.w, false
+	w.do(w.main, func() { isInstalled = w.onSnapshotStored(s.end) })
+	if !isInstalled {
 		w.do(w.others, func() { w.onSnapshot(s.end) })
 	}
 	return nil

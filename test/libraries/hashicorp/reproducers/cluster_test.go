@@ -108,6 +108,11 @@ func await(event string, hasHappened func() bool) {
 	}
 }
 
+func isAppend(message any) bool {
+	_, ok := message.(*raft.AppendEntriesRequest)
+	return ok
+}
+
 func isCampaign(message any) bool {
 	switch message.(type) {
 	case *raft.RequestPreVoteRequest, *raft.RequestVoteRequest:

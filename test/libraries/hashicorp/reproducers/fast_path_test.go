@@ -51,8 +51,3 @@ func TestFastPath(t *testing.T) {
 		c.finish(err == nil && C.applied() == "[y]", "the acknowledged write x is lost, and the FSMs have diverged")
 	})
 }
-
-func isAppend(message any) bool {
-	_, ok := message.(*raft.AppendEntriesRequest)
-	return ok
-}

@@ -2,6 +2,7 @@ package reproducers
 
 import (
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -62,7 +63,7 @@ func TestTornVote(t *testing.T) {
 
 		// C restarts and campaigns in term 4. B crashes while it stores its vote.
 		C.stop()
-		c.setLink(func(string, string, any) bool { return true })
+		c.setLink(func(_, to string, _ any) bool { return to != "A" })
 		stable.armed.Store(true)
 		B.stop()
 		c.start(B)
@@ -77,6 +78,7 @@ func TestTornVote(t *testing.T) {
 		// A campaigns in term 4 too, without y.
 		c.start(A)
 		time.Sleep(3 * time.Second)
+		fmt.Printf("A is %v in term %d\n", A.State(), A.CurrentTerm())
 		isLost := A.leads() && A.Apply([]byte("x"), 0).Error() == nil && A.applied() == "[x]"
 		time.Sleep(time.Second)
 		c.finish(isLost, "leader A has overwritten the acknowledged write y")
