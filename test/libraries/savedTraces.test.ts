@@ -21,6 +21,12 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   ],
   'gaggle-2.1.4-quorum-too-large': [],
   'hashicorp-1.8.0-deposed-leader': ['AppendEntries.disabled-by-role at 169'],
+  'hashicorp-1.8.0-fast-path': [
+    'ElectionSafety',
+    'LogMatching',
+    'BecomeLeader.disabled-by-role at 52',
+  ],
+  'hashicorp-1.8.0-faults': [],
   'hashicorp-term-forgotten': [
     'TermMonotonicity',
     'Restart.currentTerm-lower+votedFor-cleared at 134',

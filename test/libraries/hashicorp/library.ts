@@ -73,9 +73,14 @@ const accepted: Library['accepted'] = {
     'A membership change that has no effect still appends an entry, which repeats the configuration.',
   'RemoveServer.log-different':
     '`DemoteVoter` turns a voter into a learner in one step. It changes the quorum like a removal.',
+  'QuorumContactLapsed.disabled':
+    'A sole voter steps down without adopting the higher term in the response of a nonvoter.',
+  'Restart.log-shorter':
+    'A follower deletes conflicting entries and stores the new ones in separate writes. The deleted entries were not committed.',
   ...withReason(
     'A former leader can still send a snapshot under its old term. A snapshot has only committed entries.',
     ...['InstallSnapshot.disabled-by-role', 'InstallSnapshotRequest.never-sent'],
+    'InstallSnapshotRequest.done-true+term-lower',
   ),
   ...withReason(
     'TimeoutNow has no term, so a late request still starts an election. Any server may do that.',
@@ -138,7 +143,7 @@ export const hashicorp: Library = {
         'A replication goroutine keeps reading the log after its server steps down. Such requests are common and mostly harmless. With five voters and a slow log read, we observed a follower that applied uncommitted commands instead of an acknowledged write.',
       code: 'replication.go:570-583',
       status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
-      pattern: /^AppendEntries\.disabled-by-(role|currentTerm)$/,
+      pattern: /^AppendEntries(\.disabled(-by-role)?|Request\..*term-lower)$/,
       report: 'hashicorp-deposed-leader',
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
     },
@@ -152,6 +157,26 @@ export const hashicorp: Library = {
       pattern: /^Restart\.votedFor-(set|different|cleared)$/,
       report: 'hashicorp-torn-vote',
       reproduce: reproducer('TornVote', 'torn-vote'),
+    },
+    {
+      title: '`VerifyLeader` counts nonvoters toward its quorum',
+      losesData: true,
+      details:
+        'A deposed leader that still reaches a nonvoter passes the check until its lease expires. We observed a stale read after a leadership transfer and a partition.',
+      code: 'raft.go:971-987',
+      status: 'No report found',
+      pattern: /^ReadFreshness$/,
+      report: 'hashicorp-nonvoter-read',
+      reproduce: reproducer('NonvoterRead', 'nonvoter-read'),
+    },
+    {
+      title: 'A follower keeps conflicting entries when it installs a snapshot',
+      losesData: false,
+      details:
+        "The follower's log still has another term at the snapshot's last index. We observed it reject the next entries and receive the same snapshot again and again. We did not observe data loss.",
+      code: 'raft.go:1494-1519, 1965-1971',
+      status: issueLink('hashicorp/raft', 697),
+      pattern: /^HandleInstallSnapshotRequest\.log-(different|longer)$/,
     },
   ],
   build,
