@@ -39,7 +39,7 @@ func TestTornVote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stable := &crashingStore{StableStore: raft.NewInmemStore()}
 		c := newCluster([]string{"A", "B", "C"},
-			func(from, _ string, message any) bool { return !isCampaign(message) || from == "A" },
+			func(_, to string, message any) bool { return !isCampaign(message) || to == "B" },
 			func(n *node) {
 				if n.config.PreVoteDisabled = true; n.id != "A" {
 					n.config.HeartbeatTimeout, n.config.ElectionTimeout = time.Hour, time.Hour // B and C do not time out
