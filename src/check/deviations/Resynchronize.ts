@@ -17,7 +17,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
 import { matchesState, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
-import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { durableIndex, lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { reconstructMessage } from '../search/Received.ts'
@@ -210,7 +210,8 @@ const roleFromLine = (view: ServerView, { role, currentTerm = 0 }: ObservedState
 
 /**
  * Returns variables that suit the logged role. They come from the closest valid step or from the
- * previous state if either has that role. Otherwise, they are the role's initial values.
+ * previous state if either has that role. Otherwise, or in a new election, they are the role's initial
+ * values.
  */
 const viewForRole = (
   { context, initial }: CheckerState,
@@ -222,7 +223,8 @@ const viewForRole = (
   const role = roleFromLine(view, logged)
   if (role === textOf(view.role)) return view
   const { currentTerm } = view
-  if (role === textOf(before.role)) return { ...before, currentTerm }
+  const isNewElection = role === 'Candidate' && (logged.currentTerm ?? 0) > before.currentTerm
+  if (role === textOf(before.role) && !isNewElection) return { ...before, currentTerm }
   const atStart = { ...context.viewOf(initial[0] ?? [], i), currentTerm }
   const { interner, peersOf, withObserved } = context.vocabulary
   if (role === 'Follower') return atStart
@@ -231,6 +233,23 @@ const viewForRole = (
   const peerNext = (peer: Value): readonly [string, number] => [textOf(peer) ?? '', length + 1]
   const nextIndex = Object.fromEntries(peersOf(i).map(peerNext))
   return { ...atStart, nextIndex: withObserved(atStart, { nextIndex }).nextIndex }
+}
+
+/**
+ * Returns the log on disk and the pending writes. They come from the closest valid step if it agrees
+ * with the line. Otherwise, each entry after the logged durableIndex is one pending write.
+ */
+const storedFromLine = (
+  { interner }: CompiledSpec,
+  view: ServerView,
+  log: SequenceValue,
+  snapshotIndex: number,
+  logged: ObservedState,
+): SequenceValue => {
+  if (log === view.log && logged.durableIndex === durableIndex(view)) return view.stored
+  const written = Math.max(0, (logged.durableIndex ?? Infinity) - snapshotIndex)
+  const pending = items(log).flatMap((_, k) => (k < written ? [] : [prefix(log, k)]))
+  return interner.sequence([...pending, log])
 }
 
 /** Returns the logged variables, completed with consistent values from the closest valid step. */
@@ -282,7 +301,9 @@ const valuesFromLine = (
     lastApplied: applied,
     log,
     snapshot: snapshotFromLine(checkerState, view, covered, snapshot),
-    stored: options.AsynchronousStorage ? interner.sequence([log]) : view.stored,
+    stored: options.AsynchronousStorage
+      ? storedFromLine(spec, view, log, covered.index, logged)
+      : view.stored,
   }
 }
 
