@@ -58,6 +58,9 @@ export type StepEnding =
 /** The file name in the locations of a run's trace. */
 export const ADAPTER_TRACE = 'trace'
 
+/** The deviation that allows a leader to commit later than it could. */
+const LATE_COMMIT = 'AdvanceCommitIndex.commitIndex-lower'
+
 export interface CheckedSteps {
   readonly view: ScheduleView
   /** The trace so far, without its header. */
@@ -170,7 +173,9 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
       { state, timers }: StepResponse,
     ): ResponseFailure | undefined => {
       const context = { reportedState: state, automaticActions: observed.does }
-      const [action] = checker.pendingActions(server, context)
+      const action = checker
+        .pendingActions(server, context)
+        .find((each) => each !== 'AdvanceCommitIndex' || !header.accept?.includes(LATE_COMMIT))
       if (action !== undefined) return { kind: 'omitted', server, action }
       if (timers === undefined) return undefined
       const { role, configuration } = statusOf(server)
