@@ -34,6 +34,7 @@ import {
   isSuccess,
   propose,
   replicate,
+  requestWithEntry,
   bootstrap,
   proposeAndReplicate,
   campaign,
@@ -76,10 +77,15 @@ export const startChange = async (
   action: Change,
   j: ServerId,
 ): Promise<Index> => {
+  const next = lastIndexOf(c, 's1') + 1
+  const before = c.latest.get('s1')
+  if (await acceptsChange(c, 's1', action, j)) return lastIndexOf(c, 's1')
   assume(
-    await acceptsChange(c, 's1', action, j),
+    action === 'AddServer' && c.latest.get('s1') !== before && lastIndexOf(c, 's1') < next,
     'the test needs a membership change, but s1 did not accept it',
   )
+  // The leader took a step without appending, so it may first bring the new server up to date.
+  await requestWithEntry(c, 's1', j, next)
   return lastIndexOf(c, 's1')
 }
 
