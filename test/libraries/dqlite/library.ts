@@ -1,15 +1,97 @@
 import type { Library } from '../runner/Library.ts'
+import { bugs } from './bugs.ts'
+import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
+
+const because = (reason: string, ...names: readonly string[]) =>
+  Object.fromEntries(names.map((name) => [name, reason]))
+
+const accepted = {
+  ...because(
+    'A leader commits only when a quorum has its whole stored log, which delays commits. Version 0.17.1 commits sooner.',
+    'AdvanceCommitIndex.commitIndex-lower',
+  ),
+  ...because(
+    'A follower acknowledges its whole log, which is harmless if the leader has those entries. The safety monitor reports the other case as a bug.',
+    'AppendEntriesResponse.matchIndex-higher',
+  ),
+  ...because(
+    'A follower rejects a request that starts inside its snapshot, and rejects a stale snapshot with an AppendEntries response.',
+    'AppendEntriesResponse.success-false',
+    'AppendEntriesResponse.matchIndex-lower+success-false',
+    'AppendEntriesResponse.sent-unexpectedly',
+  ),
+  ...because(
+    'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need.',
+    'HandleAppendEntriesRequest.commitIndex-lower',
+    'HandleInstallSnapshotRequest.commitIndex-lower',
+    'CompleteWrite.commitIndex-higher+lastApplied-higher',
+    'TakeSnapshot.commitIndex-higher+lastApplied-higher',
+  ),
+  ...because(
+    'A leader appends a promotion only when the new voter has caught up, in the step that handles its response.',
+    'AddServer.configuration-different+log-shorter',
+    'HandleAppendEntriesResponse.configuration-different+log-longer',
+    'HandleAppendEntriesResponse.configuration-different+log-longer+nextIndex-higher',
+    'AppendEntriesRequest.sent-unexpectedly',
+  ),
+  ...because(
+    'A candidate that times out repeats its election without a pre-vote, and keeps the flag of a leadership transfer. This can only depose a leader.',
+    'BecomePreCandidate.currentTerm-higher+role-Candidate',
+    'RequestVoteRequest.sent-unexpectedly',
+    'RequestVoteRequest.leadershipTransfer-true',
+  ),
+  ...because(
+    'A denied pre-vote has the term of the request instead of the voter’s term. A pre-vote binds no server.',
+    'PreVoteResponse.term-lower',
+    'PreVoteResponse.term-higher',
+  ),
+  ...because(
+    'A follower denies votes until its own timer fires, even if a leadership transfer has ended its leader’s term.',
+    'PreVoteResponse.voteGranted-false',
+    'RequestVoteResponse.term-lower+voteGranted-false',
+    'HandleRequestVoteRequest.currentTerm-lower+votedFor-different',
+  ),
+  ...because(
+    'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
+    'HandleAppendEntriesResponse.nextIndex-lower',
+    'RefusalBelowMatchIndex',
+  ),
+  CommitsWhatItHolds:
+    'The test shortens a request. The library always sends through the end of its log (`src/replication.c:83`), so leaderCommit never exceeds the last entry of a real request.',
+}
+
+const NO_READS = '`raft.h` has no read API. A linearizable read appends a barrier entry.'
 
 export const dqlite: Library = {
-  ...{
-    id: 'dqlite',
-    name: 'dqlite',
-    url: '',
-    language: '',
-    version: '',
-    released: '',
-    harness: '',
+  id: 'dqlite',
+  name: 'dqlite raft',
+  url: REPOSITORY,
+  language: 'C',
+  version: VERSION,
+  released: '2022-08-23',
+  harness:
+    'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners and spares as non-members, and omits a non-leader’s configuration while it has a write pending. It calls private functions to read the log and to take a snapshot on request.',
+  lacks: {
+    JointConsensus: '`raft_add`, `raft_assign` and `raft_remove` each change one server.',
+    ConfigurationAppliedLate:
+      'A configuration takes effect before it is committed (`src/client.c:144-148`).',
+    LeaderNoOp: '`convertToLeader` appends no entry before version 0.17.1.',
+    ReadIndex: NO_READS,
+    LeaseRead: NO_READS,
+    ClientSessions: '`raft_apply` takes no client ID or sequence number.',
+    chunks: '`struct raft_install_snapshot` holds the whole snapshot.',
   },
-  ...{ lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.reject(new Error('no harness')),
+  alwaysUses: {
+    CheckQuorum: '`tickLeader` and `recvRequestVote` have no setting that turns it off.',
+  },
+  restrictions: [
+    'A cluster starts with at least two voters, because a sole voter is already leader when `raft_start` returns. It may shrink to one.',
+    'Every server is bootstrapped, as a voter or a spare, and membership changes use `raft_assign`. Only a reproducer calls `raft_remove`, and nothing calls `raft_add`.',
+    'A promotion that is still catching up times out before the next membership change is requested.',
+    'A snapshot is saved within one step, after any pending writes, and keeps one trailing entry.',
+    'The libuv backend does not run, disk operations never fail, and no client calls `raft_barrier`.',
+  ],
+  accepted,
+  bugs,
+  build: async () => ({ adapter: await buildAdapter() }),
 }
