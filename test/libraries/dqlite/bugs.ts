@@ -92,6 +92,15 @@ export const bugs: readonly LibraryBug[] = [
     pattern: /^AcknowledgedEntriesDurable$/,
   },
   {
+    title: 'The rejection of a stale request that starts at the first entry reads as a success',
+    losesData: false,
+    details:
+      'A rejection carries the request’s previous index, and 0 means success. We observed the response. We infer that its recipient miscounts it if it leads the later term by then, but have not shown a loss.',
+    code: 'src/recv_append_entries.c:39-55',
+    status: `No report found. ${UNCHANGED}`,
+    pattern: /^AppendEntriesResponse\.(matchIndex-higher\+)?success-true$/,
+  },
+  {
     title: 'A server that is not a voter in its own configuration neither votes nor campaigns',
     losesData: false,
     details:
