@@ -13,6 +13,7 @@ import {
   loseUnwrittenEntries,
   snapshotBeforeLastApplied,
   withCommitFromVote,
+  withResumedLeader,
 } from './CommitVariants.ts'
 import {
   adoptPreVoteTerm,
@@ -130,6 +131,16 @@ const learnCommit = (
     : [{ ...outcome, state, benign: [...outcome.benign, 'commit-index-learned-from-vote'] }]
 }
 
+const resumeLeading = (
+  attempt: ActionInSearch,
+  outcome: VariantOutcome,
+): readonly VariantOutcome[] => {
+  const state = attempt.action === 'Restart' ? withResumedLeader(attempt, outcome) : undefined
+  return state === undefined
+    ? []
+    : [{ ...outcome, state, benign: [...outcome.benign, 'leader-resumes-after-restart'] }]
+}
+
 /** Returns every outcome of an action that the catalog allows in addition to the expected one. */
 export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] => {
   const { action, args, expected } = attempt
@@ -143,10 +154,11 @@ export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] =
   const outcomes: readonly VariantOutcome[] = expected
     ? [{ ...expected, benign: [] }, ...variants]
     : variants
-  // These two deviations combine with any outcome.
+  // These deviations combine with any outcome.
   return [
     ...variants,
     ...outcomes.flatMap((outcome) => omitRejection(attempt, outcome)),
     ...outcomes.flatMap((outcome) => learnCommit(attempt, outcome)),
+    ...outcomes.flatMap((outcome) => resumeLeading(attempt, outcome)),
   ]
 }

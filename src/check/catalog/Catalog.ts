@@ -115,9 +115,9 @@ export const CATALOG = {
   },
   'append-after-step-down': {
     summary:
-      'A former leader sends a request with the term, entries and commitIndex that it had as leader.',
+      'A former leader sends a request with the term, entries, snapshot and commitIndex that it had as leader.',
     rationale: 'The effect is the same as delaying the request in the network.',
-    seenIn: 'hashicorp/raft, MicroRaft',
+    seenIn: 'hashicorp/raft, MicroRaft, openraft',
   },
   'leader-commit-understated': {
     summary: 'A leader sends a leaderCommit below its commitIndex.',
@@ -225,6 +225,12 @@ export const CATALOG = {
     summary: 'A restarted server recovers a commitIndex that it had before the restart.',
     rationale: 'Committed entries stay committed.',
     seenIn: 'raft-rs, MicroRaft, openraft',
+  },
+  'leader-resumes-after-restart': {
+    summary:
+      'Without ReadIndex or AsynchronousStorage, a leader that restarts with its whole log keeps leading its term.',
+    rationale: 'No other server can win that term, and the leader reuses no index.',
+    seenIn: 'openraft',
   },
   'unwritten-entries-lost': {
     summary:

@@ -122,6 +122,22 @@ export const keepCommitIndex: ActionVariant = (attempt) => {
   return state && { state, sends: [] }
 }
 
+/**
+ * Returns `outcome` of a restart with the server still leading, but with no record of its followers.
+ * ReadIndex is excluded because a lower commitIndex would make the leader's reads stale.
+ */
+export const withResumedLeader = (
+  { context, line, server, view }: ActionInSearch,
+  { state }: ActionOutcome,
+): State | undefined => {
+  const { AsynchronousStorage, ReadIndex } = context.options
+  const resumes = textOf(view.role) === 'Leader' && line.state?.role === 'Leader'
+  if (!resumes || AsynchronousStorage || ReadIndex) return undefined
+  return context.viewOf(state, server).log === view.log
+    ? context.put(state, server, { role: view.role })
+    : undefined
+}
+
 export const snapshotBeforeLastApplied: ActionVariant = ({
   context,
   line,

@@ -51,21 +51,35 @@ interface LeaderFacts extends Pick<TermRecord, 'commitIndex' | 'readRound' | 'sn
   readonly entryAt: (index: number) => Value | undefined
 }
 
+/** Returns the log of a leader that has committed `index`. All such logs agree through that index. */
+const committedLog = ({ vocabulary, terms, sent }: CatalogContext, index: number) =>
+  vocabulary.servers
+    .flatMap((server) =>
+      [...terms.of(server)]
+        .filter(([, record]) => record.asLeader !== undefined && record.commitIndex >= index)
+        .map(([term]) => sent.leaderLog(server, term)),
+    )
+    .find((log) => log !== undefined)
+
 /**
  * Returns the facts about the leader that sent `m`, or undefined if the sender never led that term.
  *
  * @param current the sender's variables, if it is sending the message as the leader right now
  */
 const leaderFacts = (
-  { vocabulary, terms, sent }: CatalogContext,
+  context: CatalogContext,
   m: Addressed,
   current?: ServerView,
 ): LeaderFacts | undefined => {
+  const { vocabulary, terms, sent } = context
   const source = vocabulary.server(m.source)
   const record = terms.get(source, m.term)
   const view = current ?? record?.asLeader
   if (view === undefined) return undefined
+  // A leader's own log is not on record until the line of its election has been accepted.
   const fullLog = sent.leaderLog(source, m.term)
+  const logWith = (index: number) =>
+    fullLog ?? (index <= lastIncluded(view) ? committedLog(context, index) : undefined)
   const { commitIndex, readRound } = current ?? record ?? view
   const inLog = (log: SequenceValue | undefined, position: number) =>
     log !== undefined && position >= 1 && position <= log.length ? at(log, position) : undefined
@@ -76,7 +90,8 @@ const leaderFacts = (
       ...(current ? [current.snapshot as FunctionValue] : []),
     ],
     entryAt: (index) =>
-      (current && inLog(current.log, index - lastIncluded(current))) ?? inLog(fullLog, index),
+      (current && inLog(current.log, index - lastIncluded(current))) ??
+      inLog(logWith(index), index),
   }
 }
 
@@ -180,8 +195,9 @@ const sendAppend = ({ context, server, state, view }: Situation, m: Addressed) =
 
 const sendSnapshot = ({ context, view }: Situation, m: Addressed) => {
   const leads = textOf(view.role) === 'Leader' && view.currentTerm === m.term
-  const leader = leads ? leaderFacts(context, m, view) : undefined
-  return namedSnapshot(leader && truthfulSnapshot(context, m, leader))
+  const leader = leaderFacts(context, m, leads ? view : undefined)
+  const request = leader && truthfulSnapshot(context, m, leader)
+  return leads ? namedSnapshot(request) : named(request, 'append-after-step-down')
 }
 
 /** Allows an acknowledgment of durable entries that end with an entry from the current leader. */

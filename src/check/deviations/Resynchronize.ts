@@ -14,6 +14,7 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { truthfulSend } from '../catalog/TruthfulMessages.ts'
 import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
 import { matchesState, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
@@ -376,13 +377,14 @@ export const resynchronize = (
   const state = matchesState(of, logged)
     ? nearest.state
     : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))
+  const after = { context, line, server, state, view: context.viewOf(state, server) }
   const observed = (line.sent ?? []).flatMap((one) => {
     const given = { source: line.server, ...one }
     const expected = sent.find((message) => isOfKind(message, one))
-    return reconstructMessage(context, given, expected) ?? []
+    return reconstructMessage(context, given, expected) ?? truthfulSend(after, one)?.message ?? []
   })
   return {
-    node: { ...nearest, state, view: context.viewOf(state, server) },
+    node: { ...nearest, state, view: after.view },
     fallbackState: withOnlyLoggedChanges(
       checkerState,
       server,

@@ -312,6 +312,13 @@ export const REPLICATION_CASES = {
       nearMiss: [recover(1)],
     },
   ],
+  'leader-resumes-after-restart': [
+    {
+      before: FIRST_COMMITTED,
+      benign: [act('s1', 'Restart', { role: 'Leader' })],
+      nearMiss: [act('s1', 'Restart', { role: 'Leader', lastLogIndex: 1 })],
+    },
+  ],
   'unwritten-entries-lost': [
     {
       before: FIRST_COMMITTED,

@@ -47,6 +47,12 @@ const onBothSides = (
   ]
 }
 
+const comeback = voteRequest('s1', 's2', 2, [2, 1])
+const winAndSend = (value: string) =>
+  receive(vote(comeback, true), [{ ...append('s3', [1, 1], [{ term: 1, value }], 2), term: 2 }], {
+    role: 'Leader',
+  })
+
 const challenge = voteRequest('s2', 's1', 2, [2, 1])
 const ofTerm2 = (request: Request) => ({ ...request, source: 's2', term: 2 })
 const timeoutNow = (dest: string) =>
@@ -94,11 +100,20 @@ export const REQUEST_CASES = {
       nearMiss: [{ server: 's2', message: append('s2', [1, 2], [], 2) }],
     },
   ],
-  'append-of-compacted-entries': onBothSides(
-    { header: COMPACTION, before: COMPACTED },
-    append('s3', [1, 1], [entry(1)], 2),
-    append('s3', [1, 1], [{ term: 1, value: 'y' }], 2),
-  ),
+  'append-of-compacted-entries': [
+    ...onBothSides(
+      { header: COMPACTION, before: COMPACTED },
+      append('s3', [1, 1], [entry(1)], 2),
+      append('s3', [1, 1], [{ term: 1, value: 'y' }], 2),
+    ),
+    {
+      variant: 'in the step that wins the election',
+      header: COMPACTION,
+      before: [...COMPACTED, act('s1', 'Restart'), ...elect(comeback).slice(0, -1)],
+      benign: [winAndSend('x')],
+      nearMiss: [winAndSend('y')],
+    },
+  ],
   'append-to-non-member': [
     {
       header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
@@ -118,6 +133,13 @@ export const REQUEST_CASES = {
         ...replicate(ofTerm2(append('s1', [2, 1], [entry(2)]))),
         send(append('s3', [0, 0], [...TWO_ENTRIES, entry(2)], 2)),
       ],
+    },
+    {
+      variant: 'with a snapshot',
+      header: COMPACTION,
+      before: [...COMPACTED, act('s1', 'Restart')],
+      benign: [sendSnapshot(snapshot('s3', 2))],
+      nearMiss: [sendSnapshot(snapshot('s3', 3))],
     },
     {
       variant: 'by a removed leader',
