@@ -1,0 +1,149 @@
+//! Turns openraft's calls into messages that the scheduler can delay, drop or duplicate.
+
+use std::future::{pending, Future};
+use std::sync::mpsc::Sender;
+
+use openraft::error::{
+    Fatal, NetworkError, RPCError, RaftError, ReplicationClosed, StreamingError,
+};
+use openraft::network::RPCOption;
+use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse};
+use openraft::raft::{VoteRequest, VoteResponse};
+use openraft::{EmptyNode, RaftNetwork, RaftNetworkFactory};
+use tokio::sync::oneshot;
+use tokio::time::timeout;
+
+use crate::storage::Machine;
+use crate::{Id, Snapshot, Types, Vote};
+
+#[derive(Clone)]
+pub enum Request {
+    Vote(VoteRequest<Id>),
+    Append(AppendEntriesRequest<Types>),
+    Snapshot(Vote, Machine),
+}
+
+pub enum Response {
+    Vote(VoteResponse<Id>),
+    Append(AppendEntriesResponse<Id>),
+    Snapshot(SnapshotResponse<Id>),
+}
+
+/// A request, or the response to it.
+pub struct Message {
+    pub source: Id,
+    pub dest: Id,
+    pub request: Request,
+    pub response: Option<Response>,
+    /// The call that awaits the response. A duplicate has none.
+    pub caller: Option<oneshot::Sender<Response>>,
+}
+
+impl Message {
+    pub fn reply(self, response: Response) -> Message {
+        Message {
+            source: self.dest,
+            dest: self.source,
+            response: Some(response),
+            ..self
+        }
+    }
+
+    /// Returns a copy of a request. A call gets at most one response.
+    pub fn duplicate(&self) -> Option<Message> {
+        let request = self.response.is_none().then(|| self.request.clone())?;
+        Some(Message {
+            request,
+            response: None,
+            caller: None,
+            ..*self
+        })
+    }
+}
+
+pub struct Network {
+    pub source: Id,
+    pub outbox: Sender<Message>,
+}
+
+impl RaftNetworkFactory<Types> for Network {
+    type Network = Link;
+
+    async fn new_client(&mut self, dest: Id, _: &EmptyNode) -> Link {
+        Link {
+            source: self.source,
+            dest,
+            outbox: self.outbox.clone(),
+        }
+    }
+}
+
+pub struct Link {
+    source: Id,
+    dest: Id,
+    outbox: Sender<Message>,
+}
+
+impl Link {
+    /// Sends a request and returns its response. Never returns if either one is lost.
+    async fn call(&self, request: Request) -> Response {
+        let (caller, response) = oneshot::channel();
+        let Link { source, dest, .. } = *self;
+        let message = Message {
+            source,
+            dest,
+            request,
+            response: None,
+            caller: Some(caller),
+        };
+        self.outbox
+            .send(message)
+            .expect("the server outlives its tasks");
+        match response.await {
+            Ok(response) => response,
+            Err(_) => pending().await,
+        }
+    }
+}
+
+type CallResult<T> = Result<T, RPCError<Id, EmptyNode, RaftError<Id>>>;
+
+impl RaftNetwork<Types> for Link {
+    async fn vote(
+        &mut self,
+        request: VoteRequest<Id>,
+        _: RPCOption,
+    ) -> CallResult<VoteResponse<Id>> {
+        let Response::Vote(response) = self.call(Request::Vote(request)).await else {
+            unreachable!()
+        };
+        Ok(response)
+    }
+
+    async fn append_entries(
+        &mut self,
+        request: AppendEntriesRequest<Types>,
+        _: RPCOption,
+    ) -> CallResult<AppendEntriesResponse<Id>> {
+        let Response::Append(response) = self.call(Request::Append(request)).await else {
+            unreachable!()
+        };
+        Ok(response)
+    }
+
+    /// Applies the timeout itself, which openraft does for the other calls.
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: Snapshot,
+        _: impl Future<Output = ReplicationClosed> + Send + 'static,
+        option: RPCOption,
+    ) -> Result<SnapshotResponse<Id>, StreamingError<Types, Fatal<Id>>> {
+        let call = self.call(Request::Snapshot(vote, *snapshot.snapshot));
+        match timeout(option.hard_ttl(), call).await {
+            Ok(Response::Snapshot(response)) => Ok(response),
+            Ok(_) => unreachable!(),
+            Err(elapsed) => Err(NetworkError::new(&elapsed).into()),
+        }
+    }
+}
