@@ -6,8 +6,9 @@ import { checkedRunOf, findingsOf } from '../check/testTraces.ts'
 const DIRECTORY = 'traces/libraries'
 
 /**
- * The violated safety rules of each trace, followed by its unexplained deviations. A trace with
- * neither passes: it is correct, or shows a liveness bug that only `fuzz` detects.
+ * The violated safety rules of each trace, followed by its unexplained deviations that the header
+ * does not accept. A trace with neither passes: it is correct, or shows a liveness bug that
+ * only `fuzz` detects.
  */
 const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   'etcd-3.5.0': ['HandleAppendEntriesResponse.nextIndex-lower at 90'],
@@ -37,6 +38,8 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesRequest.sent-unexpectedly at 43',
     'HandleRequestVoteResponse.log-longer+nextIndex-higher+role-Leader at 43',
   ],
+  'openraft-0.9.26-read': [],
+  'openraft-0.9.26-snapshot': [],
   'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
   'pysyncobj-0.3.11-167': ['HandleAppendEntriesResponse.nextIndex-lower at 35'],
   'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
@@ -120,8 +123,13 @@ test('every saved trace of a library has a pinned result', (t) => {
 
 for (const [name, findings] of Object.entries(FINDINGS))
   test(`${name} has its pinned result`, async (t) => {
-    const checked = await checkedRunOf(readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8'))
+    const text = readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8')
+    const checked = await checkedRunOf(text)
+    const { accept = [] } = JSON.parse(text.slice(0, text.indexOf('\n'))) as { accept?: string[] }
+    const deviations = findingsOf(checked).unexplained.filter(
+      (finding) => !accept.some((accepted) => finding.startsWith(`${accepted} at `)),
+    )
     const rules = checked.safety.violations.map(({ rule }) => rule)
-    t.deepEqual([...rules, ...findingsOf(checked).unexplained.toSorted()], findings)
+    t.deepEqual([...rules, ...deviations.toSorted()], findings)
     t.is(checked.verdict, findings.length === 0 ? 'passed' : 'failed')
   })
