@@ -58,9 +58,6 @@ export type StepEnding =
 /** The file name in the locations of a run's trace. */
 export const ADAPTER_TRACE = 'trace'
 
-/** The deviation that allows a leader to commit later than it could. */
-const LATE_COMMIT = 'AdvanceCommitIndex.commitIndex-lower'
-
 export interface CheckedSteps {
   readonly view: ScheduleView
   /** The trace so far, without its header. */
@@ -96,10 +93,6 @@ const hasConflictingVotes = (lines: readonly TraceLine[], server: ServerId): boo
       .flatMap(({ message }) => (message?.voteGranted === isGranted ? [message.source] : []))
   return sourcesOf(true).some((source) => sourcesOf(false).includes(source))
 }
-
-/** Returns true if a correct leader may decline the input. Not every Raft has learners, or lets a leader remove itself. */
-const isOptional = ({ server, action, args }: AdapterInput): boolean =>
-  action === 'AddLearner' || (action === 'RemoveServer' && args?.j === server)
 
 const areAlike = (statuses: readonly ElectionView[]): boolean =>
   new Set(
@@ -171,11 +164,10 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
     findOmission: (
       server: ServerId,
       { state, timers }: StepResponse,
+      mayDecline: readonly ActionName[],
     ): ResponseFailure | undefined => {
       const context = { reportedState: state, automaticActions: observed.does }
-      const action = checker
-        .pendingActions(server, context)
-        .find((each) => each !== 'AdvanceCommitIndex' || !header.accept?.includes(LATE_COMMIT))
+      const action = checker.pendingActions(server, context).find((it) => !mayDecline.includes(it))
       if (action !== undefined) return { kind: 'omitted', server, action }
       if (timers === undefined) return undefined
       const { role, configuration } = statusOf(server)
@@ -205,8 +197,9 @@ export const createCheckedSteps = (
     line: 1,
   }))
   const tally = createTally(header, strict)
+  const { mayDecline = [] } = ready
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
-    if (isOptional(input) || !isRequired(input)) return undefined
+    if (mayDecline.includes(input.action) || !isRequired(input)) return undefined
     lines.push(lineOf(input))
     return { kind: 'rejected', server: input.server, action: input.action, why }
   }
@@ -234,7 +227,7 @@ export const createCheckedSteps = (
       const ending = checkLine(line)
       if (ending !== undefined) return ending
     }
-    const omission = findOmission(input.server, response)
+    const omission = findOmission(input.server, response, mayDecline)
     const isElection = omission?.kind === 'omitted' && omission.action.startsWith('Become')
     return isElection && hasConflictingVotes(lines, input.server) ? undefined : omission
   }

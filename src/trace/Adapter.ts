@@ -41,6 +41,8 @@ export interface ReadyResponse {
    * The actions that a server takes on its own within a step. All others are requested explicitly.
    */
   readonly does: readonly ActionName[]
+  /** The actions that a server may refuse, or postpone if they are automatic, although they are enabled. */
+  readonly mayDecline?: readonly ActionName[]
   readonly can?: readonly AdapterCapability[]
   /** The options that the implementation uses, if they differ from the requested ones. */
   readonly options?: readonly OptionName[]
@@ -132,6 +134,7 @@ const ReadyResponse = closed<ReadyResponse>('a ready response', {
   ready: required(constant(true)),
   implementation: optional(Implementation),
   does: required(list(name(ACTIONS), { unique: true })),
+  mayDecline: optional(list(name(ACTIONS), { unique: true })),
   can: optional(list(name(CAPABILITIES), { unique: true })),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
