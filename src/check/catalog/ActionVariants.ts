@@ -6,6 +6,8 @@ import type { ActionInSearch, ActionVariant } from './ActionInSearch.ts'
 import type { BenignDeviation } from './Catalog.ts'
 import type { ActionOutcome } from './CatalogContext.ts'
 import {
+  abortTransferOnRemoval,
+  changeBeforeOwnCommit,
   commitBeforeChange,
   commitSecondVoter,
   commitStoredByAll,
@@ -24,6 +26,7 @@ import {
   grantPreVote,
   ignorePreVoteDenial,
   repeatVote,
+  replaceChangeByNoOp,
   startWithConfiguration,
   startWithNoOp,
   stepDown,
@@ -42,6 +45,11 @@ import {
 } from './ReplicationVariants.ts'
 
 type NamedVariants = Partial<Record<BenignDeviation, ActionVariant>>
+
+const CHANGE_VARIANTS: NamedVariants = {
+  'change-replaced-by-no-op': replaceChangeByNoOp,
+  'change-before-own-commit': changeBeforeOwnCommit,
+}
 
 /** The benign variants of each action. If several match a line, the first one names it. */
 const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
@@ -85,6 +93,12 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'second-voter-committed-alone': commitSecondVoter,
     'committed-by-previous-voters': commitBeforeChange,
   },
+  AddServer: CHANGE_VARIANTS,
+  RemoveServer: CHANGE_VARIANTS,
+  AddLearner: CHANGE_VARIANTS,
+  RemoveLearner: CHANGE_VARIANTS,
+  ChangeConfiguration: CHANGE_VARIANTS,
+  ApplyEntry: { 'transfer-aborted-on-removal': abortTransferOnRemoval },
   Restart: {
     'commit-index-recovered': keepCommitIndex,
     'unwritten-entries-lost': loseUnwrittenEntries,

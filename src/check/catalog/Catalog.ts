@@ -124,6 +124,29 @@ export const CATALOG = {
     rationale: 'The follower learns of the commit later.',
     seenIn: 'hashicorp/raft, raft-rs',
   },
+  'read-round-understated': {
+    summary:
+      'A leader sends a request with an earlier readRound, for example because only its heartbeats confirm reads.',
+    rationale: 'The response does not count toward the current round.',
+    seenIn: 'etcd-io/raft, dragonboat',
+  },
+  'change-before-own-commit': {
+    summary:
+      'With ConfigurationAppliedLate, a leader whose inherited entries are all committed appends a membership change before it has committed an entry from its term.',
+    rationale:
+      'The change takes effect only once it is committed, and it is itself an entry from that term.',
+    seenIn: 'etcd-io/raft',
+  },
+  'change-replaced-by-no-op': {
+    summary: 'A leader appends a no-op entry instead of a requested membership change.',
+    rationale: 'A leader may append any entry of its own term.',
+    seenIn: 'etcd-io/raft',
+  },
+  'transfer-aborted-on-removal': {
+    summary: 'A leader abandons a transfer when it applies the removal of the target.',
+    rationale: 'A leader may abandon a transfer at any time.',
+    seenIn: 'etcd-io/raft, dragonboat',
+  },
   'timeout-now-sent-early': {
     summary: 'A leader sends TimeoutNow before the target of the transfer has its whole log.',
     rationale: 'Voters still apply the election restriction.',

@@ -80,6 +80,27 @@ export const commitBeforeChange: ActionVariant = (attempt) =>
     const replicas = voters.filter((j) => j === server || peerIndex(view.matchIndex, j) >= index)
     return 2 * replicas.length > voters.length && termOfEntry(view, index) === view.currentTerm
   })
+/** Takes the action as if the leader had committed the first entry of its term. */
+export const changeBeforeOwnCommit: ActionVariant = (attempt) => {
+  const { context, server, state, view, action, args, expected } = attempt
+  const { commitIndex } = view
+  const inheritsOnlyCommitted = termOfEntry(view, commitIndex + 1) === view.currentTerm
+  if (expected !== undefined || !context.options.ConfigurationAppliedLate || !inheritsOnlyCommitted)
+    return undefined
+  const committed = context.put(state, server, { commitIndex: commitIndex + 1 })
+  const outcome = context.run(action, args, committed)
+  return outcome && { ...outcome, state: context.put(outcome.state, server, { commitIndex }) }
+}
+
+export const abortTransferOnRemoval: ActionVariant = (attempt) => {
+  const { context, server, view, expected } = attempt
+  if (expected === undefined || view.transferTarget === context.vocabulary.nil) return undefined
+  const { lastApplied } = context.viewOf(expected.state, server)
+  return context.options.ConfigurationAppliedLate &&
+    !votersAt(attempt, lastApplied).includes(view.transferTarget)
+    ? context.run('AbortTransfer', [server], expected.state)
+    : undefined
+}
 
 /** Returns `outcome` with the logged commitIndex, if the sender of the vote message had reached it. */
 export const withCommitFromVote = (

@@ -179,3 +179,10 @@ export const startWithConfiguration: ActionVariant = (attempt) =>
   shownEntry(attempt, lastIndex(attempt.view) + 1)?.configuration === undefined
     ? undefined
     : startTermWith(attempt, repeatedConfiguration(attempt))
+
+export const replaceChangeByNoOp: ActionVariant = (attempt) => {
+  const { context, server, state, view } = attempt
+  return shownEntry(attempt, lastIndex(view) + 1)?.value === null
+    ? context.run('ClientRequest', [server, context.vocabulary.nil], state)
+    : undefined
+}

@@ -187,6 +187,9 @@ const sendAppend = ({ context, server, state, view }: Situation, m: Addressed) =
     ...(numberAt(message, 'leaderCommit') < view.commitIndex
       ? (['leader-commit-understated'] as const)
       : []),
+    ...(numberAt(message, 'readRound') < view.readRound
+      ? (['read-round-understated'] as const)
+      : []),
     ...(members.items.includes(fieldOf(message, 'dest'))
       ? []
       : (['append-to-non-member'] as const)),

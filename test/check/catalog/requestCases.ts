@@ -67,6 +67,16 @@ const farewell = (leaderCommit: number) =>
     commitIndex: 3,
   })
 
+const removeS3 = (appended: ReturnType<typeof entry>) => ({
+  ...act('s1', 'RemoveServer', { logTail: { from: 3, entries: [appended] } }),
+  args: { j: 's3' },
+})
+
+const applyDuringTransferTo = (j: string): CatalogLines => [
+  { ...act('s1', 'TransferLeadership', { lastApplied: 2 }), args: { j } },
+  act('s1', 'ApplyEntry', { lastApplied: 3, transferTarget: null }),
+]
+
 export const REQUEST_CASES = {
   'pipelined-append': onBothSides(
     { before: PROPOSED },
@@ -159,6 +169,46 @@ export const REQUEST_CASES = {
     append('s2', [2, 1], [], 1),
     append('s2', [2, 1], [], 3),
   ),
+  'read-round-understated': [
+    {
+      header: { options: ['ReadIndex'] },
+      before: [...COMMITTED, act('s1', 'BeginReadRound')],
+      benign: [act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 0 }])],
+      nearMiss: [
+        act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 2 }]),
+      ],
+    },
+  ],
+  'change-before-own-commit': [
+    {
+      header: { options: ['SingleServerChanges', 'ConfigurationAppliedLate'] },
+      before: PROPOSED,
+      benign: [{ ...act('s1', 'RemoveServer'), args: { j: 's3' } }],
+      nearMissHeader: { options: ['SingleServerChanges'] },
+    },
+  ],
+  'change-replaced-by-no-op': [
+    {
+      header: { options: ['SingleServerChanges'] },
+      before: COMMITTED,
+      benign: [removeS3({ term: 1, value: null })],
+      nearMiss: [removeS3(entry(1))],
+    },
+  ],
+  'transfer-aborted-on-removal': [
+    {
+      header: {
+        options: ['SingleServerChanges', 'LeadershipTransfer', 'ConfigurationAppliedLate'],
+      },
+      before: [
+        ...COMMITTED,
+        { ...act('s1', 'RemoveServer'), args: { j: 's3' } },
+        ...replicate(removal, { commitIndex: 3, lastApplied: 2 }),
+      ],
+      benign: applyDuringTransferTo('s3'),
+      nearMiss: applyDuringTransferTo('s2'),
+    },
+  ],
   'timeout-now-sent-early': [
     {
       header: { options: ['LeadershipTransfer'] },
