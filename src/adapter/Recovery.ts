@@ -24,7 +24,7 @@ import {
 
 export type Recovery =
   | { readonly kind: 'recovered' }
-  /** The servers report too little of their state, or were still making progress at the end. */
+  /** The servers report too little of their state, were still making progress at the end, or cannot elect a leader by design. */
   | { readonly kind: 'unknown' }
   /** `why` is a sentence without a final period. */
   | { readonly kind: 'stuck'; readonly why: string }
@@ -114,9 +114,22 @@ function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
   return undefined
 }
 
+/** Returns true if the server reports a snapshot from before one of the current members joined. */
+const hasOutdatedSnapshot = (view: ScheduleView, server: ServerId): boolean => {
+  const { configuration: kept } = reportedState(view, server).snapshot ?? {}
+  const listed = [kept?.voters, kept?.newVoters, kept?.learners].flat()
+  return (
+    kept !== undefined &&
+    membersOf(view.statusOf(server).configuration).some((j) => !listed.includes(j))
+  )
+}
+
 function* lead(recovery: RecoveryState, server: ServerId): Inputs {
   const { view } = recovery
   const { currentTerm: term, end } = view.statusOf(server)
+  // In etcd-io/raft and its ports, the application must provide a snapshot that lists its recipient.
+  if (view.options.ConfigurationAppliedLate && hasOutdatedSnapshot(view, server))
+    yield* tryInput(view, { server, action: 'TakeSnapshot' })
   if (recovery.command?.term !== term) {
     yield* tryInput(view, { server, action: 'AbortTransfer' })
     yield* tryInput(view, {
@@ -193,6 +206,23 @@ const findShortfall = ({ view, command, timeouts }: RecoveryState): string | und
   return undefined
 }
 
+/**
+ * Returns true if the specification itself can elect no leader. With ConfigurationAppliedLate, a leader
+ * can apply its own removal and then deny its vote to servers that still need it and have shorter logs.
+ */
+const isUnelectable = (view: ScheduleView): boolean => {
+  const { servers, statusOf, options } = view
+  const canWin = (server: ServerId): boolean => {
+    const { configuration, end } = statusOf(server)
+    const supporters = servers.filter((j) => {
+      const [term, index] = statusOf(j).end
+      return term < end[0] || (term === end[0] && index <= end[1])
+    })
+    return votersOf(configuration).includes(server) && isQuorum(configuration, supporters)
+  }
+  return options.ConfigurationAppliedLate && leaderOf(view) === undefined && !servers.some(canWin)
+}
+
 const reportsProgress = ({ servers, latest }: ScheduleView): boolean =>
   servers.every((server) => {
     const state = latest(server)?.state
@@ -225,7 +255,9 @@ export function* recover(view: ScheduleView): Inputs<Recovery> {
     const isOutOfTimeouts =
       recovery.timeouts >= maxTimeouts + (leaderOf(view) === undefined ? 0 : 1)
     if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts)
-      return view.servers.every(view.isStatusKnown) ? { kind: 'stuck', why } : { kind: 'unknown' }
+      return view.servers.every(view.isStatusKnown) && !isUnelectable(view)
+        ? { kind: 'stuck', why }
+        : { kind: 'unknown' }
   }
   return { kind: 'unknown' }
 }
