@@ -9,7 +9,6 @@ package rafttrace
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"os"
 	"reflect"
@@ -26,26 +25,27 @@ type Cluster struct {
 	Joint         bool     // true for joint consensus, false for single-server changes
 }
 
+// RawNode contains the methods of *raft.RawNode that the recorder calls.
+type RawNode[M any] interface {
+	Step(message M) error
+	ReadIndex(context []byte)
+}
+
 // Node records a RawNode whose messages have type M. Like RawNode, it is not safe for concurrent
 // use.
 type Node[M any] struct {
-	step        func(M) error
+	node        RawNode[M]
 	*etcdServer // nil if recording is disabled
 }
 
 // Etcd starts recording node, which must be a *raft.RawNode. Call Etcd each time the server starts,
 // after Bootstrap (if used) and before any other method of the node.
 //
-// If RAFT_TRACE is not set, the returned Node forwards calls without recording them. Otherwise,
-// Etcd exits the program if the node uses AsyncStorageWrites, which is not supported.
-func Etcd[M any](node interface{ Step(M) error }, cluster Cluster) *Node[M] {
-	n := &Node[M]{step: node.Step}
+// If RAFT_TRACE is not set, the returned Node forwards calls without recording them.
+func Etcd[M any](node RawNode[M], cluster Cluster) *Node[M] {
+	n := &Node[M]{node: node}
 	if On() {
-		raw := view{reflect.ValueOf(node)}
-		if raw.has("asyncStorageWrites") && raw.at("asyncStorageWrites").flag() {
-			must(errors.New("cannot record a node that uses AsyncStorageWrites; disable that option in this test"))
-		}
-		n.etcdServer = startEtcd(raw.at("raft"), cluster)
+		n.etcdServer = startEtcd(view{reflect.ValueOf(node)}.at("raft"), cluster)
 	}
 	return n
 }
@@ -54,18 +54,33 @@ func Etcd[M any](node interface{ Step(M) error }, cluster Cluster) *Node[M] {
 // node's error. Call it instead of RawNode.Step.
 func (n *Node[M]) Step(message M) error {
 	if n.etcdServer == nil {
-		return n.step(message)
+		return n.node.Step(message)
 	}
 	var err error
 	received := view{reflect.ValueOf(&message).Elem()}
-	sent := n.sentBy(func() { err = n.step(message) })
+	sent := n.sentBy(func() { err = n.node.Step(message) })
 	if err == nil {
 		n.recordStep(etcdMessage(received), sent)
 	}
 	return err
 }
 
-// Act runs call and records the resulting step. Wrap every call other than Step that changes the
+// ReadIndex calls the node's ReadIndex method and records the resulting step. Call it instead of
+// RawNode.ReadIndex. A read that the node forwards or postpones is not recorded.
+func (n *Node[M]) ReadIndex(context []byte) {
+	if n.etcdServer == nil {
+		n.node.ReadIndex(context)
+		return
+	}
+	confirmed := n.raft.at("readStates").Len()
+	sent := n.sentBy(func() { n.node.ReadIndex(context) })
+	if n.recorded.role == "Leader" && (len(sent) > 0 || n.raft.at("readStates").Len() > confirmed) {
+		n.read = etcdRead{round: n.read.round + 1, index: n.recorded.commit, context: context}
+	}
+	n.recordStep(nil, sent)
+}
+
+// Act runs call and records the resulting step. Wrap every other call that changes the
 // node, such as Tick, Campaign, Propose, ApplyConfChange, and Advance.
 func (n *Node[M]) Act(call func()) {
 	if n.etcdServer == nil {
@@ -93,6 +108,17 @@ type etcdServer struct {
 	recorded      etcdState         // the state in the most recent trace line
 	restartCommit uint64            // commitIndex at the time of the restart
 	terms         map[uint64]uint64 // index -> term, for heartbeats that refer to compacted entries
+	read          etcdRead
+}
+
+// etcdRead is a leader's latest read. The trace has one read round for each read.
+type etcdRead struct {
+	round, index uint64 // index is 0 once the read can be served
+	context      []byte
+	confirmed    bool
+	// True if the configuration changed between confirming and serving the read. The specification
+	// would confirm it again, so the trace omits readIndex until the next read.
+	outlived bool
 }
 
 type etcdStorage interface {
@@ -106,6 +132,7 @@ type etcdState struct {
 	term, vote, commit, applied uint64
 	last, lastTerm, transferee  uint64
 	snapshotIndex               uint64 // last index included in a snapshot
+	readRound, readIndex        uint64
 	members                     members
 	next, match                 Object
 	// A restarted server may be reapplying its log, and a joining server starts with an empty
@@ -121,7 +148,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	s.recorded.joining = len(s.recorded.members.voters) == 0
 	s.recorded = s.observe()
 	s.rememberTerms(s.firstIndex() - 1)
-	options := []string{"LeaderNoOp", "ConfigurationAppliedLate", "LeadershipTransfer", "Compaction"}
+	options := []string{"LeaderNoOp", "ConfigurationAppliedLate", "ProgressReset", "LeadershipTransfer", "Compaction", "ReadIndex"}
 	for option, isOn := range map[string]bool{
 		"PreVote": raft.at("preVote").flag(), "CheckQuorum": raft.at("checkQuorum").flag(),
 		"JointConsensus": cluster.Joint, "SingleServerChanges": !cluster.Joint,
@@ -195,8 +222,8 @@ func (s *etcdServer) recordSnapshot(index uint64) {
 }
 
 // recordStep records the message received (or nil), the messages sent, and the resulting state. It
-// records nothing if the step had no effect in the paper's model, because an ignored message is
-// equivalent to a lost message.
+// records nothing for a request or a call without effect, because an ignored request is equivalent to
+// a lost one.
 func (s *etcdServer) recordStep(received Object, messages []view) {
 	sent := []Object{}
 	for _, m := range messages {
@@ -205,12 +232,8 @@ func (s *etcdServer) recordStep(received Object, messages []view) {
 		}
 	}
 	prev, now := s.recorded, s.observe()
-	// If a follower already has a snapshot's last entry, the library only advances commitIndex. In
-	// the paper, the follower also installs the snapshot (Figure 13).
-	if received["type"] == "InstallSnapshotRequest" && now.commit > prev.commit {
-		now.snapshotIndex = now.commit
-	}
-	if len(sent) == 0 && received["voteGranted"] != true && reflect.DeepEqual(prev, now) {
+	isResponse := strings.HasSuffix(fmt.Sprint(received["type"]), "Response")
+	if len(sent) == 0 && !isResponse && reflect.DeepEqual(prev, now) {
 		return
 	}
 	s.recorded = now
@@ -254,6 +277,8 @@ func inferAction(prev, now etcdState, sent []Object) string {
 		return "TransferLeadership"
 	case now.transferee != prev.transferee:
 		return "AbortTransfer"
+	case now.readRound > prev.readRound:
+		return "BeginReadRound"
 	case now.last > prev.last:
 		return "ClientRequest"
 	case len(sent) > 0:
@@ -281,11 +306,8 @@ func (s *etcdServer) observe() etcdState {
 	}
 	now.replaying = now.applied < s.restartCommit
 	now.joining = prev.joining && !slices.Contains(now.members.all(), raft.at("id").number())
-	// The library turns a candidate into a follower when a majority denies its vote requests. In
-	// the paper, the server remains a candidate until it hears from a leader or sees a higher term.
-	if strings.HasSuffix(prev.role, "Candidate") && now.role == "Follower" && now.term == prev.term && raft.at("lead").IsZero() {
-		now.role = prev.role
-	}
+	s.observeRead(now)
+	now.readRound, now.readIndex = s.read.round, s.read.index
 	if now.role == "Leader" {
 		now.next, now.match = Object{}, Object{}
 		for peers := s.tracker().at("Progress").MapRange(); peers.Next(); {
@@ -295,6 +317,26 @@ func (s *etcdServer) observe() etcdState {
 		}
 	}
 	return now
+}
+
+// observeRead updates the latest read. The application may serve it once the library has confirmed
+// it and the server has applied the entries through its index.
+func (s *etcdServer) observeRead(now etcdState) {
+	if now.role != "Leader" {
+		s.read = etcdRead{}
+		return
+	}
+	for _, state := range s.raft.at("readStates").from(0) {
+		if s.read.index > 0 && bytes.Equal(state.at("RequestCtx").Bytes(), s.read.context) {
+			s.read.index, s.read.confirmed = state.at("Index").number(), true
+		}
+	}
+	if s.read.confirmed && s.read.index > 0 && !reflect.DeepEqual(s.recorded.members, now.members) {
+		s.read.outlived = true
+	}
+	if s.read.confirmed && now.applied >= s.read.index {
+		s.read.index = 0
+	}
 }
 
 // basics returns the variables that every trace line contains.
@@ -315,7 +357,13 @@ func (s *etcdServer) state(now etcdState) Object {
 		state["configuration"] = now.members.encode()
 	}
 	if now.role == "Leader" {
-		with(state, Object{"nextIndex": now.next, "matchIndex": now.match, "transferTarget": etcdNameOrNil(now.transferee)})
+		with(state, Object{
+			"nextIndex": now.next, "matchIndex": now.match, "transferTarget": etcdNameOrNil(now.transferee),
+			"readRound": now.readRound, "readIndex": now.readIndex,
+		})
+		if s.read.outlived {
+			delete(state, "readIndex")
+		}
 	}
 	return state
 }
@@ -416,12 +464,9 @@ func etcdEntries(entries []view) []Object {
 
 // Messages.
 
-// These markers tell the leader's recorder which kind of request a MsgAppResp responds to. They
-// travel in the Context field, which the library ignores in that message type.
-const (
-	snapshotResponseMarker = "to a snapshot"
-	staleTermMarker        = "to an earlier term"
-)
+// staleTermMarker marks a MsgAppResp that rejects a request from an earlier term. It travels in the
+// Context field, which the library ignores in that message type.
+const staleTermMarker = "to an earlier term"
 
 // encodeOutgoing converts an outgoing message to the trace format, or returns nil if the trace
 // omits the message. request is the message that the server was handling, if any.
@@ -438,30 +483,14 @@ func (s *etcdServer) encodeOutgoing(m view, request Object) Object {
 		// A heartbeat carries min(matchIndex, commitIndex). It therefore has the same effect on the
 		// follower as an empty AppendEntries request with prevLogIndex = matchIndex.
 		match := view{s.tracker().at("Progress").MapIndex(reflect.ValueOf(to))}.at("Match").number()
-		commit := s.log.at("committed").number()
-		if sentCommit := m.at("Commit").number(); sentCommit != min(match, commit) {
-			commit = sentCommit
-		}
 		m.at("Index").set(match)
 		m.at("LogTerm").set(s.terms[match])
-		m.at("RejectHint").set(commit)
+		m.at("RejectHint").set(s.read.round)
 	case "MsgHeartbeatResp":
-		// A heartbeat response says nothing about the follower's log, so it is recorded only when
-		// sent, not when received.
-		return withEnvelope(m, "AppendEntriesResponse", Object{"success": true})
+		m.at("RejectHint").set(request["readRound"].(uint64))
 	case "MsgAppResp":
-		// A follower that has committed more than a snapshot covers acknowledges its commitIndex
-		// instead, which only an AppendEntries response can express.
-		if request["lastIncludedIndex"] == m.at("Index").number() {
-			m.at("Context").SetBytes([]byte(snapshotResponseMarker))
-		} else if request["term"] != term {
+		if request["term"] != term {
 			m.at("Context").SetBytes([]byte(staleTermMarker))
-		}
-	case "MsgVoteResp":
-		// A server that knows the leader of its term rejects vote requests even if it has not
-		// voted. Record that case as if the request had been lost.
-		if s.raft.at("Vote").IsZero() && !s.raft.at("lead").IsZero() {
-			return nil
 		}
 	case "MsgSnap":
 		s.recordSnapshot(m.at("Snapshot").at("Metadata").at("Index").number())
@@ -493,12 +522,14 @@ func etcdMessage(m view) Object {
 	case "MsgHeartbeat":
 		return withEnvelope(m, "AppendEntriesRequest", Object{
 			"prevLogIndex": index, "prevLogTerm": logTerm, "entries": []Object{},
-			"leaderCommit": m.at("RejectHint").number(), "readRound": 0,
+			"leaderCommit": m.at("Commit").number(), "readRound": m.at("RejectHint").number(),
+		})
+	case "MsgHeartbeatResp":
+		// A heartbeat response acknowledges no entries.
+		return withEnvelope(m, "AppendEntriesResponse", Object{
+			"success": true, "matchIndex": 0, "conflictTerm": 0, "conflictIndex": 0, "readRound": m.at("RejectHint").number(),
 		})
 	case "MsgAppResp":
-		if context == snapshotResponseMarker {
-			return withEnvelope(m, "InstallSnapshotResponse", Object{"lastIncludedIndex": index, "offset": 0, "done": true})
-		}
 		if !accepted || context == staleTermMarker {
 			accepted, index = false, 0
 		}
