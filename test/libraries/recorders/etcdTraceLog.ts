@@ -24,6 +24,7 @@ const FEATURES = {
   'a restart': /"InitState","nid":"(\d)"[^]*"InitState","nid":"\1"/,
   'a crash before Ready': injected('crash before Ready'),
   'a crash before a Ready is persisted': injected('crash before write'),
+  'a crash before a Ready is applied': injected('crash before apply'),
   'a restored snapshot': /"ReceiveAppendEntriesRequest".*"MsgSnap".*\n.*"ApplyConfChange"/,
   PreVote: /"StatePreCandidate"/,
   'an added voter': /"changes":\[\{"nid":"\d","action":"AddNewServer"\}\]/,
@@ -45,15 +46,15 @@ export const etcdTraceLog: RecorderSuite = {
   name: 'etcd-trace-log',
   prepare: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd-trace-log', '--recorder=etcd')
-    const program = await compileGo(directory, 'program', 'v37', '-tags=with_tla')
+    const program = await compileGo(directory, 'program', 'tracelog', '-tags=with_tla')
     return [
       {
         name: 'etcd-3.7.0-trace-log',
         log: (folder, seed, steps) =>
           runOrThrow(program, [
-            `-trace-log=${folder}`,
+            `-dir=${folder}`,
             `-servers=${Math.floor(seed / OPTIONS.length) % 2 === 0 ? 5 : 3}`,
-            `-options=EarlyCrashes,${OPTIONS[seed % OPTIONS.length] ?? ''}`,
+            `-options=${OPTIONS[seed % OPTIONS.length] ?? ''}`,
             ...[`-seed=${seed}`, `-steps=${steps}`],
           ]),
         features: FEATURES,

@@ -1,0 +1,41 @@
+// This program runs a cluster on a random schedule, and writes the trace events that the library
+// emits when it is built with the with_tla tag. It provides the input for a test of their reader.
+package main
+
+import (
+	"flag"
+	"math/rand/v2"
+	"os"
+	"strings"
+
+	"raft-conformance/libraries/etcd/node"
+)
+
+func main() {
+	dir := flag.String("dir", ".", "directory for the trace events")
+	size := flag.Uint64("servers", 3, "number of servers")
+	steps := flag.Int("steps", 2000, "number of steps")
+	seed := flag.Uint64("seed", 1, "random seed, which determines the entire run")
+	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners or FilePerServer")
+	flag.Parse()
+
+	c := &cluster{random: rand.New(rand.NewPCG(*seed, 0)), options: strings.Split(*options, ",")}
+	c.log = &traceLog{*dir, c.has("FilePerServer"), map[string]*os.File{}}
+	settings := node.Settings{
+		PreVote: c.has("PreVote"), CheckQuorum: c.has("CheckQuorum"), ElectionTicks: 10,
+		Bootstrap: c.has("Bootstrap"), StartFromSnapshot: c.has("StartFromSnapshot"), Reapply: c.has("Reapply"),
+	}
+	voters := *size
+	if c.has("JointConsensus") || c.has("SingleServerChanges") {
+		voters = *size/2 + 1
+	}
+	for id := range voters {
+		settings.InitialVoters = append(settings.InitialVoters, id+1)
+	}
+	for id := range *size {
+		c.servers = append(c.servers, node.Start(id+1, settings, serverLog{c.log, id + 1}))
+	}
+	for c.steps < *steps {
+		c.step()
+	}
+}
