@@ -4,6 +4,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"log"
 	"os"
@@ -13,100 +15,96 @@ import (
 	pb "github.com/lni/dragonboat/v3/raftpb"
 )
 
-type event struct {
-	Server, Action string
-	Args           struct{ V string }
-	Message        *struct {
-		Note    pb.Message
-		Entries []any
+type object = map[string]any
+
+var (
+	fixedOptions     = []string{"LeaderNoOp", "ConfigurationAppliedLate"}
+	optionalOptions  = []string{"CheckQuorum", "LeadershipTransfer", "SingleServerChanges", "Compaction", "ReadIndex"}
+	automaticActions = []string{
+		"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "RequestVote", "AppendEntries",
+		"InstallSnapshot", "TimeoutNow", "StepDown", "ServeRead",
 	}
+)
+
+func name(id uint64) string { return fmt.Sprint("s", id) }
+
+func idOf(name string) (id uint64) {
+	if _, err := fmt.Sscanf(name, "s%d", &id); err != nil {
+		log.Fatalf("found the server ID %q, expected s1, s2, and so on", name)
+	}
+	return id
 }
 
 type cluster struct {
-	Servers, Options []string
-	servers          map[string]*server
+	Servers, InitialVoters, Options []string
+	servers                         map[string]*server
 }
 
-// ConfigurationAppliedLate is listed only because it lets a server persist commitIndex, as
-// dragonboat does.
-var options = []string{"LeaderNoOp", "ConfigurationAppliedLate"}
+func (c *cluster) has(option string) bool { return slices.Contains(c.Options, option) }
 
+// appliesOnRequest reports whether applying an entry is a separate event. A slow state machine
+// matters only for membership changes.
+func (c *cluster) appliesOnRequest() bool { return c.has("SingleServerChanges") }
+
+// start replaces the servers and returns the response to init.
 func (c *cluster) start() object {
+	options := slices.Clone(fixedOptions)
 	for _, option := range c.Options {
-		if !slices.Contains(options, option) {
+		if slices.Contains(optionalOptions, option) {
+			options = append(options, option)
+		} else if !slices.Contains(fixedOptions, option) {
 			return object{"refused": "the adapter does not support " + option}
 		}
 	}
-	members := pb.Membership{Addresses: map[uint64]string{}}
-	for k, address := range c.Servers {
-		members.Addresses[uint64(k+1)] = address
+	members := newMembership()
+	for _, server := range c.Servers {
+		if c.InitialVoters == nil || slices.Contains(c.InitialVoters, server) {
+			members.Addresses[idOf(server)] = server
+		}
 	}
 	c.servers = map[string]*server{}
-	for id := range members.Addresses {
-		c.servers[name(id)] = &server{id: id, disk: disk{members: members}}
-		c.servers[name(id)].start()
+	for _, name := range c.Servers {
+		empty := disk{snapshot: pb.Snapshot{Membership: members}, machine: machine{Members: members}}
+		c.servers[name] = &server{cluster: c, id: idOf(name), disk: empty, terms: map[uint64]uint64{}}
+		c.servers[name].start()
+	}
+	does := automaticActions
+	if !c.appliesOnRequest() {
+		does = append(slices.Clone(does), "ApplyEntry")
+	}
+	// A removed server cannot rejoin. After a membership change, the library may recheck its
+	// commitIndex only at the next response.
+	mayDecline := []string{}
+	if c.has("SingleServerChanges") {
+		mayDecline = []string{"AddServer", "AddLearner", "AdvanceCommitIndex"}
 	}
 	return object{
-		"ready": true, "implementation": object{"name": "dragonboat", "version": "3.3.8"}, "options": options, "can": []string{"shorten"},
-		"does": []string{"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"},
+		"ready": true, "implementation": object{"name": "dragonboat", "version": "3.3.8"},
+		"options": options, "does": does, "mayDecline": mayDecline, "can": []string{"crash", "meanwhile", "shorten"},
 	}
-}
-
-func (s *server) handleEvent(e *event) object {
-	switch {
-	case e.Action == "Timeout":
-		for !s.HasUpdate(false) {
-			s.Tick()
-		}
-	case e.Action == "AppendEntries":
-		s.Tick()
-		for _, response := range s.withheld {
-			s.Handle(response)
-		}
-		s.withheld = nil
-	case e.Action == "ClientRequest":
-		s.ProposeEntries([]pb.Entry{{Cmd: []byte(e.Args.V)}})
-	case e.Action == "Restart":
-		s.start()
-	case e.Message == nil:
-		return object{"refused": "the adapter does not support " + e.Action}
-	case e.Message.Note.Type == pb.HeartbeatResp:
-		s.withheld = append(s.withheld, e.Message.Note)
-		return object{"lost": "a heartbeat response does not change the leader's state"}
-	default:
-		m := e.Message.Note
-		m.Entries = m.Entries[:len(e.Message.Entries)]
-		s.Handle(m)
-		if isResponse := m.Type == pb.RequestVoteResp || m.Type == pb.ReplicateResp; !isResponse && !s.HasUpdate(false) {
-			return object{"lost": "the server ignored the message"}
-		}
-	}
-	sent := []object{}
-	for _, m := range s.processUpdate() {
-		encoded := s.encodeMessage(m)
-		encoded["dest"], encoded["term"], encoded["note"] = name(m.To), m.Term, m
-		sent = append(sent, encoded)
-	}
-	return object{"state": s.variables(), "sent": sent}
 }
 
 func main() {
 	logger.GetLogger("raft").SetLevel(logger.ERROR)
+	logger.GetLogger("config").SetLevel(logger.ERROR)
 	decoder, encoder := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	var c cluster
+	var c *cluster
 	for {
-		request := struct {
+		var request struct {
 			Init  *cluster
 			Event *event
-		}{Init: &c}
+		}
 		err := decoder.Decode(&request)
+		if request.Init != nil {
+			c = request.Init
+		}
 		switch {
-		case err == io.EOF:
+		case errors.Is(err, io.EOF):
 			return
 		case err == nil && request.Event == nil:
 			err = encoder.Encode(c.start())
 		case err == nil:
-			err = encoder.Encode(c.servers[request.Event.Server].handleEvent(request.Event))
+			err = encoder.Encode(c.servers[request.Event.Server].handle(request.Event))
 		}
 		if err != nil {
 			log.Fatal(err)

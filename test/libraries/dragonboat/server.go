@@ -2,8 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/lni/dragonboat/v3/config"
@@ -11,101 +9,142 @@ import (
 	pb "github.com/lni/dragonboat/v3/raftpb"
 )
 
-type object = map[string]any
+// electionTicks is more than the number of heartbeats in a run, so that a leader's election timer
+// fires only on request.
+const electionTicks = 10_000
 
-func name(id uint64) string { return fmt.Sprint("s", id) }
-
+// server does the work of the library's node and engine types for one raft.Peer.
 type server struct {
 	*raft.Peer
-	id   uint64
-	disk disk
-	// The heartbeat responses that this leader has received but not yet handled. Their only effect
-	// is to make it send entries, so they wait until the driver next requests AppendEntries.
-	withheld []pb.Message
+	cluster *cluster
+	id      uint64
+	disk    disk
+	machine machine
+	// True if the server was added to the cluster as an observer.
+	joinedAsObserver bool
+
+	committed []pb.Entry // the committed entries that have not been applied yet
+	incoming  machine    // the contents of the last snapshot that arrived
+	request   pb.Message // the last message that arrived
+	read      read
+	// True from LeaderContactLapsed until the next request from a leader.
+	hasLostContact bool
+	// The term of each entry that the server has stored, for heartbeats that follow compacted entries.
+	terms map[uint64]uint64
 }
 
+// read is a leader's latest read.
+type read struct {
+	context   pb.SystemCtx // Low is the read round, and High is the term
+	index     uint64
+	confirmed bool
+	// True if the membership changed before the read was served. The library keeps the responses of
+	// the earlier voters, and the specification does not, so readIndex is no longer reported.
+	outlived bool
+}
+
+// start launches the server from its snapshot, and replays the entries that it had applied.
 func (s *server) start() {
-	settings := config.Config{ClusterID: 1, NodeID: s.id, ElectionRTT: 10, HeartbeatRTT: 1}
-	s.Peer = raft.Launch(settings, &s.disk, nil, nil, false, false)
-}
-
-// processUpdate persists and applies the results of a step. It returns the outgoing messages,
-// sorted by recipient so that runs are deterministic.
-func (s *server) processUpdate() []pb.Message {
-	update := s.GetUpdate(true, 0)
-	s.disk.save(update)
-	s.Commit(update)
-	s.NotifyRaftLastApplied(s.disk.state.Commit)
-	slices.SortStableFunc(update.Messages, func(a, b pb.Message) int { return cmp.Compare(a.To, b.To) })
-	return update.Messages
-}
-
-// private returns an unexported field of the library's raft struct.
-func (s *server) private(field string) reflect.Value {
-	return reflect.ValueOf(s.Peer).Elem().FieldByName("raft").Elem().FieldByName(field)
-}
-
-func (s *server) progress(peer uint64, field string) uint64 {
-	return s.private("remotes").MapIndex(reflect.ValueOf(peer)).Elem().FieldByName(field).Uint()
-}
-
-func (s *server) role() string { return raft.State(s.private("state").Uint()).String() }
-
-func (s *server) variables() object {
-	hardState := s.disk.state
-	state := object{"currentTerm": hardState.Term, "votedFor": nil, "role": s.role(), "log": entries(s.disk.log), "commitIndex": hardState.Commit}
-	if hardState.Vote != 0 {
-		state["votedFor"] = name(hardState.Vote)
+	applied := s.machine.Applied
+	_, isVoter := s.disk.snapshot.Membership.Addresses[s.id]
+	settings := config.Config{
+		ClusterID: 1, NodeID: s.id, ElectionRTT: electionTicks, HeartbeatRTT: 1,
+		CheckQuorum: s.cluster.has("CheckQuorum"), IsObserver: s.joinedAsObserver && !isVoter,
 	}
-	if s.role() == "Leader" {
-		next, match := object{}, object{}
-		for peer := range s.disk.members.Addresses {
-			if peer != s.id {
-				next[name(peer)], match[name(peer)] = s.progress(peer, "next"), s.progress(peer, "match")
+	s.Peer = raft.Launch(settings, &s.disk, nil, nil, false, false)
+	s.machine, s.committed, s.read = s.disk.machine, nil, read{}
+	s.NotifyRaftLastApplied(s.machine.Applied)
+	s.process(0)
+	for s.machine.Applied < applied {
+		s.applyNext()
+	}
+}
+
+// process handles every pending update in the order of the library's engine (processSteps): it sends
+// the Replicate messages, saves the update, and then sends the other messages. It returns the sent
+// messages. If crashAfter is positive, it stops after that many writes and sends.
+func (s *server) process(crashAfter int) []object {
+	sent, effects := []object{}, 0
+	isRunning := func() bool { return crashAfter == 0 || effects < crashAfter }
+	send := func(messages []pb.Message, isEarly bool) {
+		for _, m := range messages {
+			if (m.Type == pb.Replicate) == isEarly && isRunning() {
+				sent, effects = append(sent, s.encodeMessage(m)), effects+1
 			}
 		}
-		state["nextIndex"], state["matchIndex"] = next, match
 	}
-	return state
+	for isRunning() && s.HasUpdate(true) {
+		update := s.GetUpdate(true, s.machine.Applied)
+		// The library iterates over maps, so sorting makes the order deterministic.
+		slices.SortStableFunc(update.Messages, func(a, b pb.Message) int { return cmp.Compare(a.To, b.To) })
+		send(update.Messages, true)
+		if isRunning() && s.save(update) {
+			effects++
+		}
+		send(update.Messages, false)
+		if isRunning() {
+			s.finish(update)
+		}
+	}
+	return sent
 }
 
-func entries(all []pb.Entry) []object {
-	encoded := make([]object, len(all))
-	for k, entry := range all {
-		encoded[k] = object{"term": entry.Term, "value": nil}
-		if len(entry.Cmd) > 0 {
-			encoded[k]["value"] = string(entry.Cmd)
-		}
+// save stores an update, and reports whether it has anything to store.
+func (s *server) save(update pb.Update) bool {
+	s.disk.save(update, s.incoming)
+	s.terms[s.disk.snapshot.Index] = s.disk.snapshot.Term
+	for _, entry := range update.EntriesToSave {
+		s.terms[entry.Index] = entry.Term
 	}
-	return encoded
+	return !pb.IsEmptyState(update.State) || !pb.IsEmptySnapshot(update.Snapshot) || len(update.EntriesToSave) > 0
 }
 
-// encodeMessage converts an outgoing message to the trace format, without its source, destination,
-// and term.
-func (s *server) encodeMessage(m pb.Message) object {
-	switch m.Type {
-	case pb.RequestVote:
-		return object{"type": "RequestVoteRequest", "lastLogIndex": m.LogIndex, "lastLogTerm": m.LogTerm}
-	case pb.RequestVoteResp:
-		return object{"type": "RequestVoteResponse", "voteGranted": !m.Reject}
-	case pb.Heartbeat:
-		// A heartbeat is equivalent to an empty AppendEntries request with prevLogIndex =
-		// matchIndex.
-		m.LogIndex = s.progress(m.To, "match")
-		m.LogTerm, _ = s.disk.Term(m.LogIndex)
-		fallthrough
-	case pb.Replicate:
-		return object{
-			"type": "AppendEntriesRequest", "prevLogIndex": m.LogIndex, "prevLogTerm": m.LogTerm,
-			"entries": entries(m.Entries), "leaderCommit": m.Commit,
+// finish hands a saved update to the state machine.
+func (s *server) finish(update pb.Update) {
+	for _, ready := range update.ReadyToReads {
+		if ready.SystemCtx == s.read.context {
+			s.read.index, s.read.confirmed = ready.Index, true
 		}
-	case pb.HeartbeatResp:
-		return object{"type": "AppendEntriesResponse", "success": true}
-	case pb.ReplicateResp:
-		if m.Reject {
-			m.LogIndex = 0
-		}
-		return object{"type": "AppendEntriesResponse", "success": !m.Reject, "matchIndex": m.LogIndex}
 	}
-	panic(fmt.Sprint("unexpected message type ", m.Type))
+	s.Commit(update)
+	if !pb.IsEmptySnapshot(update.Snapshot) {
+		s.machine, s.committed = s.disk.machine, nil
+		s.RestoreRemotes(update.Snapshot)
+		s.NotifyRaftLastApplied(s.machine.Applied)
+	}
+	s.committed = append(s.committed, update.CommittedEntries...)
+	for !s.cluster.appliesOnRequest() && len(s.committed) > 0 {
+		s.applyNext()
+	}
+}
+
+func (s *server) applyNext() {
+	entry := s.committed[0]
+	s.read.outlived = s.read.outlived || entry.IsConfigChange() && s.isReadPending()
+	s.machine, s.committed = s.machine.after(entry), s.committed[1:]
+	if entry.IsConfigChange() {
+		change := changeIn(entry)
+		s.ApplyConfigChange(change)
+		if joining := s.cluster.servers[name(change.NodeID)]; change.Type == pb.AddObserver && !joining.joinedAsObserver {
+			// The application starts an observer once it has been added. No server has contacted it yet.
+			joining.joinedAsObserver = true
+			joining.start()
+		}
+	}
+	s.NotifyRaftLastApplied(s.machine.Applied)
+}
+
+func (s *server) isReadPending() bool { return !s.read.confirmed || s.machine.Applied < s.read.index }
+
+// skip lets ticks pass without running any timer.
+func (s *server) skip(ticks int) {
+	for range ticks {
+		s.QuiescedTick()
+	}
+}
+
+// expireElectionTimer fires the election timer, whatever its random duration.
+func (s *server) expireElectionTimer() {
+	s.skip(2 * electionTicks)
+	s.Tick()
 }
