@@ -78,13 +78,15 @@ export const expireLeaderContact = async (c: GalleryCluster, server: ServerId): 
 /** Fires the election timer. Returns true if the server is not a follower afterward. */
 export const timeOut = async (c: GalleryCluster, server: ServerId): Promise<boolean> => {
   if (!c.does.includes('LeaderContactLapsed')) await expireLeaderContact(c, server)
+  // Some implementations hold a pre-vote only before the first of several consecutive elections.
+  const isRetry = stateOf(c, server).role === 'Candidate'
   await tryInput(c, {
     server,
     action: c.options.includes('PreVote') ? 'BecomePreCandidate' : 'Timeout',
   })
   const role = stateField(c, server, 'role')
   assume(
-    role !== 'Candidate' || !c.options.includes('PreVote'),
+    role !== 'Candidate' || isRetry || !c.options.includes('PreVote'),
     `the test needs a pre-vote phase, but ${server} skipped it`,
   )
   return role !== 'Follower'

@@ -27,6 +27,7 @@ import {
   ignorePreVoteDenial,
   repeatVote,
   replaceChangeByNoOp,
+  retryElection,
   startWithConfiguration,
   startWithNoOp,
   stepDown,
@@ -68,6 +69,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'pre-vote-denial-ignored': ignorePreVoteDenial,
     'pre-vote-term-adopted': adoptPreVoteTerm,
   },
+  BecomePreCandidate: { 'election-retried-without-pre-vote': retryElection },
   BecomeCandidate: { 'stale-pre-vote-counted': countStalePreVotes },
   BecomeLeader: {
     'term-starts-with-no-op': startWithNoOp,
@@ -155,6 +157,19 @@ const resumeLeading = (
     : [{ ...outcome, state, benign: [...outcome.benign, 'leader-resumes-after-restart'] }]
 }
 
+/** Returns the outcome of a restart that both loses unwritten entries and recovers a commitIndex. */
+const recoverCommit = (
+  attempt: ActionInSearch,
+  outcome: VariantOutcome,
+): readonly VariantOutcome[] => {
+  const recovered = outcome.benign.includes('unwritten-entries-lost')
+    ? keepCommitIndex({ ...attempt, expected: outcome })
+    : undefined
+  return recovered === undefined
+    ? []
+    : [{ ...recovered, benign: [...outcome.benign, 'commit-index-recovered'] }]
+}
+
 /** Returns every outcome of an action that the catalog allows in addition to the expected one. */
 export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] => {
   const { action, args, expected } = attempt
@@ -168,9 +183,10 @@ export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] =
   const outcomes: readonly VariantOutcome[] = expected
     ? [{ ...expected, benign: [] }, ...variants]
     : variants
-  // These deviations combine with any outcome.
   return [
     ...variants,
+    ...variants.flatMap((outcome) => recoverCommit(attempt, outcome)),
+    // These deviations combine with any outcome.
     ...outcomes.flatMap((outcome) => omitRejection(attempt, outcome)),
     ...outcomes.flatMap((outcome) => learnCommit(attempt, outcome)),
     ...outcomes.flatMap((outcome) => resumeLeading(attempt, outcome)),

@@ -58,6 +58,11 @@ export const CATALOG = {
     rationale: 'The election itself still needs a quorum of votes.',
     seenIn: 'raft-rs',
   },
+  'election-retried-without-pre-vote': {
+    summary: 'A candidate whose election times out starts the next one without a pre-vote.',
+    rationale: 'Basic Raft starts every election in this way.',
+    seenIn: 'MicroRaft',
+  },
   'candidate-steps-down': {
     summary: 'A candidate or pre-candidate becomes a follower when a vote is denied.',
     rationale: 'The server keeps its term and its vote.',

@@ -108,6 +108,14 @@ export const countStalePreVotes: ActionVariant = ({
   return context.run('BecomeCandidate', [server], context.put(state, server, { votesGranted }))
 }
 
+/** Starts a candidate's next election as if every server had granted its pre-vote. */
+export const retryElection: ActionVariant = ({ context, server, view, expected }) => {
+  if (expected === undefined || textOf(view.role) !== 'Candidate') return undefined
+  const { interner, servers } = context.vocabulary
+  const polled = context.put(expected.state, server, { votesGranted: interner.set([...servers]) })
+  return context.run('BecomeCandidate', [server], polled)
+}
+
 /** A new configuration could turn the candidate's votes into a quorum, so it must stay the same. */
 export const continueCampaign: ActionVariant = (attempt) => {
   const { context, server, state, view, expected } = attempt

@@ -4,7 +4,7 @@ import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
-import type { CatalogCase, CatalogLines } from './catalogLines.ts'
+import { act, type CatalogCase, type CatalogLines } from './catalogLines.ts'
 import { ELECTION_CASES } from './electionCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
 import { REQUEST_CASES } from './requestCases.ts'
@@ -38,6 +38,18 @@ const findingsOf = (fields: Partial<TraceHeader>, lines: CatalogLines) => {
 test('every entry of the catalog has a test case', (t) => {
   const tested = Object.entries(CASES).flatMap(([name, cases]) => (cases.length > 0 ? name : []))
   t.deepEqual(tested.toSorted(), Object.keys(CATALOG).toSorted())
+})
+
+test('a restart can both lose unwritten entries and recover a commitIndex', (t) => {
+  const before = CASES['unwritten-entries-lost'][0]?.before ?? []
+  const restart = (commitIndex: number) =>
+    findingsOf({}, [...before, act('s1', 'Restart', { lastLogIndex: 1, commitIndex })])
+  t.deepEqual(restart(1), {
+    benign: ['unwritten-entries-lost', 'commit-index-recovered'],
+    unexplained: [],
+    stops: [],
+  })
+  t.deepEqual(restart(2).unexplained, [before.length])
 })
 
 for (const [name, cases] of Object.entries(CASES))

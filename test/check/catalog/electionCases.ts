@@ -195,6 +195,14 @@ export const ELECTION_CASES = {
       ],
     },
   ],
+  'election-retried-without-pre-vote': [
+    {
+      header: PRE_VOTE,
+      before: POLLED,
+      benign: [{ ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
+      nearMiss: [SECOND_ROUND, { ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
+    },
+  ],
   'candidate-steps-down': [
     {
       before: [...ELECTED, campaign(rival), receive(rival, [vote(rival, false)])],
