@@ -263,6 +263,20 @@ test('only a voter must campaign when its election timer fires', async (t) => {
   t.regex((await replay('s3')).stdout, /s1 rejected Timeout/)
 })
 
+test('a server may refuse only the actions that its adapter lists in mayDecline', async (t) => {
+  const replay = (declined: string) => {
+    const core = coreAdapter({ grain: 'step' })
+    const declines: Responder = (line) =>
+      line.includes('"Restart"')
+        ? '{"refused":"no"}'
+        : core(line).replace('"ready":true', `$&,"mayDecline":["${declined}"]`)
+    const inputs = ['Timeout', 'Restart'].map((action) => ({ server: 's1', action }))
+    return fuzzOn(declines, ['run.ndjson'], traceOf({ servers: ['s1', 's2'] }, ...inputs))
+  }
+  t.like(await replay('Restart'), { code: 0 })
+  t.regex((await replay('ClientRequest')).stdout, /s1 rejected Restart/)
+})
+
 test("a missing timer is a finding only if the responses determine the server's state", async (t) => {
   const receive = (type: string, source: string, dest: string) => ({
     server: dest,
