@@ -8,14 +8,15 @@ import { run } from './Process.ts'
  * Returns the path of a JAR in `directory`, first downloading it with Maven if necessary. Throws if
  * the download fails or the SHA-256 checksum differs from `expected`.
  *
- * @param artifact the Maven coordinates, as `group:name:version`
+ * @param artifact the Maven coordinates, as `group:name:version` or `group:name:version:jar:classifier`
  */
 export const mavenJar = async (
   artifact: string,
   expected: string,
   directory: string,
 ): Promise<string> => {
-  const file = resolve(directory, `${artifact.split(':').slice(1).join('-')}.jar`)
+  const [, name, version, , ...classifier] = artifact.split(':')
+  const file = resolve(directory, `${[name, version, ...classifier].join('-')}.jar`)
   if (!existsSync(file)) {
     const copy = ['dependency:copy', `-Dartifact=${artifact}`, `-DoutputDirectory=${directory}`]
     const { status, output } = await run('mvn', ['-B', '-ntp', ...copy])
