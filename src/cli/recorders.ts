@@ -41,6 +41,7 @@ export const recorders = {
     language: 'java',
     files: [
       'rafttrace/Recorder.java',
+      'rafttrace/MicroRaftEncoder.java',
       'rafttrace/MicroRaftRecorder.java',
       'rafttrace/MicroRaftSteps.java',
     ],

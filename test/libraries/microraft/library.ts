@@ -1,15 +1,97 @@
 import type { Library } from '../runner/Library.ts'
+import { buildAdapter, reproducer } from './build.ts'
+
+const HALF_COMMITS =
+  'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run violates `CommitQuorum`.'
 
 export const microRaft: Library = {
-  ...{
-    id: 'microraft',
-    name: 'microraft',
-    url: '',
-    language: '',
-    version: '',
-    released: '',
-    harness: '',
+  id: 'microraft',
+  name: 'MicroRaft',
+  url: 'https://github.com/MicroRaft/MicroRaft',
+  language: 'Java',
+  version: '0.9',
+  released: 'RELEASED',
+  harness:
+    'Whole nodes run with the shipped recorder, on a simulated executor, clock, transport and store. The adapter fires a timer by running its task, numbers the read rounds itself, and reports a denied pre-vote with the term of its sender. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
+  lacks: {
+    JointConsensus: '`RaftNode.changeMembership` takes one endpoint.',
+    ConflictHint:
+      '`AppendEntriesFailureResponseHandler` lowers `nextIndex` by one, and the response has no hint.',
+    CatchUp:
+      'The documentation of `changeMembership` leaves it to the caller to wait for a learner.',
+    ClientSessions: '`RaftNode.replicate` takes no client ID or sequence number.',
+    LeaseRead:
+      'The documentation of `QueryPolicy.LEADER_LEASE` says that it does not guarantee linearizability.',
+    AsynchronousStorage:
+      'A follower flushes its log before it responds, on the thread of the node. Only a leader sends entries before it flushes them, which the crashes exercise.',
+    ConfigurationAppliedLate: 'A node uses a member list as soon as it appends the entry.',
   },
-  ...{ lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.reject(new Error('no harness')),
+  alwaysUses: {
+    PreVote: '`RaftConfig` has no setting for it.',
+    CheckQuorum: '`RaftConfig` has no setting for it.',
+  },
+  restrictions: [
+    'The pre-vote that a node begins when it starts is lost, and a node that has always been the only member starts at its first timeout. A step of the specification cannot both restart a server and campaign.',
+    'A follower fetches both chunks of a snapshot in one step, and the adapter responds in place of the leader. The chunks are therefore never reordered, and never come from another follower.',
+    'A leader has at most one pending query, and its policy is `LINEARIZABLE`.',
+    'Each flush of the store is atomic, and includes all earlier writes.',
+    'The recorder stops at the first crash in the middle of a step. The adapter continues to report every step.',
+  ],
+  accepted: {
+    'InstallSnapshotResponse.not-sent':
+      'A follower does not respond to a snapshot that ends before its `commitIndex`. The effect is the same as losing the response.',
+    'AppendEntriesRequest.leaderCommit-higher': HALF_COMMITS,
+    'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher': HALF_COMMITS,
+    'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher+readIndex-lower':
+      HALF_COMMITS,
+    'HandleAppendEntriesResponse.readIndex-lower':
+      'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. Only the gallery therefore checks that a read waits for its round.',
+    AnswerFromBeforeTheRemovalCounts:
+      'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
+  },
+  bugs: [
+    {
+      title: 'Half of the voters commit while the other half elects a leader',
+      losesData: true,
+      details:
+        'Two of four voters can commit, but a node with an uncommitted removal needs only the other two to win an election. We observed two leaders that both acknowledge writes, without any crash.',
+      code: 'RaftState.java:563-580',
+      status: 'No report found',
+      pattern: /^CommitQuorum$/,
+      report: 'microraft-split-brain',
+      reproduce: reproducer('SplitBrain'),
+    },
+    {
+      title: 'A removed server counts its own vote',
+      losesData: true,
+      details:
+        'The leader of an even number of voters removes itself, and campaigns before the removal is committed. We observed two leaders in one term and a lost write.',
+      code: 'RaftState.java:522, 638',
+      status: 'No report found',
+      pattern:
+        /^(Election(Quorum|Safety)|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate(\+votedFor-set)?|HandleRequestVoteResponse\.log-longer(\+nextIndex-higher)?\+role-Leader)$/,
+      galleryTests: ['RemovedServerCountsItsOwnVote'],
+      report: 'microraft-own-vote',
+      reproduce: reproducer('OwnVote'),
+    },
+    {
+      title: 'A member that is removed and added again terminates',
+      losesData: false,
+      details:
+        'The leader accepts the change, but the node terminates when it applies its earlier removal. We observed groups that then had no quorum.',
+      code: 'RaftNodeImpl.java:1099-1123',
+      status: 'No report found',
+      pattern: /^(stuck|rejected-BecomePreCandidate)$/,
+    },
+    {
+      title: 'A node does not learn the term from a denied pre-vote',
+      losesData: false,
+      details:
+        'The node with the longest log is denied for its term, and a restarted candidate is denied for its log. We observed two voters that never elect a leader.',
+      code: 'PreVoteResponseHandler.java:61-84',
+      status: 'No report found',
+      pattern: /^stuck$/,
+    },
+  ],
+  build: buildAdapter,
 }

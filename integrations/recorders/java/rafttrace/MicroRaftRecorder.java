@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Records a MicroRaft 0.7 server for {@code raft-conformance check}. See docs/check/libraries.md.
+ * Records a MicroRaft 0.9 server for {@code raft-conformance check}. See docs/check/libraries.md.
  *
  * <p>A MicroRaft server does all of its work in tasks on its executor. This class wraps the
  * executor and records each task as one step. It holds back the task's outgoing messages until the
@@ -30,6 +30,7 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
     private final List<Map.Entry<RaftEndpoint, RaftMessage>> outbox = new ArrayList<>();
     private MicroRaftSteps steps;
     private boolean terminating;
+    private boolean stopped;
 
     private MicroRaftRecorder(RaftNodeExecutor executor, Transport transport) {
         this.executor = executor;
@@ -52,8 +53,17 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
             return builder.setExecutor(executor).setTransport(transport).build();
         MicroRaftRecorder recorder = new MicroRaftRecorder(executor, transport);
         RaftNode node = builder.setExecutor(recorder).setTransport(recorder.new Outbox()).build();
-        recorder.steps = new MicroRaftSteps(((RaftNodeImpl) node).state(), servers, formatOperation);
+        recorder.steps = new MicroRaftSteps((RaftNodeImpl) node, servers, formatOperation);
         return node;
+    }
+
+    /**
+     * Ends the trace and lets the node continue unrecorded. The recorder is the node's executor. Call
+     * this method between two tasks, and stop all servers of a run at the same time.
+     */
+    public void stop() {
+        stopped = true;
+        steps.close();
     }
 
     @Override
@@ -93,7 +103,7 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
         outbox.clear();
         RaftMessage received = messageOf(task);
         // A shutdown counts as a crash, which is recorded as a Restart when the server next starts.
-        if (!terminating || received != null || !sent.isEmpty()) steps.recordTask(received, sent);
+        if (!stopped && (!terminating || received != null || !sent.isEmpty())) steps.recordTask(received, sent);
         sent.forEach(entry -> send(entry.getKey(), entry.getValue()));
         if (!terminating) return;
         terminating = false;
@@ -117,14 +127,15 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
             message.setAccessible(true);
             return (RaftMessage) message.get(task);
         } catch (ReflectiveOperationException error) {
-            throw new IllegalStateException("cannot read the message of a handler task; this recorder requires MicroRaft 0.7", error);
+            throw new IllegalStateException("cannot read the message of a handler task; this recorder requires MicroRaft 0.9", error);
         }
     }
 
     private final class Outbox implements Transport {
         @Override
         public void send(RaftEndpoint target, RaftMessage message) {
-            outbox.add(Map.entry(target, message));
+            if (stopped) transport.send(target, message);
+            else outbox.add(Map.entry(target, message));
         }
 
         @Override
