@@ -142,6 +142,24 @@ const countHiddenEntries = (
     count(findings, 'LogMatching', false)
 }
 
+/**
+ * Returns the term of the leader whose log the server has, which is the term of its last entry. Returns
+ * undefined if the line shows entries after a snapshot that cannot be from that log. `readEntries` reports
+ * this as a violation of Log Matching, and the last entry then says nothing about the snapshot.
+ */
+const ownerOf = (
+  { logs }: MonitorState,
+  { server }: MonitoredStep,
+  { tail, snapshotIndex = 0 }: ShownLog,
+  lastTerm: number | undefined,
+): number | undefined => {
+  const term = server.snapshot?.lastIncludedTerm ?? 0
+  const followsSnapshot = term > 0 && tail?.from === snapshotIndex + 1 && tail.entries.length > 0
+  if (lastTerm === undefined || !followsSnapshot) return lastTerm
+  const conflicts = lastTerm < term || (termAt(logs, lastTerm, snapshotIndex) ?? term) !== term
+  return conflicts ? undefined : lastTerm
+}
+
 const noteShownFields = ({ server, state }: MonitoredStep, { length, tail }: ShownLog): void => {
   server.showsLogLength ||= length !== undefined
   server.showsLogTerms ||= (tail ?? state.lastLogTerm) !== undefined
@@ -161,7 +179,7 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const lastTerm = readEntries(monitor, step, log, untouched)
   if (lastTerm !== undefined && length !== undefined)
     recordEntry(monitor.logs, leaderTerm ?? lastTerm, { index: length, term: lastTerm, at })
-  const owner = leaderTerm ?? lastTerm
+  const owner = leaderTerm ?? ownerOf(monitor, step, log, lastTerm)
   if (owner !== undefined) server.logOwnerAt = at
   const keepsOwner =
     maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0

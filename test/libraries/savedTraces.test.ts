@@ -40,6 +40,13 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   ],
   'openraft-0.9.26-read': [],
   'openraft-0.9.26-snapshot': [],
+  'microraft-0.9-snapshot-crash': ['LogMatching', 'Restart.log-longer at 32'],
+  'microraft-0.9-split-brain': [
+    'LeaderCompleteness',
+    'CommitQuorum',
+    'AppendEntriesRequest.leaderCommit-higher at 12',
+    'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher at 12',
+  ],
   'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
   'pysyncobj-0.3.11-167': ['HandleAppendEntriesResponse.nextIndex-lower at 35'],
   'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
