@@ -197,8 +197,13 @@ export const ELECTION_CASES = {
   ],
   'election-retried-without-pre-vote': [
     {
-      header: PRE_VOTE,
-      before: POLLED,
+      header: {
+        ...PRE_VOTE,
+        initial: {
+          s1: { currentTerm: 1, votedFor: 's1', role: 'Candidate', votesGranted: ['s1'] },
+        },
+      },
+      before: [],
       benign: [{ ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
       nearMiss: [SECOND_ROUND, { ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
     },
