@@ -32,7 +32,8 @@ final class Adapter {
      * change makes a quorum smaller, the leader notices only at the next response.
      */
     private static final List<String> DECLINED_WITH_CHANGES = List.of(
-            "AddLearner", "ClientRequest", "TransferLeadership", "TakeSnapshot", "QuorumContactLapsed", "AdvanceCommitIndex");
+            "AddServer", "AddLearner", "ClientRequest", "TransferLeadership", "TakeSnapshot", "QuorumContactLapsed",
+            "AdvanceCommitIndex");
     /** See {@code accepted} in library.ts for the reasons. */
     private static final List<String> ACCEPTED = List.of(
             "InstallSnapshotResponse.not-sent",
@@ -60,6 +61,8 @@ final class Adapter {
     }
 
     private Map<String, Object> handle(Event event) {
+        if (event.action().startsWith("Add") && servers.get(event.args().get("j")).isTerminated())
+            return fields("refused", "the new member is not running");
         // The recorder holds back a task's messages, which would hide the order of its writes and sends.
         if (event.crash() != null) servers.values().forEach(Server::stopRecording);
         return servers.get(event.server()).handle(event);

@@ -97,6 +97,10 @@ final class Server implements RaftNodeExecutor, Transport {
         return response;
     }
 
+    boolean isTerminated() {
+        return node.getStatus() == RaftNodeStatus.TERMINATED;
+    }
+
     void stopRecording() {
         isRecorded = false;
         closeRecorder();
@@ -170,7 +174,7 @@ final class Server implements RaftNodeExecutor, Transport {
         received = network.get(delivered);
         receivedReadRound = delivered.has("readRound") ? delivered.get("readRound").getAsInt() : 0;
         RaftMessage message = received.message();
-        boolean isRunning = node.getStatus() != RaftNodeStatus.INITIAL && node.getStatus() != RaftNodeStatus.TERMINATED;
+        boolean isRunning = node.getStatus() != RaftNodeStatus.INITIAL && !isTerminated();
         if (!isRunning || message instanceof PreVoteResponse && isInInitialPreVote()) return false;
         node.handle(message);
         runTasks();

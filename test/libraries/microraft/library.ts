@@ -10,7 +10,7 @@ export const microRaft: Library = {
   url: 'https://github.com/MicroRaft/MicroRaft',
   language: 'Java',
   version: '0.9',
-  released: 'RELEASED',
+  released: '2026-12-15',
   harness:
     'Whole nodes run with the shipped recorder, on a simulated executor, clock, transport and store. The adapter fires a timer by running its task, numbers the read rounds itself, and reports a denied pre-vote with the term of its sender. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
   lacks: {
@@ -33,6 +33,7 @@ export const microRaft: Library = {
   restrictions: [
     'The pre-vote that a node begins when it starts is lost, and a node that has always been the only member starts at its first timeout. A step of the specification cannot both restart a server and campaign.',
     'A follower fetches both chunks of a snapshot in one step, and the adapter responds in place of the leader. The chunks are therefore never reordered, and never come from another follower.',
+    'A node that has terminated is not added to the group until it has been restarted. The documentation of `changeMembership` makes the caller responsible for the availability of a new member.',
     'A leader has at most one pending query, and its policy is `LINEARIZABLE`.',
     'Each flush of the store is atomic, and includes all earlier writes.',
     'The recorder stops at the first crash in the middle of a step. The adapter continues to report every step.',
@@ -73,6 +74,15 @@ export const microRaft: Library = {
       galleryTests: ['RemovedServerCountsItsOwnVote'],
       report: 'microraft-own-vote',
       reproduce: reproducer('OwnVote'),
+    },
+    {
+      title: 'A crash after installing a snapshot restores conflicting entries',
+      losesData: false,
+      details:
+        'The snapshot is flushed before the conflicting entries are truncated. We observed a restarted node whose log continued after the snapshot with entries from a lower term. We infer that the next leader replaces them, and that no write is lost.',
+      code: 'RaftNodeImpl.java:1373-1421, RaftLog.java:99-103',
+      status: 'No report found',
+      pattern: /^(LogMatching|Restart\.log-longer)$/,
     },
     {
       title: 'A member that is removed and added again terminates',
