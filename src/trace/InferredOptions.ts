@@ -45,9 +45,12 @@ function* inState(state: ObservedState): Iterable<OptionName> {
   if ((transferTarget ?? null) !== null) yield 'LeadershipTransfer'
   if ((state.readRound ?? 0) > 0) yield 'ReadIndex'
   const latest = entries.findLast(({ configuration }) => configuration !== undefined)
-  const { voters } = state.configuration ?? {}
-  if (voters !== undefined && latest !== undefined)
-    if (!sameServers(voters, latest.configuration?.voters)) yield 'ConfigurationAppliedLate'
+  const differsFromLatest = (list: 'voters' | 'newVoters' | 'learners'): boolean => {
+    const [inEffect, appended] = [state.configuration?.[list], latest?.configuration?.[list]]
+    return inEffect !== undefined && appended !== undefined && !sameServers(inEffect, appended)
+  }
+  if ((['voters', 'newVoters', 'learners'] as const).some(differsFromLatest))
+    yield 'ConfigurationAppliedLate'
 }
 
 function* inLine(line: TraceLine): Iterable<OptionName> {

@@ -9,6 +9,13 @@ import { validTrace } from '../check/testTraces.ts'
 /** Options that can change a run's behavior without leaving direct evidence in any trace line. */
 const mayBeUndetected = ['ConfigurationAppliedLate'] as const
 
+test('a learner that is appended but not yet in effect implies ConfigurationAppliedLate', (t) => {
+  const inferred = createInferredOptions()
+  const log = [{ term: 1, configuration: { voters: ['s1'], learners: ['s2'] } }]
+  inferred.add({ server: 's1', state: { log, configuration: { voters: ['s1'], learners: [] } } })
+  t.true(inferred.names().includes('ConfigurationAppliedLate'))
+})
+
 test('simulated runs conform when their options are omitted from the header', async (t) => {
   const seen = new Set<string>()
   for (let seed = 1; seed <= 36; seed++) {
