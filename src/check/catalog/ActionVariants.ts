@@ -11,6 +11,7 @@ import {
   commitBeforeChange,
   commitSecondVoter,
   commitStoredByAll,
+  changeLearnersEarly,
   keepCommitIndex,
   loseUnwrittenEntries,
   snapshotBeforeLastApplied,
@@ -97,14 +98,14 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   },
   AddServer: CHANGE_VARIANTS,
   RemoveServer: CHANGE_VARIANTS,
-  AddLearner: CHANGE_VARIANTS,
-  RemoveLearner: CHANGE_VARIANTS,
   ChangeConfiguration: CHANGE_VARIANTS,
   ApplyEntry: { 'transfer-aborted-on-removal': abortTransferOnRemoval },
   Restart: {
     'commit-index-recovered': keepCommitIndex,
     'unwritten-entries-lost': loseUnwrittenEntries,
   },
+  AddLearner: { 'learners-changed-early': changeLearnersEarly, ...CHANGE_VARIANTS },
+  RemoveLearner: { 'learners-changed-early': changeLearnersEarly, ...CHANGE_VARIANTS },
   TakeSnapshot: { 'snapshot-before-last-applied': snapshotBeforeLastApplied },
 }
 

@@ -54,9 +54,9 @@ export const CATALOG = {
   },
   'stale-pre-vote-counted': {
     summary:
-      'A pre-candidate counts pre-votes that were granted for its current term instead of the next one.',
+      'A pre-candidate counts pre-votes that were granted for its current term or an earlier one.',
     rationale: 'The election itself still needs a quorum of votes.',
-    seenIn: 'raft-rs',
+    seenIn: 'raft-rs, raft-io',
   },
   'election-retried-without-pre-vote': {
     summary: 'A candidate whose election times out starts the next one without a pre-vote.',
@@ -181,9 +181,10 @@ export const CATALOG = {
     seenIn: 'Ra',
   },
   'commit-index-acknowledged': {
-    summary: 'A follower responds with its commitIndex if prevLogIndex is below that index.',
+    summary:
+      'A follower responds with its commitIndex, or the last index of its snapshot, if prevLogIndex is below that index.',
     rationale: 'The leader has every committed entry, so the two logs match through that index.',
-    seenIn: 'etcd-io/raft, raft-rs',
+    seenIn: 'etcd-io/raft, raft-rs, raft-io',
   },
   'match-index-understated': {
     summary: 'A follower acknowledges fewer entries than it accepted.',
@@ -242,6 +243,12 @@ export const CATALOG = {
       'A leader commits an entry from before its latest single-server change with a majority of the previous voters.',
     rationale: 'Every server that uses the new configuration has the entry.',
     seenIn: 'hashicorp/raft',
+  },
+  'learners-changed-early': {
+    summary:
+      'With ConfigurationAppliedLate, a leader adds or removes a learner before it has committed an entry from its term.',
+    rationale: 'The entry changes no quorum.',
+    seenIn: 'raft-rs',
   },
   'commit-index-learned-from-vote': {
     summary:

@@ -80,17 +80,24 @@ export const commitBeforeChange: ActionVariant = (attempt) =>
     const replicas = voters.filter((j) => j === server || peerIndex(view.matchIndex, j) >= index)
     return 2 * replicas.length > voters.length && termOfEntry(view, index) === view.currentTerm
   })
-/** Takes the action as if the leader had committed the first entry of its term. */
-export const changeBeforeOwnCommit: ActionVariant = (attempt) => {
+
+/** Takes a membership action as if the leader had committed `index`. lastApplied still guards the action. */
+const changeAsIfCommitted = (attempt: ActionInSearch, index: number) => {
   const { context, server, state, view, action, args, expected } = attempt
+  if (expected !== undefined || !context.options.ConfigurationAppliedLate) return undefined
+  const outcome = context.run(action, args, context.put(state, server, { commitIndex: index }))
   const { commitIndex } = view
-  const inheritsOnlyCommitted = termOfEntry(view, commitIndex + 1) === view.currentTerm
-  if (expected !== undefined || !context.options.ConfigurationAppliedLate || !inheritsOnlyCommitted)
-    return undefined
-  const committed = context.put(state, server, { commitIndex: commitIndex + 1 })
-  const outcome = context.run(action, args, committed)
   return outcome && { ...outcome, state: context.put(outcome.state, server, { commitIndex }) }
 }
+
+export const changeBeforeOwnCommit: ActionVariant = (attempt) => {
+  const { view } = attempt
+  const inheritsOnlyCommitted = termOfEntry(view, view.commitIndex + 1) === view.currentTerm
+  return inheritsOnlyCommitted ? changeAsIfCommitted(attempt, view.commitIndex + 1) : undefined
+}
+
+export const changeLearnersEarly: ActionVariant = (attempt) =>
+  changeAsIfCommitted(attempt, lastIndex(attempt.view))
 
 export const abortTransferOnRemoval: ActionVariant = (attempt) => {
   const { context, server, view, expected } = attempt

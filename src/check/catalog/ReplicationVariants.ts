@@ -32,9 +32,12 @@ const handleAsHeartbeat = (attempt: ActionInSearch, prevLogIndex: number, leader
 }
 
 export const acknowledgeCommitIndex: ActionVariant = (attempt) => {
-  const { view } = attempt
-  return isCurrent(attempt) && numberAt(messageOf(attempt), 'prevLogIndex') < view.commitIndex
-    ? handleAsHeartbeat(attempt, view.commitIndex)
+  const { view, line } = attempt
+  const acknowledgesSnapshot =
+    lastIncluded(view) > 0 && line.sent?.some((m) => m.matchIndex === lastIncluded(view)) === true
+  const index = acknowledgesSnapshot ? lastIncluded(view) : view.commitIndex
+  return isCurrent(attempt) && numberAt(messageOf(attempt), 'prevLogIndex') < index
+    ? handleAsHeartbeat(attempt, index)
     : undefined
 }
 

@@ -139,12 +139,26 @@ export const REPLICATION_CASES = {
     heartbeat,
     accepted(heartbeat, 1),
     accepted(heartbeat, 3),
-  ).concat({
-    variant: 'but not its last index',
-    before: [...ELECTED, send(heartbeat), ...STORED_BY_S2],
-    benign: [receive(heartbeat, [accepted(heartbeat, 1)])],
-    nearMiss: [receive(heartbeat, [accepted(heartbeat, 2)])],
-  }),
+  ).concat(
+    {
+      variant: 'but not its last index',
+      before: [...ELECTED, send(heartbeat), ...STORED_BY_S2],
+      benign: [receive(heartbeat, [accepted(heartbeat, 1)])],
+      nearMiss: [receive(heartbeat, [accepted(heartbeat, 2)])],
+    },
+    {
+      variant: 'or the end of its snapshot',
+      header: COMPACTION,
+      before: [
+        ...ELECTED,
+        send(heartbeat),
+        ...ANNOUNCED.slice(ELECTED.length),
+        takeSnapshot('s2', 1),
+      ],
+      benign: [receive(heartbeat, [accepted(heartbeat, 1)])],
+      nearMiss: [receive(heartbeat, [accepted(heartbeat, 3)])],
+    },
+  ),
   'match-index-understated': onBothSides(
     { before: [...PROPOSED, send(both)] },
     both,
@@ -267,6 +281,17 @@ export const REPLICATION_CASES = {
       ],
       benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
       nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 4 })],
+    },
+  ],
+  'learners-changed-early': [
+    {
+      header: {
+        initialVoters: ['s1', 's2'],
+        options: ['SingleServerChanges', 'ConfigurationAppliedLate'],
+      },
+      before: [...ELECTED, propose('s1')],
+      benign: [{ server: 's1', action: 'AddLearner', args: { j: 's3' } }],
+      nearMissHeader: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
     },
   ],
   'commit-index-learned-from-vote': [

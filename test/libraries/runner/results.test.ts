@@ -48,9 +48,13 @@ test('the summary separates safety bugs from other bugs, and omits harmless devi
 
 test('a gallery test applies unless the library lacks every way to run it', (t) => {
   const applies = (name: string, library: Partial<Library>, outcome = 'the adapter refused') =>
-    applicableTests({ ...toy, ...library }, { ...clean, gallery: { [name]: outcome } }).includes(name)
+    applicableTests({ ...toy, ...library }, { ...clean, gallery: { [name]: outcome } }).includes(
+      name,
+    )
   t.true(applies('RemovedServerLeaves', { lacks: { JointConsensus: '' } }))
-  t.false(applies('RemovedServerLeaves', { lacks: { JointConsensus: '', SingleServerChanges: '' } }))
+  t.false(
+    applies('RemovedServerLeaves', { lacks: { JointConsensus: '', SingleServerChanges: '' } }),
+  )
   t.false(applies('RemovedServerLeaves', { alwaysUses: { ConfigurationAppliedLate: '' } }))
   t.false(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }))
   t.true(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }, 'affected'))
@@ -67,7 +71,10 @@ test('every failure and gallery symptom needs an explanation', (t) => {
   t.deepEqual(unexplainedResults({ ...toy, bugs: [forgetsVote] }, clean), [
     'the gallery no longer reproduces VoteForgottenAtRestart',
   ])
-  t.regex(unexplainedResults(toy, { ...clean, inconclusive: 3 }).join(), /3 of 10 runs have no verdict/)
+  t.regex(
+    unexplainedResults(toy, { ...clean, inconclusive: 3 }).join(),
+    /3 of 10 runs have no verdict/,
+  )
 })
 
 const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(library) }))
