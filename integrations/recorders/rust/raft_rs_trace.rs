@@ -18,7 +18,7 @@ use super::raft_trace;
 #[derive(Default)]
 pub struct Recorder {
     trace: raft_trace::Recorder,
-    /// The state in the most recent trace line, excluding the log and `lastApplied`.
+    /// The state in the last trace line, excluding the log and `lastApplied`.
     last_state: Value,
     /// The index of the last entry that is known to be applied.
     applied: u64,
@@ -31,6 +31,11 @@ pub struct Recorder {
     /// The configuration that results from each membership change, keyed by the entry's index and
     /// term. The entry itself contains only the change.
     configurations: HashMap<(u64, u64), Value>,
+    /// The node's outgoing messages as of the last trace line.
+    queued: Vec<Message>,
+    /// The servers that this leader has removed. If one rejoins, the library resets its progress,
+    /// which `check` expects only if the header says so. Its progress is therefore not recorded.
+    removed: Vec<u64>,
 }
 
 fn name(id: u64) -> String {
@@ -47,7 +52,8 @@ fn names(ids: &[u64]) -> Vec<String> {
     names
 }
 
-fn configuration(conf: &ConfState) -> Value {
+/// Converts a configuration to the trace format.
+pub fn configuration(conf: &ConfState) -> Value {
     let (voters, next) = match conf.get_voters_outgoing() {
         [] => (conf.get_voters(), &[][..]),
         outgoing => (outgoing, conf.get_voters()),
@@ -166,7 +172,8 @@ impl Recorder {
     /// messages of the `LightReady` that it returned.
     pub fn after_advance<T: Storage>(&mut self, node: &RawNode<T>, sent: &[Message]) {
         if self.trace.on() {
-            self.record_step(node, json!({}), sent, None);
+            // The messages include any that `apply_conf_change` has queued, which are on its line.
+            self.record_step(node, json!({}), sent.strip_prefix(&self.queued[..]).unwrap_or(sent), None);
         }
     }
 
@@ -261,7 +268,7 @@ impl Recorder {
         }
         if role == "Leader" {
             let (mut next, mut matched) = (Map::new(), Map::new());
-            for (id, progress) in raft.prs().iter().filter(|(id, _)| **id != raft.id) {
+            for (id, progress) in raft.prs().iter().filter(|(id, _)| **id != raft.id && !self.removed.contains(id)) {
                 next.insert(name(*id), progress.next_idx.into());
                 matched.insert(name(*id), progress.matched.into());
             }
@@ -331,7 +338,8 @@ impl Recorder {
         } else if is("currentTerm") != was("currentTerm") {
             named("Timeout")
         } else if was("role") == "Leader" && is("role") != "Leader" {
-            named("QuorumContactLapsed")
+            // The library leaves it to the application to stop a leader that has been removed.
+            named(if is("configuration").is_null() { "StepDown" } else { "QuorumContactLapsed" })
         } else if is("transferTarget").is_string() && is("transferTarget") != was("transferTarget") {
             json!({"action": "TransferLeadership", "args": {"j": is("transferTarget")}})
         } else if was("transferTarget").is_string() && is("transferTarget").is_null() {
@@ -339,7 +347,7 @@ impl Recorder {
         } else if let Some(entry) = new.first() {
             match entry.get_entry_type() {
                 EntryType::EntryNormal => named("ClientRequest"),
-                _ => action_for_change(&decode_change(entry)),
+                _ => action_for_change(&decode_change(entry), &self.configuration["learners"]),
             }
         } else if is("snapshot")["lastIncludedIndex"] != was("snapshot")["lastIncludedIndex"] {
             named("TakeSnapshot")
@@ -352,8 +360,13 @@ impl Recorder {
 
     /// Buffers a trace line for the step, unless the step had no effect in the paper's model.
     fn record_step<T: Storage>(&mut self, node: &RawNode<T>, mut line: Value, sent: &[Message], received: Option<&Message>) {
-        let log = &node.raft.raft_log;
+        let (log, progress) = (&node.raft.raft_log, node.raft.prs());
         self.update_applied(node);
+        self.queued.clone_from(&node.raft.msgs);
+        match self.last_state["matchIndex"].as_object() {
+            Some(peers) => self.removed.extend(peers.keys().filter_map(|peer| peer[1..].parse().ok()).filter(|id| progress.get(*id).is_none())),
+            None => self.removed.clear(),
+        }
         let is_current = |m: &Message| received.is_some_and(|request| request.term == m.term);
         for m in sent.iter().filter(|m| m.get_msg_type() == MessageType::MsgSnapshot) {
             let index = m.get_snapshot().get_metadata().index;
@@ -411,16 +424,16 @@ fn queued_since<T: Storage>(node: &RawNode<T>, first: usize) -> &[Message] {
 
 fn log_from<T: Storage>(node: &RawNode<T>, first: u64) -> Vec<Entry> {
     let log = &node.raft.raft_log;
-    let all = log.entries(first.max(log.first_index()), None, GetEntriesContext::empty(false));
-    all.expect("log entries should be readable")
+    log.entries(first.max(log.first_index()), None, GetEntriesContext::empty(false)).expect("log entries should be readable")
 }
 
 /// Returns the action, with its arguments, that corresponds to a proposed membership change.
-fn action_for_change(change: &ConfChangeV2) -> Value {
+fn action_for_change(change: &ConfChangeV2, learners: &Value) -> Value {
     match change.get_changes() {
         [only] if change.enter_joint().is_none() => {
             let action = match only.get_change_type() {
                 ConfChangeType::AddNode => "AddServer",
+                ConfChangeType::RemoveNode if learners.as_array().is_some_and(|all| all.contains(&name(only.node_id).into())) => "RemoveLearner",
                 ConfChangeType::RemoveNode => "RemoveServer",
                 ConfChangeType::AddLearnerNode => "AddLearner",
             };
