@@ -3,11 +3,21 @@
 //! Servers must be named s1, s2, and so on.
 
 use serde_json::{json, Value};
+use std::hash::{DefaultHasher, Hash, Hasher};
 
-const AUTOMATIC_ACTIONS: &[&str] = &["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"];
-
-/// Outgoing messages, each paired with its representation in the trace format.
-pub type Sent<M> = Vec<(M, Value)>;
+const AUTOMATIC_ACTIONS: &[&str] = &[
+    "UpdateTerm",
+    "BecomeCandidate",
+    "BecomeLeader",
+    "AdvanceCommitIndex",
+    "ApplyEntry",
+    "ServeRead",
+    "RequestPreVote",
+    "RequestVote",
+    "AppendEntries",
+    "InstallSnapshot",
+    "TimeoutNow",
+];
 
 /// One server of the library under test.
 pub trait Server: Sized {
@@ -18,18 +28,108 @@ pub trait Server: Sized {
     const FIXED_OPTIONS: &'static [&'static str];
     /// The options that a run can enable.
     const SUPPORTED_OPTIONS: &'static [&'static str];
-    /// Additional actions for the `does` field of the `init` response, which lists the actions that
-    /// the library takes on its own. The driver never requests these.
+    /// The actions that the library takes on its own, besides those that all libraries take.
     const AUTOMATIC_ACTIONS: &'static [&'static str];
+    /// The actions that the library may refuse or postpone, although they are enabled.
+    const MAY_DECLINE: &'static [&'static str] = &[];
 
-    fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Self>;
-    /// Applies an input other than a message. Returns the messages sent, or the reason for refusing
-    /// the input.
-    fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Self::Message>, String>;
-    /// Delivers a message, keeping only the first `entries` entries of an AppendEntries request.
-    /// Returns the messages sent, or `None` if the server ignores the message.
-    fn receive(&mut self, message: Self::Message, entries: usize) -> Option<Sent<Self::Message>>;
-    fn state(&mut self) -> Value;
+    fn start(id: u64, ids: &[u64], voters: &[u64], options: &[&str]) -> Self;
+    /// Handles an input other than a message or a restart.
+    fn act(&mut self, action: &str, args: &Value, step: &mut Step<Self::Message>) -> Outcome;
+    /// Handles a message. `encoded` is its form in the trace, which may have fewer entries.
+    fn receive(
+        &mut self,
+        message: Self::Message,
+        encoded: &Value,
+        step: &mut Step<Self::Message>,
+    ) -> Outcome;
+    /// Discards the volatile state and starts again from storage.
+    fn restart(&mut self);
+    /// Returns the state in the trace format, and the state machine.
+    fn observe(&mut self) -> (Value, &Machine);
+}
+
+/// The reason why a step ended early.
+#[derive(Debug)]
+pub enum Stop {
+    /// The step reached its crash point.
+    Crashed,
+    /// The server ignored the message.
+    Lost,
+    /// The server rejected the input, for the given reason.
+    Refused(String),
+}
+
+pub type Outcome = Result<(), Stop>;
+
+/// Collects the messages of one step, and stops the step at its crash point.
+pub struct Step<M> {
+    sent: Vec<(M, Value)>,
+    effects: u64,
+    crash_point: Option<u64>,
+}
+
+impl<M> Step<M> {
+    /// Begins a step that crashes after `crash_point` writes and sends, if that is given.
+    pub fn new(crash_point: Option<u64>) -> Self {
+        Step {
+            sent: vec![],
+            effects: 0,
+            crash_point,
+        }
+    }
+
+    /// Counts a write that has just become durable.
+    pub fn wrote(&mut self) -> Outcome {
+        self.count_effect()
+    }
+
+    /// Sends a message. `encoded` is its form in the trace.
+    pub fn send(&mut self, message: M, encoded: Value) -> Outcome {
+        self.sent.push((message, encoded));
+        self.count_effect()
+    }
+
+    fn count_effect(&mut self) -> Outcome {
+        self.effects += 1;
+        if self.crash_point == Some(self.effects) {
+            Err(Stop::Crashed)
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// A state machine that remembers every command.
+#[derive(Clone, Default, Hash)]
+pub struct Machine(Vec<String>);
+
+impl Machine {
+    pub fn execute(&mut self, command: &[u8]) {
+        self.0.push(String::from_utf8_lossy(command).into());
+    }
+
+    pub fn save(&self) -> Vec<u8> {
+        json!(self.0).to_string().into()
+    }
+
+    pub fn load(snapshot: &[u8]) -> Machine {
+        Machine(serde_json::from_slice(snapshot).expect("snapshot should be a list of commands"))
+    }
+
+    fn digest(&self) -> String {
+        let mut hasher = DefaultHasher::new();
+        self.hash(&mut hasher);
+        format!("{:x}", hasher.finish())
+    }
+}
+
+/// A leader's latest read. The specification numbers the reads of each term from 1.
+#[derive(Default)]
+pub struct Read {
+    pub round: u64,
+    /// The read index, or 0 if the read has been served.
+    pub index: u64,
 }
 
 pub fn name(id: u64) -> String {
@@ -41,11 +141,17 @@ pub fn text(value: &Value) -> &str {
 }
 
 pub fn id(name: &Value) -> u64 {
-    text(name)[1..].parse().expect("server ID should look like s1")
+    text(name)[1..]
+        .parse()
+        .expect("server ID should look like s1")
 }
 
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().expect("value should be an array").iter()
+pub fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+pub fn ids(names: &Value) -> Vec<u64> {
+    items(names).iter().map(id).collect()
 }
 
 struct Cluster<S: Server> {
@@ -56,41 +162,81 @@ struct Cluster<S: Server> {
 
 impl<S: Server> Cluster<S> {
     fn start(&mut self, init: &Value) -> Value {
-        let options: Vec<&str> = items(&init["options"]).map(text).filter(|option| !S::FIXED_OPTIONS.contains(option)).collect();
-        if let Some(option) = options.iter().find(|option| !S::SUPPORTED_OPTIONS.contains(option)) {
+        let requested = items(&init["options"]).iter().map(text);
+        let options: Vec<&str> = requested
+            .filter(|option| !S::FIXED_OPTIONS.contains(option))
+            .collect();
+        if let Some(option) = options
+            .iter()
+            .find(|option| !S::SUPPORTED_OPTIONS.contains(option))
+        {
             return json!({"refused": format!("the adapter does not support {option}")});
         }
-        let ids = |field| items(init.get(field).unwrap_or(&init["servers"])).map(id).collect::<Vec<_>>();
-        *self = Cluster { servers: S::start(&ids("servers"), &ids("initialVoters"), &options), sent: vec![] };
-        let ([name, version], options, does) = (S::LIBRARY, [S::FIXED_OPTIONS, &options].concat(), [AUTOMATIC_ACTIONS, S::AUTOMATIC_ACTIONS].concat());
-        json!({"ready": true, "implementation": {"name": name, "version": version}, "options": options, "does": does, "can": ["shorten"]})
+        let all = ids(&init["servers"]);
+        let voters = init.get("initialVoters").map_or(all.clone(), ids);
+        self.servers = all
+            .iter()
+            .map(|id| S::start(*id, &all, &voters, &options))
+            .collect();
+        self.sent.clear();
+        let options = [S::FIXED_OPTIONS, &options].concat();
+        let does = [AUTOMATIC_ACTIONS, S::AUTOMATIC_ACTIONS].concat();
+        json!({
+            "ready": true, "implementation": {"name": S::LIBRARY[0], "version": S::LIBRARY[1]},
+            "options": options, "does": does, "mayDecline": S::MAY_DECLINE,
+            "can": ["crash", "meanwhile", "shorten"],
+        })
     }
 
-    fn handle_event(&mut self, event: &Value) -> Result<Value, Value> {
+    fn handle_event(&mut self, event: &Value) -> Value {
         let server = &mut self.servers[id(&event["server"]) as usize - 1];
-        let entries = event["message"]["entries"].as_array().map_or(0, Vec::len);
-        let outbox = match event["message"]["note"].as_u64() {
-            Some(at) => server.receive(self.sent[at as usize].clone(), entries).ok_or(json!({"lost": "the server ignored the message"}))?,
-            None => server.act(text(&event["action"]), &event["args"]).map_err(|reason| json!({"refused": reason}))?,
+        let mut step = Step::new(event["crash"].as_u64());
+        let deliver = |server: &mut S, encoded: &Value, step: &mut Step<S::Message>| {
+            let at = encoded["note"]
+                .as_u64()
+                .expect("message should have a note");
+            server.receive(self.sent[at as usize].clone(), encoded, step)
         };
+        let action = text(&event["action"]);
+        let outcome = match event.get("message") {
+            Some(message) => deliver(server, message, &mut step),
+            None if action == "Restart" => Err(Stop::Crashed),
+            None => server.act(action, &event["args"], &mut step),
+        };
+        match outcome {
+            Err(Stop::Lost) => return json!({"lost": "the server ignored the message"}),
+            Err(Stop::Refused(reason)) => return json!({"refused": reason}),
+            Ok(()) if step.crash_point.is_none() => {}
+            Ok(()) | Err(Stop::Crashed) => server.restart(),
+        }
+        if let Some(message) = event.get("meanwhile") {
+            // The first input took effect, so this is a step even if the server ignores the message.
+            let _ = deliver(server, message, &mut step);
+        }
         let mut sent = vec![];
-        for (message, mut encoded) in outbox {
+        for (message, mut encoded) in step.sent {
             encoded["note"] = self.sent.len().into();
             self.sent.push(message);
             sent.push(encoded);
         }
-        Ok(json!({"state": server.state(), "sent": sent}))
+        let (state, machine) = server.observe();
+        json!({"state": state, "sent": sent, "digest": machine.digest(), "executed": machine.0.last()})
     }
 }
 
 /// Responds to adapter requests from standard input until end of file.
 pub fn serve<S: Server>() {
-    let (mut init, mut cluster) = (Value::Null, Cluster::<S> { servers: vec![], sent: vec![] });
+    let mut init = Value::Null;
+    let mut cluster = Cluster::<S> {
+        servers: vec![],
+        sent: vec![],
+    };
     for line in std::io::stdin().lines() {
-        let request: Value = serde_json::from_str(&line.expect("stdin should be readable")).expect("request should be JSON");
+        let line = line.expect("stdin should be readable");
+        let request: Value = serde_json::from_str(&line).expect("request should be JSON");
         init = request.get("init").cloned().unwrap_or(init);
         let response = match request.get("event") {
-            Some(event) => cluster.handle_event(event).unwrap_or_else(|other| other),
+            Some(event) => cluster.handle_event(event),
             None => cluster.start(&init),
         };
         println!("{response}");

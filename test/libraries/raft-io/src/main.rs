@@ -1,174 +1,230 @@
-//! The adapter for raft-io. The library always uses pre-votes, so in a run without the PreVote
-//! option, the adapter grants them itself.
+//! The adapter for raft-io. See docs/reference/adapter-protocol.md.
 
 #[path = "../../adapter/adapter_loop.rs"]
 mod adapter_loop;
+mod disk;
+mod encode;
 
-use adapter_loop::{id, name, text, Sent, Server};
-use raft_io::{Action, Event, LogEntry, Message, PreVoteReply, RaftConfig, RaftLog, RaftNode};
+use adapter_loop::{id, items, name, text, Machine, Outcome, Read, Server, Step, Stop};
+use disk::Disk;
+use raft_io::{Action, Event, MemoryLog, Message, RaftConfig, RaftLog, RaftNode};
 use serde_json::{json, Value};
 
-/// The maximum election timeout. The minimum is one tick, so a single tick is enough for a follower
-/// to lose contact with its leader.
+/// The maximum election timeout. The minimum is one tick, so a single tick ends a follower's
+/// contact with its leader, and almost never starts an election.
 const MAX_TIMEOUT_TICKS: u32 = 100_000;
 
 struct Node {
-    raft: RaftNode,
+    raft: RaftNode<Disk>,
     config: RaftConfig,
-    pre_vote_enabled: bool,
-    changes_enabled: bool,
+    /// The log that would survive a crash.
+    durable: MemoryLog,
+    machine: Machine,
+    has_changes: bool,
     is_initial_voter: bool,
-    /// The term in which the server last requested pre-votes. The library reports a pre-candidate
-    /// as a follower, so the adapter has to track that role.
+    // The library keeps the following state private, so the adapter infers it from the actions.
+    /// The term in which the server last requested pre-votes.
     pre_vote_term: Option<u64>,
-}
-
-fn configuration(voters: &[u64], learners: &[u64]) -> Value {
-    let names = |ids: &[u64]| ids.iter().copied().map(name).collect::<Value>();
-    json!({"voters": names(voters), "newVoters": [], "learners": names(learners)})
+    /// The target of a transfer that has not sent `TimeoutNow` yet.
+    transfer_target: Option<u64>,
+    read: Read,
 }
 
 impl Node {
-    /// Converts entries to the trace format. In raft-io, a leader's no-op is a configuration entry
-    /// that repeats the current membership.
-    fn entries(&self, all: &[LogEntry]) -> Value {
-        let encode = |entry: &LogEntry| match entry.members().zip(entry.learners()) {
-            None => json!({"term": entry.term, "value": String::from_utf8_lossy(&entry.command)}),
-            Some((voters, learners)) if self.changes_enabled => json!({"term": entry.term, "configuration": configuration(&voters, &learners)}),
-            Some(_) => json!({"term": entry.term, "value": null}),
-        };
-        all.iter().map(encode).collect()
+    fn open(config: RaftConfig, log: MemoryLog, has_changes: bool, is_initial_voter: bool) -> Node {
+        Node {
+            raft: RaftNode::with_log(config.clone(), Disk::new(log.clone())),
+            config,
+            machine: log
+                .snapshot()
+                .map(|it| Machine::load(&it.data))
+                .unwrap_or_default(),
+            durable: log,
+            has_changes,
+            is_initial_voter,
+            pre_vote_term: None,
+            transfer_target: None,
+            read: Read::default(),
+        }
     }
 
-    fn encode_message(&self, message: &Message, dest: u64) -> Value {
-        let mut encoded = match message {
-            Message::PreVote(m) => json!({"type": "PreVoteRequest", "lastLogIndex": m.last_log_index, "lastLogTerm": m.last_log_term}),
-            Message::PreVoteReply(m) => json!({"type": "PreVoteResponse", "voteGranted": m.vote_granted}),
-            Message::RequestVote(m) => json!({"type": "RequestVoteRequest", "lastLogIndex": m.last_log_index, "lastLogTerm": m.last_log_term}),
-            Message::RequestVoteReply(m) => json!({"type": "RequestVoteResponse", "voteGranted": m.vote_granted}),
-            Message::AppendEntries(m) => json!({
-                "type": "AppendEntriesRequest", "prevLogIndex": m.prev_log_index, "prevLogTerm": m.prev_log_term,
-                "entries": self.entries(&m.entries), "leaderCommit": m.leader_commit,
-            }),
-            Message::AppendEntriesReply(m) => json!({"type": "AppendEntriesResponse", "success": m.success, "matchIndex": m.match_index}),
-            Message::InstallSnapshot(m) => json!({
-                "type": "InstallSnapshotRequest", "lastIncludedIndex": m.snapshot.index, "lastIncludedTerm": m.snapshot.term,
-                "offset": 0, "done": true,
-            }),
-            Message::InstallSnapshotReply(m) if m.last_index == 0 => json!({"type": "InstallSnapshotResponse", "done": false}),
-            Message::InstallSnapshotReply(m) => json!({"type": "InstallSnapshotResponse", "done": true, "lastIncludedIndex": m.last_index}),
-            other => unreachable!("unexpected message: {other:?}"),
-        };
-        (encoded["dest"], encoded["term"]) = (name(dest).into(), message.term().into());
-        encoded
+    fn step(&mut self, event: Event) -> Result<Vec<Action>, Stop> {
+        self.raft
+            .step(event)
+            .map_err(|error| Stop::Refused(error.to_string()))
     }
 
-    fn step(&mut self, event: Event) -> Result<Sent<Message>, String> {
-        let actions = self.raft.step(event).map_err(|error| error.to_string())?;
-        let sent = actions.iter().filter_map(|action| match action {
-            Action::Send { to, message } => Some((message.clone(), self.encode_message(message, *to))),
-            _ => None,
-        });
-        Ok(sent.collect())
-    }
-
-    fn time_out(&mut self) -> Result<Sent<Message>, String> {
-        for _ in 0..MAX_TIMEOUT_TICKS {
-            let requests = self.step(Event::Tick)?;
-            if !requests.is_empty() || self.raft.is_leader() {
-                self.pre_vote_term = Some(self.raft.term());
-                return Ok(requests);
+    /// Counts the writes of a step, and then performs its actions. `request` is the encoded message
+    /// that caused the step, or null.
+    fn perform(
+        &mut self,
+        actions: Vec<Action>,
+        request: &Value,
+        step: &mut Step<Message>,
+    ) -> Outcome {
+        for log in self.raft.log().take_synced() {
+            self.durable = log;
+            step.wrote()?;
+        }
+        for action in actions {
+            match action {
+                Action::Send { to, message } => {
+                    if matches!(message, Message::TimeoutNow(_)) {
+                        self.transfer_target = None;
+                    }
+                    let mut encoded =
+                        encode::message(&message, request, self.read.round, self.has_changes);
+                    encoded["dest"] = name(to).into();
+                    step.send(message, encoded)?;
+                }
+                Action::Apply { command, .. } => self.machine.execute(&command),
+                Action::RestoreSnapshot { data, .. } => self.machine = Machine::load(&data),
+                Action::ReadReady { id, .. } if id == self.read.round => self.read.index = 0,
+                _ => {}
             }
         }
-        Err("only a voter can start an election".into())
+        if !self.raft.is_leader() {
+            (self.transfer_target, self.read) = (None, Read::default());
+        }
+        Ok(())
     }
 
-    fn campaign(&mut self) -> Result<Sent<Message>, String> {
-        let mut sent = vec![];
-        for (_, request) in self.time_out()? {
-            let grant = PreVoteReply { term: self.raft.term(), vote_granted: true, from: id(&request["dest"]) };
-            sent.extend(self.step(Event::Message(Message::PreVoteReply(grant)))?);
+    fn time_out(&mut self) -> Result<Vec<Action>, Stop> {
+        for _ in 0..MAX_TIMEOUT_TICKS {
+            let actions = self.step(Event::Tick)?;
+            if !actions.is_empty() || self.raft.is_leader() {
+                self.pre_vote_term = Some(self.raft.term());
+                return Ok(actions);
+            }
         }
-        Ok(sent)
+        Err(Stop::Refused("the election timer did not fire".into()))
+    }
+
+    /// Waits for an election timeout if a transfer is pending. The leader's messages are lost.
+    fn wait_for_transfer(&mut self) -> Result<Vec<Action>, Stop> {
+        if self.transfer_target.is_some() {
+            for _ in 0..MAX_TIMEOUT_TICKS {
+                self.step(Event::Tick)?;
+            }
+        }
+        Ok(vec![])
+    }
+
+    fn begin_read(&mut self) -> Result<Vec<Action>, Stop> {
+        let round = self.read.round + 1;
+        let actions = self.step(Event::Read { id: round })?;
+        // A new leader postpones the read, and does nothing yet.
+        if !actions.is_empty() {
+            self.read = Read {
+                round,
+                index: self.raft.commit_index(),
+            };
+        }
+        Ok(actions)
     }
 }
 
 impl Server for Node {
     type Message = Message;
     const LIBRARY: [&'static str; 2] = ["raft-io", "1.0.0"];
-    const FIXED_OPTIONS: &'static [&'static str] = &[];
-    const SUPPORTED_OPTIONS: &'static [&'static str] = &["PreVote", "Compaction", "SingleServerChanges"];
-    const AUTOMATIC_ACTIONS: &'static [&'static str] = &["BecomeCandidate", "RequestPreVote", "InstallSnapshot", "StepDown"];
+    const FIXED_OPTIONS: &'static [&'static str] = &["PreVote", "ProgressReset"];
+    const SUPPORTED_OPTIONS: &'static [&'static str] = &[
+        "Compaction",
+        "SingleServerChanges",
+        "LeadershipTransfer",
+        "ReadIndex",
+    ];
+    const AUTOMATIC_ACTIONS: &'static [&'static str] = &["StepDown"];
 
-    fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Node> {
-        let (pre_vote_enabled, changes_enabled) = (options.contains(&"PreVote"), options.contains(&"SingleServerChanges"));
-        let node = |id: &u64| {
-            let config = RaftConfig::new(*id, voters.to_vec()).with_election_timeout(1, MAX_TIMEOUT_TICKS);
-            let config = config.with_heartbeat_interval(1).with_max_batch(2);
-            Node { raft: RaftNode::new(config.clone()), config, pre_vote_enabled, changes_enabled, is_initial_voter: voters.contains(id), pre_vote_term: None }
-        };
-        ids.iter().map(node).collect()
+    fn start(id: u64, _: &[u64], voters: &[u64], options: &[&str]) -> Node {
+        let config = RaftConfig::new(id, voters.to_vec())
+            .with_election_timeout(1, MAX_TIMEOUT_TICKS)
+            .with_heartbeat_interval(1)
+            .with_max_batch(2);
+        let has_changes = options.contains(&"SingleServerChanges");
+        Node::open(config, MemoryLog::new(), has_changes, voters.contains(&id))
     }
 
-    fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Message>, String> {
-        match action {
-            "Timeout" => self.campaign(),
+    fn act(&mut self, action: &str, args: &Value, step: &mut Step<Message>) -> Outcome {
+        let target = || id(&args["j"]);
+        let is_learner = args.get("j").is_some() && self.raft.learners().contains(&target());
+        let actions = match action {
             "BecomePreCandidate" => self.time_out(),
             "AppendEntries" | "InstallSnapshot" | "LeaderContactLapsed" => self.step(Event::Tick),
             "ClientRequest" => self.step(Event::Propose(text(&args["v"]).into())),
-            "TakeSnapshot" => self.step(Event::Snapshot { index: self.raft.last_applied(), data: vec![] }),
-            "AddServer" => self.step(Event::AddServer(id(&args["j"]))),
-            "AddLearner" => self.step(Event::AddLearner(id(&args["j"]))),
-            "RemoveServer" | "RemoveLearner" if self.raft.learners().contains(&id(&args["j"])) != (action == "RemoveLearner") => {
-                Err("the configuration has no such member".into())
+            "TakeSnapshot" => self.step(Event::Snapshot {
+                index: self.raft.last_applied(),
+                data: self.machine.save(),
+            }),
+            "AddServer" if is_learner => self.step(Event::PromoteLearner(target())),
+            "AddServer" => self.step(Event::AddServer(target())),
+            "AddLearner" => self.step(Event::AddLearner(target())),
+            "RemoveServer" | "RemoveLearner" => self.step(Event::RemoveServer(target())),
+            "TransferLeadership" => {
+                self.transfer_target = Some(target());
+                self.step(Event::TransferLeadership(target()))
             }
-            "RemoveServer" | "RemoveLearner" => self.step(Event::RemoveServer(id(&args["j"]))),
-            "Restart" => {
-                self.raft = RaftNode::with_log(self.config.clone(), self.raft.log().clone());
-                self.pre_vote_term = None;
-                Ok(vec![])
-            }
-            _ => Err(format!("the adapter does not support {action}")),
-        }
+            "AbortTransfer" => self.wait_for_transfer(),
+            "BeginReadRound" => self.begin_read(),
+            _ => Err(Stop::Refused(format!(
+                "the adapter does not support {action}"
+            ))),
+        }?;
+        self.perform(actions, &Value::Null, step)
     }
 
-    fn receive(&mut self, mut message: Message, entries: usize) -> Option<Sent<Message>> {
+    fn receive(
+        &mut self,
+        mut message: Message,
+        encoded: &Value,
+        step: &mut Step<Message>,
+    ) -> Outcome {
         if let Message::AppendEntries(m) = &mut message {
-            m.entries.truncate(entries);
+            m.entries.truncate(items(&encoded["entries"]).len());
         }
-        // Without PreVote, recent contact with a leader must not keep a server from voting. Tick
-        // once to expire that contact.
-        if !self.pre_vote_enabled && !self.raft.is_leader() {
-            self.step(Event::Tick).expect("tick should succeed");
+        if matches!(&message, Message::PreVoteReply(m) if !self.raft.members().contains(&m.from)) {
+            return Err(Stop::Lost);
         }
-        let mut sent = self.step(Event::Message(message.clone())).expect("in-memory log should be writable");
-        match (message, &mut sent[..]) {
-            (Message::RequestVote(_), []) => return None,
-            (Message::PreVoteReply(m), []) if m.term > self.raft.term() => return None,
-            // In the specification, a granted pre-vote carries the term from the request.
-            (Message::PreVote(m), [(_, encoded)]) if encoded["voteGranted"] == true => encoded["term"] = m.term.into(),
-            _ => {}
+        let actions = self.step(Event::Message(message.clone()))?;
+        match message {
+            Message::RequestVote(_) if actions.is_empty() => Err(Stop::Lost),
+            Message::PreVoteReply(m) if m.term > self.raft.term() => Err(Stop::Lost),
+            _ => self.perform(actions, encoded, step),
         }
-        Some(sent)
     }
 
-    fn state(&mut self) -> Value {
+    fn restart(&mut self) {
+        let log = self.durable.clone();
+        *self = Node::open(
+            self.config.clone(),
+            log,
+            self.has_changes,
+            self.is_initial_voter,
+        );
+    }
+
+    fn observe(&mut self) -> (Value, &Machine) {
         let (raft, log) = (&self.raft, self.raft.log());
+        let entries = log.entries(log.snapshot_index() + 1, log.last_index());
         let mut state = json!({
             "currentTerm": raft.term(), "votedFor": log.hard_state().voted_for.map(name),
-            "log": self.entries(&log.entries(1, log.last_index())), "role": format!("{:?}", raft.role()),
-            "snapshot": {"lastIncludedIndex": log.snapshot_index(), "lastIncludedTerm": log.term_at(log.snapshot_index())},
+            "role": format!("{:?}", raft.role()), "log": encode::entries(&entries, self.has_changes),
+            "snapshot": log.snapshot().map_or(json!({"lastIncludedIndex": 0}), |it| encode::snapshot(&it)),
             "commitIndex": raft.commit_index(), "lastApplied": raft.last_applied(),
+            "readRound": self.read.round, "readIndex": self.read.index,
         });
+        // The library reports a pre-candidate as a follower.
         if self.pre_vote_term == Some(raft.term()) && raft.leader().is_none() {
             state["role"] = "PreCandidate".into();
         }
-        // Report the configuration only for initial voters. A server that joins later wrongly
-        // counts itself among the initial voters.
-        if self.changes_enabled && self.is_initial_voter {
-            state["configuration"] = configuration(raft.members(), raft.learners());
+        if let Some(target) = self.transfer_target {
+            state["transferTarget"] = name(target).into();
         }
-        state
+        // A server that joins later counts itself as a voter until it receives a configuration.
+        if self.is_initial_voter {
+            state["configuration"] = encode::configuration(raft.members(), raft.learners());
+        }
+        (state, &self.machine)
     }
 }
 

@@ -1,147 +1,256 @@
-//! Runs and records a cluster of TiKV's raft-rs on a random schedule.
+//! The adapter for TiKV's raft-rs. See docs/reference/adapter-protocol.md.
 //!
-//! Usage: `raft-rs-cluster SEED STEPS SERVERS [OPTION,...]`
-//!
-//! Without arguments, the program runs as an adapter (see docs/reference/adapter-protocol.md).
+//! Every call goes through the recorder, so `RAFT_TRACE` must name a directory.
 
-mod adapter;
 #[path = "../../adapter/adapter_loop.rs"]
 mod adapter_loop;
+mod disk;
+#[rustfmt::skip]
 #[path = "../../../../integrations/recorders/rust/raft_rs_trace.rs"]
 mod raft_rs_trace;
+#[rustfmt::skip]
 #[path = "../../../../integrations/recorders/rust/raft_trace.rs"]
 mod raft_trace;
+mod recording;
 mod server;
 
-use raft::eraftpb::Message;
-use server::Server;
+use adapter_loop::{id, ids, items, name, text, Machine, Outcome, Read, Step, Stop};
+use disk::Disk;
+use raft::eraftpb::{
+    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, Message, MessageType,
+};
+use raft::{Config, ProgressState, SnapshotStatus, StateRole, INVALID_ID};
+use recording::Recording;
+use serde_json::Value;
+use server::{Node, Server, Settings};
 
-/// The number of messages per 1,000 that are dropped, and the number that are duplicated.
-const LOST_PER_1000: u64 = 50;
-const DUPLICATED_PER_1000: u64 = 50;
+/// The minimum election timeout. The library randomizes timeouts with a generator that cannot be
+/// seeded, so the adapter sets a node's elapsed time instead of counting ticks.
+const ELECTION_TICKS: usize = 10;
 
-/// A xorshift64* generator. Its seed determines the entire run.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 ^= self.0 >> 12;
-        self.0 ^= self.0 << 25;
-        self.0 ^= self.0 >> 27;
-        (self.0.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 33) % bound
+fn single(change_type: ConfChangeType, node_id: u64) -> ConfChangeSingle {
+    ConfChangeSingle {
+        change_type,
+        node_id,
+        ..Default::default()
     }
 }
 
-struct Cluster {
-    random: Random,
-    servers: Vec<Server>,
-    network: Vec<Message>,
-    partitioned: Option<u64>,
-    transfers: bool,
-    changes: bool,
-    compacts: bool,
-    commands: u64,
+/// Returns the membership change that an action requests, or `None` for any other action.
+fn change_for(action: &str, args: &Value, voters: &[u64]) -> Option<ConfChangeV2> {
+    use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
+    let mut change = ConfChangeV2::default();
+    let changes = match action {
+        "AddServer" => vec![single(AddNode, id(&args["j"]))],
+        "AddLearner" => vec![single(AddLearnerNode, id(&args["j"]))],
+        "RemoveServer" | "RemoveLearner" => vec![single(RemoveNode, id(&args["j"]))],
+        "ChangeConfiguration" => {
+            change.transition = ConfChangeTransition::Implicit;
+            let new = ids(&args["newVoters"]);
+            let added = new.iter().filter(|id| !voters.contains(id));
+            let removed = voters.iter().filter(|id| !new.contains(id));
+            let added = added.map(|id| single(AddNode, *id));
+            added
+                .chain(removed.map(|id| single(RemoveNode, *id)))
+                .collect()
+        }
+        _ => return None,
+    };
+    change.changes = changes.into();
+    Some(change)
 }
 
-impl Cluster {
-    fn random_id(&mut self) -> u64 {
-        self.random.below(self.servers.len() as u64) + 1
+/// Ends two election timeouts without a response. The first one only resets the leader's records.
+fn lose_quorum(node: &mut Node) -> raft::Result<()> {
+    let check = Message {
+        msg_type: MessageType::MsgCheckQuorum,
+        ..Default::default()
+    };
+    node.raft.step(check.clone())?;
+    node.raft.step(check)
+}
+
+/// Ends the election timeout that limits a transfer, as if a quorum had responded during it.
+fn expire_transfer(node: &mut Node) {
+    for (_, progress) in node.raft.mut_prs().iter_mut() {
+        progress.recent_active = true;
+    }
+    node.raft.election_elapsed = ELECTION_TICKS;
+    node.tick();
+}
+
+impl Server {
+    /// Reports each unacknowledged snapshot as failed, and sends heartbeats.
+    fn send_heartbeats(&mut self) {
+        let peers = self.node.raft.prs().iter();
+        let waiting = peers.filter(|(_, progress)| progress.state == ProgressState::Snapshot);
+        for id in waiting.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.call(|node| node.report_snapshot(id, SnapshotStatus::Failure));
+        }
+        self.call(Node::ping);
     }
 
-    fn deliver(&mut self) {
-        if self.network.is_empty() {
-            return;
+    fn begin_read(&mut self) {
+        let round = self.read.round + 1;
+        let pending = self.node.raft.pending_read_count();
+        self.call(|node| node.read_index(round.to_be_bytes().into()));
+        let raft = &self.node.raft;
+        // A new leader drops the request.
+        if raft.pending_read_count() > pending || raft.ready_read_count() > 0 {
+            self.read = Read {
+                round,
+                index: raft.raft_log.committed,
+            };
         }
-        let chance = self.random.below(1000);
-        // Usually pick one of the oldest messages, but one time in ten pick any message.
-        let window = match self.random.below(10) {
-            0 => self.network.len(),
-            _ => self.network.len().min(2 * self.servers.len()),
-        };
-        let at = self.random.below(window as u64) as usize;
-        let message = if chance < DUPLICATED_PER_1000 { self.network[at].clone() } else { self.network.remove(at) };
-        let is_partitioned = self.partitioned.is_some_and(|id| id == message.from || id == message.to);
-        if is_partitioned || chance >= 1000 - LOST_PER_1000 {
-            return;
-        }
-        let sent = self.servers[message.to as usize - 1].receive(message);
-        self.network.extend(sent);
     }
 
-    /// Performs one random event, such as a timeout, crash, partition, or message delivery.
-    fn step(&mut self) {
-        let id = self.random_id();
-        let server = &mut self.servers[id as usize - 1];
-        let is_leader = server.is_leader();
-        let sent = match self.random.below(1000) {
-            0..=9 if !is_leader && server.is_voter() => {
-                server.lose_contact();
-                server.act(|node| node.campaign())
+    /// Makes the library calls that an action stands for.
+    fn request(&mut self, action: &str, args: &Value) -> raft::Result<()> {
+        if let Some(change) = change_for(action, args, &self.node.store().conf_state.voters) {
+            // The library would append an empty entry instead.
+            if self.node.raft.has_pending_conf() {
+                return Err(raft::Error::ProposalDropped);
             }
-            10..=14 => {
-                server.restart();
-                vec![]
+            return self.call(|node| node.propose_conf_change(vec![], change));
+        }
+        match action {
+            "Timeout" | "BecomePreCandidate" => {
+                self.node.raft.election_elapsed = 2 * ELECTION_TICKS;
+                self.call(Node::tick);
             }
-            15..=17 => {
-                self.partitioned = Some(id);
-                vec![]
-            }
-            18..=21 => {
-                self.partitioned = None;
-                vec![]
-            }
-            22..=29 if !is_leader => {
-                server.lose_contact();
-                vec![]
-            }
-            30..=129 if is_leader => {
-                self.commands += 1;
-                let command = format!("x{}", self.commands);
-                server.act(|node| node.propose(vec![], command.into_bytes()))
-            }
-            130..=132 if is_leader && self.transfers => {
-                let to = self.random.below(self.servers.len() as u64) + 1;
-                self.servers[id as usize - 1].transfer(to)
-            }
-            133..=139 if is_leader && self.changes => {
-                let other = self.random.below(self.servers.len() as u64) + 1;
-                self.servers[id as usize - 1].change(other)
-            }
-            140..=143 if self.compacts => {
-                server.compact();
-                vec![]
-            }
-            144..=199 if is_leader => server.act(|node| node.tick()),
-            _ => {
-                self.deliver();
-                vec![]
-            }
+            "LeaderContactLapsed" => self.node.raft.election_elapsed = ELECTION_TICKS,
+            "QuorumContactLapsed" => self.call(lose_quorum)?,
+            "StepDown" => self.call(|node| node.raft.become_follower(node.raft.term, INVALID_ID)),
+            "ClientRequest" => self.call(|node| node.propose(vec![], text(&args["v"]).into()))?,
+            "AppendEntries" | "InstallSnapshot" => self.send_heartbeats(),
+            "TakeSnapshot" => self.call(|node| node.mut_store().compact()),
+            "TransferLeadership" => self.call(|node| node.transfer_leader(id(&args["j"]))),
+            "AbortTransfer" => self.call(expire_transfer),
+            "BeginReadRound" => self.begin_read(),
+            _ => unreachable!("no supported option has the action {action}"),
+        }
+        Ok(())
+    }
+}
+
+impl adapter_loop::Server for Server {
+    type Message = Message;
+    const LIBRARY: [&'static str; 2] = ["raft-rs", "0.7.0"];
+    const FIXED_OPTIONS: &'static [&'static str] =
+        &["LeaderNoOp", "ProgressReset", "ConfigurationAppliedLate"];
+    const SUPPORTED_OPTIONS: &'static [&'static str] = &[
+        "PreVote",
+        "CheckQuorum",
+        "LeadershipTransfer",
+        "SingleServerChanges",
+        "JointConsensus",
+        "Compaction",
+        "ReadIndex",
+    ];
+    const AUTOMATIC_ACTIONS: &'static [&'static str] = &["AppendNewConfiguration"];
+    const MAY_DECLINE: &'static [&'static str] = &[
+        // A new leader changes the membership only after it has applied all inherited entries.
+        "ChangeConfiguration",
+        "AppendNewConfiguration",
+        "AddLearner",
+        "RemoveLearner",
+        // A removed leader drops proposals, and does not recount the confirmations of its reads.
+        "ClientRequest",
+        "ServeRead",
+    ];
+
+    fn start(id: u64, ids: &[u64], voters: &[u64], options: &[&str]) -> Server {
+        if id == ids[0] {
+            Recording::delete_all();
+        }
+        let config = Config {
+            id,
+            election_tick: ELECTION_TICKS,
+            heartbeat_tick: 1,
+            max_size_per_msg: 64,
+            max_inflight_msgs: 4,
+            pre_vote: options.contains(&"PreVote"),
+            check_quorum: options.contains(&"CheckQuorum"),
+            ..Default::default()
         };
-        self.network.extend(sent);
+        let joining = ids
+            .iter()
+            .copied()
+            .filter(|id| !voters.contains(id))
+            .collect();
+        let settings = Settings {
+            config,
+            voters: voters.to_vec(),
+            joining,
+        };
+        let (node, recorder) = server::open(&settings, Disk::new(voters));
+        Server {
+            node,
+            recorder,
+            recording: Recording::open(id),
+            read: Read::default(),
+            settings,
+        }
+    }
+
+    fn act(&mut self, action: &str, args: &Value, step: &mut Step<Message>) -> Outcome {
+        let lines = self.recording.lines;
+        self.request(action, args)
+            .map_err(|error| Stop::Refused(error.to_string()))?;
+        self.process_ready(&Value::Null, step)?;
+        if matches!(action, "Timeout" | "BecomePreCandidate") && self.recording.lines == lines {
+            return Err(Stop::Refused("the server did not campaign".into()));
+        }
+        Ok(())
+    }
+
+    fn receive(
+        &mut self,
+        mut message: Message,
+        encoded: &Value,
+        step: &mut Step<Message>,
+    ) -> Outcome {
+        message.entries.truncate(items(&encoded["entries"]).len());
+        // The recorder omits heartbeat responses, but they confirm reads.
+        let is_recorded = message.msg_type != MessageType::MsgHeartbeatResponse;
+        let lines = self.recording.lines;
+        let result = self.recorder.step(&mut self.node, message);
+        self.process_ready(encoded, step)?;
+        if self.recording.lines == lines && (is_recorded || result.is_err()) {
+            return Err(Stop::Lost);
+        }
+        Ok(())
+    }
+
+    fn restart(&mut self) {
+        (self.node, self.recorder) = server::open(&self.settings, self.node.store().clone());
+        self.process_ready(&Value::Null, &mut Step::new(None))
+            .expect("recovery should have no crash point");
+    }
+
+    fn observe(&mut self) -> (Value, &Machine) {
+        let disk = self.node.store();
+        let mut state = self.recording.report_state();
+        // The recorder writes no line for a step that only applies entries, so its value can lag.
+        state["lastApplied"] = disk.applied.into();
+        // It also omits the progress of a server that has rejoined.
+        let raft = &self.node.raft;
+        if raft.state == StateRole::Leader {
+            for (id, progress) in raft.prs().iter().filter(|(id, _)| **id != raft.id) {
+                state["nextIndex"][name(*id)] = progress.next_idx.into();
+                state["matchIndex"][name(*id)] = progress.matched.into();
+            }
+        }
+        if !disk.snapshot.is_empty() {
+            let conf_state = disk.snapshot.get_metadata().get_conf_state();
+            state["snapshot"]["configuration"] = raft_rs_trace::configuration(conf_state);
+        }
+        state["readRound"] = self.read.round.into();
+        state["readIndex"] = self.read.index.into();
+        (state, &disk.machine)
     }
 }
 
 fn main() {
-    let args: Vec<String> = std::env::args().skip(1).collect();
-    if args.is_empty() {
-        return adapter_loop::serve::<adapter::AdaptedServer>();
-    }
-    let [seed, steps, size] = [0, 1, 2].map(|k| args[k].parse::<u64>().expect("SEED, STEPS, and SERVERS should be integers"));
-    let options: Vec<&str> = args.get(3).map_or(vec![], |text| text.split(',').filter(|name| !name.is_empty()).collect());
-    let ids: Vec<u64> = (1..=size).collect();
-    let has = |name: &str| options.contains(&name);
-    let (voters, joining) = ids.split_at(if has("SingleServerChanges") { 3 } else { ids.len() });
-    let mut cluster = Cluster {
-        random: Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1),
-        servers: ids.iter().map(|id| Server::new(*id, voters, joining, has("PreVote"), has("CheckQuorum"))).collect(),
-        network: vec![],
-        partitioned: None,
-        transfers: has("LeadershipTransfer"),
-        changes: has("SingleServerChanges"),
-        compacts: has("Compaction"),
-        commands: 0,
-    };
-    while cluster.servers.iter().map(|server| server.steps).sum::<u64>() < steps {
-        cluster.step();
-    }
+    adapter_loop::serve::<Server>();
 }

@@ -1,163 +1,133 @@
-//! A recorded raft-rs node with in-memory storage and a loop that processes each `Ready`.
+//! A recorded raft-rs node, and the loop that processes each `Ready`.
 
+use crate::adapter_loop::{Outcome, Read, Step};
+use crate::disk::Disk;
 use crate::raft_rs_trace::Recorder;
+use crate::recording::Recording;
 use protobuf::Message as _;
-use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message};
-use raft::storage::MemStorage;
-use raft::{Config, RawNode, Result, StateRole};
+use raft::eraftpb::{ConfChangeV2, Entry, EntryType, Message, MessageType};
+use raft::{Config, RawNode, StateRole};
+use serde_json::Value;
 
-/// The election timeout in heartbeat intervals. The library randomizes timeouts with a generator
-/// that cannot be seeded. To keep runs deterministic, the driver ticks only leaders and starts
-/// elections explicitly.
-const ELECTION_TICKS: usize = 10;
+pub type Node = RawNode<Disk>;
 
-pub struct Server {
-    pub node: RawNode<MemStorage>,
-    /// The number of inputs that the server has processed.
-    pub steps: u64,
-    trace: Recorder,
-    voters: Vec<u64>,
-    joining: Vec<u64>,
-    config: Config,
-    applied: u64,
+pub struct Settings {
+    pub config: Config,
+    pub voters: Vec<u64>,
+    pub joining: Vec<u64>,
 }
 
-fn start(config: &Config, storage: MemStorage) -> RawNode<MemStorage> {
-    RawNode::new(config, storage, &slog::Logger::root(slog::Discard, slog::o!())).expect("config should be valid")
+pub struct Server {
+    pub node: Node,
+    pub recorder: Recorder,
+    pub recording: Recording,
+    pub read: Read,
+    pub settings: Settings,
+}
+
+/// Starts a node from its storage, and its recorder.
+pub fn open(settings: &Settings, disk: Disk) -> (Node, Recorder) {
+    let config = Config {
+        applied: disk.applied,
+        ..settings.config.clone()
+    };
+    let logger = slog::Logger::root(slog::Discard, slog::o!());
+    let node = RawNode::new(&config, disk, &logger).expect("config should be valid");
+    let recorder = Recorder::new(&node, &settings.voters, &settings.joining);
+    (node, recorder)
+}
+
+/// Returns the read round in the context of a heartbeat or a read, or 0 if there is none.
+fn read_round(context: &[u8]) -> u64 {
+    context.try_into().map_or(0, u64::from_be_bytes)
 }
 
 impl Server {
-    pub fn new(id: u64, voters: &[u64], joining: &[u64], pre_vote: bool, check_quorum: bool) -> Server {
-        let config = Config {
-            id,
-            election_tick: ELECTION_TICKS,
-            heartbeat_tick: 1,
-            max_size_per_msg: 64,
-            max_inflight_msgs: 4,
-            pre_vote,
-            check_quorum,
-            ..Default::default()
-        };
-        let storage = MemStorage::new_with_conf_state((voters.to_vec(), vec![]));
-        let node = start(&config, storage);
-        let trace = Recorder::new(&node, voters, joining);
-        Server { node, steps: 0, trace, voters: voters.to_vec(), joining: joining.to_vec(), config, applied: 0 }
+    /// Calls `act` on the node through the recorder.
+    pub fn call<R>(&mut self, act: impl FnOnce(&mut Node) -> R) -> R {
+        self.recorder.act(&mut self.node, act)
     }
 
-    pub fn is_leader(&self) -> bool {
-        self.node.raft.state == StateRole::Leader
-    }
-
-    pub fn is_voter(&self) -> bool {
-        self.node.raft.prs().conf().to_conf_state().get_voters().contains(&self.config.id)
-    }
-
-    /// Simulates an election timeout passing with no message from a leader, without campaigning.
-    pub fn lose_contact(&mut self) {
-        self.node.raft.election_elapsed = ELECTION_TICKS;
-    }
-
-    pub fn restart(&mut self) {
-        self.config.applied = self.applied;
-        self.node = start(&self.config, self.node.store().clone());
-        self.trace = Recorder::new(&self.node, &self.voters, &self.joining);
-    }
-
-    /// Delivers a message, processes the resulting work, and returns the messages to send.
-    pub fn receive(&mut self, message: Message) -> Vec<Message> {
-        // `step` returns an error for a message that it drops, such as a response from a
-        // non-member.
-        let _: Result<()> = self.trace.step(&mut self.node, message);
-        self.process_ready()
-    }
-
-    /// Calls `act` on the node, processes the resulting work, and returns the messages to send.
-    pub fn act<R>(&mut self, act: impl FnOnce(&mut RawNode<MemStorage>) -> R) -> Vec<Message> {
-        self.trace.act(&mut self.node, act);
-        self.process_ready()
-    }
-
-    /// Starts a leadership transfer to another server, unless a transfer is already in progress.
-    pub fn transfer(&mut self, to: u64) -> Vec<Message> {
-        if to == self.config.id || self.node.raft.lead_transferee.is_some() {
-            return vec![];
+    /// Processes the node's work until there is none. `request` is the encoded message that caused
+    /// the work, or null.
+    pub fn process_ready(&mut self, request: &Value, step: &mut Step<Message>) -> Outcome {
+        while self.node.has_ready() {
+            let mut ready = self.node.ready();
+            self.send(ready.take_messages(), request, step)?;
+            if self.node.mut_store().persist(&ready) {
+                self.wrote(step)?;
+            }
+            self.send(ready.take_persisted_messages(), request, step)?;
+            self.apply(&ready.take_committed_entries());
+            let mut served = ready
+                .read_states()
+                .iter()
+                .map(|read| read_round(&read.request_ctx));
+            if served.any(|round| round == self.read.round) {
+                self.read.index = 0;
+            }
+            let mut light = self.node.advance(ready);
+            self.recorder.after_advance(&self.node, light.messages());
+            if let Some(commit) = light.commit_index() {
+                self.node.mut_store().hard_state.commit = commit;
+                self.wrote(step)?;
+            }
+            self.send(light.take_messages(), request, step)?;
+            self.apply(&light.take_committed_entries());
+            self.call(Node::advance_apply);
         }
-        self.act(|node| node.transfer_leader(to))
+        if self.node.raft.state != StateRole::Leader {
+            self.read = Read::default();
+        }
+        self.flush();
+        Ok(())
     }
 
-    fn write(&self, log: &[Entry]) {
-        self.node.store().wl().append(log).expect("entries should be contiguous with the log");
+    fn flush(&mut self) {
+        self.recorder.flush();
+        self.recording.read_new_lines();
+    }
+
+    fn wrote(&mut self, step: &mut Step<Message>) -> Outcome {
+        self.flush();
+        step.wrote()
+    }
+
+    /// Sends messages in their recorded form, with the fields that the recorder cannot know.
+    fn send(
+        &mut self,
+        messages: Vec<Message>,
+        request: &Value,
+        step: &mut Step<Message>,
+    ) -> Outcome {
+        for message in messages {
+            self.flush();
+            let mut encoded = self.recording.next_sent();
+            if encoded["type"]
+                .as_str()
+                .is_some_and(|kind| kind.starts_with("AppendEntries"))
+            {
+                encoded["readRound"] = read_round(&message.context).into();
+            }
+            if message.get_msg_type() == MessageType::MsgHeartbeatResponse {
+                encoded["matchIndex"] = request["prevLogIndex"].clone();
+            }
+            step.send(message, encoded)?;
+        }
+        Ok(())
     }
 
     fn apply(&mut self, committed: &[Entry]) {
         for entry in committed {
-            if entry.get_entry_type() == EntryType::EntryConfChange {
-                let mut change = ConfChange::default();
-                change.merge_from_bytes(&entry.data).expect("entry should contain a valid ConfChange");
-                let now = self.trace.act(&mut self.node, |node| node.apply_conf_change(&change));
-                self.node.store().wl().set_conf_state(now.expect("membership change should be valid"));
+            if entry.get_entry_type() == EntryType::EntryConfChangeV2 {
+                let change =
+                    ConfChangeV2::parse_from_bytes(&entry.data).expect("entry should be a change");
+                let conf_state = self.call(|node| node.apply_conf_change(&change));
+                self.node.mut_store().conf_state = conf_state.expect("change should be valid");
+            } else if !entry.data.is_empty() {
+                self.node.mut_store().machine.execute(&entry.data);
             }
-            self.applied = entry.index;
+            self.node.mut_store().applied = entry.index;
         }
-    }
-
-    /// Asks a leader to add server `other` if it is not a voter, and to remove it otherwise. Does
-    /// nothing if `other` is the leader or if a removal would leave fewer than three voters.
-    ///
-    /// The library rejects a change while another is in progress. However, it does not wait until
-    /// the leader has committed an entry from its own term, which single-server changes need for
-    /// safety. This method enforces that rule instead.
-    pub fn change(&mut self, other: u64) -> Vec<Message> {
-        let voters = self.node.raft.prs().conf().to_conf_state().get_voters().to_vec();
-        let is_allowed = self.node.raft.commit_to_current_term() && other != self.config.id;
-        if !is_allowed || voters.contains(&other) && voters.len() <= 3 {
-            return vec![];
-        }
-        let mut change = ConfChange::default();
-        change.node_id = other;
-        change.set_change_type(match voters.contains(&other) {
-            true => ConfChangeType::RemoveNode,
-            false => ConfChangeType::AddNode,
-        });
-        self.act(|node| node.propose_conf_change(vec![], change))
-    }
-
-    /// Discards the applied entries except the last, because an empty `MemStorage` forgets its last
-    /// index.
-    pub fn compact(&mut self) {
-        let applied = self.applied;
-        if applied > 0 {
-            self.trace.act(&mut self.node, |node| node.store().wl().compact(applied)).expect("compaction should succeed");
-            self.trace.flush();
-        }
-    }
-
-    fn process_ready(&mut self) -> Vec<Message> {
-        self.steps += 1;
-        let mut sent = vec![];
-        while self.node.has_ready() {
-            let mut ready = self.node.ready();
-            sent.extend(ready.take_messages());
-            if !ready.snapshot().is_empty() {
-                self.applied = ready.snapshot().get_metadata().index;
-                self.node.store().wl().apply_snapshot(ready.snapshot().clone()).expect("snapshot should be newer than the stored log");
-            }
-            self.write(ready.entries());
-            if let Some(state) = ready.hs() {
-                self.node.store().wl().set_hardstate(state.clone());
-            }
-            sent.extend(ready.take_persisted_messages());
-            self.apply(&ready.take_committed_entries());
-            let mut light = self.node.advance(ready);
-            if let Some(commit) = light.commit_index() {
-                self.node.store().wl().mut_hard_state().commit = commit;
-            }
-            self.trace.after_advance(&self.node, light.messages());
-            sent.extend(light.take_messages());
-            self.apply(&light.take_committed_entries());
-            self.node.advance_apply();
-        }
-        self.trace.flush();
-        sent
     }
 }
