@@ -4,6 +4,9 @@ import { cargoBuild } from '../runner/tools.ts'
 
 const STALE_REJECTION = `A delayed rejection can lower \`nextIndex\` to \`matchIndex\` or below, and the leader only resends entries (${issueLink('tikv/raft-rs', 555)}). It was fixed in December 2024, after this release.`
 
+const COMMIT_BY_VOTE =
+  'A candidate steps down if a vote request shows that a membership change is committed (`maybe_commit_by_vote`). It keeps its term and its vote.'
+
 export const raftRs: Library = {
   id: 'raft-rs',
   name: 'raft-rs',
@@ -30,6 +33,8 @@ export const raftRs: Library = {
   ],
   accepted: {
     'HandleAppendEntriesResponse.nextIndex-lower': STALE_REJECTION,
+    'HandleRequestVoteRequest.role-Follower': COMMIT_BY_VOTE,
+    'HandlePreVoteRequest.role-Follower': COMMIT_BY_VOTE,
     RefusalBelowMatchIndex: STALE_REJECTION,
     AnswerFromBeforeTheRemovalCounts: `This is harmful only if a removed server rejoins under its old ID with an empty disk (${issueLink('tikv/raft-rs', 571)}).`,
   },
