@@ -71,6 +71,9 @@ const byNumber = {
       'sofa-jraft electSelf',
       'PySyncObj 0.3.12',
       'raftos 0.2.6',
+      'dqlite raft 0.15.0',
+      'hashicorp/raft 1.8.0',
+      'raft-rs 0.7.0',
     ],
   ),
   9: bug(
@@ -144,6 +147,7 @@ const byNumber = {
       'zhebrak/raftos#25',
       'bakwc/PySyncObj#167',
       'gaggle 2.1.4',
+      'dqlite raft 0.15.0',
     ],
   ),
   20: bug(
@@ -171,7 +175,7 @@ const byNumber = {
   23: bug(
     'Leader counts its own unwritten entry',
     'A leader counts itself toward a majority before its own copy of the entry is durable.',
-    ['etcd-io/etcd#14370'],
+    ['etcd-io/etcd#14370', 'dragonboat 3.3.8'],
   ),
   24: bug(
     'Stale write marks a newer entry durable',
@@ -220,6 +224,8 @@ const byNumber = {
       'atomix/copycat#23',
       'hydro-project/hydro#3192',
       'raft-io 1.0.0',
+      'dqlite raft 0.15.0',
+      'openraft 0.9.26',
     ],
   ),
   34: bug(
@@ -241,6 +247,8 @@ const byNumber = {
       'camunda/camunda#61854',
       'etcd-io/etcd#12136',
       'etcd-io/raft@bd3c759',
+      'SOFAJRaft 1.4.1',
+      'SOFAJRaft 1.4.1',
     ],
   ),
   37: bug(
@@ -258,6 +266,8 @@ const byNumber = {
       'MicroRaft 0.7',
       'MicroRaft 0.9',
       'raft-io 1.0.0',
+      'raft-io 1.0.0',
+      'raft-rs 0.7.0',
     ],
   ),
   39: bug(
@@ -288,7 +298,7 @@ const byNumber = {
   43: bug(
     'Stale response confirms a read',
     'A leader confirms a read with a response from an earlier read round or an earlier term.',
-    ['etcd-io/etcd#20418', 'hashicorp/raft#666'],
+    ['etcd-io/etcd#20418', 'hashicorp/raft#666', 'hashicorp/raft 1.8.0', 'raft-io 1.0.0'],
   ),
   44: bug(
     'Lease outlives its guarantee',
@@ -330,16 +340,17 @@ const byNumber = {
   52: bug(
     'Two votes in one term',
     'A server grants a vote without checking whether it has already voted in the term.',
-    ['camunda/camunda#5356'],
+    ['camunda/camunda#5356', 'dqlite raft 0.15.0'],
   ),
   53: bug('Majority miscalculated', 'The quorum size is off by one.', [
     'raftos 0.2.6',
     'gaggle 2.1.4',
+    'MicroRaft 0.9',
   ]),
   54: bug(
     'Race between handlers',
     'A concurrent handler changes the term or the log between a check and the action that depends on it.',
-    ['hashicorp/raft#695', 'ravendb/ravendb#9325'],
+    ['hashicorp/raft#695', 'ravendb/ravendb#9325', 'hashicorp/raft 1.8.0', 'hashicorp/raft 1.8.0'],
   ),
   55: bug(
     'Server rejoins with an empty disk',

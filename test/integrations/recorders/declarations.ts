@@ -99,17 +99,18 @@ const unexplainedProgress = (
     : undefined
 }
 
+const showsSoleVoter = ({ state = {} }: TraceLine): boolean =>
+  [state, ...(state.logTail?.entries ?? [])].some((it) => it.configuration?.voters?.length === 1)
+
 function* everyCountedResponseIsLogged(
   lines: readonly LocatedLine[],
-  { servers, initialVoters = servers }: TraceHeader,
+  { servers, initialVoters = servers, logMayLoseTail }: TraceHeader,
 ): Iterable<string> {
+  // A cluster that changes its voters has at least two, unless a logged configuration shows only one.
   const majority = Math.floor(initialVoters.length / 2)
-  const hasSoleVoter = lines.some(({ state }) => state?.configuration?.voters?.length === 1)
-  const fewest = hasSoleVoter ? 0 : Math.min(1, majority)
+  const fewest = lines.some(showsSoleVoter) ? 0 : Math.min(1, majority)
   const othersNeeded = lines.some(changesVoters) ? fewest : majority
   const byTerm = new Map<string, Heard>()
-  // A server needs no responses in a term in which it has been the only voter.
-  const soleVoterTerms = new Set<string>()
   for (const step of withStates(lines)) {
     const { server, message, at } = step.line
     const key = `${server} ${step.after.currentTerm ?? 0}`
@@ -121,10 +122,14 @@ function* everyCountedResponseIsLogged(
       source,
       Math.max(heard.acknowledged.get(source) ?? 0, acknowledged(message)),
     )
-    if (step.after.configuration?.voters?.join() === server) soleVoterTerms.add(key)
-    const needed = soleVoterTerms.has(key) ? 0 : othersNeeded
-    const problem = step.after.role === 'Leader' && unexplainedProgress(step, heard, needed)
-    if (typeof problem === 'string') yield `${at}: ${problem}`
+    if (step.after.role !== 'Leader') continue
+    // A restarted leader may have counted responses on lines that the crash lost.
+    if (logMayLoseTail === true && namesOf(step.line).includes('Restart')) {
+      for (const id of servers) heard.grants.add(id)
+      continue
+    }
+    const problem = unexplainedProgress(step, heard, othersNeeded)
+    if (problem !== undefined) yield `${at}: ${problem}`
   }
 }
 

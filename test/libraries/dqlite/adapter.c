@@ -69,12 +69,13 @@ static json_t *create_cluster(const json_t *init) {
   }
   for (size_t k = 0; k < server_count; k++)
     server_start(&servers[k], &initial);
-  return json_pack("{sb s{ssss} so s[sss] s[ssssssssssss]}", "ready", true, "implementation",
+  return json_pack("{sb s{ssss} so s[sss] s[ssssssssssss] s[s]}", "ready", true, "implementation",
                    "name", "dqlite raft", "version", LIBRARY_VERSION, "options",
                    options_for(options), "can", "crash", "meanwhile", "shorten", "does",
                    "UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex",
                    "ApplyEntry", "RequestVote", "RequestPreVote", "AppendEntries",
-                   "InstallSnapshot", "TimeoutNow", "StepDown", "LeaderContactLapsed");
+                   "InstallSnapshot", "TimeoutNow", "StepDown", "LeaderContactLapsed",
+                   "mayDecline", "AdvanceCommitIndex");
 }
 
 static void deliver(struct server *s, const json_t *json) {

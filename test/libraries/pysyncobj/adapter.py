@@ -21,6 +21,8 @@ READY = {
         *("UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry"),
         *("RequestVote", "AppendEntries", "InstallSnapshot"),
     ],
+    # The library has no learners, and a leader cannot remove itself.
+    "mayDecline": ["AddLearner", "RemoveServer"],
     "network": "ordered",
     "can": ["crash", "meanwhile", "shorten"],
 }
