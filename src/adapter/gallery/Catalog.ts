@@ -218,7 +218,7 @@ const byNumber = {
   ),
   33: bug(
     'Membership changed too early in a term',
-    'A leader starts a single-server change before it has committed an entry from its own term.',
+    'A leader starts a membership change before it has committed an entry from its own term.',
     [
       'raft-dev mailing list (2015)',
       'atomix/copycat#23',

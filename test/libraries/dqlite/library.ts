@@ -1,9 +1,6 @@
-import type { Library } from '../runner/Library.ts'
+import { because, type Library } from '../runner/Library.ts'
 import { bugs } from './bugs.ts'
 import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
-
-const because = (reason: string, ...names: readonly string[]) =>
-  Object.fromEntries(names.map((name) => [name, reason]))
 
 const accepted = {
   ...because(

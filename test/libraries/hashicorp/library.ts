@@ -1,39 +1,15 @@
 /** Describes hashicorp/raft, and builds its harness and its reproducers. Requires Go. */
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { run } from '../../../scripts/running/Process.ts'
-import { checkFiles, tracesIn } from '../runner/CheckOutput.ts'
+import { checkFiles } from '../runner/CheckOutput.ts'
 import { compileGo, withRecorder } from '../runner/go.ts'
-import { issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
-import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
+import { because, issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
+import { mergeTraces } from '../runner/mergeTraces.ts'
+import { BUILD_ROOT, runOrThrow, SOURCES } from '../runner/tools.ts'
 
 const MODULE = join(SOURCES, 'hashicorp')
 const PACKAGE = 'github.com/hashicorp/raft'
-
-interface RecordedObject {
-  readonly initial?: object
-  /** The position of a line among the lines of all servers. */
-  readonly note?: number
-}
-
-/** Replaces the servers' files with one file in real-time order, so that stale reads are detected. */
-const mergeTraces = (directory: string): string => {
-  const files = tracesIn(directory).map((file) =>
-    readFileSync(file, 'utf8')
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => JSON.parse(line) as RecordedObject),
-  )
-  const initial = Object.fromEntries(files.flatMap(([head]) => Object.entries(head?.initial ?? {})))
-  const lines = files
-    .flatMap((file) => file.slice(1))
-    .toSorted((a, b) => (a.note ?? 0) - (b.note ?? 0))
-    .map((line) => ({ ...line, note: undefined }))
-  const header = { ...files[0]?.[0], initial, order: 'real-time' }
-  const path = join(emptyDirectory(directory), 'run.ndjson')
-  writeFileSync(path, [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''))
-  return path
-}
 
 const build = async (): Promise<ThreadedHarness> => {
   const module = await withRecorder(MODULE, 'hashicorp-faults', '--recorder=hashicorp')
@@ -65,9 +41,6 @@ const reproducer = (test: string, patch: string) => async (isFixed: boolean) => 
   return run(await compileGo(module, 'tests', 'reproducers'), [`-test.run=${test}`])
 }
 
-const withReason = (reason: string, ...names: readonly string[]) =>
-  Object.fromEntries(names.map((name) => [name, reason]))
-
 const accepted: Library['accepted'] = {
   'ClientRequest.log-different':
     'A membership change that has no effect still appends an entry, which repeats the configuration.',
@@ -77,12 +50,13 @@ const accepted: Library['accepted'] = {
     'A sole voter steps down without adopting the higher term in the response of a nonvoter.',
   'Restart.log-shorter':
     'A follower deletes conflicting entries and stores the new ones in separate writes. The deleted entries were not committed.',
-  ...withReason(
+  ...because(
     'A former leader can still send a snapshot under its old term. A snapshot has only committed entries.',
-    ...['InstallSnapshot.disabled-by-role', 'InstallSnapshotRequest.never-sent'],
+    'InstallSnapshot.disabled-by-role',
+    'InstallSnapshotRequest.never-sent',
     'InstallSnapshotRequest.done-true+term-lower',
   ),
-  ...withReason(
+  ...because(
     'TimeoutNow has no term, so a late request still starts an election. Any server may do that.',
     'HandleTimeoutNowRequest.currentTerm-higher',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate',

@@ -1,31 +1,15 @@
 /** Describes openraft, and builds its harness and its reproducer. */
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { run } from '../../../scripts/running/Process.ts'
-import { tracesIn } from '../runner/CheckOutput.ts'
-import { issueLink, type Library } from '../runner/Library.ts'
+import { because, issueLink, type Library } from '../runner/Library.ts'
+import { mergeTraces } from '../runner/mergeTraces.ts'
 import { BUILD_ROOT, cargoBuild, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
 
 const SOURCE = join(SOURCES, 'openraft')
 
 /** The number of scheduler steps in a run, which gives about 1,400 events. */
 const STEPS = 3000
-
-/**
- * Replaces the servers' traces with one trace in the order of the steps, which the harness numbers in
- * `note`. `check` needs that order to detect a stale read.
- */
-const mergeTraces = (directory: string): void => {
-  const files = tracesIn(directory)
-  const traces = files.map((file) => readFileSync(file, 'utf8').trimEnd().split('\n'))
-  const header = { ...(JSON.parse(traces[0]?.[0] ?? '') as object), order: 'real-time' }
-  const lines = traces
-    .flatMap((trace) => trace.slice(1).map((line) => JSON.parse(line) as { note: number }))
-    .toSorted((a, b) => a.note - b.note)
-  for (const file of files) rmSync(file)
-  const text = [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')
-  writeFileSync(join(directory, 'run.ndjson'), text)
-}
 
 /** Builds the reproducer against a copy of openraft that has the fix. Returns the executable. */
 const buildWithFix = async (): Promise<string> => {
@@ -51,45 +35,40 @@ const buildWithFix = async (): Promise<string> => {
   return join(target, 'debug', 'joint-rollback')
 }
 
-const because = (reason: string, names: readonly string[]) =>
-  Object.fromEntries(names.map((name) => [name, reason]))
-
 const accepted = {
   ...because(
     'A node that denies a vote keeps its own term, role and vote. The effect is the same as losing the request.',
-    [
-      'HandleRequestVoteRequest.currentTerm-lower',
-      ...['', 'role-Candidate+', 'role-Leader+'].flatMap((role) =>
-        ['set', 'different'].map(
-          (vote) => `HandleRequestVoteRequest.currentTerm-lower+${role}votedFor-${vote}`,
-        ),
+    'HandleRequestVoteRequest.currentTerm-lower',
+    ...['', 'role-Candidate+', 'role-Leader+'].flatMap((role) =>
+      ['set', 'different'].map(
+        (vote) => `HandleRequestVoteRequest.currentTerm-lower+${role}votedFor-${vote}`,
       ),
-      'RequestVoteResponse.term-lower',
-      'RequestVoteResponse.term-lower+voteGranted-false',
-      'RequestVoteResponse.sent-unexpectedly',
-    ],
+    ),
+    'RequestVoteResponse.term-lower',
+    'RequestVoteResponse.term-lower+voteGranted-false',
+    'RequestVoteResponse.sent-unexpectedly',
   ),
   ...because(
     'A follower commits up to the last entry that it has accepted from the current leader, even if a delayed request ends earlier.',
-    ['HandleAppendEntriesRequest.commitIndex-higher+lastApplied-higher'],
+    'HandleAppendEntriesRequest.commitIndex-higher+lastApplied-higher',
   ),
   ...because(
     'With `retain`, the entry that ends a joint configuration turns the removed voters into learners, and the leader keeps replicating to them. Learners count toward no quorum.',
-    [
-      ...['HandleAppendEntriesResponse', 'HandleInstallSnapshotResponse', 'AppendEntries']
-        .concat('InstallSnapshot', 'AppendNewConfiguration')
-        .map((action) => `${action}.configuration-different+log-different`),
-      'AppendEntriesRequest.entries-different',
-      'AppendEntriesRequest.sent-unexpectedly',
-    ],
+    ...['HandleAppendEntriesResponse', 'HandleInstallSnapshotResponse', 'AppendEntries']
+      .concat('InstallSnapshot', 'AppendNewConfiguration')
+      .map((action) => `${action}.configuration-different+log-different`),
+    'AppendEntriesRequest.entries-different',
+    'AppendEntriesRequest.sent-unexpectedly',
   ),
   ...because(
     'A leader may repeat its configuration, change it while it is not a voter, and go from a joint configuration back to the old voters or on to another joint one. The last two are safe only without the first bug that we found.',
-    ['ChangeConfiguration.disabled', 'AddLearner.disabled', 'RemoveLearner.disabled'],
+    'ChangeConfiguration.disabled',
+    'AddLearner.disabled',
+    'RemoveLearner.disabled',
   ),
   ...because(
     'A crash between deleting conflicting entries and appending their replacements leaves a shorter log. The leader lacks those entries, so they are not committed.',
-    ['', 'configuration-different+'].flatMap((configuration) =>
+    ...['', 'configuration-different+'].flatMap((configuration) =>
       ['log-shorter', 'currentTerm-higher+log-shorter']
         .concat('currentTerm-higher+log-shorter+votedFor-cleared')
         .map((rest) => `Restart.${configuration}${rest}`),

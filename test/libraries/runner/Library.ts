@@ -81,3 +81,7 @@ export interface Library {
 /** Returns a Markdown link to a GitHub issue or pull request. */
 export const issueLink = (repository: string, number: number): string =>
   `[${repository}#${number}](https://github.com/${repository}/issues/${number})`
+
+/** Returns entries for `accepted` that share one reason. */
+export const because = (reason: string, ...names: readonly string[]): Library['accepted'] =>
+  Object.fromEntries(names.map((name) => [name, reason]))
