@@ -144,12 +144,12 @@ const countHiddenEntries = (
 
 /**
  * Returns the term of the leader whose log the server has, which is the term of its last entry. Returns
- * undefined if the line shows entries after a snapshot that cannot be from that log. `readEntries` reports
- * this as a violation of Log Matching, and the last entry then says nothing about the snapshot.
+ * undefined if the line shows entries after a snapshot that cannot be from that log. It reports this as
+ * a violation of Log Matching, and the last entry then says nothing about the snapshot.
  */
 const ownerOf = (
   { logs }: MonitorState,
-  { server }: MonitoredStep,
+  { server, at }: MonitoredStep,
   { tail, snapshotIndex = 0 }: ShownLog,
   lastTerm: number | undefined,
 ): number | undefined => {
@@ -157,7 +157,9 @@ const ownerOf = (
   const followsSnapshot = term > 0 && tail?.from === snapshotIndex + 1 && tail.entries.length > 0
   if (lastTerm === undefined || !followsSnapshot) return lastTerm
   const conflicts = lastTerm < term || (termAt(logs, lastTerm, snapshotIndex) ?? term) !== term
-  return conflicts ? undefined : lastTerm
+  if (!conflicts) return lastTerm
+  recordEntry(logs, lastTerm, { index: snapshotIndex, term, at })
+  return undefined
 }
 
 const noteShownFields = ({ server, state }: MonitoredStep, { length, tail }: ShownLog): void => {

@@ -92,3 +92,16 @@ test('a wrong prevLogTerm that makes a follower keep a conflicting entry is a vi
     t.deepEqual(rulesViolated(lines, {}), ['LogMatching'])
   }
 })
+
+test('a suffix that conflicts with the snapshot violates only Log Matching, however it is logged', (t) => {
+  const snapshot = { lastIncludedIndex: 2, lastIncludedTerm: 2 }
+  for (const entry of [{ term: 1 }, { value: 'x' }]) {
+    const line = follower('s2', 3, [entry], {
+      commitIndex: 2,
+      snapshot,
+      lastLogIndex: 3,
+      lastLogTerm: 1,
+    })
+    t.deepEqual(rulesViolated([line], { options: ['Compaction'] }), ['LogMatching'])
+  }
+})
