@@ -160,7 +160,7 @@ export const withResumedLeader = (
 ): State | undefined => {
   const { AsynchronousStorage, ReadIndex } = context.options
   const resumes = textOf(view.role) === 'Leader' && line.state?.role === 'Leader'
-  if (!resumes || AsynchronousStorage || ReadIndex) return undefined
+  if (!resumes || line.diskLost === true || AsynchronousStorage || ReadIndex) return undefined
   return context.viewOf(state, server).log === view.log
     ? context.put(state, server, { role: view.role })
     : undefined

@@ -343,6 +343,12 @@ export const REPLICATION_CASES = {
       benign: [act('s1', 'Restart', { role: 'Leader' })],
       nearMiss: [act('s1', 'Restart', { role: 'Leader', lastLogIndex: 1 })],
     },
+    {
+      variant: 'but not without its disk',
+      before: FIRST_COMMITTED,
+      benign: [act('s1', 'Restart', { role: 'Leader' })],
+      nearMiss: [{ ...act('s1', 'Restart', { role: 'Leader' }), diskLost: true }],
+    },
   ],
   'unwritten-entries-lost': [
     {
