@@ -101,8 +101,23 @@ const areAlike = (statuses: readonly ElectionView[]): boolean =>
     ),
   ).size === 1
 
+/** Returns the test for whether a server may leave an enabled action undone. It remembers each use. */
+const createDeclines = ({ mayDecline = [] }: ReadyResponse) => {
+  let hasDeclined = false
+  return {
+    hasDeclined: () => hasDeclined,
+    excuses: (action: ActionName): boolean => {
+      const isExcused = mayDecline.includes(action)
+      hasDeclined ||= isExcused
+      return isExcused
+    },
+  }
+}
+
+type Observed = Transcript['view'] & ReturnType<typeof createDeclines>
+
 /** Returns the specification's view of a run. */
-const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcript['view']) => {
+const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Observed) => {
   const checker = createChecker(spec, header)
   const statuses = new Map<ServerId, ElectionView>()
   let hasDeviated = false
@@ -164,10 +179,9 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
     findOmission: (
       server: ServerId,
       { state, timers }: StepResponse,
-      mayDecline: readonly ActionName[],
     ): ResponseFailure | undefined => {
       const context = { reportedState: state, automaticActions: observed.does }
-      const action = checker.pendingActions(server, context).find((it) => !mayDecline.includes(it))
+      const action = checker.pendingActions(server, context).find((it) => !observed.excuses(it))
       if (action !== undefined) return { kind: 'omitted', server, action }
       if (timers === undefined) return undefined
       const { role, configuration } = statusOf(server)
@@ -191,15 +205,18 @@ export const createCheckedSteps = (
   strict: boolean,
 ): CheckedSteps => {
   const { view: observed, lines, observe } = createTranscript(header, ready)
-  const { view, isRequired, advance, findOmission } = createModel(spec, header, observed)
+  const declines = createDeclines(ready)
+  const { view, isRequired, advance, findOmission } = createModel(spec, header, {
+    ...observed,
+    ...declines,
+  })
   const monitor = createMonitor(header, header.order ?? 'causal', () => ({
     file: ADAPTER_TRACE,
     line: 1,
   }))
   const tally = createTally(header, strict)
-  const { mayDecline = [] } = ready
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
-    if (mayDecline.includes(input.action) || !isRequired(input)) return undefined
+    if (!isRequired(input) || declines.excuses(input.action)) return undefined
     lines.push(lineOf(input))
     return { kind: 'rejected', server: input.server, action: input.action, why }
   }
@@ -227,7 +244,7 @@ export const createCheckedSteps = (
       const ending = checkLine(line)
       if (ending !== undefined) return ending
     }
-    const omission = findOmission(input.server, response, mayDecline)
+    const omission = findOmission(input.server, response)
     const isElection = omission?.kind === 'omitted' && omission.action.startsWith('Become')
     return isElection && hasConflictingVotes(lines, input.server) ? undefined : omission
   }

@@ -74,6 +74,8 @@ export interface FuzzResults {
   /** The last response to `init`, and the optional fields of any response to an event. */
   ready?: ReadyResponse
   readonly reported: Set<'digest' | 'timers'>
+  /** The actions that any response to `init` listed in `mayDecline`. */
+  readonly mayDecline: Set<string>
   supported?: SupportedClusters
   gallery?: readonly GalleryFinding[]
   vectors?: { passed: number; readonly skipped: Partial<Record<SkipReason, number>> }
@@ -99,7 +101,7 @@ interface Campaign {
 }
 
 const startCampaign = (harness: Harness, settings: FuzzSettings): Campaign => {
-  const results: FuzzResults = { totals: emptyTotals(), reported: new Set() }
+  const results: FuzzResults = { totals: emptyTotals(), reported: new Set(), mayDecline: new Set() }
   const shapes: MessageShapes = new Map()
   const startMs = settings.now()
   let lastCluster: InitRequest = { servers: [], options: [] }
@@ -109,6 +111,7 @@ const startCampaign = (harness: Harness, settings: FuzzSettings): Campaign => {
       lastCluster = cluster
       const response = await harness.client.begin(cluster)
       if (E.isRight(response) && 'ready' in response.right) results.ready = response.right
+      for (const action of results.ready?.mayDecline ?? []) results.mayDecline.add(action)
       return response
     },
     send: async (input) => {

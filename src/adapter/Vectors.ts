@@ -104,12 +104,26 @@ const linesOf = ({ server, run, input }: AdapterVector): readonly (TraceLine | u
     return TraceLine.is(line) ? line : undefined
   })
 
+/**
+ * Returns a request with its previous entry as one of its entries. The monitor doubts the prevLogTerm
+ * of a request until a follower accepts it, but a correct leader never misstates that field.
+ */
+const withPreviousEntry = (message: ObservedMessage): ObservedMessage => {
+  const { prevLogTerm: term, ...request } = message
+  const { prevLogIndex = 0, entries = [] } = request
+  return term === undefined || prevLogIndex === 0
+    ? message
+    : { ...request, prevLogIndex: prevLogIndex - 1, entries: [{ term }, ...entries] }
+}
+
 /** Returns true if no correct cluster could send the vector's messages, so a server may panic on them. */
 const isImpossible = (vector: AdapterVector): boolean => {
   const at = { file: vector.id, line: 1 }
   const header = { ...headerOf(clusterOf(vector)), complete: [], mayLoseLines: true }
   const monitor = createMonitor(header, 'per-server', () => at)
-  for (const line of linesOf(vector)) if (line?.message !== undefined) monitor.add(line, at)
+  for (const line of linesOf(vector))
+    if (line?.message !== undefined)
+      monitor.add({ ...line, message: withPreviousEntry(line.message) }, at)
   return monitor.finish().violations.length > 0
 }
 
@@ -149,7 +163,7 @@ function* give(view: ScheduleView, shapes: MessageShapes, line: TraceLine): Inpu
   return view.latest(server) !== before
 }
 
-/** Returns the plan for a vector. Its schedule skips no input if it reaches the end of the vector. */
+/** Returns the plan for a vector. Its schedule skips no input if the server takes every step of the vector. */
 export const vectorPlan = (vector: AdapterVector, shapes: MessageShapes): RunPlan => {
   const isSlow = vector.options.includes(SLOW_APPLY)
   const ownSteps = internalActions.filter(
@@ -168,7 +182,7 @@ export const vectorPlan = (vector: AdapterVector, shapes: MessageShapes): RunPla
           return lines.length - k
         yield* takeOwnSteps(view, vector.server, ownSteps)
       }
-      return 0
+      return view.hasDeclined() ? 1 : 0
     },
   }
 }

@@ -50,7 +50,7 @@ const showGallery = (bugs: readonly GalleryFinding[]): readonly string[] => {
 }
 
 const showReached = (
-  { totals, gallery, vectors, search, replay }: FuzzResults,
+  { totals, gallery, vectors, search, replay, mayDecline }: FuzzResults,
   verbose: boolean,
 ) => {
   const deviations = Object.values(totals.deviations)
@@ -87,6 +87,7 @@ const showReached = (
     ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
     ...labeled('known benign', named('benign')),
     ...labeled('accepted', named('unexplained')),
+    ...labeled('may decline', [...mayDecline].join(', ')),
     ...labeled('waived', Object.keys(totals.waived).join(', ')),
   ]
 }

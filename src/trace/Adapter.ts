@@ -130,11 +130,14 @@ const Implementation = closed<{ readonly name: string; readonly version?: string
   { name: required(text('a string')), version: optional(text('a string')) },
 )
 
+/** A server cannot refuse to crash. */
+const DECLINABLE = ACTIONS.filter((action) => action !== 'Restart')
+
 const ReadyResponse = closed<ReadyResponse>('a ready response', {
   ready: required(constant(true)),
   implementation: optional(Implementation),
   does: required(list(name(ACTIONS), { unique: true })),
-  mayDecline: optional(list(name(ACTIONS), { unique: true })),
+  mayDecline: optional(list(name(DECLINABLE), { unique: true })),
   can: optional(list(name(CAPABILITIES), { unique: true })),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),

@@ -267,14 +267,17 @@ test('a server may refuse only the actions that its adapter lists in mayDecline'
   const replay = (declined: string) => {
     const core = coreAdapter({ grain: 'step' })
     const declines: Responder = (line) =>
-      line.includes('"Restart"')
+      line.includes('"ClientRequest"') && !line.includes('final')
         ? '{"refused":"no"}'
         : core(line).replace('"ready":true', `$&,"mayDecline":["${declined}"]`)
-    const inputs = ['Timeout', 'Restart'].map((action) => ({ server: 's1', action }))
-    return fuzzOn(declines, ['run.ndjson'], traceOf({ servers: ['s1', 's2'] }, ...inputs))
+    const inputs = ['Timeout', 'ClientRequest'].map((action) => ({ server: 's1', action }))
+    return fuzzOn(declines, ['run.ndjson'], traceOf({ servers: ['s1'] }, ...inputs))
   }
-  t.like(await replay('Restart'), { code: 0 })
-  t.regex((await replay('ClientRequest')).stdout, /s1 rejected Restart/)
+  t.regex((await replay('ClientRequest')).stdout, /no bug found[^]*may decline +ClientRequest\n/)
+  t.regex((await replay('Timeout')).stdout, /s1 rejected ClientRequest/)
+  const { code, stderr } = await replay('Restart')
+  t.is(code, 2)
+  t.regex(stderr, /mayDecline/)
 })
 
 test("a missing timer is a finding only if the responses determine the server's state", async (t) => {
