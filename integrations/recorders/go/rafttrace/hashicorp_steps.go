@@ -44,8 +44,12 @@ func (w *watcher) onNewTerm(term uint64) {
 	}
 	if w.adoptTerm(term); w.handling != nil {
 		w.write(Object{"actions": []string{"UpdateTerm"}, "message": w.handling.request})
+	} else if denial, ok := w.denials[term]; ok {
+		w.write(handleLine(denial))
 	} else {
-		w.write(handleLine(w.denials[term]))
+		// A heartbeat handler has overwritten the term of a campaign. Any vote in that campaign,
+		// even the candidate's own, then looks like a later term to the main goroutine.
+		w.write(Object{"action": "UpdateTerm"})
 	}
 }
 
