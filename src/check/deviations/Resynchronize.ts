@@ -142,15 +142,17 @@ const withConfiguration = (
 
 /**
  * If the log ends with an uncommitted configuration entry, replaces that entry's configuration with
- * the logged one. Does nothing with ConfigurationAppliedLate, where the entry is not yet in effect.
+ * the logged one. Does nothing with ConfigurationAppliedLate, where the entry is not yet in effect,
+ * or if the line shows the entry's own configuration.
  */
 const withLastConfiguration = (
   checkerState: CheckerState,
   log: SequenceValue,
   { commitIndex }: ServerView,
-  { configuration }: ObservedState,
+  { configuration, log: shown, logTail }: ObservedState,
 ): SequenceValue =>
   configuration !== undefined &&
+  (shown ?? logTail?.entries)?.at(-1)?.configuration === undefined &&
   !checkerState.context.options.ConfigurationAppliedLate &&
   log.length > commitIndex &&
   field(log.last as FunctionValue, 'configuration') !== undefined

@@ -41,3 +41,17 @@ test('a candidate that deviates into a new election keeps none of its votes', as
     names.join(),
   )
 })
+
+test('a logged entry is kept if the logged configuration contradicts it', async (t) => {
+  const log = [
+    { term: 1, configuration: { voters: ['s1', 's2', 's3'], newVoters: [], learners: [] } },
+  ]
+  const configuration = { voters: header.servers }
+  const lines = [
+    { server: 's1', action: 'Timeout' },
+    { server: 's1', action: 'Restart', state: { log, configuration } },
+    { server: 's1', action: 'Restart', state: { log } },
+  ]
+  const names = await unexplained(['SingleServerChanges'], lines)
+  t.is(names.length, 1, names.join())
+})
