@@ -194,3 +194,11 @@ export const replaceChangeByNoOp: ActionVariant = (attempt) => {
     ? context.run('ClientRequest', [server, context.vocabulary.nil], state)
     : undefined
 }
+
+/** Covers a recorder that sees only the new entry, and so logs the replaced change as a ClientRequest. */
+export const replaceUnloggedChangeByNoOp: ActionVariant = (attempt) => {
+  const { SingleServerChanges, JointConsensus } = attempt.context.options
+  return (SingleServerChanges || JointConsensus) && attempt.line.args?.v === undefined
+    ? replaceChangeByNoOp(attempt)
+    : undefined
+}

@@ -67,6 +67,9 @@ const farewell = (leaderCommit: number) =>
     commitIndex: 3,
   })
 
+const requestWithNoOp = act('s1', 'ClientRequest', {
+  logTail: { from: 3, entries: [{ term: 1, value: null }] },
+})
 const removeS3 = (appended: ReturnType<typeof entry>) => ({
   ...act('s1', 'RemoveServer', { logTail: { from: 3, entries: [appended] } }),
   args: { j: 's3' },
@@ -193,6 +196,13 @@ export const REQUEST_CASES = {
       before: COMMITTED,
       benign: [removeS3({ term: 1, value: null })],
       nearMiss: [removeS3(entry(1))],
+    },
+    {
+      variant: 'logged as a ClientRequest',
+      header: { options: ['SingleServerChanges'] },
+      before: COMMITTED,
+      benign: [requestWithNoOp],
+      nearMiss: [{ ...requestWithNoOp, args: { v: 'x' } }],
     },
   ],
   'transfer-aborted-on-removal': [
