@@ -23,7 +23,7 @@ struct Node {
     has_changes: bool,
     is_initial_voter: bool,
     // The library keeps the following state private, so the adapter infers it from the actions.
-    /// The term in which the server last requested pre-votes.
+    /// The term in which the server last requested pre-votes, until it knows a leader.
     pre_vote_term: Option<u64>,
     /// The target of a transfer that has not sent `TimeoutNow` yet.
     transfer_target: Option<u64>,
@@ -82,6 +82,9 @@ impl Node {
                 Action::ReadReady { id, .. } if id == self.read.round => self.read.index = 0,
                 _ => {}
             }
+        }
+        if self.raft.leader().is_some() {
+            self.pre_vote_term = None;
         }
         if !self.raft.is_leader() {
             (self.transfer_target, self.read) = (None, Read::default());
@@ -214,7 +217,7 @@ impl Server for Node {
             "readRound": self.read.round, "readIndex": self.read.index,
         });
         // The library reports a pre-candidate as a follower.
-        if self.pre_vote_term == Some(raft.term()) && raft.leader().is_none() {
+        if self.pre_vote_term == Some(raft.term()) {
             state["role"] = "PreCandidate".into();
         }
         if let Some(target) = self.transfer_target {
