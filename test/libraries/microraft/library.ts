@@ -66,11 +66,11 @@ export const microRaft: Library = {
       title: 'A removed server counts its own vote',
       losesData: true,
       details:
-        'The leader of an even number of voters removes itself, and campaigns before the removal is committed. We observed two leaders in one term and a lost write.',
+        'The leader of an even number of voters removes itself, and campaigns before it knows that the removal is committed. If one voter remains, it wins even if that voter denies its request. We observed two leaders in one term and a lost write.',
       code: 'RaftState.java:522, 638',
       status: 'No report found',
       pattern:
-        /^(Election(Quorum|Safety)|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate(\+votedFor-set)?|HandleRequestVoteResponse\.log-longer(\+nextIndex-higher)?\+role-Leader)$/,
+        /^(Election(Quorum|Safety)|LeaderCompleteness|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate(\+votedFor-set)?|HandleRequestVoteResponse\.log-longer(\+nextIndex-higher)?\+role-Leader)$/,
       galleryTests: ['RemovedServerCountsItsOwnVote'],
       report: 'microraft-own-vote',
       reproduce: reproducer('OwnVote'),
@@ -92,6 +92,15 @@ export const microRaft: Library = {
       code: 'RaftNodeImpl.java:1099-1123',
       status: 'No report found',
       pattern: /^(stuck|rejected-BecomePreCandidate)$/,
+    },
+    {
+      title: 'A voter that is removed and added again cannot restart from an earlier snapshot',
+      losesData: false,
+      details:
+        'If the latest snapshot of an initial voter dates from between its removal and its return, the constructor of `RaftState` demotes it before `store` and `modelFactory` are set. We observed that `RaftNodeBuilder.build` throws, and infer that every later restart fails too.',
+      code: 'RaftState.java:228-235, 544, 747',
+      status: 'No report found',
+      pattern: /^crash$/,
     },
     {
       title: 'A node does not learn the term from a denied pre-vote',
