@@ -101,6 +101,15 @@ export const bugs: readonly LibraryBug[] = [
     pattern: /^AppendEntriesResponse\.(matchIndex-higher\+)?success-true$/,
   },
   {
+    title: 'A denied pre-vote hides the voter’s later term, so no leader is elected',
+    losesData: false,
+    details:
+      'The denial repeats the term of the request. We observed two voters that denied each other’s pre-votes indefinitely: one had the longer log, and never learned the other’s later term.',
+    code: 'src/recv_request_vote.c:83-86, 111-113',
+    status: `No report found. ${issueLink('canonical/raft', 281)} proposed repeating the term to fix another deadlock. ${UNCHANGED}`,
+    pattern: /^stuck$/,
+  },
+  {
     title: 'A server that is not a voter in its own configuration neither votes nor campaigns',
     losesData: false,
     details:

@@ -38,7 +38,7 @@ const accepted = {
     'RequestVoteRequest.leadershipTransfer-true',
   ),
   ...because(
-    'A denied pre-vote has the term of the request instead of the voter’s term. A pre-vote binds no server.',
+    'A denied pre-vote has the term of the request instead of the voter’s term. This is safe, because a pre-vote binds no server. A run in which it prevents every election is reported as a bug.',
     'PreVoteResponse.term-lower',
     'PreVoteResponse.term-higher',
   ),
@@ -46,6 +46,8 @@ const accepted = {
     'A follower denies votes until its own timer fires, even if a leadership transfer has ended its leader’s term.',
     'PreVoteResponse.voteGranted-false',
     'RequestVoteResponse.term-lower+voteGranted-false',
+    'RequestVoteResponse.sent-unexpectedly',
+    'HandleRequestVoteRequest.currentTerm-lower',
     'HandleRequestVoteRequest.currentTerm-lower+votedFor-different',
   ),
   ...because(

@@ -102,11 +102,11 @@ export const hashicorp: Library = {
       title: 'A heartbeat changes the term while the main goroutine acts on the old one',
       losesData: true,
       details:
-        'A candidate that receives a heartbeat on the fast path can still count a delayed vote, and become a second leader of the new term. We observed a lost write and diverging state machines, with no crash or slow disk.',
+        'A candidate that receives a heartbeat on the fast path can still count a delayed vote, and become a second leader of the new term. We observed a lost write and diverging state machines, with no crash or slow disk. We also observed a heartbeat that lowered a candidate’s term.',
       code: 'raft.go:320-385, 1449, 1480-1485',
       status: issueLink('hashicorp/raft', 695),
       pattern:
-        /^(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role$/,
+        /^((BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.success-true\+term-lower)$/,
       report: 'hashicorp-fast-path',
       reproduce: reproducer('FastPath', 'fast-path'),
     },
