@@ -27,9 +27,18 @@ const words = new Set([
 
 /**
  * Names that the documentation may mention although this project does not define them: a variable
- * of Ongaro's raft.tla, a type in etcd, and a deliberate misspelling.
+ * of Ongaro's raft.tla, a deliberate misspelling, and names in etcd.
  */
-const EXTERNAL_NAMES = ['votesResponded', 'TraceLogger', 'comitIndex']
+const EXTERNAL_NAMES = [
+  ...['votesResponded', 'comitIndex'],
+  ...[
+    'TraceLogger',
+    'AsyncStorageWrites',
+    'MsgStorageAppend',
+    'ReadOnlySafe',
+    'ReadOnlyLeaseBased',
+  ],
+]
 
 const quotedIn = (page: string): readonly string[] =>
   [

@@ -54,9 +54,9 @@ export const CATALOG = {
   },
   'stale-pre-vote-counted': {
     summary:
-      'A pre-candidate counts pre-votes that were granted for its current term or an earlier one.',
+      'A pre-candidate counts pre-votes that were granted for its current term instead of the next one.',
     rationale: 'The election itself still needs a quorum of votes.',
-    seenIn: 'raft-rs, raft-io',
+    seenIn: 'raft-rs',
   },
   'election-retried-without-pre-vote': {
     summary: 'A candidate whose election times out starts the next one without a pre-vote.',

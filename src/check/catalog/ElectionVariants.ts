@@ -84,7 +84,7 @@ export const adoptPreVoteTerm: ActionVariant = (attempt) => {
     : undefined
 }
 
-/** Each earlier round of pre-votes asked about the term after one that the server has been in. */
+/** The previous round of pre-votes asked about the term that is now the current one. */
 export const countStalePreVotes: ActionVariant = ({
   context,
   line,
@@ -94,16 +94,16 @@ export const countStalePreVotes: ActionVariant = ({
   expected,
 }) => {
   if (expected !== undefined || textOf(view.role) !== 'PreCandidate') return undefined
-  const { vocabulary, sent, terms } = context
-  const grant = { type: 'PreVoteResponse', dest: line.server, voteGranted: true } as const
-  const polled = [view.currentTerm, 1, ...[...terms.of(server)].map(([term]) => term + 1)]
-  const hasGranted = (j: Value) =>
-    polled.some(
-      (term) =>
-        term <= view.currentTerm &&
-        sent.has(vocabulary.response({ ...grant, source: textOf(j) ?? '', term })),
-    )
-  const stale = vocabulary.peersOf(server).filter(hasGranted)
+  const { vocabulary, sent } = context
+  const grant = {
+    type: 'PreVoteResponse',
+    dest: line.server,
+    term: view.currentTerm,
+    voteGranted: true,
+  } as const
+  const stale = vocabulary
+    .peersOf(server)
+    .filter((j) => sent.has(vocabulary.response({ ...grant, source: textOf(j) ?? '' })))
   const votesGranted = vocabulary.interner.set([...view.votesGranted.items, ...stale])
   return context.run('BecomeCandidate', [server], context.put(state, server, { votesGranted }))
 }

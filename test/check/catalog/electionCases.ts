@@ -187,12 +187,12 @@ export const ELECTION_CASES = {
         receive(slowPoll, [preVote(slowPoll, true)]),
         SECOND_ROUND,
       ],
-      benign: [
+      benign: [receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' })],
+      nearMiss: [
         receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' }),
         SECOND_ROUND,
         receive(preVote(slowPoll, true), [], { currentTerm: 3, role: 'Candidate' }),
       ],
-      nearMiss: [receive(preVote(slowPoll, true), [], { currentTerm: 3, role: 'Candidate' })],
     },
   ],
   'election-retried-without-pre-vote': [

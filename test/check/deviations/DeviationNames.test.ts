@@ -56,7 +56,7 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.votedFor-cleared': [restarts({ votedFor: null })],
   'Restart.votedFor-different': [restarts({ votedFor: 's3' })],
   'Restart.role-Candidate': [restarts({ role: 'Candidate' })],
-  'Restart.role-Leader': [restarts({ role: 'Leader' }, 's1')],
+  'Restart.role-Leader': [restarts({ role: 'Leader' })],
   'Restart.heardFromLeader-true': [restarts({ heardFromLeader: true })],
   'Restart.currentTerm-lower+log-shorter': [restarts({ lastLogIndex: 1, currentTerm: 0 })],
   'AppendEntries.matchIndex-higher': [sends({}, { matchIndex: { s2: 2, s3: 1 } })],

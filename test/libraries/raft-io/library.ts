@@ -1,5 +1,5 @@
 import { cargoReproducer } from '../runner/cargo.ts'
-import type { Library } from '../runner/Library.ts'
+import { because, type Library } from '../runner/Library.ts'
 import { cargoBuild } from '../runner/tools.ts'
 
 const reproducer = (name: string) => cargoReproducer('raft-io', 'raft-io', name)
@@ -32,6 +32,12 @@ export const raftIo: Library = {
     'A pre-vote response from a server that is no longer a voter is dropped. The library would count it (`src/node.rs:1343`), which at worst starts a needless election.',
   ],
   accepted: {
+    ...because(
+      'A pre-candidate counts pre-votes from any earlier term (`src/node.rs:1343`). The election itself still needs a quorum of votes.',
+      'HandlePreVoteResponse.currentTerm-higher+role-Candidate',
+      'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-set',
+      'RequestVoteRequest.sent-unexpectedly',
+    ),
     'InstallSnapshotResponse.lastIncludedIndex-higher':
       'A follower responds to a stale snapshot with the index of its own, which is committed.',
   },
