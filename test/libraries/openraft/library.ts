@@ -92,7 +92,7 @@ export const openraft: Library = {
     CheckQuorum:
       'A leader reports `millis_since_quorum_ack`, but does not step down because of it (`core/raft_core.rs`).',
     SingleServerChanges:
-      'Every change of the voters goes through a joint configuration (`Membership::next_coherent`).',
+      'Every membership change goes through a joint configuration (`Membership::next_coherent`).',
     ConflictHint: '`AppendEntriesResponse::Conflict` has no fields.',
     LeaseRead: '`ensure_linearizable` contacts a quorum for every read.',
     AsynchronousStorage: '`RaftCore::append_to_log` waits until the entries are flushed.',

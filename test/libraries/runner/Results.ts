@@ -53,7 +53,7 @@ export const unexplainedResults = (library: Library, results: LibraryResults): s
   const directory = traceDirectoryOf(library)
   return [
     ...Object.keys(failures)
-      .filter((name) => !bugs.some(({ pattern }) => pattern?.test(name)))
+      .filter((name) => !(name in accepted) && !bugs.some(({ pattern }) => pattern?.test(name)))
       .map((name) => `${join(directory, name)}: no known bug explains this failure`),
     ...affected
       .filter((name) => !confirmed.includes(name) && !(name in accepted))

@@ -94,7 +94,7 @@ export const sofaJraft: Library = {
     "Five nodes run with the library's Disruptor threads and snapshot files. The harness replaces the transport, the log and vote storage, the clock, the timers and the thread pools, and reads private fields after each step. It derives the pre-candidate role, read rounds and acknowledged indexes from the messages. It omits errors, responses that a node discards, and the calls that the trace format lacks: forwarded reads, snapshot downloads and TimeoutNow responses.",
   lacks: {
     SingleServerChanges:
-      'Every change of the voters goes through a joint configuration (`ConfigurationCtx.nextStage`).',
+      'Every membership change goes through a joint configuration (`ConfigurationCtx.nextStage`).',
     ClientSessions: 'A `Task` has no client ID or sequence number.',
     ConfigurationAppliedLate:
       'A node uses a configuration as soon as it appends it (`NodeImpl.checkAndSetConfiguration`).',
