@@ -8,7 +8,7 @@ const accepted = {
     'AdvanceCommitIndex.commitIndex-lower',
   ),
   ...because(
-    'A follower acknowledges its whole log, which is harmless if the leader has those entries. The safety monitor reports the other case as a bug.',
+    'A follower acknowledges its whole log, which is harmless if the leader has those entries. The other case is [a safety bug](reports/dqlite-stale-entries-acknowledged.md).',
     'AppendEntriesResponse.matchIndex-higher',
   ),
   ...because(

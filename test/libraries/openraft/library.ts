@@ -100,7 +100,7 @@ export const openraft: Library = {
   alwaysUses: { LeaderNoOp: '`Engine::establish_leader` appends a blank entry.' },
   restrictions: [
     "The `single-term-leader` feature is on, which gives standard Raft's one leader per term. openraft's default mode allows several, which the specification cannot express.",
-    'Only runs whose store implements `save_committed` have reads. Its documentation warns that the state machine can otherwise revert in a restart.',
+    'Only runs whose store implements `save_committed` have reads. Its documentation warns that the state machine can otherwise revert in a restart. Reads are checked for freshness, but not against the read rounds of the specification, so the table does not count them.',
     'Snapshots are sent whole (`generic-snapshot-data`), so the default transport in chunks does not run.',
     'A node gets one input at a time, and a write takes no time. Only the building of a snapshot spans other steps.',
     'The state machine is rebuilt from its snapshot after a crash. A persistent state machine is not tested.',

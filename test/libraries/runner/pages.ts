@@ -55,6 +55,7 @@ const findingsCell = ({ name, bugs }: Library): string => {
 
 const galleryCell = ({ library, results }: MeasuredLibrary): string => {
   const applicable = applicableTests(library, results)
+  if (library.isThreaded) return `0 of ${applicable.length} (threaded)`
   const { length } = applicable.filter((name) => hasResult(results.gallery[name]))
   return `${length} of ${applicable.length} (${Math.floor((100 * length) / applicable.length)}%)`
 }

@@ -217,7 +217,7 @@ impl Server {
             line["action"] = json!("Timeout");
         }
         line["state"] = merge(state.clone(), self.log_changes());
-        // openraft can queue a snapshot's response behind a heartbeat, so matchIndex lags the messages.
+        // openraft can queue a snapshot's response after a heartbeat, so matchIndex lags the messages.
         line["state"].as_object_mut().unwrap().remove("matchIndex");
         line["sent"] = sent.iter().map(translate::message).collect();
         line["digest"] = json!(format!("{:x}", self.storage.lock().machine.digest));
