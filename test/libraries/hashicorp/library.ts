@@ -152,6 +152,24 @@ export const hashicorp: Library = {
       status: issueLink('hashicorp/raft', 697),
       pattern: /^HandleInstallSnapshotRequest\.log-(different|longer)$/,
     },
+    {
+      title: 'A follower commits entries beyond those that the request has matched',
+      losesData: true,
+      details:
+        "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. We observed this only with entries that matched the leader's. We infer that it can apply a conflicting entry if a new leader's replication goroutine reads the last index before the no-op is stored, and the commit index after the no-op is committed.",
+      code: 'raft.go:1589-1596, replication.go:170, 575',
+      status: 'No report found',
+      pattern: /^HandleAppendEntriesRequest\.commitIndex-higher$/,
+    },
+    {
+      title: 'A follower installs a snapshot that is older than its own',
+      losesData: false,
+      details:
+        'A follower rejects a request whose previous entry it has compacted, so the leader backs up until it sends a snapshot. We observed a follower go from a snapshot at index 22 to one at index 5, and reject entries until a newer snapshot arrived. We infer that its state machine and configuration go back too. We did not observe data loss.',
+      code: 'raft.go:1494-1509, 1935-1961',
+      status: 'No report found',
+      pattern: /^HandleInstallSnapshotRequest\.snapshot-lower$/,
+    },
   ],
   build,
 }
