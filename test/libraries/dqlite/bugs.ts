@@ -69,18 +69,20 @@ export const bugs: readonly LibraryBug[] = [
       'We observed such snapshots. We infer that a server that restores one can count quorums in a configuration that was never committed.',
     code: 'src/replication.c:1523',
     status: `Fixed in 0.17.1 (${commit('baa8f52')})`,
-    pattern: /^(SnapshotConfiguration|TakeSnapshot\.snapshot-different)$/,
+    // The step also completes any pending write, which can commit entries.
+    pattern:
+      /^(SnapshotConfiguration|TakeSnapshot\.(commitIndex-higher\+lastApplied-higher\+)?snapshot-different)$/,
     galleryTests: ['LatestConfigurationCovered'],
   },
   {
     title: 'A server that campaigns during a write ignores the configuration in that write',
     losesData: true,
     details:
-      'We observed leaders that use an older configuration than the latest one in their log. The loss of data is inferred.',
+      'We observed candidates and leaders that use an older configuration than the latest one in their log. The loss of data is inferred.',
     code: 'src/replication.c:866-884',
     status: `Fixed in 0.18.0 (${commit('634cb11')}, ${commit('f65b6e7')})`,
     pattern:
-      /^(omitted-BecomeLeader|(HandleRequestVoteResponse|CompleteWrite)\.configuration-different.*)$/,
+      /^(omitted-BecomeLeader|PreVoteRequest\.sent-unexpectedly|(HandleRequestVoteResponse|CompleteWrite)\.configuration-different.*)$/,
   },
   {
     title: 'A follower acknowledges a snapshot whose entries it has not written',
@@ -108,6 +110,15 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/recv_request_vote.c:83-86, 111-113',
     status: `No report found. ${issueLink('canonical/raft', 281)} proposed repeating the term to fix another deadlock. ${UNCHANGED}`,
     pattern: /^stuck$/,
+  },
+  {
+    title: 'A leader that is removing itself counts itself when it checks for a quorum',
+    losesData: false,
+    details:
+      'We observed that the leader of two voters removes itself, loses contact with the other, and does not step down. We infer that its clients keep waiting instead of trying another server. Commits and reads do not depend on this check.',
+    code: 'src/tick.c:95-96',
+    status: 'No report found',
+    pattern: /^QuorumContactLapsed\..*role-Leader$/,
   },
   {
     title: 'A server that is not a voter in its own configuration neither votes nor campaigns',

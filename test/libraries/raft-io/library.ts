@@ -36,6 +36,7 @@ export const raftIo: Library = {
       'A pre-candidate counts pre-votes from any earlier term (`src/node.rs:1343`). The election itself still needs a quorum of votes.',
       'HandlePreVoteResponse.currentTerm-higher+role-Candidate',
       'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-set',
+      'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-different',
       'RequestVoteRequest.sent-unexpectedly',
     ),
     'InstallSnapshotResponse.lastIncludedIndex-higher':
@@ -82,6 +83,7 @@ export const raftIo: Library = {
         'The leader of two servers removes itself and restarts. We observed that no leader is elected again. The library’s PROTOCOL.md prescribes this rule.',
       code: 'src/node.rs:752',
       status: 'No report found',
+      pattern: /^stuck$/,
       galleryTests: ['RemovedServerStandsNoMore'],
       report: 'raft-io-removal-deadlock',
     },
