@@ -117,7 +117,8 @@ export const hashicorp: Library = {
         'A replication goroutine keeps reading the log after its server steps down. Such requests are common and mostly harmless. With five voters and a slow log read, we observed a follower that applied uncommitted commands instead of an acknowledged write.',
       code: 'replication.go:570-583',
       status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
-      pattern: /^AppendEntries(\.disabled(-by-role)?|Request\..*term-lower)$/,
+      // `check` names a snapshot from such a goroutine `Server.disabled` if the server leads again.
+      pattern: /^(AppendEntries(\.disabled(-by-role)?|Request\..*term-lower)|Server\.disabled)$/,
       report: 'hashicorp-deposed-leader',
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
     },
@@ -154,7 +155,7 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower commits entries beyond those that the request has matched',
-      losesData: true,
+      losesData: false,
       details:
         "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. We observed this only with entries that matched the leader's. We infer that it can apply a conflicting entry if a new leader's replication goroutine reads the last index before the no-op is stored, and the commit index after the no-op is committed.",
       code: 'raft.go:1589-1596, replication.go:170, 575',
