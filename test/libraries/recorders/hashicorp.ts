@@ -10,6 +10,7 @@ export const hashicorpRecorder: RecorderSuite = {
     const module = join(SOURCES, 'hashicorp')
     const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
     const program = await compileGo(directory, 'tests', '.')
+    // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
     const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),
