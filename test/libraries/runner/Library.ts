@@ -3,6 +3,7 @@
  * pages of `docs/results`.
  */
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
+import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import type { OptionName } from '../../../src/raft/Server.ts'
 
 /** A harness for a library that can be run one step at a time. */
@@ -35,6 +36,11 @@ export interface LibraryBug {
   readonly status: string
   /** Matches the first failure of a run that shows the bug: a safety rule, a deviation, `stuck` or `crash`. */
   readonly pattern?: RegExp
+  /**
+   * Returns true if a failed run of an adapter has this bug's cause. It narrows a `pattern` that other
+   * bugs could match too, such as `stuck`.
+   */
+  readonly condition?: (run: RunResult) => boolean
   /** The gallery tests that show the bug. */
   readonly galleryTests?: readonly string[]
   /** The name of our report in `docs/results/reports`, without the extension. */

@@ -54,7 +54,7 @@ export const unexplainedResults = (library: Library, results: LibraryResults): s
   return [
     ...Object.keys(failures)
       .filter((name) => !(name in accepted) && !bugs.some(({ pattern }) => pattern?.test(name)))
-      .map((name) => `${join(directory, name)}: no known bug explains this failure`),
+      .map((name) => `${join(directory, name)}-1: no known bug explains this failure`),
     ...affected
       .filter((name) => !confirmed.includes(name) && !(name in accepted))
       .map((name) => `the gallery reproduces ${name}; find the cause in the library's source`),
@@ -62,7 +62,7 @@ export const unexplainedResults = (library: Library, results: LibraryResults): s
       .filter((name) => !affected.includes(name))
       .map((name) => `the gallery no longer reproduces ${name}`),
     ...(inconclusive > Math.max(1, MAX_INCONCLUSIVE * runs)
-      ? [`${join(directory, 'inconclusive')}: ${inconclusive} of ${runs} runs have no verdict`]
+      ? [`${join(directory, 'inconclusive-1')}: ${inconclusive} of ${runs} runs have no verdict`]
       : []),
   ]
 }

@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
+import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import { LIBRARIES } from './libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'
 import { generatedParts, RESULTS_PAGES, withResults } from './pages.ts'
@@ -10,6 +11,7 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
+import { attributedFailure } from './search.ts'
 
 const toy: Library = {
   ...{ id: 'toy', name: 'toy', url: '', language: 'Go', version: '1', released: '2020-01-02' },
@@ -75,6 +77,19 @@ test('every failure and gallery symptom needs an explanation', (t) => {
     unexplainedResults(toy, { ...clean, inconclusive: 3 }).join(),
     /3 of 10 runs have no verdict/,
   )
+})
+
+test('a failure with the name of a known bug is unexplained unless it meets the condition', (t) => {
+  const condition = ({ scheduled }: RunResult): boolean => scheduled === 1
+  const library = { ...toy, bugs: [{ ...forgetsVote, pattern: /^crash$/, condition }] }
+  const crash = { kind: 'crash', message: '', stderr: '' } as const
+  const nameAfter = (scheduled: number) =>
+    attributedFailure(library, {
+      ...{ header: { format: 'raft-trace', version: 1, servers: ['s1'] }, lines: [], scheduled },
+      ...{ hasRecovered: false, failure: crash },
+    })
+  t.is(nameAfter(1), 'crash')
+  t.is(nameAfter(2), 'other-cause-of-crash')
 })
 
 const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(library) }))

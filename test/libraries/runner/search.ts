@@ -1,11 +1,11 @@
 /**
  * Searches for bugs in a library. Unlike `fuzz`, the search continues after a run that shows a known
- * bug. It saves the first run of each kind of failure in `build/libraries/traces`.
+ * bug. It saves the first runs of each kind of failure in `build/libraries/traces`.
  */
 import { cpSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { executeRun, failureName } from '../../../src/adapter/AdapterRun.ts'
+import { executeRun, failureName, type RunResult } from '../../../src/adapter/AdapterRun.ts'
 import { type AdapterFailure, createClient } from '../../../src/adapter/Client.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import { probe, searchPlans } from '../../../src/adapter/search/Plans.ts'
@@ -48,6 +48,9 @@ interface RunSummary {
   readonly isInconclusive: boolean
 }
 
+/** The number of runs to save for each kind of failure. */
+const SAVED_RUNS = 20
+
 /** The number of passing runs in which an adapter's recorder is checked as well. */
 const RECORDED_RUNS = 6
 
@@ -57,19 +60,33 @@ export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 't
 const acceptedDeviations = ({ accepted }: Library): readonly string[] =>
   Object.keys(accepted).filter((name) => !gallery.some((test) => test.name === name))
 
-/** Adds a run to the totals. Returns the path under which to save it, if it is the first of its kind. */
+/** Adds a run to the totals. Returns the path under which to save it, if it is among the first of its kind. */
 const addRun = ({ library, totals }: Search, run: RunSummary): string | undefined => {
   const { events, actions, failure, isInconclusive } = run
   totals.runs++
   totals.events += events
   for (const [name, n] of Object.entries(actions))
     totals.actions[name] = (totals.actions[name] ?? 0) + n
-  if (failure === undefined)
-    return isInconclusive && ++totals.inconclusive === 1
-      ? join(traceDirectoryOf(library), 'inconclusive')
-      : undefined
-  totals.failures[failure] = (totals.failures[failure] ?? 0) + 1
-  return totals.failures[failure] === 1 ? join(traceDirectoryOf(library), failure) : undefined
+  if (failure === undefined && !isInconclusive) return undefined
+  const nth =
+    failure === undefined
+      ? ++totals.inconclusive
+      : (totals.failures[failure] = (totals.failures[failure] ?? 0) + 1)
+  return nth <= SAVED_RUNS
+    ? join(traceDirectoryOf(library), `${failure ?? 'inconclusive'}-${nth}`)
+    : undefined
+}
+
+/**
+ * Returns the name under which to count a run's failure. If the run meets the condition of no bug
+ * that matches its name, the name gets a prefix that no pattern matches.
+ */
+export const attributedFailure = ({ bugs }: Library, run: RunResult): string | undefined => {
+  const name = failureName(run)
+  const candidates = bugs.filter(({ pattern }) => name !== undefined && pattern?.test(name))
+  return candidates.length === 0 || candidates.some(({ condition }) => condition?.(run) ?? true)
+    ? name
+    : `other-cause-of-${name}`
 }
 
 /** Checks the recorder's traces of runs that passed through the adapter. */
@@ -102,7 +119,7 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
       const run = orThrow(await executeRun(harness, plans.next().value))
       if ('refused' in run) continue
       const { header, lines, results } = run
-      const failure = failureName(run)
+      const failure = attributedFailure(library, run)
       const path = addRun(search, {
         events: lines.length,
         actions: results?.conformance?.coverage.actions ?? {},
