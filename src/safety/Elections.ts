@@ -78,9 +78,11 @@ export const recordLogClaim = (
 
 /** Records a vote, and checks that the voter has not voted for another candidate in that term. */
 export const recordVote = (monitor: MonitorState, voter: string, vote: VoteFact): void => {
-  const { votes } = termFacts(monitor, vote.term)
-  const first = votes.get(voter) ?? vote
-  votes.set(voter, first)
+  const facts = termFacts(monitor, vote.term)
+  const first = facts.votes.get(voter) ?? vote
+  facts.votes.set(voter, first)
+  if (first.candidate !== vote.candidate && !facts.doubleVoters.includes(voter))
+    facts.doubleVoters = [...facts.doubleVoters, voter]
   check(monitor.findings, 'SingleVote', first.candidate === vote.candidate, () => [
     `${voter} voted for both ${first.candidate} and ${vote.candidate} in term ${vote.term}.`,
     first.at,
@@ -128,7 +130,8 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
     configurations: possibleConfigurations(monitor, term, log, wins ? step : undefined),
     mayHaveActed: (voter) => {
       const vote = facts.votes.get(voter.id)
-      return vote === undefined ? boundOf(voter.may.votedFor, term, id) > 0 : vote.candidate === id
+      if (vote === undefined) return boundOf(voter.may.votedFor, term, id) > 0
+      return vote.candidate === id || facts.doubleVoters.includes(voter.id)
     },
     hasActed: (voter) => facts.votes.get(voter.id)?.candidate === id,
     leader: {

@@ -103,6 +103,8 @@ export interface TermFacts {
   leader?: { readonly id: string; readonly at: Witness; readonly confirmed: boolean }
   /** The first vote of each voter. */
   readonly votes: Map<string, VoteFact>
+  /** The servers that violated SingleVote, and so may count toward any candidate's quorum. */
+  doubleVoters: readonly string[]
   /** The most up-to-date last entry that each candidate claimed in a RequestVote request. */
   readonly claimedLogEnds: Map<string, EntryFact>
   /** The last entry that each candidate really had. Its term may be unknown. */
@@ -262,6 +264,7 @@ export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {
   if (known !== undefined) return known
   const facts = {
     votes: new Map(),
+    doubleVoters: [],
     claimedLogEnds: new Map(),
     candidateLogEnds: new Map(),
     acks: new Map(),

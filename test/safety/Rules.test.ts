@@ -264,3 +264,12 @@ test('a server that lost its disk need not keep its term or its entries', (t) =>
   const restart = { ...follower('s2', 0, []), action: 'Restart', diskLost: true } as const
   t.deepEqual(violated([acknowledge(follower('s2', 1, [1]), [1]), restart]), [])
 })
+
+test('a leader that wins with a repeated vote is not also reported as lacking a quorum', (t) => {
+  const lines = [
+    ...[candidate('s1', 1, []), candidate('s3', 1, [])],
+    ...['s3', 's1'].map((id) => grantVote(follower('s2', 1, []), id)),
+    leader('s1', 1, []),
+  ]
+  t.deepEqual(violated(lines), ['SingleVote'])
+})
