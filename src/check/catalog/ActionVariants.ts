@@ -1,6 +1,7 @@
 /** The benign deviations in which an action has another outcome than in the specification. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
 import { field, numberAt, textOf } from '../observed/Records.ts'
 import type { ActionInSearch, ActionVariant } from './ActionInSearch.ts'
 import type { BenignDeviation } from './Catalog.ts'
@@ -129,48 +130,28 @@ const VOTE_HANDLERS: readonly ActionName[] = [
   'HandlePreVoteResponse',
 ]
 
-/** Returns the outcome without its rejection, if the line logs its sends. */
-const omitRejection = (
-  { line }: ActionInSearch,
-  { state, sends, benign }: VariantOutcome,
-): readonly VariantOutcome[] =>
-  line.sent !== undefined && sends.some(isRejection)
-    ? [{ state, sends: [], benign: [...benign, 'rejection-omitted'] }]
-    : []
-
-const learnCommit = (
+/** Returns the parts of an outcome that a further deviation changes, or undefined if it does not apply. */
+type Amendment = (
   attempt: ActionInSearch,
   outcome: VariantOutcome,
-): readonly VariantOutcome[] => {
-  const state = VOTE_HANDLERS.includes(attempt.action)
-    ? withCommitFromVote(attempt, outcome)
-    : undefined
-  return state === undefined
-    ? []
-    : [{ ...outcome, state, benign: [...outcome.benign, 'commit-index-learned-from-vote'] }]
-}
+) => Partial<ActionOutcome> | undefined
 
-const resumeLeading = (
-  attempt: ActionInSearch,
-  outcome: VariantOutcome,
-): readonly VariantOutcome[] => {
-  const state = attempt.action === 'Restart' ? withResumedLeader(attempt, outcome) : undefined
-  return state === undefined
-    ? []
-    : [{ ...outcome, state, benign: [...outcome.benign, 'leader-resumes-after-restart'] }]
-}
+const withState = (state: State | undefined) => state && { state }
 
-/** Returns the outcome of a restart that both loses unwritten entries and recovers a commitIndex. */
-const recoverCommit = (
-  attempt: ActionInSearch,
-  outcome: VariantOutcome,
-): readonly VariantOutcome[] => {
-  const recovered = outcome.benign.includes('unwritten-entries-lost')
-    ? keepCommitIndex({ ...attempt, expected: outcome })
-    : undefined
-  return recovered === undefined
-    ? []
-    : [{ ...recovered, benign: [...outcome.benign, 'commit-index-recovered'] }]
+/** The deviations that apply on top of another outcome of the action, whether expected or benign. */
+const AMENDMENTS: Partial<Record<BenignDeviation, Amendment>> = {
+  'commit-index-recovered': (attempt, outcome) =>
+    outcome.benign.includes('unwritten-entries-lost')
+      ? keepCommitIndex({ ...attempt, expected: outcome })
+      : undefined,
+  'rejection-omitted': ({ line }, { sends }) =>
+    line.sent !== undefined && sends.some(isRejection) ? { sends: [] } : undefined,
+  'commit-index-learned-from-vote': (attempt, outcome) =>
+    VOTE_HANDLERS.includes(attempt.action)
+      ? withState(withCommitFromVote(attempt, outcome))
+      : undefined,
+  'leader-resumes-after-restart': (attempt, outcome) =>
+    attempt.action === 'Restart' ? withState(withResumedLeader(attempt, outcome)) : undefined,
 }
 
 /** Returns every outcome of an action that the catalog allows in addition to the expected one. */
@@ -186,12 +167,12 @@ export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] =
   const outcomes: readonly VariantOutcome[] = expected
     ? [{ ...expected, benign: [] }, ...variants]
     : variants
-  return [
-    ...variants,
-    ...variants.flatMap((outcome) => recoverCommit(attempt, outcome)),
-    // These deviations combine with any outcome.
-    ...outcomes.flatMap((outcome) => omitRejection(attempt, outcome)),
-    ...outcomes.flatMap((outcome) => learnCommit(attempt, outcome)),
-    ...outcomes.flatMap((outcome) => resumeLeading(attempt, outcome)),
-  ]
+  const amended = Object.entries(AMENDMENTS).flatMap(([name, amend]) =>
+    outcomes.flatMap((outcome) => {
+      const changes = amend(attempt, outcome)
+      const benign = [...outcome.benign, name as BenignDeviation]
+      return changes === undefined ? [] : [{ ...outcome, ...changes, benign }]
+    }),
+  )
+  return [...variants, ...amended]
 }
