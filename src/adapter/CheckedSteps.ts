@@ -23,7 +23,6 @@ import type {
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
-  crashPointOf,
   createTranscript,
   findInvalidLine,
   hasNoEffect,
@@ -226,10 +225,7 @@ export const createCheckedSteps = (
     const number = lines.push(line) + 1 // The header is line 1.
     // Made-up messages say nothing about the safety of the implementation.
     if (header.inFlight !== 'unknown') monitor.add(line, { file: ADAPTER_TRACE, line: number })
-    const checked = advance(line, number)
-    // The specification's steps are atomic, so only the monitor can check a step that a crash cut short.
-    const isCutShort = crashPointOf(line) !== undefined
-    tally.add(isCutShort ? { ...checked, divergence: undefined, benign: [] } : checked)
+    tally.add(advance(line, number))
     const violates = monitor.violations().some((each) => !isWaived(each, header))
     if (violates || tally.firstFailure() !== undefined) return { kind: 'checked' }
     return tally.hasStopped() ? { kind: 'stopped' } : undefined

@@ -6,7 +6,6 @@ import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import type { RunResult } from './AdapterRun.ts'
 import { termAt } from './search/Situations.ts'
-import { crashPointOf } from './Transcript.ts'
 
 type Milestone = (before: ObservedState, line: TraceLine, after: ObservedState) => boolean
 
@@ -32,7 +31,7 @@ const MILESTONES = {
   'snapshot installed': (before, { message }, after) =>
     message?.lastIncludedIndex !== undefined && snapshotIndex(after) > snapshotIndex(before),
   'crash in the middle of a step': (_before, line) =>
-    crashPointOf(line) !== undefined && line.state !== undefined,
+    line.interrupted === true && line.state !== undefined,
 } as const satisfies Readonly<Record<string, Milestone>>
 
 type Counts = Record<string, number>

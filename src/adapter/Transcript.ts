@@ -42,10 +42,12 @@ const replayNoteCodec = t.partial({
 export const replayNoteOf = ({ note }: TraceHeader): t.TypeOf<typeof replayNoteCodec> =>
   replayNoteCodec.is(note) ? note : {}
 
-/** Returns the line for an input. A crash in the middle of the step adds a Restart and a note. */
+/** Returns the line for an input. A crash in the middle of the step adds a Restart, and a note for replays. */
 export const lineOf = ({ server, action, args, received, crash }: AdapterInput): TraceLine => ({
   server,
-  ...(crash === undefined ? { action } : { actions: [action, 'Restart'], note: { crash } }),
+  ...(crash === undefined
+    ? { action }
+    : { actions: [action, 'Restart'], interrupted: true, note: { crash } }),
   ...(args && { args }),
   ...(received && { message: received.message }),
 })
@@ -113,9 +115,10 @@ export const createTranscript = (
       if (input.crash === undefined || messages.length === 0) return [{ ...line, ...after }]
       // The messages come from the state before the crash, which the response does not show.
       const { actions: [action = input.action] = [], ...step } = line
+      const restart = { server: input.server, action: 'Restart', interrupted: true } as const
       return [
         { ...step, action },
-        { server: input.server, action: 'Restart', note: line.note, ...after, sent: [] },
+        { ...restart, note: line.note, ...after, sent: [] },
       ]
     },
   }

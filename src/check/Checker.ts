@@ -32,6 +32,7 @@ import {
   pendingInternalActions,
   type ProposedInput,
 } from './search/Enabled.ts'
+import { mayBeUndone, searchInterruptedStep } from './search/InterruptedStep.ts'
 import { missingRestartField, searchLostLines } from './search/LostLines.ts'
 import type { Mismatch, SearchNode } from './search/Path.ts'
 import { type Readiness, readinessOf } from './search/Readiness.ts'
@@ -138,7 +139,8 @@ const search = (
 ): LineSearchResult => {
   const { context, limits, lookaheadCache } = checkerState
   const cached = tolerates === 'nothing' ? lookaheadCache.get(line) : undefined
-  const searchFrom = mayFollowLostLines(checkerState, line) ? searchLostLines : searchLine
+  const searchStep = mayBeUndone(line) ? searchInterruptedStep : searchLine
+  const searchFrom = mayFollowLostLines(checkerState, line) ? searchLostLines : searchStep
   return (
     cached ??
     searchFrom(context, statesOf(checkerState, line.server), line, {

@@ -31,6 +31,8 @@ export interface ConformanceResult {
   readonly coverage: CoverageReport
   /** The number of received messages that were assumed to have been sent before the trace began. */
   readonly messagesBeforeTrace: number
+  /** The number of interrupted steps that match no step of the specification, and are not deviations. */
+  readonly partialSteps: number
   /** The largest number of possible states that any server had at one time. */
   readonly mostStates: number
 }
@@ -59,7 +61,7 @@ export const createTally = (
 ): ConformanceTally => {
   const coverage = createCoverageTracker(optionsNamed(options))
   const groups = new Map<string, DeviationGroup>()
-  let [messagesBeforeTrace, mostStates, namesActions] = [0, 1, false]
+  let [messagesBeforeTrace, partialSteps, mostStates, namesActions] = [0, 0, 1, false]
   let firstFailure: DeviationGroup | undefined
   let last: CheckedLine | undefined
   const count = ({ line, number }: CheckedLine, name: string, divergence?: Divergence): void => {
@@ -77,12 +79,17 @@ export const createTally = (
   return {
     add: (checked) => {
       last = checked
-      for (const { name } of checked.divergence?.unexplained ?? [])
-        count(checked, name, checked.divergence)
-      for (const name of checked.benign) count(checked, name)
+      const { line, divergence, benign } = checked
+      // The specification's steps are atomic, so only the safety monitor can check a part of one.
+      if (line.interrupted === true && divergence?.event !== 0) {
+        if (divergence !== undefined || benign.length > 0) partialSteps++
+      } else {
+        for (const { name } of divergence?.unexplained ?? []) count(checked, name, divergence)
+        for (const name of benign) count(checked, name)
+      }
       if (checked.stop !== undefined) return
-      coverage.line(checked.line, checked.actions)
-      namesActions ||= namesOf(checked.line).length > 0
+      coverage.line(line, checked.actions)
+      namesActions ||= namesOf(line).length > 0
       if (checked.predatesTrace) messagesBeforeTrace++
       mostStates = Math.max(mostStates, checked.nodes.length)
     },
@@ -100,7 +107,8 @@ export const createTally = (
       const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
       return {
         conformance: stop === undefined || firstFailure !== undefined ? ifComplete : 'inconclusive',
-        ...{ deviations, ...(stop && { stop }), coverage: report, messagesBeforeTrace, mostStates },
+        ...{ deviations, ...(stop && { stop }), coverage: report },
+        ...{ messagesBeforeTrace, partialSteps, mostStates },
       }
     },
   }

@@ -138,7 +138,7 @@ export const showNotes = ({
   tornLines,
   written = [],
 }: ReportedRun): readonly string[] => {
-  const before = conformance?.messagesBeforeTrace ?? 0
+  const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
   return [
     ...(run.header.options === undefined && header.options !== undefined
       ? [
@@ -160,6 +160,9 @@ export const showNotes = ({
       : [
           `Assumed to have been sent before the trace began: ${plural(before, 'received message')}`,
         ]),
+    ...(partialSteps === 0
+      ? []
+      : [`Checked only against the safety rules: ${plural(partialSteps, 'interrupted step')}`]),
     ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
     ...written.map(
       ({ file, events, note }) =>

@@ -1,5 +1,4 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
-import { completesCrash, crashPointOf } from '../adapter/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { abbreviate } from './Format.ts'
@@ -71,7 +70,7 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
     (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
   )
   const crash =
-    crashPointOf(line) !== undefined && !completesCrash(line) ? ', cut short by a crash' : ''
+    line.interrupted === true && line.action !== 'Restart' ? ', cut short by a crash' : ''
   return `${input}${crash}${changes.length === 0 ? '' : `: ${changes.join(', ')}`}`
 }
 

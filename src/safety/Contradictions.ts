@@ -45,9 +45,11 @@ const inSent = (server: string, sent: readonly LoggedMessage[]): string | undefi
 
 /** Returns an error message if the fields of a line contradict each other. */
 export const findContradiction = (line: TraceLine): string | undefined => {
-  const { server, message, sent, state, diskLost } = line
+  const { server, message, sent, state, diskLost, interrupted } = line
   if (diskLost === true && !namesOf(line).includes('Restart'))
     return 'diskLost is true, but the line is not a Restart; add "action":"Restart" or remove diskLost'
+  if (interrupted === true && state !== undefined && !namesOf(line).includes('Restart'))
+    return 'interrupted is true, but the line has a state and is not a Restart; log the state on the Restart that follows'
   return (
     (message && inReceived(line, message)) ??
     (sent && inSent(server, sent)) ??

@@ -58,6 +58,8 @@ export interface TraceLine {
   readonly reads?: ReadMarks
   /** True on a Restart after which the server has lost its persistent state. */
   readonly diskLost?: boolean
+  /** True if a crash interrupted the step, so that only some of its writes and sends took place. */
+  readonly interrupted?: boolean
   readonly note?: unknown
 }
 
@@ -198,6 +200,7 @@ export const TraceLine = closed<TraceLine>(
       closed<ReadMarks>('read marks', { begun: optional(ReadIds), served: optional(ReadIds) }),
     ),
     diskLost: optional(flag),
+    interrupted: optional(flag),
     note: optional(anything),
   },
   ['action', 'actions'],

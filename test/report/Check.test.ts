@@ -18,6 +18,7 @@ const conformance = {
   deviations: [],
   coverage,
   messagesBeforeTrace: 0,
+  partialSteps: 0,
   mostStates: 1,
 } as const
 
@@ -65,14 +66,15 @@ test('the verbose report lists the aspects that were not checked', (t) => {
   t.is(countUnchecked({ header }, { 'state.heardFromLeader': 1 }), 2)
 })
 
-test('the report mentions messages sent before the trace and an incomplete last line', (t) => {
+test('the report mentions messages sent before the trace, interrupted steps and an incomplete last line', (t) => {
   const given = {
     tornLines: [{ file: 'run.ndjson', line: 4 }],
-    conformance: { ...conformance, messagesBeforeTrace: 3 },
+    conformance: { ...conformance, messagesBeforeTrace: 3, partialSteps: 2 },
   }
   t.true(
     shown(given, false).endsWith(`
   Assumed to have been sent before the trace began: 3 received messages
+  Checked only against the safety rules: 2 interrupted steps
   run.ndjson:4 is incomplete and was ignored.
 `),
   )

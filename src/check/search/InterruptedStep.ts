@@ -1,0 +1,34 @@
+/**
+ * Matches a step that a crash interrupted (`"interrupted": true`). The specification's steps are
+ * atomic, so the closest it has are the step without its sends, and no step at all.
+ */
+import type { State } from '../../tla/Tla.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { CheckContext } from './CheckContext.ts'
+import { type LineSearchOptions, type LineSearchResult, searchLine } from './Search.ts'
+
+/** Returns true if a line has an interrupted action that sent nothing, and the Restart after it. */
+export const mayBeUndone = ({ interrupted, sent, actions }: TraceLine): boolean =>
+  interrupted === true && sent?.length === 0 && actions?.length === 2 && actions[1] === 'Restart'
+
+/** Searches for paths in which the crash came after all of the step's writes, or before any. */
+export const searchInterruptedStep = (
+  context: CheckContext,
+  states: readonly State[],
+  { server, actions: [action = 'Restart'] = [], args, message, state = {} }: TraceLine,
+  options: LineSearchOptions,
+): LineSearchResult => {
+  const input = { server, action, ...(args && { args }), ...(message && { message }) }
+  const step = searchLine(context, states, input, options)
+  const written = new Map(step.nodes.map((node) => [node.state, node]))
+  const restart = { server, action: 'Restart', state, sent: [] } as const
+  const restarted = searchLine(context, [...written.keys(), ...states], restart, options)
+  const nodes = restarted.nodes.map((node) => {
+    const before = written.get(node.start)
+    return before === undefined
+      ? node
+      : { ...node, start: before.start, actions: [...before.actions, ...node.actions] }
+  })
+  const limitReached = step.limitReached || restarted.limitReached
+  return { ...step, nodes, mismatches: restarted.mismatches, limitReached }
+}
