@@ -127,7 +127,11 @@ export const acceptDeviatingLine = (
   const differences = closest.mismatches
     .map((mismatch) => reasonOf(spec, mismatch, line))
     .toSorted((a, b) => Number(hasOtherRole(b)) - Number(hasOtherRole(a)))
-  const fallback: Reason = failures[0] ?? { _tag: 'OtherState', actions: [], differences: [] }
+  const fallback: Reason = failures[0] ?? {
+    _tag: 'OtherState',
+    actions: namesOf(line),
+    differences: [],
+  }
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },

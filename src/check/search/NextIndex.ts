@@ -98,11 +98,10 @@ export const beforeSnapshot = (
   j: Value,
 ): readonly SearchNode[] => {
   const covered = lastIncluded(node.view)
-  return canMoveNextIndex(search, node, j) &&
-    covered > 0 &&
-    peerIndex(node.view.nextIndex, j) > covered
-    ? moveNextIndex(search, node, j, covered)
-    : [node]
+  const isAhead = covered > 0 && peerIndex(node.view.nextIndex, j) > covered
+  const [lowered = node] =
+    isAhead && canMoveNextIndex(search, node, j) ? moveNextIndex(search, node, j, covered) : []
+  return [lowered]
 }
 
 /** Returns the node with each logged (peer, nextIndex) pair applied, skipping disallowed values. */

@@ -293,3 +293,15 @@ test('a delayed response that lowers matchIndex fails, but is explained as safe'
     t.notRegex(explanation, /it is safe/)
   }
 })
+
+test('a wrong snapshot for a follower that needs none is named after its action', async (t) => {
+  const compacts = { server: 's1', action: 'TakeSnapshot' }
+  const snapshot = { type: 'InstallSnapshotRequest', dest: 's2', term: 1, lastIncludedIndex: 2 }
+  const leader = { ...header.initial.s1, matchIndex: { s2: 2, s3: 1 } }
+  const { conformance } = await checkedRunOf([
+    { ...header, options: ['Compaction'], initial: { ...header.initial, s1: leader } },
+    { ...compacts, state: { snapshot: { lastIncludedIndex: 1 } }, sent: [] },
+    { server: 's1', action: 'InstallSnapshot', sent: [snapshot] },
+  ])
+  t.like(conformance?.deviations, [{ name: 'InstallSnapshot.disabled-by-nextIndex' }])
+})
