@@ -297,7 +297,11 @@ test('a delayed response that lowers matchIndex fails, but is explained as safe'
 test('a wrong snapshot for a follower that needs none is named after its action', async (t) => {
   const compacts = { server: 's1', action: 'TakeSnapshot' }
   const snapshot = { type: 'InstallSnapshotRequest', dest: 's2', term: 1, lastIncludedIndex: 2 }
-  const leader = { ...header.initial.s1, matchIndex: { s2: 2, s3: 1 } }
+  const leader = {
+    ...header.initial.s1,
+    matchIndex: { s2: 2, s3: 1 },
+    snapshotOffset: { s2: 0, s3: 0 },
+  }
   const { conformance } = await checkedRunOf([
     { ...header, options: ['Compaction'], initial: { ...header.initial, s1: leader } },
     { ...compacts, state: { snapshot: { lastIncludedIndex: 1 } }, sent: [] },
