@@ -1,7 +1,8 @@
 /** Runs `check` on recorded traces. */
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Verdict } from '../../../src/check/Verdict.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runJson } from './tools.ts'
 
 /** The parts of the output of `check --json` that the library tests read. */
@@ -9,12 +10,17 @@ export interface CheckOutput {
   readonly file: string
   readonly verdict: Verdict
   readonly events: number
-  readonly violations: readonly { readonly rule: string; readonly waived: boolean }[]
+  readonly violations: readonly {
+    readonly rule: string
+    readonly waived: boolean
+    readonly witness: readonly { readonly line: number }[]
+  }[]
   /** The deviations, in the order of their first lines. */
   readonly deviations: readonly {
     readonly name: string
     readonly kind: string
     readonly accepted: boolean
+    readonly first: { readonly line: number }
   }[]
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
 }
@@ -39,3 +45,13 @@ export const failuresOf = ({ deviations, violations }: CheckOutput): readonly st
   ...deviations.flatMap(({ name, kind, accepted }) => (kind === 'benign' || accepted ? [] : name)),
   ...violations.flatMap(({ rule, waived }) => (waived ? [] : rule)),
 ]
+
+/** Returns the lines of a run in one file, through the line at which the named failure first shows. */
+export const linesThrough = (output: CheckOutput, failure: string): readonly TraceLine[] => {
+  const deviation = output.deviations.find(({ name }) => name === failure)
+  const witness = output.violations.find(({ rule }) => rule === failure)?.witness ?? []
+  return readFileSync(output.file, 'utf8')
+    .split('\n')
+    .slice(1, deviation?.first.line ?? Math.max(...witness.map(({ line }) => line)))
+    .map((text) => JSON.parse(text) as TraceLine)
+}

@@ -5,6 +5,7 @@
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import type { OptionName } from '../../../src/raft/Server.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 /** A harness for a library that can be run one step at a time. */
 export interface SteppedHarness {
@@ -41,6 +42,8 @@ export interface LibraryBug {
    * bugs could match too, such as `stuck`.
    */
   readonly condition?: (run: RunResult) => boolean
+  /** The same for a threaded library. It gets the lines of the run, which end with the failing one. */
+  readonly traceCondition?: (lines: readonly TraceLine[]) => boolean
   /** The gallery tests that show the bug. */
   readonly galleryTests?: readonly string[]
   /** The name of our report in `docs/results/reports`, without the extension. */

@@ -15,8 +15,8 @@ import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
-import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
-import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
+import { checkFiles, type CheckOutput, failuresOf, linesThrough, tracesIn } from './CheckOutput.ts'
+import type { Library, LibraryBug, SteppedHarness, ThreadedHarness } from './Library.ts'
 import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './tools.ts'
 
 type Counts = Record<string, number>
@@ -81,12 +81,22 @@ const addRun = ({ library, totals }: Search, run: RunSummary): string | undefine
  * Returns the name under which to count a run's failure. If the run meets the condition of no bug
  * that matches its name, the name gets a prefix that no pattern matches.
  */
-export const attributedFailure = ({ bugs }: Library, run: RunResult): string | undefined => {
+const attributed = ({ bugs }: Library, name: string, meets: (bug: LibraryBug) => boolean) => {
+  const candidates = bugs.filter(({ pattern }) => pattern?.test(name))
+  return candidates.length === 0 || candidates.some(meets) ? name : `other-cause-of-${name}`
+}
+
+export const attributedFailure = (library: Library, run: RunResult): string | undefined => {
   const name = failureName(run)
-  const candidates = bugs.filter(({ pattern }) => name !== undefined && pattern?.test(name))
-  return candidates.length === 0 || candidates.some(({ condition }) => condition?.(run) ?? true)
-    ? name
-    : `other-cause-of-${name}`
+  return name && attributed(library, name, ({ condition }) => condition?.(run) ?? true)
+}
+
+export const attributedTraceFailure = (library: Library, output: CheckOutput) => {
+  const [name] = failuresOf(output)
+  return (
+    name &&
+    attributed(library, name, (bug) => bug.traceCondition?.(linesThrough(output, name)) ?? true)
+  )
 }
 
 /** Checks the recorder's traces of runs that passed through the adapter. */
@@ -147,7 +157,7 @@ const searchThreaded = async (search: Search, { record }: ThreadedHarness) => {
     const files = tracesIn(directory)
     for (const output of await checkFiles(files, acceptedDeviations(library))) {
       const { events, coverage, verdict } = output
-      const [failure] = failuresOf(output)
+      const failure = attributedTraceFailure(library, output)
       const isInconclusive = verdict === 'inconclusive'
       const path = addRun(search, { events, actions: coverage.actions, failure, isInconclusive })
       if (path !== undefined) cpSync(directory, path, { recursive: true })
