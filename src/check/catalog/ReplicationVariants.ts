@@ -63,7 +63,7 @@ export const withholdAcknowledgment: ActionVariant = (attempt) => {
 export const rejectInSnapshot: ActionVariant = (attempt) => {
   const { view } = attempt
   const index = numberAt(messageOf(attempt), 'prevLogIndex')
-  return isCurrent(attempt) && index > 0 && index <= lastIncluded(view)
+  return isCurrent(attempt) && lastIncluded(view) > 0 && index <= lastIncluded(view)
     ? handleAsHeartbeat(attempt, lastIndex(view) + 1)
     : undefined
 }

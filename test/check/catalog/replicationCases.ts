@@ -173,6 +173,13 @@ export const REPLICATION_CASES = {
       nearMiss: [takeSnapshot('s2', 1), receive(afterSecond, [rejected(afterSecond)])],
     },
     {
+      variant: 'at the start of the log',
+      header: COMPACTION,
+      before: ANNOUNCED,
+      benign: [takeSnapshot('s2', 2), receive(both, [rejected(both)])],
+      nearMiss: [receive(both, [rejected(both)])],
+    },
+    {
       variant: 'without sent',
       header: COMPACTION,
       before: omitSends('s2', [...ANNOUNCED, send(afterSecond)]),
