@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Verdict } from '../../../src/check/Verdict.ts'
+import type { SafetyResult } from '../../../src/safety/SafetyResult.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runJson } from './tools.ts'
 
@@ -22,6 +23,7 @@ export interface CheckOutput {
     readonly accepted: boolean
     readonly first: { readonly line: number }
   }[]
+  readonly rules: SafetyResult['rules']
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
 }
 

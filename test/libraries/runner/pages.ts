@@ -12,32 +12,35 @@ export interface MeasuredLibrary {
 
 interface FeatureColumn {
   readonly title: string
-  /** The actions whose steps the column counts. */
-  readonly actions: readonly ActionName[]
+  /** The actions whose steps the column counts, or the name of a total. */
+  readonly counts: readonly ActionName[] | 'reads'
   /** The library lacks the feature if it lacks all of these options. */
   readonly options?: readonly LibraryFeature[]
 }
 
 const COLUMNS: readonly FeatureColumn[] = [
-  { title: 'Elections', actions: ['BecomeLeader'] },
-  { title: 'Commits', actions: ['AdvanceCommitIndex'] },
-  { title: 'Restarts', actions: ['Restart'] },
+  { title: 'Elections', counts: ['BecomeLeader'] },
+  { title: 'Commits', counts: ['AdvanceCommitIndex'] },
+  { title: 'Restarts', counts: ['Restart'] },
   {
     title: 'Membership changes',
-    actions: ['AddServer', 'RemoveServer', 'ChangeConfiguration'],
+    counts: ['AddServer', 'RemoveServer', 'ChangeConfiguration'],
     options: ['SingleServerChanges', 'JointConsensus'],
   },
-  { title: 'Snapshots', actions: ['TakeSnapshot'], options: ['Compaction'] },
-  { title: 'Pre-votes', actions: ['BecomePreCandidate'], options: ['PreVote'] },
-  { title: 'Transfers', actions: ['TransferLeadership'], options: ['LeadershipTransfer'] },
-  { title: 'Reads', actions: ['ServeRead', 'ServeLeaseRead'], options: ['ReadIndex', 'LeaseRead'] },
+  { title: 'Snapshots', counts: ['TakeSnapshot'], options: ['Compaction'] },
+  { title: 'Pre-votes', counts: ['BecomePreCandidate'], options: ['PreVote'] },
+  { title: 'Transfers', counts: ['TransferLeadership'], options: ['LeadershipTransfer'] },
+  { title: 'Reads', counts: 'reads', options: ['ReadIndex', 'LeaseRead'] },
 ]
 
 /** A feature with fewer steps than this is marked as barely tested. */
 const MIN_STEPS = 20
 
 const featureCell = ({ library, results }: MeasuredLibrary, column: FeatureColumn): string => {
-  const steps = column.actions.reduce((sum, action) => sum + (results.actions[action] ?? 0), 0)
+  const steps =
+    column.counts === 'reads'
+      ? results.reads
+      : column.counts.reduce((sum, action) => sum + (results.actions[action] ?? 0), 0)
   if (steps >= MIN_STEPS) return count(steps)
   if (steps > 0) return `⚠️ only ${steps}`
   return column.options?.every((option) => option in library.lacks) === true ? '–' : '⚠️ not tested'

@@ -11,7 +11,7 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { attributedFailure } from './search.ts'
+import { attributedFailure, checkedReads } from './search.ts'
 
 const toy: Library = {
   ...{ id: 'toy', name: 'toy', url: '', language: 'Go', version: '1', released: '2020-01-02' },
@@ -26,7 +26,7 @@ const forgetsVote: LibraryBug = {
 }
 
 const clean: LibraryResults = {
-  ...{ seconds: 1, runs: 10, events: 900, inconclusive: 0 },
+  ...{ seconds: 1, runs: 10, events: 900, inconclusive: 0, reads: 0 },
   ...{ actions: {}, failures: {}, gallery: {} },
 }
 
@@ -40,6 +40,13 @@ test('a feature is counted, rare, untested, or missing from the library', (t) =>
     lastRowOf('features', library, { ...clean, actions }),
     '| toy | 20 | 1,500 | ⚠️ only 19 | ⚠️ not tested | ⚠️ not tested | – | ⚠️ not tested | ⚠️ not tested |',
   )
+})
+
+test('a read counts once if it is a step of the specification, or was checked for freshness', (t) => {
+  const freshness = { status: 'violated', held: 30, unknown: 9, violated: 1 } as const
+  t.is(checkedReads({ actions: {}, freshness }), 31)
+  t.is(checkedReads({ actions: { ServeRead: 20, ServeLeaseRead: 15 }, freshness }), 35)
+  t.regex(lastRowOf('features', toy, { ...clean, reads: 31 }), /\| 31 \|$/)
 })
 
 test('the summary separates safety bugs from other bugs, and omits harmless deviations', (t) => {

@@ -12,6 +12,7 @@ import { probe, searchPlans } from '../../../src/adapter/search/Plans.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import type { RuleOutcome } from '../../../src/safety/SafetyResult.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
@@ -26,6 +27,8 @@ export interface SearchTotals {
   events: number
   /** The number of runs without a verdict. */
   inconclusive: number
+  /** The number of served reads that were checked, against the specification or for freshness. */
+  reads: number
   /** The number of steps per action of the specification. */
   readonly actions: Counts
   /** The number of runs per first failure. */
@@ -44,6 +47,7 @@ interface Search {
 interface RunSummary {
   readonly events: number
   readonly actions: Readonly<Counts>
+  readonly freshness: RuleOutcome | undefined
   readonly failure: string | undefined
   readonly isInconclusive: boolean
 }
@@ -60,11 +64,22 @@ export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 't
 const acceptedDeviations = ({ accepted }: Library): readonly string[] =>
   Object.keys(accepted).filter((name) => !gallery.some((test) => test.name === name))
 
+/**
+ * Returns the number of reads that a run served and that were checked. A trace can mark a read as
+ * served without a step of the specification, and only the safety monitor sees such a read.
+ */
+export const checkedReads = ({ actions, freshness }: Pick<RunSummary, 'actions' | 'freshness'>) =>
+  Math.max(
+    (actions['ServeRead'] ?? 0) + (actions['ServeLeaseRead'] ?? 0),
+    freshness === undefined ? 0 : freshness.held + freshness.violated,
+  )
+
 /** Adds a run to the totals. Returns the path under which to save it, if it is among the first of its kind. */
 const addRun = ({ library, totals }: Search, run: RunSummary): string | undefined => {
   const { events, actions, failure, isInconclusive } = run
   totals.runs++
   totals.events += events
+  totals.reads += checkedReads(run)
   for (const [name, n] of Object.entries(actions))
     totals.actions[name] = (totals.actions[name] ?? 0) + n
   if (failure === undefined && !isInconclusive) return undefined
@@ -133,6 +148,7 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
       const path = addRun(search, {
         events: lines.length,
         actions: results?.conformance?.coverage.actions ?? {},
+        freshness: results?.safety.rules.ReadFreshness,
         failure,
         isInconclusive: !run.hasRecovered,
       })
@@ -156,10 +172,16 @@ const searchThreaded = async (search: Search, { record }: ThreadedHarness) => {
     await record(emptyDirectory(directory), seed + totals.runs)
     const files = tracesIn(directory)
     for (const output of await checkFiles(files, acceptedDeviations(library))) {
-      const { events, coverage, verdict } = output
+      const { events, coverage, rules, verdict } = output
       const failure = attributedTraceFailure(library, output)
       const isInconclusive = verdict === 'inconclusive'
-      const path = addRun(search, { events, actions: coverage.actions, failure, isInconclusive })
+      const path = addRun(search, {
+        events,
+        actions: coverage.actions,
+        freshness: rules.ReadFreshness,
+        failure,
+        isInconclusive,
+      })
       if (path !== undefined) cpSync(directory, path, { recursive: true })
       // A bug in the library can look like a missing line, so only passing runs are audited.
       if (verdict === 'passed') problems.push(...(await falseDeclarations(files)))
@@ -176,7 +198,7 @@ export const searchLibrary = async (
   harness: SteppedHarness | ThreadedHarness,
   settings: Pick<Search, 'seed' | 'continues'>,
 ): Promise<Pick<Search, 'totals' | 'problems'>> => {
-  const totals = { runs: 0, events: 0, inconclusive: 0, actions: {}, failures: {} }
+  const totals = { runs: 0, events: 0, inconclusive: 0, reads: 0, actions: {}, failures: {} }
   const search: Search = { library, ...settings, totals, problems: [] }
   emptyDirectory(traceDirectoryOf(library))
   await ('adapter' in harness ? searchStepped(search, harness) : searchThreaded(search, harness))
