@@ -44,7 +44,7 @@ func (c Hashicorp) NewRaft(
 		return nil, err
 	}
 	var err error
-	w.raft, err = raft.NewRaft(&settings, fsm, logStore{logs, w},
+	w.raft, err = raft.NewRaft(&settings, fsm, w.wrapLogs(logs),
 		stableStore{stable, w}, snapshotStore{snapshots, w}, transport{network, w})
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ type step struct {
 	request        Object
 	demoted, voted bool
 	entries        []*raft.Log
-	recorded       bool // a snapshot is recorded as soon as it is stored
+	installed      bool // the snapshot in the request is stored
 }
 
 // do runs task on the recorder goroutine and waits for it to finish. If the recorder is closed, do
@@ -156,6 +156,11 @@ func (w *watcher) watch(consumer <-chan raft.RPC) {
 		select {
 		case rpc = <-incoming:
 		case requests <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: responses}:
+			// A leader that handles a request reports its step-down before it changes the commit
+			// index, so any advance comes from before the request.
+			if w.role == "Leader" && !w.demoted {
+				w.recordCommit()
+			}
 			w.handling = &step{request: encodeRequest(rpc.Command, w.me)}
 		case resp := <-responses:
 			w.onResponseSent(resp)
@@ -226,7 +231,12 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore, network raft.Transp
 	if vote, _ := stable.Get([]byte(voteKey)); votedIn == w.term && vote != nil {
 		w.vote = w.voteFor(network.DecodePeer(vote), servers)
 	}
-	w.write(Object{"action": "Restart"})
+	line := Object{"action": "Restart"}
+	if w.last != bootstrapEntry { // a joining server has no configuration until it receives entries
+		line["state"] = w.configurationState()
+	}
+	w.commit = max(w.commit, w.raft.CommitIndex())
+	w.write(line)
 }
 
 // voteFor returns the votedFor field for a stored vote, which has the candidate's address instead

@@ -12,7 +12,7 @@ func encodeEntries(entries []*raft.Log) []Object {
 		case entry.Type == raft.LogNoop || entry.Index == bootstrapEntry.index:
 			all[k]["value"] = nil
 		case entry.Type == raft.LogConfiguration:
-			all[k]["configuration"] = encodeConfiguration(entry.Data)
+			all[k]["configuration"] = encodeConfiguration(raft.DecodeConfiguration(entry.Data))
 		default:
 			all[k]["value"] = Command(entry.Data)
 		}
@@ -20,9 +20,9 @@ func encodeEntries(entries []*raft.Log) []Object {
 	return all
 }
 
-func encodeConfiguration(data []byte) Object {
+func encodeConfiguration(configuration raft.Configuration) Object {
 	voters, learners := []raft.ServerID{}, []raft.ServerID{}
-	for _, server := range raft.DecodeConfiguration(data).Servers {
+	for _, server := range configuration.Servers {
 		if server.Suffrage == raft.Voter {
 			voters = append(voters, server.ID)
 		} else {
@@ -50,7 +50,7 @@ func encodeRequest(request any, dest string) Object {
 	case *raft.InstallSnapshotRequest:
 		with(encoded, Object{
 			"type": "InstallSnapshotRequest", "term": m.Term, "lastIncludedIndex": m.LastLogIndex, "lastIncludedTerm": m.LastLogTerm,
-			"configuration": encodeConfiguration(m.Configuration), "offset": 0, "done": true,
+			"configuration": encodeConfiguration(raft.DecodeConfiguration(m.Configuration)), "offset": 0, "done": true,
 		})
 	case *raft.TimeoutNowRequest:
 		encoded["type"] = "TimeoutNowRequest"

@@ -90,6 +90,10 @@ func (w *watcher) configuration() raft.Configuration {
 	return w.raft.GetConfiguration().Configuration()
 }
 
+func (w *watcher) configurationState() Object {
+	return Object{"configuration": encodeConfiguration(w.configuration())}
+}
+
 func votersOf(configuration raft.Configuration) (ids []string) {
 	for _, server := range configuration.Servers {
 		if server.Suffrage == raft.Voter {
@@ -146,7 +150,7 @@ func (w *watcher) changeLine(next raft.Configuration) Object {
 func (w *watcher) onResponseSent(resp raft.RPCResponse) {
 	s := w.handling
 	response, accepted := encodeResponse(s.request, resp.Response)
-	if resp.Error != nil || s.recorded {
+	if resp.Error != nil {
 		return
 	}
 	if response == nil {
@@ -168,18 +172,24 @@ func (w *watcher) onResponseSent(resp raft.RPCResponse) {
 	_, isVote := response["voteGranted"]
 	if accepted || !isVote || s.request["term"].(uint64) < w.term {
 		w.commit = max(w.raft.CommitIndex(), w.snapshot.index)
-		w.write(w.withEntries(handleLine(s.request), s.entries), response)
+		line := w.withEntries(handleLine(s.request), s.entries)
+		if s.installed {
+			line["state"] = w.configurationState()
+		}
+		w.write(line, response)
 	}
 }
 
 // onSnapshotStored reports whether the snapshot is the one that the main goroutine is installing.
-// If so, it records the request as handled, because a crash can no longer undo it.
+// If so, it records the request as handled, because a crash can no longer undo it. The library
+// updates its log and its configuration afterward, so the response is recorded as a second delivery
+// of the request, which must change nothing.
 func (w *watcher) onSnapshotStored(end position) (isInstalled bool) {
 	if w.handling == nil || w.handling.request["lastIncludedIndex"] != end.index {
 		return false
 	}
 	w.onResponseSent(raft.RPCResponse{Response: &raft.InstallSnapshotResponse{Term: w.handling.request["term"].(uint64), Success: true}})
-	w.handling.recorded = true
+	w.handling.installed = true
 	return true
 }
 

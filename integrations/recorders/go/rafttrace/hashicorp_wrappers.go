@@ -209,9 +209,38 @@ func (s logStore) StoreLogs(entries []*raft.Log) error {
 	return s.w.store(func() error { return s.LogStore.StoreLogs(entries) }, func() { s.w.onAppend(entries) })
 }
 
+// DeleteRange notes when the installation of a snapshot deletes the end of the log.
+func (s logStore) DeleteRange(first, last uint64) error {
+	w, err := s.w, s.LogStore.DeleteRange(first, last)
+	w.do(w.main, func() {
+		if err == nil && w.handling != nil && w.handling.installed && last >= w.last.index {
+			w.last = w.snapshot
+		}
+	})
+	return err
+}
+
 func (s logStore) IsMonotonic() bool {
 	inner, ok := s.LogStore.(raft.MonotonicLogStore)
 	return ok && inner.IsMonotonic()
+}
+
+// commitTrackingStore is a logStore for RestoreCommittedLogs.
+type commitTrackingStore struct {
+	logStore
+	commitTracker
+}
+
+type commitTracker interface {
+	StageCommitIndex(index uint64) error
+	GetCommitIndex() (uint64, error)
+}
+
+func (w *watcher) wrapLogs(logs raft.LogStore) raft.LogStore {
+	if tracker, ok := logs.(commitTracker); ok {
+		return commitTrackingStore{logStore{logs, w}, tracker}
+	}
+	return logStore{logs, w}
 }
 
 type snapshotStore struct {
