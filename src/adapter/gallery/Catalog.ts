@@ -125,6 +125,7 @@ const byNumber = {
       'MicroRaft 0.7',
       'gaggle 2.1.4',
       'raft-io 1.0.0',
+      'hashicorp/raft 1.8.0',
     ],
   ),
   17: bug(
@@ -189,17 +190,18 @@ const byNumber = {
   26: bug(
     'Conflicting log kept after a snapshot',
     'A follower keeps its log although its entry at lastIncludedIndex has a different term.',
-    ['hashicorp/raft#704', 'hashicorp/raft#697'],
+    ['hashicorp/raft#704', 'hashicorp/raft#697', 'hashicorp/raft 1.8.0'],
   ),
   27: bug(
     'Matching log discarded after a snapshot',
     'A follower discards the entries after a snapshot that matches a prefix of its log.',
-    ['camunda/camunda#6092'],
+    ['camunda/camunda#6092', 'hashicorp/raft 1.8.0'],
   ),
   28: bug('Snapshot rolls back state', 'Installing a snapshot lowers commitIndex or currentTerm.', [
     'willemt/raft#118',
     'SandTable study',
     'PySyncObj 0.3.17',
+    'hashicorp/raft 1.8.0',
   ]),
   29: bug(
     'AppendEntries mishandled at the snapshot boundary',
@@ -231,7 +233,7 @@ const byNumber = {
   34: bug(
     'Latest configuration not used',
     'A server uses a configuration other than the latest one in its log.',
-    ['eBay/NuRaft#67', 'scylladb/scylladb#30936', 'PySyncObj 0.3.17'],
+    ['eBay/NuRaft#67', 'scylladb/scylladb#30936', 'PySyncObj 0.3.17', 'hashicorp/raft 1.8.0'],
   ),
   35: bug(
     'Concurrent membership changes',

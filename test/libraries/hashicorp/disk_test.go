@@ -2,6 +2,7 @@ package hashicorp
 
 import (
 	"cmp"
+	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -14,6 +15,8 @@ import (
 // disk is the storage that survives a crash.
 type disk struct {
 	logs, stable *raft.InmemStore
+	monotonic    bool          // the log cannot have gaps, as in raft-wal
+	commitIndex  atomic.Uint64 // for RestoreCommittedLogs
 
 	mu        sync.Mutex
 	snapshots []storedSnapshot // newest first, as in a FileSnapshotStore
@@ -32,6 +35,7 @@ type mount struct {
 	*raft.InmemStore
 	disk    *disk
 	latency func() time.Duration
+	staged  uint64 // the commit index that the next StoreLogs persists
 
 	crashed atomic.Bool
 	crashIn atomic.Int64 // if positive, the server crashes instead of making this many more writes
@@ -58,13 +62,26 @@ func (m *mount) GetLog(index uint64, entry *raft.Log) error {
 
 func (m *mount) StoreLogs(entries []*raft.Log) error {
 	m.beforeWrite()
+	if last, _ := m.LastIndex(); m.disk.monotonic && last > 0 && entries[0].Index != last+1 {
+		return errors.New("the entries do not continue the log")
+	}
+	m.disk.commitIndex.Store(m.staged)
 	return m.disk.logs.StoreLogs(entries)
 }
 
 func (m *mount) DeleteRange(first, last uint64) error {
 	m.beforeWrite()
-	return m.disk.logs.DeleteRange(first, last)
+	return m.disk.logs.DeleteRange(max(first, 1), last) // an InmemStore underflows at index 0
 }
+
+func (m *mount) IsMonotonic() bool { return m.disk.monotonic }
+
+func (m *mount) StageCommitIndex(index uint64) error {
+	m.staged = index
+	return nil
+}
+
+func (m *mount) GetCommitIndex() (uint64, error) { return m.disk.commitIndex.Load(), nil }
 
 func (m *mount) Get(key []byte) ([]byte, error) { return m.disk.stable.Get(key) }
 

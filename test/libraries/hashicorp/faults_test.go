@@ -22,9 +22,15 @@ func TestFaults(t *testing.T) {
 		random := rand.New(rand.NewPCG(*seed, 1))
 		ids, voters := []string{"s1", "s2", "s3", "s4", "s5"}, 2+random.IntN(4)
 		preVote, shutdown, batch := random.IntN(3) > 0, random.IntN(2) == 0, []int{2, 64}[random.IntN(2)]
+		monotonic := random.IntN(3) == 0
+		restore := random.IntN(8) == 0 // most of these runs soon hit a known bug
 		c := startCluster(t, rafttrace.Hashicorp{InitialVoters: ids[:voters], Joining: ids[voters:]}, func(config *raft.Config) {
 			config.PreVoteDisabled, config.ShutdownOnRemove, config.MaxAppendEntries = !preVote, shutdown, batch
+			config.RestoreCommittedLogs = restore
 		})
+		for _, s := range c.servers {
+			s.disk.monotonic = monotonic
+		}
 		c.unreliable.Store(true)
 		// An RPC has two segments and about three trace lines. The time limit ends a run that is stuck.
 		for start := time.Now(); 3*int(c.segments.Load()) < 2**steps && time.Since(start) < 5*time.Minute; {

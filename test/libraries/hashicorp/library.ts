@@ -2,6 +2,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { run } from '../../../scripts/running/Process.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkFiles } from '../runner/CheckOutput.ts'
 import { compileGo, withRecorder } from '../runner/go.ts'
 import { because, issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
@@ -41,6 +42,28 @@ const reproducer = (test: string, patch: string) => async (isFixed: boolean) => 
   return run(await compileGo(module, 'tests', 'reproducers'), [`-test.run=${test}`])
 }
 
+/** Returns true if the last line sends a request under a term that its server has left. */
+const sendsOldTerm = (lines: readonly TraceLine[]): boolean => {
+  const { sent = [], state } = lines.at(-1) ?? {}
+  return sent.some(({ term = Infinity }) => term < (state?.currentTerm ?? 0))
+}
+
+const handlesHeartbeat = ({ message }: TraceLine): boolean =>
+  message?.prevLogIndex === 0 && message.entries?.length === 0
+
+/** Returns true if the last line handles a heartbeat, or a heartbeat has made its server a follower. */
+const racesWithHeartbeat = (lines: readonly TraceLine[]): boolean => {
+  const own = lines.filter(({ server }) => server === lines.at(-1)?.server)
+  const stepDown = own.slice(0, -1).findLastIndex(({ state }) => state?.role !== 'Follower') + 1
+  return [own.at(-1), own[stepDown]].some((line) => line !== undefined && handlesHeartbeat(line))
+}
+
+/** Returns true if the last line is a restart that has restored entries after the snapshot. */
+const restoresCommittedLogs = (lines: readonly TraceLine[]): boolean => {
+  const { commitIndex = 0, snapshot } = lines.at(-1)?.state ?? {}
+  return commitIndex > (snapshot?.lastIncludedIndex ?? 0)
+}
+
 const accepted: Library['accepted'] = {
   'ClientRequest.log-different':
     'A membership change that has no effect still appends an entry, which repeats the configuration.',
@@ -48,8 +71,11 @@ const accepted: Library['accepted'] = {
     '`DemoteVoter` turns a voter into a learner in one step. It changes the quorum like a removal.',
   'QuorumContactLapsed.disabled':
     'A sole voter steps down without adopting the higher term in the response of a nonvoter.',
-  'Restart.log-shorter':
+  ...because(
     'A follower deletes conflicting entries and stores the new ones in separate writes. The deleted entries were not committed.',
+    'Restart.log-shorter',
+    'Restart.configuration-different+log-shorter',
+  ),
   ...because(
     'A former leader can still send a snapshot under its old term. A snapshot has only committed entries.',
     'InstallSnapshot.disabled-by-role',
@@ -57,7 +83,8 @@ const accepted: Library['accepted'] = {
     'InstallSnapshotRequest.done-true+term-lower',
   ),
   ...because(
-    'TimeoutNow has no term, so a late request still starts an election. Any server may do that.',
+    'TimeoutNow has no term, so a request that is sent or delivered late still starts an election. Any server may do that.',
+    'TransferLeadership.disabled-by-role',
     'HandleTimeoutNowRequest.currentTerm-higher',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-different',
@@ -75,7 +102,7 @@ export const hashicorp: Library = {
   released: '2026-09-16',
   isThreaded: true,
   harness:
-    "Up to five whole servers run with our recorder in virtual time, on the library's `NetworkTransport` with pipelining and the heartbeat fast path. The connections and the disks are simulated. The recorder logs a campaign's requests when it begins, omits denied votes that change nothing, and shows the bootstrap configuration as a no-op.",
+    "Up to five whole servers run with our recorder in virtual time, on the library's `NetworkTransport` with pipelining and the heartbeat fast path. The connections and the disks are simulated, and some runs use a `MonotonicLogStore` or `RestoreCommittedLogs`. The recorder logs a campaign's requests when it begins, omits denied votes that change nothing, logs an installed snapshot both when it is stored and when it is acknowledged, and shows the bootstrap configuration as a no-op.",
   lacks: {
     JointConsensus: 'Each configuration entry changes one server (`nextConfiguration`).',
     CatchUp: '`AddVoter` adds a voter at once, and the `Staging` suffrage is deprecated.',
@@ -91,10 +118,11 @@ export const hashicorp: Library = {
     CheckQuorum: '`ValidateConfig` requires a `LeaderLeaseTimeout`.',
   },
   restrictions: [
-    'Reads use `VerifyLeader`, once the leader has committed an entry in its term. They are checked for freshness, but not against the read rounds of the specification, so the table does not count them.',
+    'Reads use `VerifyLeader`, once the leader has committed an entry in its term. They are checked for freshness, but not against the read rounds of the specification.',
     'Leadership is transferred only to voters. `LeadershipTransferToServer` also accepts a nonvoter, which then campaigns repeatedly; the specification cannot follow such a candidate.',
     "A server's outgoing requests wait while its main goroutine handles a request, so that the recorder can order them.",
-    'The harness does not use `Restore`, `RecoverCluster`, `RestoreCommittedLogs`, a `MonotonicLogStore` or earlier protocol versions. Disk operations never return errors.',
+    'The harness does not use `Restore` or `RecoverCluster`, which replace committed state by design, or the protocol versions for upgrading old clusters.',
+    'Disks crash, but do not return I/O errors. The library continues after most failed writes, and the specification has no step for one.',
   ],
   accepted,
   bugs: [
@@ -107,6 +135,7 @@ export const hashicorp: Library = {
       status: issueLink('hashicorp/raft', 695),
       pattern:
         /^((BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.success-true\+term-lower)$/,
+      traceCondition: racesWithHeartbeat,
       report: 'hashicorp-fast-path',
       reproduce: reproducer('FastPath', 'fast-path'),
     },
@@ -117,8 +146,9 @@ export const hashicorp: Library = {
         'A replication goroutine keeps reading the log after its server steps down. Such requests are common and mostly harmless. With five voters and a slow log read, we observed a follower that applied uncommitted commands instead of an acknowledged write.',
       code: 'replication.go:570-583',
       status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
-      // `check` names a snapshot from such a goroutine `Server.disabled` if the server leads again.
-      pattern: /^(AppendEntries(\.disabled(-by-role)?|Request\..*term-lower)|Server\.disabled)$/,
+      pattern:
+        /^((AppendEntries|InstallSnapshot|Server)\.disabled(-by-role)?|AppendEntriesRequest\..*term-lower)$/,
+      traceCondition: sendsOldTerm,
       report: 'hashicorp-deposed-leader',
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
     },
@@ -146,30 +176,60 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower keeps conflicting entries when it installs a snapshot',
-      losesData: false,
+      losesData: true,
       details:
-        "The follower's log still has another term at the snapshot's last index. We observed it reject the next entries and receive the same snapshot again and again. We did not observe data loss.",
-      code: 'raft.go:1494-1519, 1965-1971',
-      status: issueLink('hashicorp/raft', 697),
+        'If the server later leads, it replicates those entries as committed. With five voters, the default settings and only network faults, we observed a follower that applied an uncommitted command instead of an acknowledged write. A conflict at the last index of the snapshot also makes the follower receive the snapshot again and again.',
+      code: 'raft.go:1965-1971, replication.go:614-630',
+      status: `${issueLink('hashicorp/raft', 697)} reports the repeated snapshots.`,
       pattern: /^HandleInstallSnapshotRequest\.log-(different|longer)$/,
+      report: 'hashicorp-conflicting-log',
+      reproduce: reproducer('ConflictingLog', 'conflicting-log'),
+    },
+    {
+      title: 'A follower with a `MonotonicLogStore` deletes acknowledged entries after a snapshot',
+      losesData: true,
+      details:
+        'The follower deletes its whole log, even the entries after a snapshot that it already has. With three voters, a delayed request and a restart, we observed a lost write. Without a restart, we observed a panic.',
+      code: 'raft.go:1965-1968, snapshot.go:265-279',
+      status: `A comment on ${issueLink('hashicorp/raft', 697)} reports the panic.`,
+      pattern: /^HandleInstallSnapshotRequest\.(configuration-different\+)?log-shorter$/,
+      report: 'hashicorp-monotonic-log',
+      reproduce: reproducer('MonotonicLog', 'conflicting-log'),
     },
     {
       title: 'A follower commits entries beyond those that the request has matched',
-      losesData: false,
+      losesData: true,
       details:
-        "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. We observed this only with entries that matched the leader's. We infer that it can apply a conflicting entry if a new leader's replication goroutine reads the last index before the no-op is stored, and the commit index after the no-op is committed.",
-      code: 'raft.go:1589-1596, replication.go:170, 575',
+        "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. Those entries usually match the leader's. With five voters, the default settings and only network faults, we observed a follower that applied an uncommitted command. That needs a snapshot, a leader change and about nine minutes of retries.",
+      code: 'raft.go:1589-1596',
       status: 'No report found',
       pattern: /^HandleAppendEntriesRequest\.commitIndex-higher$/,
+      report: 'hashicorp-commit-bound',
+      reproduce: reproducer('CommitBound', 'commit-bound'),
     },
     {
-      title: 'A follower installs a snapshot that is older than its own',
-      losesData: false,
+      title: 'A follower installs a stale snapshot, and goes back to its configuration',
+      losesData: true,
       details:
-        'A follower rejects a request whose previous entry it has compacted, so the leader backs up until it sends a snapshot. We observed a follower go from a snapshot at index 22 to one at index 5, and reject entries until a newer snapshot arrived. We infer that its state machine and configuration go back too. We did not observe data loss.',
+        'The follower ignores the later configuration entries in its log. Such a snapshot is delayed, or comes from a leader that backed up because the follower had compacted the previous entry. With the default settings and only network faults, we observed two leaders that acknowledged different writes.',
       code: 'raft.go:1494-1509, 1935-1961',
       status: 'No report found',
-      pattern: /^HandleInstallSnapshotRequest\.snapshot-lower$/,
+      pattern:
+        /^HandleInstallSnapshotRequest\.((commitIndex-lower\+)?snapshot-lower|configuration-different)$/,
+      report: 'hashicorp-stale-snapshot',
+      reproduce: reproducer('StaleSnapshot', 'stale-snapshot'),
+    },
+    {
+      title: 'With `RestoreCommittedLogs`, a restart skips the committed configuration entries',
+      losesData: true,
+      details:
+        'The server goes back to the configuration in its snapshot, or to none. After one restart and a partition, we observed two leaders that acknowledged different writes. The option is off by default.',
+      code: 'api.go:606-622, 752-753',
+      status: 'No report found',
+      pattern: /^Restart\.configuration-different(\+votedFor-\w+)?$/,
+      traceCondition: restoresCommittedLogs,
+      report: 'hashicorp-restore-committed',
+      reproduce: reproducer('RestoreCommitted', 'restore-committed'),
     },
   ],
   build,

@@ -6,11 +6,14 @@
 package reproducers
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +25,9 @@ import (
 // block to delay the message.
 type link func(from, to string, message any) bool
 
+// rpcTimeout is how long a transport waits for a response.
+const rpcTimeout = 10 * time.Second
+
 type cluster struct {
 	nodes map[string]*node
 	link  atomic.Value
@@ -30,38 +36,44 @@ type cluster struct {
 type node struct {
 	*raft.Raft
 	id        string
+	joins     bool // the server is not in the initial configuration
 	config    *raft.Config
 	fsm       *raft.MockFSM
 	logs      raft.LogStore
 	stable    raft.StableStore
+	snapshots raft.SnapshotStore
 	transport *raft.NetworkTransport
 	accepted  chan net.Conn
 }
 
-// newCluster starts voters with the default settings, except for the changes that setup makes.
+// newCluster starts servers with the default settings, except for the changes that setup makes.
 func newCluster(ids []string, delivers link, setup func(*node)) *cluster {
 	c := &cluster{nodes: map[string]*node{}}
 	c.link.Store(delivers)
 	var members raft.Configuration
 	for _, id := range ids {
-		n := &node{id: id, config: raft.DefaultConfig(), logs: raft.NewInmemStore(), stable: raft.NewInmemStore(), accepted: make(chan net.Conn)}
+		n := &node{id: id, config: raft.DefaultConfig(), logs: raft.NewInmemStore(), stable: raft.NewInmemStore()}
+		n.snapshots, n.accepted = raft.NewInmemSnapshotStore(), make(chan net.Conn)
 		n.config.LocalID, n.config.LogOutput = raft.ServerID(id), io.Discard
 		setup(n)
 		c.nodes[id] = n
-		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+		if !n.joins {
+			members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+		}
 	}
 	for _, n := range c.nodes {
-		c.start(n)
-		must(n.BootstrapCluster(members).Error())
+		if c.start(n); !n.joins {
+			must(n.BootstrapCluster(members).Error())
+		}
 	}
 	return c
 }
 
 func (c *cluster) start(n *node) {
 	n.fsm = &raft.MockFSM{}
-	n.transport = raft.NewNetworkTransport(stream{c, n, make(chan struct{})}, 3, 10*time.Second, io.Discard)
+	n.transport = raft.NewNetworkTransport(stream{c, n, make(chan struct{})}, 3, rpcTimeout, io.Discard)
 	var err error
-	n.Raft, err = raft.NewRaft(n.config, n.fsm, n.logs, n.stable, raft.NewInmemSnapshotStore(), transport{n.transport, c})
+	n.Raft, err = raft.NewRaft(n.config, n.fsm, n.logs, n.stable, n.snapshots, transport{n.transport, c})
 	must(err)
 }
 
@@ -72,7 +84,18 @@ func (n *node) stop() {
 	n.transport.CloseStreams()
 }
 
-func (n *node) applied() string { return fmt.Sprintf("%s", n.fsm.Logs()) }
+// fill commits the given number of empty commands.
+func (n *node) fill(count uint64) {
+	for range count {
+		n.Apply(nil, 0)
+	}
+	must(n.Barrier(0).Error())
+}
+
+// applied lists the commands in the FSM, except for the empty ones.
+func (n *node) applied() string {
+	return fmt.Sprintf("%s", slices.DeleteFunc(slices.Clone(n.fsm.Logs()), func(command []byte) bool { return len(command) == 0 }))
+}
 
 func (n *node) leads() bool { return n.State() == raft.Leader }
 
@@ -106,6 +129,20 @@ func await(event string, hasHappened func() bool) {
 			must(errors.New("timed out waiting until " + event))
 		}
 	}
+}
+
+// among returns a link that connects only the servers within each group, such as "AB". Only the
+// given candidates can ask for votes.
+func among(candidates string, groups ...string) link {
+	return func(from, to string, message any) bool {
+		hasBoth := func(group string) bool { return strings.Contains(group, from) && strings.Contains(group, to) }
+		return slices.ContainsFunc(groups, hasBoth) && (!isCampaign(message) || strings.Contains(candidates, from))
+	}
+}
+
+func isSnapshot(message any) bool {
+	_, ok := message.(*raft.InstallSnapshotRequest)
+	return ok
 }
 
 func isAppend(message any) bool {
@@ -149,6 +186,27 @@ func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, m *raft.
 
 func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, m *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return t.call(id, m, resp, func() error { return t.NetworkTransport.RequestPreVote(id, to, m, resp) })
+}
+
+// InstallSnapshot times out if the link delays the request for too long. As with bytes that TCP has
+// accepted, the request can still arrive afterward.
+func (t transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, m *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	content, err := io.ReadAll(data)
+	must(err)
+	var response raft.InstallSnapshotResponse
+	result := make(chan error, 1)
+	go func() {
+		result <- t.call(id, m, &response, func() error {
+			return t.NetworkTransport.InstallSnapshot(id, to, m, &response, bytes.NewReader(content))
+		})
+	}()
+	select {
+	case err := <-result:
+		*resp = response
+		return err
+	case <-time.After(rpcTimeout):
+		return os.ErrDeadlineExceeded
+	}
 }
 
 // AppendEntriesPipeline turns off pipelining, which would bypass the link.
