@@ -83,13 +83,15 @@ const accepted: Library['accepted'] = {
     'InstallSnapshotRequest.done-true+term-lower',
   ),
   ...because(
-    'TimeoutNow has no term, so a request that is sent or delivered late still starts an election. Any server may do that.',
+    'TimeoutNow has no term, so the target starts an election in its own next term, even if the request is late or the target is behind. Any server may do that.',
     'TransferLeadership.disabled-by-role',
     'HandleTimeoutNowRequest.currentTerm-higher',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-different',
     'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-set',
+    'HandleTimeoutNowRequest.currentTerm-lower',
     'RequestVoteRequest.sent-unexpectedly',
+    'RequestVoteRequest.term-lower',
   ),
 }
 
