@@ -1,4 +1,4 @@
-/** Checks that the site's search finds the answers to common questions. */
+/** Checks that the site's search finds the right page for common questions. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
@@ -27,7 +27,7 @@ const topPages = async (page, query) => {
   return links.slice(0, 3).map((link) => link.replace(/^\/|\.html$/g, ''))
 }
 
-test('nine out of ten common questions find an answer in the first three results', async (t) => {
+test('nine out of ten common questions find their page in the first three results', async (t) => {
   const { page, errors } = await openPage(browser, '/')
   await page.getByRole('button', { name: 'Search' }).click()
   const missed = []

@@ -149,7 +149,7 @@ export const hashicorp: Library = {
       code: 'replication.go:570-583',
       status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
       pattern:
-        /^((AppendEntries|InstallSnapshot|Server)\.disabled(-by-role)?|AppendEntriesRequest\..*term-lower)$/,
+        /^((AppendEntries|InstallSnapshot)\.disabled(-by-(role|nextIndex))?|AppendEntriesRequest\..*term-lower)$/,
       traceCondition: sendsOldTerm,
       report: 'hashicorp-deposed-leader',
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
