@@ -102,7 +102,7 @@ export const createTranscript = (
     },
     lines: [],
     observe: (input, response) => {
-      const { state, digest } = response
+      const { state, digest, reads } = response
       const sent = response.sent.map((envelope) => ({
         ...envelope,
         message: { source: input.server, ...envelope.message },
@@ -112,7 +112,8 @@ export const createTranscript = (
       const messages = sent.map(({ message }) => message)
       const line = { ...lineOf(withActualHeartbeat(input, messages)), sent: messages }
       const after = { state, ...(digest !== undefined && { digest }) }
-      if (input.crash === undefined || messages.length === 0) return [{ ...line, ...after }]
+      if (input.crash === undefined) return [{ ...line, ...after, ...(reads && { reads }) }]
+      if (messages.length === 0) return [{ ...line, ...after }]
       // The messages come from the state before the crash, which the response does not show.
       const { actions: [action = input.action] = [], ...step } = line
       const restart = { server: input.server, action: 'Restart', interrupted: true } as const

@@ -22,7 +22,13 @@ import {
 import { decodeValue, show } from './explain.ts'
 import { ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
-import { ACTIONS, OPTIONS, type ObservedArguments, type TraceHeader } from './RaftTrace.ts'
+import {
+  ACTIONS,
+  OPTIONS,
+  type ObservedArguments,
+  type TraceHeader,
+  ReadMarks,
+} from './RaftTrace.ts'
 
 /** The cluster to create at the start of a run. Every server begins in its initial state. */
 export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &
@@ -100,6 +106,8 @@ export interface StepResponse {
   readonly executed?: string | null
   /** A digest of the state machine after applying all entries through `state.lastApplied`. */
   readonly digest?: string
+  /** The reads that begin and are served in the step. */
+  readonly reads?: ReadMarks
   /** The timers that are pending after the step. */
   readonly timers?: readonly AdapterTimer[]
 }
@@ -158,6 +166,7 @@ const StepResponse = closed<RawStepResponse>('a step response', {
   sent: required(list(anything)),
   executed: optional(nullable(text('a command (a string)'))),
   digest: optional(text('a digest (a string)')),
+  reads: optional(ReadMarks),
   timers: optional(list(name(TIMERS), { unique: true })),
 })
 

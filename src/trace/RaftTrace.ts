@@ -169,6 +169,10 @@ export const OPTIONS = Object.keys(optionsNamed([])) as readonly OptionName[]
 
 const Action = name(ACTIONS)
 const ReadIds = list(text('a read ID (a string)'), { unique: true })
+export const ReadMarks = closed<ReadMarks>('read marks', {
+  begun: optional(ReadIds),
+  served: optional(ReadIds),
+})
 
 /**
  * Limits the cluster size, because per-peer state grows quadratically with the number of servers.
@@ -196,9 +200,7 @@ export const TraceLine = closed<TraceLine>(
     state: optional(ObservedState),
     sent: optional(list(ObservedMessage)),
     digest: optional(text('a digest (a string)')),
-    reads: optional(
-      closed<ReadMarks>('read marks', { begun: optional(ReadIds), served: optional(ReadIds) }),
-    ),
+    reads: optional(ReadMarks),
     diskLost: optional(flag),
     interrupted: optional(flag),
     note: optional(anything),
