@@ -25,15 +25,15 @@ final class Adapter {
     private static final List<String> AUTOMATIC = List.of(
             "UpdateTerm", "RequestPreVote", "BecomeCandidate", "RequestVote", "BecomeLeader", "AppendEntries",
             "InstallSnapshot", "AdvanceCommitIndex", "ApplyEntry", "TimeoutNow", "StepDown", "ServeRead");
-    /** The adapter refuses a read while another is pending, and MicroRaft can serve a read one response late. */
-    private static final List<String> DECLINED = List.of("BeginReadRound", "ServeRead");
+    /** MicroRaft can serve a read late, because it queues the read or notices the quorum only at the next response. */
+    private static final List<String> DECLINED = List.of("ServeRead");
     /**
      * MicroRaft limits the learners, and rejects several requests during or after a removal. When a
      * change makes a quorum smaller, the leader notices only at the next response.
      */
     private static final List<String> DECLINED_WITH_CHANGES = List.of(
             "AddServer", "AddLearner", "ClientRequest", "TransferLeadership", "TakeSnapshot", "QuorumContactLapsed",
-            "AdvanceCommitIndex");
+            "AdvanceCommitIndex", "BeginReadRound");
     /** See {@code accepted} in library.ts for the reasons. */
     private static final List<String> ACCEPTED = List.of(
             "InstallSnapshotResponse.not-sent",

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Keeps the messages of a run. The {@code note} of a message is its index here. */
 final class Network {
-    static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+    private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
     record Id(String getId) implements RaftEndpoint {}
 

@@ -68,7 +68,10 @@ final class Server implements RaftNodeExecutor, Transport {
      * adapter counts them itself, so MicroRaft's own sequence numbers are checked against them.
      */
     private int readRound, receivedReadRound;
+    /** The commitIndex at the start of the latest read, or 0 once the node has served that read. */
     private long readIndex;
+    /** The IDs of the reads that have begun and been served in this step. */
+    private final List<String> begun = new ArrayList<>(), served = new ArrayList<>();
 
     Server(String name, List<String> servers, List<String> initialVoters, Network network) {
         this.id = new Network.Id(name);
@@ -80,7 +83,7 @@ final class Server implements RaftNodeExecutor, Transport {
 
     /** Returns the response to an event. */
     Map<String, Object> handle(Adapter.Event event) {
-        sent.clear();
+        List.of(sent, begun, served).forEach(List::clear);
         var before = variables();
         if (event.crash() != null) untilCrash = event.crash();
         boolean isHandled = event.message() != null ? receive(event.message()) : act(event.action(), event.args());
@@ -91,6 +94,7 @@ final class Server implements RaftNodeExecutor, Transport {
         var state = variables();
         state.put("log", encoder.tail(1).get("entries"));
         var response = fields("state", state, "sent", sent);
+        if (!begun.isEmpty() || !served.isEmpty()) response.put("reads", fields("begun", begun, "served", served));
         // A node restores its state machine only when it starts.
         if (node.getStatus() != RaftNodeStatus.INITIAL)
             response.putAll(fields("digest", Integer.toHexString(machine.digest), "executed", machine.executed));
@@ -252,19 +256,23 @@ final class Server implements RaftNodeExecutor, Transport {
     }
 
     /**
-     * Starts a linearizable query, and returns true if the node accepts it. Returns false while a query
-     * is pending: MicroRaft would queue the new one, but the specification restarts the round.
+     * Starts a linearizable query, and returns true if the node accepts it. As in the specification,
+     * each query starts a round, although MicroRaft queues it while an earlier one is pending.
      */
     private boolean read() {
-        if (readIndex > 0) return false;
-        readRound++;
+        long earlierIndex = readIndex;
+        int round = ++readRound;
+        String name = node.state().term() + "." + round;
         readIndex = node.state().commitIndex();
         CompletableFuture<?> result = node.query(Machine.Operation.READ, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
-        result.thenRun(() -> readIndex = 0);
+        result.thenRun(() -> {
+            served.add(name);
+            if (round == readRound) readIndex = 0;
+        });
         runTasks();
-        if (!result.isCompletedExceptionally()) return true;
+        if (!result.isCompletedExceptionally()) return begun.add(name);
         readRound = Math.max(0, readRound - 1);
-        readIndex = 0;
+        readIndex = earlierIndex;
         return false;
     }
 

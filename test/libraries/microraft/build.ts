@@ -24,6 +24,10 @@ const JARS = {
     'org.slf4j:slf4j-api:1.7.36',
     'd3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0',
   ],
+  annotations: [
+    'com.google.code.findbugs:jsr305:3.0.2',
+    '766ad2a0783f2687962c8ad74ceecc38a28b9f72a2d085ee438b7813e928d0c7',
+  ],
   gson: [
     'com.google.code.gson:gson:2.11.0',
     '57928d6e5a6edeb2abd3770a8f95ba44dce45f3b23b7a9dc2b309c581552a78b',
@@ -56,7 +60,7 @@ export const buildAdapter = async (): Promise<SteppedHarness> => {
   const classPath = await compile(
     'adapter',
     [await jar('microRaft'), await jar('slf4j'), await jar('gson')],
-    [HARNESS, join('integrations', 'recorders', 'java')],
+    [HARNESS, REPRODUCERS, join('integrations', 'recorders', 'java')],
     [join(HARNESS, 'Adapter.java')],
   )
   return {
@@ -81,7 +85,7 @@ export const reproducer =
     const patched = isFixed ? await patchedSources(join(REPRODUCERS, `${program}.patch`)) : []
     const classPath = await compile(
       'reproducer',
-      [await jar('microRaft'), await jar('slf4j')],
+      [await jar('microRaft'), await jar('slf4j'), await jar('annotations')],
       [REPRODUCERS],
       [join(REPRODUCERS, `${program}.java`), ...patched],
     )

@@ -1,5 +1,6 @@
 import type { Library } from '../runner/Library.ts'
 import { buildAdapter, reproducer } from './build.ts'
+import * as conditions from './conditions.ts'
 
 const HALF_COMMITS =
   'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run violates `CommitQuorum`.'
@@ -12,7 +13,7 @@ export const microRaft: Library = {
   version: '0.9',
   released: '2026-12-15',
   harness:
-    'Whole nodes run with the shipped recorder, on a simulated executor, clock, transport and store. The adapter fires a timer by running its task, numbers the read rounds itself, and reports a denied pre-vote with the term of its sender. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
+    'Whole nodes run on a simulated executor, clock, transport and store. The results come from the adapter, which reports every step. The shipped recorder runs alongside it until the first crash in the middle of a step, because it delays sends and would hide a late write. The adapter fires a timer by running its task, numbers the read rounds itself, and reports a denied pre-vote with the term of its sender. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
   lacks: {
     JointConsensus: '`RaftNode.changeMembership` takes one endpoint.',
     ConflictHint:
@@ -34,9 +35,8 @@ export const microRaft: Library = {
     'The pre-vote that a node begins when it starts is lost, and a node that has always been the only member starts at its first timeout. A step of the specification cannot both restart a server and campaign.',
     'A follower fetches both chunks of a snapshot in one step, and the adapter responds in place of the leader. The chunks are therefore never reordered, and never come from another follower.',
     'A node that has terminated is not added to the group until it has been restarted. The documentation of `changeMembership` makes the caller responsible for the availability of a new member.',
-    'A leader has at most one pending query, and its policy is `LINEARIZABLE`.',
+    'All queries are `LINEARIZABLE`. The documentation allows stale results under the other policies.',
     'Each flush of the store is atomic, and includes all earlier writes.',
-    'The recorder stops at the first crash in the middle of a step. The adapter continues to report every step.',
   ],
   accepted: {
     'InstallSnapshotResponse.not-sent':
@@ -46,7 +46,7 @@ export const microRaft: Library = {
     'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher+readIndex-lower':
       HALF_COMMITS,
     'HandleAppendEntriesResponse.readIndex-lower':
-      'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. Only the gallery therefore checks that a read waits for its round.',
+      'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. Only the gallery detects a read that is served too early but is not stale.',
     AnswerFromBeforeTheRemovalCounts:
       'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
   },
@@ -59,6 +59,7 @@ export const microRaft: Library = {
       code: 'RaftState.java:563-580',
       status: 'No report found',
       pattern: /^CommitQuorum$/,
+      condition: conditions.halfCommits,
       report: 'microraft-split-brain',
       reproduce: reproducer('SplitBrain'),
     },
@@ -70,7 +71,8 @@ export const microRaft: Library = {
       code: 'RaftState.java:522, 638',
       status: 'No report found',
       pattern:
-        /^(Election(Quorum|Safety)|LeaderCompleteness|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate(\+votedFor-set)?|HandleRequestVoteResponse\.log-longer(\+nextIndex-higher)?\+role-Leader)$/,
+        /^(Election(Quorum|Safety)|LeaderCompleteness|Handle\w+VoteResponse\..*role-(Candidate|Leader).*)$/,
+      condition: conditions.countsOwnVote,
       galleryTests: ['RemovedServerCountsItsOwnVote'],
       report: 'microraft-own-vote',
       reproduce: reproducer('OwnVote'),
@@ -83,6 +85,8 @@ export const microRaft: Library = {
       code: 'RaftNodeImpl.java:1373-1421, RaftLog.java:99-103',
       status: 'No report found',
       pattern: /^(LogMatching|Restart\.log-longer)$/,
+      condition: conditions.restoresConflict,
+      reproduce: reproducer('RestoredConflict'),
     },
     {
       title: 'A member that is removed and added again terminates',
@@ -92,6 +96,8 @@ export const microRaft: Library = {
       code: 'RaftNodeImpl.java:1099-1123',
       status: 'No report found',
       pattern: /^(stuck|rejected-BecomePreCandidate)$/,
+      condition: conditions.needsTerminatedMember,
+      reproduce: reproducer('ReturningMember'),
     },
     {
       title: 'A voter that is removed and added again cannot restart from an earlier snapshot',
@@ -101,6 +107,8 @@ export const microRaft: Library = {
       code: 'RaftState.java:228-235, 544, 747',
       status: 'No report found',
       pattern: /^crash$/,
+      condition: conditions.failsInConstructor,
+      reproduce: reproducer('FailedRestart'),
     },
     {
       title: 'A node does not learn the term from a denied pre-vote',
@@ -110,6 +118,8 @@ export const microRaft: Library = {
       code: 'PreVoteResponseHandler.java:61-84',
       status: 'No report found',
       pattern: /^stuck$/,
+      condition: conditions.missesHigherTerm,
+      reproduce: reproducer('DeniedPreVote'),
     },
   ],
   build: buildAdapter,

@@ -1,7 +1,10 @@
+import io.microraft.MembershipChangeMode;
 import io.microraft.Ordered;
+import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.transport.Transport;
@@ -13,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /**
  * Runs a Raft group on one thread in virtual time, so that every run is the same. It uses only
@@ -37,9 +39,11 @@ final class Group {
 
     /** Decides which messages arrive. All others are lost. */
     Links links = (from, to, message) -> true;
+    RaftConfig config = RaftConfig.DEFAULT_RAFT_CONFIG;
 
     private final List<Id> members;
     private final Map<Id, Member> running = new HashMap<>();
+    private final Map<Id, Disk> disks = new HashMap<>();
     private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::time).thenComparingLong(Task::sequence));
     private long nowMillis = 1_000_000, sequence;
 
@@ -51,24 +55,30 @@ final class Group {
         });
     }
 
-    /** Starts a member with the given settings. Its previous node, if any, crashes. */
-    void start(Id id, UnaryOperator<RaftNode.RaftNodeBuilder> settings) {
+    /** Starts a member from its disk. Its previous node, if any, crashes. */
+    void start(Id id) {
         var member = new Member(id);
         InstantSource clock = () -> Instant.ofEpochMilli(nowMillis);
-        member.node = settings.apply(RaftNode.newBuilder().setGroupId("group").setExecutor(member).setTransport(member)
-                .setStateMachine(member).setRandom(new Random(id.hashCode())).setClock(clock.withZone(ZoneOffset.UTC))).build();
+        var builder = RaftNode.newBuilder().setGroupId("group").setConfig(config).setExecutor(member).setTransport(member)
+                .setStateMachine(member).setStore(disk(id)).setRandom(new Random(id.hashCode())).setClock(clock.withZone(ZoneOffset.UTC));
+        var restored = disk(id).recover();
+        if (restored == null) builder.setLocalEndpoint(id).setInitialGroupMembers(List.<RaftEndpoint>copyOf(members));
+        else builder.setRestoredState(restored);
+        member.node = builder.build();
         running.put(id, member);
         member.node.start();
     }
 
-    /** Gives a builder the identity of an initial member. */
-    RaftNode.RaftNodeBuilder asInitialMember(Id id, RaftNode.RaftNodeBuilder builder) {
-        return builder.setLocalEndpoint(id).setInitialGroupMembers(List.<RaftEndpoint>copyOf(members));
+    /** Starts all members, elects the given one, and commits one operation. */
+    void startWithLeader(Id leader) {
+        links = (from, to, message) -> from == leader || !(message instanceof PreVoteRequest);
+        members.forEach(this::start);
+        require(awaitLeader(leader) && write(leader, "first"));
+        settle();
     }
 
-    /** Starts all members with the default settings. */
-    void startAll() {
-        for (Id id : members) start(id, builder -> asInitialMember(id, builder));
+    Disk disk(Id id) {
+        return disks.computeIfAbsent(id, key -> new Disk(() -> true));
     }
 
     RaftNode node(Id id) {
@@ -114,19 +124,35 @@ final class Group {
         return true;
     }
 
+    /** Requests a membership change, and runs the group for a minute. */
+    void change(Id leader, Id member, MembershipChangeMode mode) {
+        node(leader).changeMembership(member, mode, node(leader).getCommittedMembers().getLogIndex());
+        settle();
+        require(node(leader).getEffectiveMembers().getMembers().contains(member) != (mode == MembershipChangeMode.REMOVE_MEMBER));
+    }
+
+    /** Runs the group until a call has completed, and returns its result. */
+    <T> T result(CompletableFuture<Ordered<T>> call) {
+        require(await(call::isDone));
+        return call.join().getResult();
+    }
+
+    /** Prints the outcome, and ends the program with exit code 1 if the bug occurred, and otherwise with 0. */
+    static void end(boolean isReproduced, String outcome) {
+        System.out.println((isReproduced ? "REPRODUCED: " : "") + outcome);
+        System.exit(isReproduced ? 1 : 0);
+    }
+
     /** Ends the program with exit code 1 if the leader has not run an acknowledged operation, and otherwise with 0. */
     void exitIfLost(Id leader, String operation) {
         for (Id id : members) System.out.println(id + " has run " + running.get(id).operations);
         endUnless(!running.get(leader).operations.contains(operation), leader + " has run " + operation);
-        System.out.println("REPRODUCED: " + operation + " was acknowledged, but leader " + leader + " has never run it");
-        System.exit(1);
+        end(true, operation + " was acknowledged, but leader " + leader + " has never run it");
     }
 
     /** Ends the program with exit code 0 if a step that leads to the loss did not happen. */
     static void endUnless(boolean happened, String otherwise) {
-        if (happened) return;
-        System.out.println("No write was lost: " + otherwise);
-        System.exit(0);
+        if (!happened) end(false, "No write was lost: " + otherwise);
     }
 
     /** Ends the program with exit code 2 if a step that any Raft allows did not happen. */

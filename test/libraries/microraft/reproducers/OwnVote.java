@@ -8,10 +8,7 @@ public final class OwnVote {
 
     public static void main(String[] args) {
         var group = new Group(A, B, C, D);
-        group.links = (from, to, message) -> from == A || !(message instanceof PreVoteRequest);
-        group.startAll();
-        Group.require(group.awaitLeader(A) && group.write(A, "first"));
-        group.settle();
+        group.startWithLeader(A);
 
         // A removes itself. C and D receive the entry, but their responses are lost.
         group.links = (from, to, message) -> from == A && to != B;

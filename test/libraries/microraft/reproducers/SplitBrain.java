@@ -9,10 +9,7 @@ public final class SplitBrain {
 
     public static void main(String[] args) {
         var group = new Group(A, B, C, D);
-        group.links = (from, to, message) -> from == A || !(message instanceof PreVoteRequest);
-        group.startAll();
-        Group.require(group.awaitLeader(A) && group.write(A, "first"));
-        group.settle();
+        group.startWithLeader(A);
 
         // A is partitioned and appends the removal of D. B votes for C, but receives no entries from C.
         group.links = (from, to, message) -> from != A && to != A

@@ -1,4 +1,6 @@
+import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.RaftGroupOp;
+import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -14,6 +16,8 @@ import java.util.function.BooleanSupplier;
 
 /** Simulates a server's stable storage. A flush is atomic, and only flushed writes survive a crash. */
 final class Disk implements RaftStore {
+    private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+
     private final BooleanSupplier mayWrite;
     private final List<Runnable> unflushed = new ArrayList<>();
     private final TreeMap<Long, LogEntry> log = new TreeMap<>();
@@ -21,7 +25,7 @@ final class Disk implements RaftStore {
     private final TreeMap<Long, TreeMap<Integer, SnapshotChunk>> chunks = new TreeMap<>();
     private RaftEndpointPersistentState self;
     private RaftGroupMembersView initialMembers;
-    private RaftTermPersistentState term = Network.MODELS.createRaftTermPersistentStateBuilder().setTerm(0).build();
+    private RaftTermPersistentState term = MODELS.createRaftTermPersistentStateBuilder().setTerm(0).build();
 
     /** Creates an empty disk that calls {@code mayWrite} before each flush. A result of false means a crash. */
     Disk(BooleanSupplier mayWrite) {
@@ -41,11 +45,11 @@ final class Disk implements RaftStore {
     }
 
     /** Returns the latest complete snapshot, or null if there is none. */
-    private SnapshotEntry snapshot() {
+    SnapshotEntry snapshot() {
         for (var each : chunks.descendingMap().values()) {
             SnapshotChunk first = each.firstEntry().getValue();
             if (each.size() == first.getSnapshotChunkCount())
-                return Network.MODELS.createSnapshotEntryBuilder().setIndex(first.getIndex()).setTerm(first.getTerm())
+                return MODELS.createSnapshotEntryBuilder().setIndex(first.getIndex()).setTerm(first.getTerm())
                         .setGroupMembersView(first.getGroupMembersView()).setSnapshotChunks(List.copyOf(each.values())).build();
         }
         return null;
