@@ -207,12 +207,12 @@ class Recorder:
         The library always counts the server itself, so its voters are wrong until the server has
         received the entry that adds it.
         """
-        if self.state["role"] != "Follower":
-            return True
         log = private(server, "raftLog")[:]
         changes = (change_of(command) for command, _, _ in reversed(log) if command[0] == MEMBERSHIP)
         latest = next((kind for kind, name in changes if name == self.id), None)
-        return latest == "add" if latest else log[0][1] == 1 and not self.is_joining
+        if latest:
+            return latest == "add"
+        return self.state["role"] != "Follower" or (log[0][1] == 1 and not self.is_joining)
 
     def release(self):
         """Sends the messages that were held back until their steps had been recorded."""

@@ -79,7 +79,10 @@ class Run:
         """Delivers a message. Returns a response only if the message is lost."""
         i, packet = message["dest"], self.cluster.packets[message["note"]]
         server, transport = self.cluster.servers[i], self.cluster.transports[i]
-        if transport.is_lost(packet):
+        sender = self.cluster.servers[message["source"]]
+        # A removed server counts its own vote, but the TCP transport keeps it from the other voters.
+        is_shut_out = sender.selfNode not in server.otherNodes and not self.is_voter(sender)
+        if transport.is_lost(packet) or (message["type"] == "RequestVoteRequest" and is_shut_out):
             return {"lost": "the connection was closed"}
         term = server.raftCurrentTerm
         transport.receive(packet, len(message.get("entries", ())))
@@ -97,14 +100,12 @@ class Run:
             errors.append(error)
 
         match event["action"]:
-            case "Timeout" if not self.is_voter(server):
-                return {"refused": "only voters start elections in this harness"}
             case "Timeout":
                 seconds = ELECTION_TIMEOUT_SECS + 2
             case "AppendEntries" | "InstallSnapshot":
                 seconds = HEARTBEAT_SECS
             case "ClientRequest":
-                server.submit(args["v"])
+                self.cluster.submit(i, args["v"])
             case "Restart":
                 self.cluster.restart(i)
             case "TakeSnapshot":

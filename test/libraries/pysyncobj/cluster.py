@@ -4,7 +4,7 @@ import pickle
 import zlib
 from dataclasses import dataclass
 
-from pysyncobj import SyncObj, SyncObjConf, journal, replicated, serializer, syncobj
+from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, journal, replicated, serializer, syncobj
 from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
@@ -40,6 +40,7 @@ class Server(SyncObj):
     def submit(self, command):
         self.executed = command
         self.checksum = zlib.crc32(command.encode(), self.checksum)
+        return command
 
 
 @dataclass
@@ -61,6 +62,7 @@ class SimulatedTransport(Transport):
         self.cluster = cluster
         self.owner = owner
         self.last_received = {}  # for each sender, the number of its last packet
+        self.command_responses = []  # the responses to forwarded commands that are on their way here
         self.dropped_at = {}  # for each removed server, the number of packets before its removal
 
     def send(self, node, raw):
@@ -86,7 +88,14 @@ class SimulatedTransport(Transport):
         if "entries" in raw:
             del raw["entries"][entry_count:]
         self.last_received[source] = packet.number
+        self.receive_command_responses(source, packet.number)
         self._onMessageReceived(Id(source), raw)
+
+    def receive_command_responses(self, source, before):
+        """Passes on the responses to forwarded commands that `source` sent before a packet."""
+        for response in [it for it in self.command_responses if it[0] == source and it[1] <= before]:
+            self.command_responses.remove(response)
+            self._onMessageReceived(Id(source), response[2])
 
 
 class Cluster:
@@ -146,12 +155,35 @@ class Cluster:
         self.servers[i].doTick()
         self.servers[i].doTick()
 
+    def submit(self, i, command):
+        """Queues a command at server i. If it is a leader, the command may come through one of its followers."""
+
+        def on_result(result, error):
+            assert error != FAIL_REASON.SUCCESS or result == command, f"{command} got the result of {result}"
+
+        leader = self.servers[i]
+        peers = [self.servers[j.id] for j in sorted(leader.otherNodes, key=hash) if leader._isLeader()]
+        origins = [leader, *(peer for peer in peers if peer._getLeader() == Id(i) and Id(i) in peer.otherNodes)]
+        origin = origins[zlib.crc32(command.encode()) % len(origins)]
+        origin.submit(command, callback=on_result)
+        if origin is not leader:
+            step = self.running, self.effects_left
+            self.begin_step(origin.selfNode.id, None)
+            self.tick(origin.selfNode.id)
+            self.begin_step(*step)
+
     def begin_step(self, i, crash_point):
         """Prepares a step of server i that crashes after `crash_point` writes and sends, if given."""
         self.running, self.effects_left, self.files_at_crash = i, crash_point, None
 
     def send(self, i, j, raw):
-        if self.files_at_crash is None:
+        if self.files_at_crash is not None:
+            return
+        if raw["type"] == "apply_command":
+            self.transports[j]._onMessageReceived(Id(i), raw)  # queues the command until j ticks
+        elif raw["type"] == "apply_command_response":
+            self.transports[j].command_responses.append((i, len(self.packets), raw))
+        else:
             message = message_of(raw, i, j, self.servers[i])
             self.packets.append(Packet(len(self.packets), pickle.dumps(raw), message))
             self.count_effect()

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import { issueLink, type Library, type LibraryBug } from '../runner/Library.ts'
 import { BUILD_ROOT, commandLine, python, runOrThrow, SOURCES } from '../runner/tools.ts'
+import * as conditions from './conditions.ts'
 
 const ID = 'pysyncobj'
 const VERSION = '0.3.17'
@@ -31,6 +32,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:991-1004',
     status: NO_REPORT,
     pattern: /^(AcknowledgedEntriesKept$|HandleAppendEntriesRequest\..*log-shorter)/,
+    condition: conditions.truncatesWithoutConflict,
     report: 'pysyncobj-log-truncation',
     reproduce: reproducer('log_truncation'),
   },
@@ -42,6 +44,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1070-1082',
     status: NO_REPORT,
     pattern: /^(AcknowledgedEntriesHeld$|HandleAppendEntriesResponse\..*(match|next)Index-higher)/,
+    condition: conditions.countsEarlierResponse,
     galleryTests: ['ResponseOfAnEarlierTermCounts'],
     report: 'pysyncobj-stale-response',
     reproduce: reproducer('stale_response'),
@@ -54,6 +57,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1032-1033',
     status: NO_REPORT,
     pattern: /^(StateMachineSafety$|HandleInstallSnapshotRequest\.commitIndex-higher)/,
+    condition: conditions.commitsOnChunk,
     galleryTests: ['ChunkCommits'],
     report: 'pysyncobj-chunk-commits',
     reproduce: reproducer('chunk_commits'),
@@ -67,6 +71,7 @@ const bugs: readonly LibraryBug[] = [
     status: NO_REPORT,
     pattern:
       /^(AcknowledgedEntriesKept$|HandleInstallSnapshotRequest\..*(log-shorter|lastApplied-lower))/,
+    condition: conditions.installsStaleSnapshot,
     report: 'pysyncobj-stale-snapshot',
     reproduce: reproducer('stale_snapshot'),
   },
@@ -78,6 +83,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1489-1495, journal.py:252-256',
     status: NO_REPORT,
     pattern: /^AcknowledgedEntriesKept$/,
+    condition: conditions.crashesInCompaction,
     galleryTests: ['CrashInCompactionLosesTheLog'],
     report: 'pysyncobj-compaction-crash',
     reproduce: reproducer('compaction_crash'),
@@ -101,6 +107,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:887-890',
     status: NO_REPORT,
     pattern: /^(ApplyEntry|HandleAppendEntriesRequest)\.configuration-different$/,
+    condition: conditions.reappliesChange,
     galleryTests: ['ChangeMadeAgainWhenApplied'],
     report: 'pysyncobj-change-reapplied',
     reproduce: reproducer('change_reapplied'),
@@ -112,8 +119,8 @@ const bugs: readonly LibraryBug[] = [
       'After a restart, a change takes effect only when it is applied again. We observed two disjoint majorities and a lost write, after a restart that closely followed two changes.',
     code: 'syncobj.py:624-627, 885-890',
     status: `No report found; ${issueLink('bakwc/PySyncObj', 133)} is related`,
-    // After a crash in the middle of a step, the server's next step shows the wrong voters.
-    pattern: /^\w+\.configuration-different$/,
+    pattern: /^(\w+\.configuration-different|stuck)$/,
+    condition: conditions.ignoresChangesAtRestart,
     report: 'pysyncobj-change-reapplied',
     reproduce: reproducer('restart_membership', 'change_reapplied'),
   },
@@ -125,6 +132,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1469-1470',
     status: NO_REPORT,
     pattern: /^SnapshotConfiguration$/,
+    condition: conditions.snapshotsLaterChange,
     galleryTests: ['LatestConfigurationCovered'],
     report: 'pysyncobj-snapshot-membership',
     reproduce: reproducer('snapshot_membership'),
@@ -133,10 +141,11 @@ const bugs: readonly LibraryBug[] = [
     title: 'A follower with a conflicting entry never catches up if it is several batches behind',
     losesData: false,
     details:
-      'The rejection of the last batch overwrites the lower nextIndex from the rejection of the first. We observed a connected majority that commits nothing, with the default batch size. By the code, this lasts until the leader compacts its log.',
+      'The rejection of the last batch overwrites the lower nextIndex from the rejection of the first, so the leader repeats the same attempts. We observed a connected majority that commits nothing, with the default batch size. By the code, this lasts until the leader compacts its log.',
     code: 'syncobj.py:1077-1078',
     status: NO_REPORT,
     pattern: /^stuck$/,
+    condition: conditions.conflictIsOverwritten,
     reproduce: reproducer('stuck_follower'),
   },
 ]
@@ -153,7 +162,7 @@ export const pySyncObj: Library = {
   version: VERSION,
   released: '2026-08-30',
   harness:
-    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
+    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know, except for the vote requests of a removed server. Commands arrive at the leader or at a follower, which forwards them. The recorder stops at the first crash in the middle of a step, because it delays sends and would hide a late write. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
   lacks: {
     PreVote: 'An election timeout increments the term at once (`syncobj.py:635-640`).',
     CheckQuorum:
@@ -172,10 +181,12 @@ export const pySyncObj: Library = {
   alwaysUses: { LeaderNoOp: 'Every new leader appends a no-op (`syncobj.py:1225-1227`).' },
   restrictions: [
     `A crash kills the process, but loses no completed write. The library does not sync its files (${issueLink('bakwc/PySyncObj', 84)}).`,
-    'A server starts no election while its own log says that it is no voter.',
+    'A new server starts no election until its log has the entry that adds it, because the search fires only the timers that the specification enables. In the library it would, but it has no TCP connection to a server that lacks that entry.',
     'If a snapshot chunk is lost, so are the later chunks of that transfer. A reconnection in the middle of a long transfer is not simulated.',
     'Snapshots are written without `fork`, and the journal is trimmed in the same step.',
-    'Read-only nodes, `leaderFallbackTimeout`, commands that a follower forwards, and commands that are larger than a batch are not exercised.',
+    'A forwarded command reaches the leader at once, because the specification has no such message. Only the response can be delayed or lost.',
+    '`leaderFallbackTimeout` never expires, because the specification allows that step only together with leader stickiness.',
+    'Read-only nodes and commands that are larger than a batch are not exercised. The adapter protocol has neither servers outside the configuration that receive entries nor fragments of an entry.',
   ],
   accepted: {},
   bugs,
