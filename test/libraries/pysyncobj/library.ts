@@ -138,6 +138,16 @@ const bugs: readonly LibraryBug[] = [
     reproduce: reproducer('snapshot_membership'),
   },
   {
+    title: 'A restarted follower reports the result of another command',
+    losesData: true,
+    details:
+      'The IDs of forwarded commands start over after a restart, so a late response can complete the wrong call. We found this in the code, and observed a successful response for a write that no server stored.',
+    code: 'syncobj.py:271, 562-564, 1043-1061',
+    status: NO_REPORT,
+    report: 'pysyncobj-request-id-reused',
+    reproduce: reproducer('request_id_reused'),
+  },
+  {
     title: 'A follower with a conflicting entry never catches up if it is several batches behind',
     losesData: false,
     details:
