@@ -186,6 +186,7 @@ const byNumber = {
   25: bug(
     'Reliable network assumed',
     'A handler assumes that messages are never lost, duplicated, or reordered.',
+    ['PySyncObj 0.3.17'],
   ),
   26: bug(
     'Conflicting log kept after a snapshot',
