@@ -72,6 +72,8 @@ export interface ServerFacts {
   leadableTerm: number | undefined
   /** No leader of a later term has reached the server. */
   maxLeaderTerm: number
+  /** The highest term of an AppendEntries request during which the server has crashed, or 0. */
+  unsavedLeaderTerm: number
   /** The server's log is a prefix of the log of this term's leader. */
   logOwner: number | undefined
   logOwnerAt: Witness | undefined
@@ -202,6 +204,7 @@ const createServer = (id: string): ServerFacts => ({
   minTermAt: undefined,
   leadableTerm: undefined,
   maxLeaderTerm: 0,
+  unsavedLeaderTerm: 0,
   logOwner: 0,
   logOwnerAt: undefined,
   logLength: 0,

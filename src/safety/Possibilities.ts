@@ -82,7 +82,10 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordResponses(step, received)
   recordStored(monitor, step, step)
   if (term === undefined) return
-  server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
+  // A server may write a request's entries before its term, and crash in between.
+  if (step.restarts && step.message?.type === 'AppendEntriesRequest')
+    server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, step.message.term ?? 0)
+  server.maxLeaderTerm = Math.min(server.maxLeaderTerm, Math.max(term, server.unsavedLeaderTerm))
   // The bounds are already closed if the previous line showed the same term.
   if (step.before.currentTerm === term && term === minTerm) return
   for (const bounds of Object.values(server.may)) {

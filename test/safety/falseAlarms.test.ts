@@ -1,7 +1,7 @@
 /** Correct runs that the monitor once reported as violations. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { follower, leader, monitorLines } from './handWritten.ts'
+import { acknowledge, follower, leader, monitorLines } from './handWritten.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, header).violations.map(({ rule }) => rule)
@@ -104,4 +104,17 @@ test('a suffix that conflicts with the snapshot violates only Log Matching, howe
     })
     t.deepEqual(rulesViolated([line], { options: ['Compaction'] }), ['LogMatching'])
   }
+})
+
+test("a follower may write a later leader's entries, and crash before it writes the term", (t) => {
+  const crashIn = (term: number): readonly TraceLine[] => [
+    acknowledge(follower('s2', 1, [1, 1]), [1, 1]),
+    {
+      ...follower('s2', 1, term === 1 ? [1] : [1, 2]),
+      actions: ['HandleAppendEntriesRequest', 'Restart'],
+      message: { type: 'AppendEntriesRequest', source: term === 1 ? 's1' : 's3', term },
+    },
+  ]
+  t.deepEqual(rulesViolated(crashIn(2), {}), [])
+  t.deepEqual(rulesViolated(crashIn(1), {}), ['AcknowledgedEntriesKept'])
 })
