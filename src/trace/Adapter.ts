@@ -26,8 +26,8 @@ import {
   ACTIONS,
   OPTIONS,
   type ObservedArguments,
-  type TraceHeader,
   ReadMarks,
+  type TraceHeader,
 } from './RaftTrace.ts'
 
 /** The cluster to create at the start of a run. Every server begins in its initial state. */
