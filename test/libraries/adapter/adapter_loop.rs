@@ -36,7 +36,8 @@ pub trait Server: Sized {
     fn start(id: u64, ids: &[u64], voters: &[u64], options: &[&str]) -> Self;
     /// Handles an input other than a message or a restart.
     fn act(&mut self, action: &str, args: &Value, step: &mut Step<Self::Message>) -> Outcome;
-    /// Handles a message. `encoded` is its form in the trace, which may have fewer entries.
+    /// Handles a message. `encoded` is its form in the trace, which may have fewer entries. It is
+    /// null for a message from `forward`.
     fn receive(
         &mut self,
         message: Self::Message,
@@ -47,6 +48,14 @@ pub trait Server: Sized {
     fn restart(&mut self);
     /// Returns the state in the trace format, and the state machine.
     fn observe(&mut self) -> (Value, &Machine);
+    /// Proposes a command if the server follows `leader`, and returns the message that forwards it.
+    fn forward(&mut self, _command: &str, _leader: u64) -> Option<Self::Message> {
+        None
+    }
+    /// Returns the reads that began or were served in the last step, if there are any.
+    fn take_reads(&mut self) -> Option<Value> {
+        None
+    }
 }
 
 /// The reason why a step ended early.
@@ -189,7 +198,13 @@ impl<S: Server> Cluster<S> {
     }
 
     fn handle_event(&mut self, event: &Value) -> Value {
-        let server = &mut self.servers[id(&event["server"]) as usize - 1];
+        let (action, target) = (text(&event["action"]), id(&event["server"]));
+        // A client contacts an arbitrary server. A follower forwards the command.
+        let contact = self.sent.len() % self.servers.len();
+        let proposal = (action == "ClientRequest")
+            .then(|| self.servers[contact].forward(text(&event["args"]["v"]), target))
+            .flatten();
+        let server = &mut self.servers[target as usize - 1];
         let mut step = Step::new(event["crash"].as_u64());
         let deliver = |server: &mut S, encoded: &Value, step: &mut Step<S::Message>| {
             let at = encoded["note"]
@@ -197,11 +212,11 @@ impl<S: Server> Cluster<S> {
                 .expect("message should have a note");
             server.receive(self.sent[at as usize].clone(), encoded, step)
         };
-        let action = text(&event["action"]);
-        let outcome = match event.get("message") {
-            Some(message) => deliver(server, message, &mut step),
-            None if action == "Restart" => Err(Stop::Crashed),
-            None => server.act(action, &event["args"], &mut step),
+        let outcome = match (event.get("message"), proposal) {
+            (Some(message), _) => deliver(server, message, &mut step),
+            (_, Some(proposal)) => server.receive(proposal, &Value::Null, &mut step),
+            _ if action == "Restart" => Err(Stop::Crashed),
+            _ => server.act(action, &event["args"], &mut step),
         };
         match outcome {
             Err(Stop::Lost) => return json!({"lost": "the server ignored the message"}),
@@ -220,7 +235,11 @@ impl<S: Server> Cluster<S> {
             sent.push(encoded);
         }
         let (state, machine) = server.observe();
-        json!({"state": state, "sent": sent, "digest": machine.digest(), "executed": machine.0.last()})
+        let mut response = json!({"state": state, "sent": sent, "digest": machine.digest(), "executed": machine.0.last()});
+        if let Some(reads) = server.take_reads() {
+            response["reads"] = reads;
+        }
+        response
     }
 }
 

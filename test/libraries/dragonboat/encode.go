@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/lni/dragonboat/v3/internal/raft"
 	pb "github.com/lni/dragonboat/v3/raftpb"
+
+	"raft-conformance/libraries/adapter"
 )
 
 // private returns an unexported field of the library's raft struct.
@@ -34,6 +37,8 @@ func (s *server) peers() map[uint64]progress {
 	return all
 }
 
+func (s *server) term() uint64 { return s.private("term").Uint() }
+
 func (s *server) role() string {
 	if role := raft.State(s.private("state").Uint()).String(); role != "Observer" {
 		return role
@@ -42,7 +47,7 @@ func (s *server) role() string {
 }
 
 // state returns the server's variables after an event.
-func (s *server) state(e *event) object {
+func (s *server) state(e *adapter.Event) object {
 	hard, snapshot := s.disk.state, s.disk.snapshot
 	log, m := encodeEntries(s.disk.log), s.disk.machine
 	for k, entry := range s.disk.log {
@@ -61,11 +66,11 @@ func (s *server) state(e *event) object {
 	}
 	next, match := object{}, object{}
 	for id, peer := range s.peers() {
-		match[name(id)] = peer.match
+		match[adapter.Name(id)] = peer.match
 		// A nextIndex that a stale rejection has lowered too far is reported only with responses from
 		// that peer. Otherwise, the same deviation would recur under the name of every action.
 		if peer.next > peer.match || e.Action == "HandleAppendEntriesResponse" && s.request.From == id {
-			next[name(id)] = peer.next
+			next[adapter.Name(id)] = peer.next
 		}
 	}
 	state["nextIndex"], state["matchIndex"] = next, match
@@ -86,18 +91,11 @@ func nameOrNil(id uint64) any {
 	if id == 0 {
 		return nil
 	}
-	return name(id)
+	return adapter.Name(id)
 }
 
 func encodeMembers[T any](voters, observers map[uint64]T) object {
-	names := func(members map[uint64]T) []string {
-		all := []string{}
-		for _, id := range slices.Sorted(maps.Keys(members)) {
-			all = append(all, name(id))
-		}
-		return all
-	}
-	return object{"voters": names(voters), "newVoters": []string{}, "learners": names(observers)}
+	return adapter.Configuration(slices.Collect(maps.Keys(voters)), nil, slices.Collect(maps.Keys(observers)))
 }
 
 func encodeSnapshot(snapshot pb.Snapshot) object {
@@ -125,17 +123,21 @@ func encodeEntries(entries []pb.Entry) []object {
 
 // encodeMessage converts an outgoing message to the trace format.
 func (s *server) encodeMessage(m pb.Message) object {
-	wire, err := m.Marshal()
-	if err != nil {
-		panic(err)
-	}
-	attached := note{Message: wire}
+	attached := s.reads.Note(m.To, adapter.Must(m.Marshal()))
 	if m.Type == pb.InstallSnapshot {
-		attached.Contents = new(s.disk.machine)
+		attached.Snapshot = adapter.Must(json.Marshal(s.disk.machine))
 	}
 	encoded := s.fieldsOf(m)
-	encoded["dest"], encoded["term"], encoded["note"] = name(m.To), m.Term, attached
+	encoded["dest"], encoded["term"], encoded["note"] = adapter.Name(m.To), m.Term, attached
 	return encoded
+}
+
+// readRound returns the read round that a heartbeat or its response confirms, or 0 if there is none.
+func readRound(m pb.Message) uint64 {
+	if m.HintHigh != m.Term {
+		return 0
+	}
+	return m.Hint
 }
 
 func appendResponse(success bool, matchIndex, readRound uint64) object {
@@ -156,10 +158,10 @@ func (s *server) fieldsOf(m pb.Message) object {
 	case pb.Replicate:
 		return object{
 			"type": "AppendEntriesRequest", "prevLogIndex": m.LogIndex, "prevLogTerm": m.LogTerm,
-			"entries": encodeEntries(m.Entries), "leaderCommit": m.Commit, "readRound": m.Hint,
+			"entries": encodeEntries(m.Entries), "leaderCommit": m.Commit, "readRound": readRound(m),
 		}
 	case pb.HeartbeatResp:
-		return appendResponse(true, 0, m.Hint)
+		return appendResponse(true, 0, readRound(m))
 	case pb.ReplicateResp:
 		if m.Reject {
 			return appendResponse(false, 0, 0)

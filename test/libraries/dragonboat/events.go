@@ -1,41 +1,35 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
 	pb "github.com/lni/dragonboat/v3/raftpb"
+
+	"raft-conformance/libraries/adapter"
 )
-
-type event struct {
-	Server, Action     string
-	Args               struct{ V, J string }
-	Message, Meanwhile *delivery
-	Crash              int
-}
-
-type delivery struct {
-	Note    note
-	Entries []any
-}
-
-// note is a message as the library sent it, along with the contents of its snapshot.
-type note struct {
-	Message  []byte
-	Contents *machine `json:",omitempty"`
-}
 
 var errIgnored = errors.New("the server ignored the input")
 
-// handle gives an event to the server and returns the response.
-func (s *server) handle(e *event) object {
+func (s *server) Forward(command string, leader uint64) []byte {
+	if s.id == leader || s.private("leaderID").Uint() != leader {
+		return nil
+	}
+	s.ProposeEntries([]pb.Entry{{Cmd: []byte(command)}})
+	update := s.GetUpdate(false, s.machine.Applied)
+	s.Commit(update)
+	return adapter.Must(update.Messages[0].Marshal())
+}
+
+func (s *server) Handle(e *adapter.Event) object {
 	defer s.keepContactExpired()
 	if err := s.perform(e); err != nil {
 		return object{"lost": err.Error()}
 	}
 	sent := s.process(e.Crash)
-	if e.Meanwhile != nil && s.receive(e.Meanwhile) == nil {
+	if e.Meanwhile != nil && s.receive(e.Meanwhile, false) == nil {
 		sent = append(sent, s.process(0)...)
 	}
 	if e.Crash > 0 {
@@ -45,21 +39,25 @@ func (s *server) handle(e *event) object {
 	if e.Action == "HandleTimeoutNowRequest" {
 		sent = slices.DeleteFunc(sent, func(m object) bool { return m["type"] == "AppendEntriesResponse" })
 	}
-	return object{"state": s.state(e), "sent": sent, "executed": s.machine.Last, "digest": fmt.Sprint(s.machine.Checksum)}
+	return adapter.Response(s.state(e), sent, s.machine.Machine, s.reads.Marks(s.machine.Applied))
 }
 
 // keepContactExpired lets more time pass for a follower that hears from no leader. The library has
 // one timer for leader contact and for elections, so a vote or a skipped election renews the contact.
 func (s *server) keepContactExpired() {
-	if s.hasLostContact && s.role() == "Follower" && s.private("electionTick").Uint() < electionTicks {
-		s.skip(electionTicks)
+	if s.hasLostContact && s.role() == "Follower" && s.private("electionTick").Uint() < adapter.ElectionTicks {
+		s.skip(adapter.ElectionTicks)
 	}
 }
 
 // perform makes the calls that an event stands for. It returns an error if they have no effect.
-func (s *server) perform(e *event) error {
+func (s *server) perform(e *adapter.Event) error {
 	if e.Message != nil {
-		return s.receive(e.Message)
+		return s.receive(e.Message, s.cluster.Has("ReadIndex") && e.Crash == 0)
+	}
+	if e.Proposal != nil {
+		s.Peer.Handle(decode(e.Proposal))
+		return nil
 	}
 	switch e.Action {
 	case "Timeout":
@@ -84,6 +82,12 @@ func (s *server) perform(e *event) error {
 			s.ReportSnapshotStatus(id, true)
 		}
 		s.Tick()
+		// The library counts responses for each read, and the specification for a whole round. They
+		// would disagree if a forwarded read followed an unconfirmed round.
+		if s.read.context.High != s.disk.state.Term || s.read.confirmed {
+			s.handleAll(s.reads.Forwarded)
+			s.reads.Forwarded = nil
+		}
 	case "ClientRequest":
 		s.ProposeEntries([]pb.Entry{{Cmd: []byte(e.Args.V)}})
 	case "ApplyEntry":
@@ -98,13 +102,13 @@ func (s *server) perform(e *event) error {
 	case "BeginReadRound":
 		s.beginRead()
 	case "TransferLeadership":
-		s.RequestLeaderTransfer(idOf(e.Args.J))
+		s.RequestLeaderTransfer(adapter.ID(e.Args.J))
 	case "AddServer":
-		return s.proposeChange(pb.AddNode, idOf(e.Args.J))
+		return s.proposeChange(pb.AddNode, adapter.ID(e.Args.J))
 	case "AddLearner":
-		return s.proposeChange(pb.AddObserver, idOf(e.Args.J))
+		return s.proposeChange(pb.AddObserver, adapter.ID(e.Args.J))
 	case "RemoveServer", "RemoveLearner":
-		return s.proposeChange(pb.RemoveNode, idOf(e.Args.J))
+		return s.proposeChange(pb.RemoveNode, adapter.ID(e.Args.J))
 	default:
 		return errors.New("the adapter does not support " + e.Action)
 	}
@@ -118,7 +122,7 @@ func (s *server) proposeChange(kind pb.ConfigChangeType, id uint64) error {
 	if s.machine.Members.Removed[id] {
 		return errors.New("the library does not allow a removed server to rejoin")
 	}
-	s.ProposeConfigChange(pb.ConfigChange{Type: kind, NodeID: id, Address: name(id)}, 0)
+	s.ProposeConfigChange(pb.ConfigChange{Type: kind, NodeID: id, Address: adapter.Name(id)}, 0)
 	return nil
 }
 
@@ -130,28 +134,56 @@ func (s *server) beginRead() {
 	s.ReadIndex(context)
 	if s.private("droppedReadIndexes").Len() == 0 {
 		s.read = read{context: context, index: s.disk.state.Commit}
+		s.reads.Begin(fmt.Sprint(context))
 	}
 }
 
-func (s *server) receive(d *delivery) error {
-	var m pb.Message
-	if err := m.Unmarshal(d.Note.Message); err != nil {
-		panic(err)
+// forwardRead begins a read on a follower. Its context differs from that of every read round.
+func (s *server) forwardRead() {
+	s.forwarded++
+	context := pb.SystemCtx{Low: s.forwarded, High: s.id << 32}
+	s.reads.Begin(fmt.Sprint(context))
+	s.ReadIndex(context)
+}
+
+func decode(wire []byte) (m pb.Message) {
+	adapter.Check(m.Unmarshal(wire))
+	return m
+}
+
+func (s *server) handleAll(messages [][]byte) {
+	for _, wire := range messages {
+		s.Peer.Handle(decode(wire))
 	}
+}
+
+// receive handles a message. If withReads is true, it also handles the reads in the message's note.
+func (s *server) receive(d *adapter.Delivery, withReads bool) error {
+	m := decode(d.Note.Message)
 	m.Entries = m.Entries[:len(d.Entries)]
 	if m.Type == pb.InstallSnapshot {
-		s.incoming = *d.Note.Contents
+		s.incoming = machine{}
+		adapter.Check(json.Unmarshal(d.Note.Snapshot, &s.incoming))
 	}
 	if isFromLeader := m.Type == pb.Replicate || m.Type == pb.Heartbeat || m.Type == pb.InstallSnapshot; isFromLeader && m.Term >= s.disk.state.Term {
 		s.hasLostContact = false
 	}
 	s.request = m
-	s.Handle(m)
+	s.Peer.Handle(m)
 	// A response from a member can change volatile state without causing an update.
 	_, isMember := s.peers()[m.From]
 	isResponse := m.Type == pb.RequestVoteResp || m.Type == pb.ReplicateResp || m.Type == pb.HeartbeatResp
 	if !s.HasUpdate(false) && !(isResponse && isMember) {
 		return errIgnored
+	}
+	s.reads.EnterTerm(s.term())
+	switch {
+	case !withReads || m.Term != s.term():
+	case m.Type == pb.Replicate || m.Type == pb.Heartbeat:
+		s.handleAll(d.Note.Reads)
+		s.forwardRead()
+	case s.role() == "Leader" && d.Note.Reads != nil:
+		s.reads.Forwarded = d.Note.Reads
 	}
 	return nil
 }

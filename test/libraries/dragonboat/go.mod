@@ -3,7 +3,12 @@ module github.com/lni/dragonboat/v3/adapter
 
 go 1.26
 
-require github.com/lni/dragonboat/v3 v3.3.8
+require (
+	github.com/lni/dragonboat/v3 v3.3.8
+	raft-conformance/libraries/adapter v0.0.0
+)
+
+replace raft-conformance/libraries/adapter => ../adapter
 
 require (
 	github.com/cockroachdb/errors v1.7.5 // indirect

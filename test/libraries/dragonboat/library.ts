@@ -1,29 +1,14 @@
-import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { run } from '../../../scripts/running/Process.ts'
+import { goReproducer } from '../runner/goReproducer.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
-import { BUILD_ROOT, commandLine, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
+import { BUILD_ROOT, commandLine, runOrThrow, SOURCES } from '../runner/tools.ts'
+import { needsObserverVote, sendsNoHeartbeats, sentUnsavedCommit } from './conditions.ts'
 
 const STALE_REJECTION =
   'A delayed rejection can lower `nextIndex` to `matchIndex` or below (`internal/raft/remote.go:193`). The leader only resends entries.'
 
-const MODULE = 'github.com/lni/dragonboat/v3'
-
-const reproduce = async (isFixed: boolean) => {
-  const directory = emptyDirectory(resolve(BUILD_ROOT, 'dragonboat', 'reproducer'))
-  const go = (...args: readonly string[]) => runOrThrow('go', ['-C', directory, ...args])
-  cpSync(join(SOURCES, 'dragonboat', 'reproducers'), directory, { recursive: true })
-  if (isFixed) {
-    const { Dir } = JSON.parse(await go('mod', 'download', '-json', MODULE)) as { Dir: string }
-    const copy = join(directory, 'library')
-    await runOrThrow('cp', ['-R', Dir, copy])
-    await runOrThrow('chmod', ['-R', 'u+w', copy])
-    await runOrThrow('patch', ['-p1', '-d', copy, '-i', join(directory, 'fix.patch')])
-    await go('mod', 'edit', `-replace=${MODULE}=./library`)
-  }
-  await go('build', '-ldflags=-s', '-o', 'program')
-  return run(join(directory, 'program'), [])
-}
+const reproducer = (name: string) =>
+  goReproducer('dragonboat', 'github.com/lni/dragonboat/v3', name)
 
 export const dragonboat: Library = {
   id: 'dragonboat',
@@ -33,7 +18,7 @@ export const dragonboat: Library = {
   version: '3.3.8',
   released: '2023-09-25',
   harness:
-    'The adapter runs the internal `raft` package without a `NodeHost`. It replaces the storage and the state machine, and sends and saves in the same order as the library’s engine. Observers are shown as learners. A heartbeat is shown as an empty AppendEntries request at its commit index, and its response acknowledges no entries. A `nextIndex` at or below `matchIndex` is reported only when the leader handles a response from that follower. After a membership change, the library may postpone a commit until the next response.',
+    'The adapter runs the internal `raft` package without a `NodeHost`. It replaces the storage and the state machine, and sends and saves in the same order as the library’s engine. Observers are shown as learners. Some commands reach the leader through a follower. Followers also forward reads, whose messages travel unseen with the next message to the same server, and every served read is checked for freshness. A heartbeat is shown as an empty AppendEntries request at its commit index, and its response acknowledges no entries. A `nextIndex` at or below `matchIndex` is reported only when the leader handles a response from that follower. After a membership change, the library may postpone a commit until the next response.',
   lacks: {
     PreVote: 'Version 3 has no such setting or message type.',
     JointConsensus: 'A `ConfigChange` names one node.',
@@ -46,12 +31,12 @@ export const dragonboat: Library = {
     ConfigurationAppliedLate: 'A change takes effect in `ApplyConfigChange`.',
   },
   restrictions: [
-    'Client sessions, the transport and the log database are outside the `raft` package, and are not tested. Neither are witnesses and quiescence.',
-    'A removed server is never added again, which the documentation of `RequestAddNode` rules out. It keeps running, although a `NodeHost` would stop it.',
-    'A server applies an entry only after it has saved its `commitIndex`, and saves each update before its next input.',
+    'Client sessions, quiescence, the transport and the log database are outside the `raft` package, so the adapter cannot step them. Witnesses are not tested, because the specification has no server without log contents.',
+    'A removed server is never added again, because such a request “will always be rejected” (`RequestAddNode`). It keeps running, although a `NodeHost` would stop it.',
+    'Each update is saved in one write and before the next input, as the engine does with `SaveRaftState`.',
+    'A server applies an entry only after it has saved its `commitIndex`, although the engine may apply it first. The specification needs a durable `commitIndex` for configurations that take effect when applied.',
     'As with etcd-io/raft, a run is inconclusive if a removed leader leaves the remaining servers unable to win an election.',
-    'Proposals and reads go only to leaders, so forwarding is not tested. Of several pending reads, only the latest is checked, and only until the membership changes.',
-    'The search gives only inputs that the specification allows. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
+    'The search gives only inputs that the specification allows, because it could not check the steps after any other input. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
   ],
   accepted: {
     'HandleAppendEntriesResponse.nextIndex-lower': STALE_REJECTION,
@@ -69,8 +54,9 @@ export const dragonboat: Library = {
       code: 'internal/raft/raft.go:922, engine.go:1313-1318',
       status: `No report found. ${issueLink('lni/dragonboat', 224)} discusses the early commit, but not observers.`,
       pattern: /^StateMachineSafety$/,
+      condition: sentUnsavedCommit,
       report: 'dragonboat-unsaved-commit',
-      reproduce,
+      reproduce: reproducer('unsaved-commit'),
     },
     {
       title: 'An observer ignores vote requests, even if it has been promoted without knowing it',
@@ -80,6 +66,20 @@ export const dragonboat: Library = {
       code: 'internal/raft/raft.go:2184',
       status: `No report found. ${issueLink('lni/dragonboat', 195)} has a similar symptom.`,
       pattern: /^stuck$/,
+      condition: needsObserverVote,
+      reproduce: reproducer('observer-vote'),
+    },
+    {
+      title:
+        'A leader that becomes the only voter during a read stops sending heartbeats to observers',
+      losesData: false,
+      details:
+        'Observers get no heartbeats while a read is unconfirmed, and no voter is left to confirm it. We observed that an observer does not catch up after a lost message.',
+      code: 'internal/raft/raft.go:846',
+      status: 'No report found',
+      pattern: /^(AppendEntries|InstallSnapshot)\.disabled$/,
+      condition: sendsNoHeartbeats,
+      reproduce: reproducer('observer-heartbeat'),
     },
   ],
   build: async () => {

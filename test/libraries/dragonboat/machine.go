@@ -1,19 +1,19 @@
 package main
 
 import (
-	"hash/crc32"
 	"maps"
 
 	pb "github.com/lni/dragonboat/v3/raftpb"
+
+	"raft-conformance/libraries/adapter"
 )
 
-// machine is the replicated state: the membership, the last command, and a checksum of all commands.
+// machine is the replicated state: the state machine and the membership.
 // Its maps are never modified, so it can be copied.
 type machine struct {
-	Applied  uint64
-	Members  pb.Membership
-	Last     *string
-	Checksum uint32
+	Applied uint64
+	Members pb.Membership
+	adapter.Machine
 }
 
 func (m machine) after(entry pb.Entry) machine {
@@ -21,15 +21,13 @@ func (m machine) after(entry pb.Entry) machine {
 	if entry.IsConfigChange() {
 		m.Members = withChange(m.Members, changeIn(entry))
 	} else if len(entry.Cmd) > 0 {
-		m.Last, m.Checksum = new(string(entry.Cmd)), crc32.Update(m.Checksum, crc32.IEEETable, entry.Cmd)
+		m.Execute(entry.Cmd)
 	}
 	return m
 }
 
 func changeIn(entry pb.Entry) (change pb.ConfigChange) {
-	if err := change.Unmarshal(entry.Cmd); err != nil {
-		panic(err)
-	}
+	adapter.Check(change.Unmarshal(entry.Cmd))
 	return change
 }
 
@@ -46,9 +44,9 @@ func withChange(before pb.Membership, change pb.ConfigChange) pb.Membership {
 	delete(after.Observers, id)
 	switch change.Type {
 	case pb.AddNode:
-		after.Addresses[id] = name(id)
+		after.Addresses[id] = adapter.Name(id)
 	case pb.AddObserver:
-		after.Observers[id] = name(id)
+		after.Observers[id] = adapter.Name(id)
 	default:
 		after.Removed[id] = true
 	}

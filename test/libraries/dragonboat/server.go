@@ -2,16 +2,15 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/lni/dragonboat/v3/config"
 	"github.com/lni/dragonboat/v3/internal/raft"
 	pb "github.com/lni/dragonboat/v3/raftpb"
-)
 
-// electionTicks is more than the number of heartbeats in a run, so that a leader's election timer
-// fires only on request.
-const electionTicks = 10_000
+	"raft-conformance/libraries/adapter"
+)
 
 // server does the work of the library's node and engine types for one raft.Peer.
 type server struct {
@@ -27,6 +26,8 @@ type server struct {
 	incoming  machine    // the contents of the last snapshot that arrived
 	request   pb.Message // the last message that arrived
 	read      read
+	reads     adapter.Reads
+	forwarded uint64 // the number of reads that the server has forwarded
 	// True from LeaderContactLapsed until the next request from a leader.
 	hasLostContact bool
 	// The term of each entry that the server has stored, for heartbeats that follow compacted entries.
@@ -48,11 +49,11 @@ func (s *server) start() {
 	applied := s.machine.Applied
 	_, isVoter := s.disk.snapshot.Membership.Addresses[s.id]
 	settings := config.Config{
-		ClusterID: 1, NodeID: s.id, ElectionRTT: electionTicks, HeartbeatRTT: 1,
-		CheckQuorum: s.cluster.has("CheckQuorum"), IsObserver: s.joinedAsObserver && !isVoter,
+		ClusterID: 1, NodeID: s.id, ElectionRTT: adapter.ElectionTicks, HeartbeatRTT: 1,
+		CheckQuorum: s.cluster.Has("CheckQuorum"), IsObserver: s.joinedAsObserver && !isVoter,
 	}
 	s.Peer = raft.Launch(settings, &s.disk, nil, nil, false, false)
-	s.machine, s.committed, s.read = s.disk.machine, nil, read{}
+	s.machine, s.committed, s.read, s.reads = s.disk.machine, nil, read{}, adapter.Reads{}
 	s.NotifyRaftLastApplied(s.machine.Applied)
 	s.process(0)
 	for s.machine.Applied < applied {
@@ -75,6 +76,7 @@ func (s *server) process(crashAfter int) []object {
 	}
 	for isRunning() && s.HasUpdate(true) {
 		update := s.GetUpdate(true, s.machine.Applied)
+		update.Messages = s.collectReads(update)
 		// The library iterates over maps, so sorting makes the order deterministic.
 		slices.SortStableFunc(update.Messages, func(a, b pb.Message) int { return cmp.Compare(a.To, b.To) })
 		send(update.Messages, true)
@@ -89,6 +91,25 @@ func (s *server) process(crashAfter int) []object {
 	return sent
 }
 
+// collectReads takes the confirmed and forwarded reads of an update. It returns the other messages.
+func (s *server) collectReads(update pb.Update) (others []pb.Message) {
+	s.reads.EnterTerm(s.term())
+	for _, ready := range update.ReadyToReads {
+		s.reads.Confirm(fmt.Sprint(ready.SystemCtx), ready.Index)
+		if ready.SystemCtx == s.read.context {
+			s.read.index, s.read.confirmed = ready.Index, true
+		}
+	}
+	for _, m := range update.Messages {
+		if m.Type == pb.ReadIndex || m.Type == pb.ReadIndexResp {
+			s.reads.Send(m.To, adapter.Must(m.Marshal()))
+		} else {
+			others = append(others, m)
+		}
+	}
+	return others
+}
+
 // save stores an update, and reports whether it has anything to store.
 func (s *server) save(update pb.Update) bool {
 	s.disk.save(update, s.incoming)
@@ -101,11 +122,6 @@ func (s *server) save(update pb.Update) bool {
 
 // finish hands a saved update to the state machine.
 func (s *server) finish(update pb.Update) {
-	for _, ready := range update.ReadyToReads {
-		if ready.SystemCtx == s.read.context {
-			s.read.index, s.read.confirmed = ready.Index, true
-		}
-	}
 	s.Commit(update)
 	if !pb.IsEmptySnapshot(update.Snapshot) {
 		s.machine, s.committed = s.disk.machine, nil
@@ -125,7 +141,7 @@ func (s *server) applyNext() {
 	if entry.IsConfigChange() {
 		change := changeIn(entry)
 		s.ApplyConfigChange(change)
-		if joining := s.cluster.servers[name(change.NodeID)]; change.Type == pb.AddObserver && !joining.joinedAsObserver {
+		if joining := s.cluster.servers[change.NodeID]; change.Type == pb.AddObserver && !joining.joinedAsObserver {
 			// The application starts an observer once it has been added. No server has contacted it yet.
 			joining.joinedAsObserver = true
 			joining.start()
@@ -145,6 +161,6 @@ func (s *server) skip(ticks int) {
 
 // expireElectionTimer fires the election timer, whatever its random duration.
 func (s *server) expireElectionTimer() {
-	s.skip(2 * electionTicks)
+	s.skip(2 * adapter.ElectionTicks)
 	s.Tick()
 }

@@ -1,7 +1,11 @@
 import { join } from 'node:path'
 import { compileGo, withRecorder } from '../runner/go.ts'
+import { goReproducer } from '../runner/goReproducer.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/tools.ts'
+import { followsRemovedLeader, UNCONFIRMED_READ } from './removedLeader.ts'
+
+const reproducer = (name: string) => goReproducer('etcd', 'go.etcd.io/raft/v3', name)
 
 const LEFT_TO_THE_APPLICATION = 'The library has no API for this, and leaves it to the application.'
 
@@ -13,7 +17,7 @@ export const etcd: Library = {
   version: '3.7.0',
   released: '2026-06-03',
   harness:
-    'The adapter runs a `RawNode` on a `MemoryStorage`, and reports the lines of the recorder that we ship. Clusters that change their membership and have an odd number of servers use `AsyncStorageWrites`, so that applying an entry is a separate step. A heartbeat is shown as an empty AppendEntries request at `matchIndex`, and its response acknowledges no entries. After a membership change, the library may postpone a confirmed read or the end of a joint configuration.',
+    'The adapter runs a `RawNode` on a `MemoryStorage`, and reports the lines of the recorder that we ship. Clusters that change their membership and have an odd number of servers use `StepDownOnRemoval` and `AsyncStorageWrites`, so that applying an entry is a separate step. The others can crash between writing the entries and the `HardState` of a `Ready`, and restart a removed leader at a random later time. Some commands reach the leader through a follower. Followers also forward reads, whose messages travel unseen with the next message to the same server, and every served read is checked for freshness. A heartbeat is shown as an empty AppendEntries request at `matchIndex`, and its response acknowledges no entries. After a membership change, the library may postpone a confirmed read or the end of a joint configuration.',
   lacks: {
     CatchUp: LEFT_TO_THE_APPLICATION,
     ClientSessions: LEFT_TO_THE_APPLICATION,
@@ -25,19 +29,53 @@ export const etcd: Library = {
     ProgressReset: '`initProgress` creates a new `Progress` for a server that joins.',
   },
   restrictions: [
-    `Each write is atomic, and a server finishes every write before its next input, even with \`AsyncStorageWrites\`. The runs therefore cannot show the stale read of a sole voter that ${issueLink('etcd-io/raft', 105)} describes.`,
-    'Lease-based reads are not tested, because they have no counterpart in the specification, whose leases start with a read round. Of several pending reads, only the latest is checked, unless the membership changes between confirming and serving it.',
-    'Proposals and reads go only to leaders, so forwarding is not tested.',
-    'The search gives only inputs that the specification allows. For example, it requests no membership change during a transfer, and no change or read before the leader has committed an entry from its term.',
-    'A leader sends a snapshot only if it lists every current member, because `restore` requires a snapshot to list its recipient.',
+    'A server finishes every write before its next input, even with `AsyncStorageWrites`, and syncs every `HardState`. Our specification has no asynchronous term or vote, and it needs a durable `commitIndex` for configurations that take effect when applied.',
+    'A snapshot is written together with its `HardState`, because `loadState` panics unless the commit index lies within the stored log.',
+    'Lease-based reads are not tested. The search has no clock, and the documentation of `ReadOnlyLeaseBased` says that with unbounded clock drift, “ReadIndex is not safe”.',
+    'The search gives only inputs that the specification allows, because it could not check the steps after any other input. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
+    'A leader sends a snapshot only if it lists every current member. `restore` ignores a snapshot that lacks its recipient, and logs that this “should never happen”.',
     'A leader that applies its own removal can leave the remaining servers unable to elect a leader, if they need its vote and its log is longer. The specification has the same limit with `ConfigurationAppliedLate`, so these runs count as inconclusive.',
-    '`StepDownOnRemoval` is on. The conflict hints in rejections are used, but not compared.',
+    'The conflict hints in rejections are used, but not compared, because the specification has a different kind of hint.',
   ],
   accepted: {
     AnswerFromBeforeTheRemovalCounts:
       'This is harmful only if a removed server rejoins under its old ID with an empty disk, which the documentation forbids (`doc.go:167`).',
   },
-  bugs: [],
+  bugs: [
+    {
+      title:
+        'A crash between writing entries and their commit index lets a server campaign with an outdated configuration',
+      losesData: true,
+      details:
+        'The application writes the entries and the `HardState` of a `Ready` separately, as the README allows, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
+      code: 'raft.go:983, README.md:116',
+      status: `No report found. ${issueLink('etcd-io/etcd', 7625)} discussed the need for a durable commit index in 2019.`,
+      report: 'etcd-lost-commit-index',
+      reproduce: reproducer('lost-commit-index'),
+    },
+    {
+      title: 'A removed or demoted leader serves reads without confirmation if one voter remains',
+      losesData: true,
+      details:
+        '`StepDownOnRemoval` is off, which is the default, and the application keeps the leader running. We observed a stale read with `ReadOnlySafe`.',
+      code: 'raft.go:1356',
+      status: `No report found. ${issueLink('etcd-io/raft', 83)} plans to make every such leader step down.`,
+      pattern: UNCONFIRMED_READ,
+      condition: followsRemovedLeader,
+      report: 'etcd-removed-leader-read',
+      reproduce: reproducer('removed-leader-read'),
+    },
+    {
+      title: 'A sole voter serves reads before it has committed an entry from its term',
+      losesData: true,
+      details:
+        'A sole voter loses a commit index that it did not have to sync, restarts, and gets a read right after its election. With a stand-alone program, we observed a stale read with `ReadOnlySafe`. The search cannot reach this case.',
+      code: 'raft.go:1356, rawnode.go:191',
+      status: `Known as ${issueLink('etcd-io/raft', 105)}`,
+      report: 'etcd-sole-voter-read',
+      reproduce: reproducer('sole-voter-read'),
+    },
+  ],
   build: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd', '--recorder=etcd')
     const program = await compileGo(directory, 'program', 'adapter')

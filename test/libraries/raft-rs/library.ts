@@ -1,3 +1,4 @@
+import { followsRemovedLeader, UNCONFIRMED_READ } from '../etcd/removedLeader.ts'
 import { cargoReproducer } from '../runner/cargo.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { cargoBuild } from '../runner/tools.ts'
@@ -15,7 +16,7 @@ export const raftRs: Library = {
   version: '0.7.0',
   released: '2023-03-07',
   harness:
-    'An adapter steps `RawNode` through our recorder, with its own `Storage` and `Ready` loop. It adds read rounds to the recorded messages, and shows a heartbeat as an empty AppendEntries request. The library never makes a removed leader step down, so the adapter does that at a random later time.',
+    'An adapter steps `RawNode` through our recorder, with its own `Storage` and `Ready` loop. It adds read rounds to the recorded messages, and shows a heartbeat as an empty AppendEntries request whose response acknowledges no entries. The library never makes a removed leader step down, so the adapter does that at a random later time. A server can crash between writing the entries and the hard state of a `Ready`. Some commands reach the leader through a follower. Followers also forward reads, whose messages travel unseen with the next message to the same server, and every served read is checked for freshness.',
   lacks: {
     ClientSessions: '`propose` takes opaque bytes, and the library does not deduplicate them.',
     chunks: '`MsgSnapshot` carries the whole snapshot.',
@@ -25,16 +26,20 @@ export const raftRs: Library = {
     LeaderNoOp: '`become_leader` appends an empty entry.',
   },
   restrictions: [
-    'Each `Ready` is written synchronously and in one atomic batch, and committed entries are applied at once. The specification cannot combine asynchronous writes with configurations that take effect when applied.',
-    'Lease-based reads are not used, because the library’s lease rests on CheckQuorum and the specification’s on read rounds.',
-    'The search requests a single-server change only after the leader has committed an entry from its term, although the library accepts one earlier.',
+    'Each `Ready` is written before the next input, because the specification cannot combine asynchronous writes with configurations that take effect when applied. A snapshot is written together with the hard state, because `load_state` panics unless the commit index lies within the stored log.',
+    'Committed entries are applied at once, because the adapter has no separate step for that. It writes the commit index first, as the documentation advises (“persisting commit index with or before applying entries”).',
+    'Lease-based reads are not tested. The search has no clock, and `Config` offers them only “if you don’t care about the read consistency”.',
+    'The search requests a single-server change only after the leader has committed an entry from its term, although the library accepts one earlier. The specification forbids the earlier request, so the steps after it could not be checked.',
     'A membership change is not proposed while `has_pending_conf` is true, because the library would replace it with an empty entry.',
-    'Only leaders receive proposals and reads, so forwarding is not tested. Neither are election priorities, group commit, `request_snapshot` and the demotion of voters.',
+    'A `MsgReadIndexResp` is dropped if it would advance the follower’s commit index, because the trace cannot show that message.',
+    'Election priorities, group commit, `request_snapshot` and the demotion of voters are not tested, because the specification has no actions for them.',
   ],
   accepted: {
     'HandleAppendEntriesResponse.nextIndex-lower': STALE_REJECTION,
     'HandleRequestVoteRequest.role-Follower': COMMIT_BY_VOTE,
     'HandlePreVoteRequest.role-Follower': COMMIT_BY_VOTE,
+    'HandleAppendEntriesResponse.transferTarget-cleared':
+      'One response can make a leader send `MsgTimeoutNow`, apply the removal of its recipient, and abandon the transfer (`post_conf_change`). A leader may abandon a transfer at any time.',
     RefusalBelowMatchIndex: STALE_REJECTION,
     AnswerFromBeforeTheRemovalCounts: `This is harmful only if a removed server rejoins under its old ID with an empty disk (${issueLink('tikv/raft-rs', 571)}).`,
   },
@@ -57,9 +62,32 @@ export const raftRs: Library = {
         'The leader of two voters removes itself, and the application keeps it running. We observed a stale read with `ReadOnlyOption::Safe`.',
       code: 'src/raft.rs:2111',
       status: 'No report found',
-      pattern: /^BeginReadRound\.readIndex-lower$/,
+      pattern: UNCONFIRMED_READ,
+      condition: followsRemovedLeader,
       report: 'raft-rs-removed-leader-read',
       reproduce: cargoReproducer('raft-rs', 'raft', 'removed_leader_read'),
+    },
+    {
+      title:
+        'A crash between writing entries and their commit index lets a server campaign with an outdated configuration',
+      losesData: true,
+      details:
+        'The application writes the entries and then the hard state of a `Ready`, as the documentation does, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
+      code: 'src/raft.rs:1516, src/lib.rs:312-337',
+      status: 'No report found',
+      report: 'raft-rs-lost-commit-index',
+      reproduce: cargoReproducer('raft-rs', 'raft', 'lost_commit_index'),
+    },
+    {
+      title:
+        'A forwarded read that arrives twice lets an old heartbeat response confirm later reads',
+      losesData: true,
+      details:
+        'A deposed leader receives a duplicate or a retry of an old `MsgReadIndex`, and then a delayed response to it. With a stand-alone program, we observed a stale read with `ReadOnlyOption::Safe`. The search has not reached this case.',
+      code: 'src/read_only.rs:86-127',
+      status: `No report found. ${issueLink('etcd-io/etcd', 20418)} describes the same bug in etcd, where it is fixed.`,
+      report: 'raft-rs-repeated-read',
+      reproduce: cargoReproducer('raft-rs', 'raft', 'repeated_read'),
     },
     {
       title: 'A removed leader panics when it commits another entry',
@@ -67,8 +95,11 @@ export const raftRs: Library = {
       details:
         'The leader applies its own removal while later entries are in flight, and the application keeps it running. We observed the panic.',
       code: 'src/raft.rs:943',
-      status: 'No report found',
+      status: `No report found. ${issueLink('tikv/raft-rs', 584)} proposes an option that makes a removed leader step down.`,
       pattern: /^crash$/,
+      condition: ({ failure }) =>
+        failure?.kind === 'crash' && /raft-0\.7\.0\/src\/raft\.rs:943:/.test(failure.stderr),
+      reproduce: cargoReproducer('raft-rs', 'raft', 'removed_leader_panic'),
     },
   ],
   build: async () => ({

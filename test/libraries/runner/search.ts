@@ -2,7 +2,7 @@
  * Searches for bugs in a library. Unlike `fuzz`, the search continues after a run that shows a known
  * bug. It saves the first runs of each kind of failure in `build/libraries/traces`.
  */
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { executeRun, failureName, type RunResult } from '../../../src/adapter/AdapterRun.ts'
@@ -154,7 +154,8 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
       })
       if (path !== undefined)
         writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
-      if (hasRecorder && failure === undefined && recordings.length < RECORDED_RUNS) {
+      const isRecorded = hasRecorder && !existsSync(join(live, 'torn'))
+      if (isRecorded && failure === undefined && recordings.length < RECORDED_RUNS) {
         recordings.push(`${live}-${totals.runs}`)
         cpSync(live, `${live}-${totals.runs}`, { recursive: true })
       }

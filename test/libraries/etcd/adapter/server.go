@@ -4,54 +4,60 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 
 	"google.golang.org/protobuf/proto"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"raft-conformance/libraries/adapter"
 	"raft-conformance/libraries/etcd/node"
 )
-
-type event struct {
-	Server, Action string
-	Args           struct {
-		V, J      string
-		NewVoters []string
-	}
-	Message, Meanwhile *delivery
-	Crash              int
-}
-
-// delivery is a message that arrives. Its note is the library's encoding of the message.
-type delivery struct {
-	Note    []byte
-	Entries []any
-}
 
 type server struct {
 	*node.Node
 	settings   node.Settings
 	transcript *transcript
-	reads      int
+	reads      adapter.Reads
+	readCount  int
+	// True if the server begins reads as a follower.
+	forwardsReads bool
 	// True from LeaderContactLapsed until the next request from a leader.
 	hasLostContact bool
 }
 
-// handle gives an event to the server and returns the response.
-func (s *server) handle(e *event) object {
+func encode(m *pb.Message) []byte { return adapter.Must(proto.Marshal(m)) }
+
+func decode(wire []byte) *pb.Message {
+	m := &pb.Message{}
+	adapter.Check(proto.Unmarshal(wire, m))
+	return m
+}
+
+func (s *server) Forward(command string, leader uint64) []byte {
+	if s.ID == leader || s.BasicStatus().Lead != leader {
+		return nil
+	}
+	s.Trace.Act(func() { adapter.Check(s.Propose([]byte(command))) })
+	return encode(s.Process(0)[0])
+}
+
+func (s *server) Handle(e *adapter.Event) object {
 	if err := s.perform(e); err != nil {
 		return object{"refused": err.Error()}
 	}
 	messages := s.Process(e.Crash)
 	if e.Meanwhile != nil {
-		s.receive(e.Meanwhile)
+		s.receive(e.Meanwhile, false)
 		messages = append(messages, s.Process(0)...)
 	}
 	if e.Crash > 0 {
-		s.Restart()
+		s.restart()
 		s.Process(0) // A follower sends nothing on its own.
 	}
+	messages = s.collectReads(messages)
+	marks := s.reads.Marks(s.Disk.Applied)
 	recorded, hasLines := s.transcript.read()
 	if !hasLines && e.Action != "LeaderContactLapsed" {
 		return object{"lost": "the server ignored the input"}
@@ -60,10 +66,41 @@ func (s *server) handle(e *event) object {
 	sent := make([]object, len(messages))
 	for k, m := range messages {
 		sent[k] = recorded[k]
-		sent[k]["note"] = node.Must(proto.Marshal(m))
+		sent[k]["note"] = s.reads.Note(m.GetTo(), encode(m))
 	}
-	machine := s.Disk.Machine
-	return object{"state": s.state(), "sent": sent, "executed": machine.Last, "digest": fmt.Sprint(machine.Checksum)}
+	return adapter.Response(s.state(), sent, s.Disk.Machine, marks)
+}
+
+func (s *server) restart() {
+	s.Restart()
+	s.reads = adapter.Reads{}
+	if s.IsTorn {
+		adapter.Check(os.WriteFile(tracePath(tornMarker), nil, 0o666))
+	}
+}
+
+func (s *server) beginRead() {
+	s.readCount++
+	id := fmt.Sprint(adapter.Name(s.ID), "-", s.readCount)
+	s.reads.Begin(id)
+	s.Trace.ReadIndex([]byte(id))
+}
+
+// collectReads takes the confirmed and forwarded reads of a step. It returns the other messages.
+func (s *server) collectReads(messages []*pb.Message) (others []*pb.Message) {
+	s.reads.EnterTerm(s.BasicStatus().GetTerm())
+	for _, read := range s.ReadStates {
+		s.reads.Confirm(string(read.RequestCtx), read.Index)
+	}
+	s.ReadStates = nil
+	for _, m := range messages {
+		if m.GetType() == pb.MsgReadIndex || m.GetType() == pb.MsgReadIndexResp {
+			s.reads.Send(m.GetTo(), encode(m))
+		} else {
+			others = append(others, m)
+		}
+	}
+	return others
 }
 
 // state returns the recorded state, completed by the variables that only the application knows.
@@ -80,25 +117,21 @@ func (s *server) state() object {
 }
 
 func encodeConfiguration(c *pb.ConfState) object {
-	names := func(ids []uint64) []string {
-		all := []string{}
-		for _, id := range ids {
-			all = append(all, name(id))
-		}
-		return all
-	}
 	voters, newVoters := c.GetVoters(), c.GetVotersOutgoing()
 	if len(newVoters) > 0 {
 		voters, newVoters = newVoters, voters
 	}
-	return object{"voters": names(voters), "newVoters": names(newVoters), "learners": names(c.GetLearners())}
+	return adapter.Configuration(voters, newVoters, c.GetLearners())
 }
 
 // perform makes the calls that an event stands for. It returns an error if the library rejects them.
-func (s *server) perform(e *event) (err error) {
+func (s *server) perform(e *adapter.Event) (err error) {
 	if e.Message != nil {
-		s.receive(e.Message)
+		s.receive(e.Message, s.forwardsReads && e.Crash == 0)
 		return nil
+	}
+	if e.Proposal != nil {
+		return s.Trace.Step(decode(e.Proposal))
 	}
 	switch e.Action {
 	case "Timeout", "BecomePreCandidate":
@@ -120,27 +153,28 @@ func (s *server) perform(e *event) (err error) {
 			s.Trace.Act(func() { s.ReportSnapshot(id, raft.SnapshotFailure) })
 		}
 		s.Trace.Act(s.Tick)
+		s.stepAll(s.reads.Forwarded)
+		s.reads.Forwarded = nil
 	case "ClientRequest":
 		s.Trace.Act(func() { err = s.Propose([]byte(e.Args.V)) })
 	case "ApplyEntry":
 		s.ApplyNext()
 	case "TakeSnapshot":
 		s.Compact()
-	case "Restart":
-		s.Restart()
+	case "Restart", "StepDown": // Without StepDownOnRemoval, the application must stop a removed leader.
+		s.restart()
 	case "BeginReadRound":
-		s.reads++
-		s.Trace.ReadIndex(fmt.Append(nil, s.reads))
+		s.beginRead()
 	case "TransferLeadership":
-		s.Trace.Act(func() { s.TransferLeader(idOf(e.Args.J)) })
+		s.Trace.Act(func() { s.TransferLeader(adapter.ID(e.Args.J)) })
 	case "AbortTransfer":
 		s.abortTransfer()
 	case "AddServer":
-		return s.ProposeChange(node.Change{Add: []uint64{idOf(e.Args.J)}})
+		return s.ProposeChange(node.Change{Add: []uint64{adapter.ID(e.Args.J)}})
 	case "AddLearner":
-		return s.ProposeChange(node.Change{AddLearner: []uint64{idOf(e.Args.J)}})
+		return s.ProposeChange(node.Change{AddLearner: []uint64{adapter.ID(e.Args.J)}})
 	case "RemoveServer", "RemoveLearner":
-		return s.ProposeChange(node.Change{Remove: []uint64{idOf(e.Args.J)}})
+		return s.ProposeChange(node.Change{Remove: []uint64{adapter.ID(e.Args.J)}})
 	case "ChangeConfiguration":
 		voters, newVoters := s.Disk.Configuration.GetVoters(), idsOf(e.Args.NewVoters)
 		return s.ProposeChange(node.Change{Joint: true, Add: without(newVoters, voters), Remove: without(voters, newVoters)})
@@ -161,9 +195,15 @@ func (s *server) abortTransfer() {
 	}
 }
 
-func (s *server) receive(d *delivery) {
-	m := &pb.Message{}
-	node.Check(proto.Unmarshal(d.Note, m))
+func (s *server) stepAll(messages [][]byte) {
+	for _, wire := range messages {
+		_ = s.Trace.Step(decode(wire)) // See receive.
+	}
+}
+
+// receive handles a message. If withReads is true, it also handles the reads in the message's note.
+func (s *server) receive(d *adapter.Delivery, withReads bool) {
+	m := decode(d.Note.Message)
 	m.Entries = m.Entries[:len(d.Entries)]
 	_ = s.Trace.Step(m) // The library rejects a response from a server that is not a member.
 	switch m.GetType() {
@@ -174,5 +214,15 @@ func (s *server) receive(d *delivery) {
 		if s.hasLostContact && !s.IsLeader() {
 			s.SkipElectionTimeout()
 		}
+	}
+	term := s.BasicStatus().GetTerm()
+	s.reads.EnterTerm(term)
+	switch {
+	case !withReads || m.GetTerm() != term:
+	case m.GetType() == pb.MsgApp || m.GetType() == pb.MsgHeartbeat:
+		s.stepAll(d.Note.Reads)
+		s.beginRead()
+	case s.IsLeader() && d.Note.Reads != nil:
+		s.reads.Forwarded = d.Note.Reads
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raft-conformance/libraries/etcd/node"
+	"raft-conformance/libraries/adapter"
 )
 
 // transcript follows the trace file that the recorder writes for one server.
@@ -19,28 +19,25 @@ type transcript struct {
 	entries map[uint64]object
 }
 
-// newTranscript deletes any earlier trace of the server, which must not have started yet.
-func newTranscript(server string) *transcript {
-	t := &transcript{
-		path:  filepath.Join(os.Getenv("RAFT_TRACE"), server+".ndjson"),
-		state: object{}, entries: map[uint64]object{},
-	}
-	t.remove()
-	return t
-}
+// tornMarker is the file that tells the runner not to check the recorder's trace of this run.
+const tornMarker = "torn"
 
-func (t *transcript) remove() { node.Check(os.RemoveAll(t.path)) }
+func tracePath(file string) string { return filepath.Join(os.Getenv("RAFT_TRACE"), file) }
+
+func newTranscript(id uint64) *transcript {
+	return &transcript{path: tracePath(adapter.Name(id) + ".ndjson"), state: object{}, entries: map[uint64]object{}}
+}
 
 // read consumes the new lines. It returns their messages, and reports whether there were any lines.
 func (t *transcript) read() (sent []object, hasLines bool) {
-	trace := node.Must(os.ReadFile(t.path))
+	trace := adapter.Must(os.ReadFile(t.path))
 	for text := range bytes.Lines(trace[t.offset:]) {
 		var line struct {
 			Action string
 			State  object
 			Sent   []object
 		}
-		node.Check(json.Unmarshal(text, &line))
+		adapter.Check(json.Unmarshal(text, &line))
 		if line.State == nil {
 			continue // the header
 		}

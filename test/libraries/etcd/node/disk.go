@@ -2,29 +2,20 @@ package node
 
 import (
 	"encoding/json"
-	"hash/crc32"
 	"slices"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+
+	"raft-conformance/libraries/adapter"
 )
-
-// Machine is a state machine that remembers its last command and a checksum of all commands.
-type Machine struct {
-	Last     *string
-	Checksum uint32
-}
-
-func (m *Machine) execute(command []byte) {
-	m.Last, m.Checksum = new(string(command)), crc32.Update(m.Checksum, crc32.IEEETable, command)
-}
 
 // Disk is the persistent state of a server. As in etcd, it includes the state machine.
 type Disk struct {
 	*raft.MemoryStorage
 	Applied       uint64
 	Configuration *pb.ConfState
-	Machine       Machine
+	Machine       adapter.Machine
 }
 
 // InitialState implements raft.Storage. It returns the applied configuration.
@@ -46,7 +37,7 @@ func (d *Disk) Snapshot() (*pb.Snapshot, error) {
 }
 
 // LatestSnapshot returns the stored snapshot, which is empty if the server has none.
-func (d *Disk) LatestSnapshot() *pb.Snapshot { return Must(d.MemoryStorage.Snapshot()) }
+func (d *Disk) LatestSnapshot() *pb.Snapshot { return adapter.Must(d.MemoryStorage.Snapshot()) }
 
 func membersOf(c *pb.ConfState) []uint64 {
 	return slices.Concat(c.GetVoters(), c.GetVotersOutgoing(), c.GetLearners())
@@ -55,13 +46,13 @@ func membersOf(c *pb.ConfState) []uint64 {
 // write stores its arguments atomically. Any of them may be empty.
 func (d *Disk) write(state *pb.HardState, snapshot *pb.Snapshot, entries []*pb.Entry) {
 	if !raft.IsEmptySnap(snapshot) {
-		Check(d.ApplySnapshot(snapshot))
+		adapter.Check(d.ApplySnapshot(snapshot))
 		d.restore()
 	}
 	if !raft.IsEmptyHardState(state) {
-		Check(d.SetHardState(state))
+		adapter.Check(d.SetHardState(state))
 	}
-	Check(d.Append(entries))
+	adapter.Check(d.Append(entries))
 }
 
 // restore resets the state machine and the configuration to those of the snapshot.
@@ -69,16 +60,16 @@ func (d *Disk) restore() {
 	snapshot := d.LatestSnapshot()
 	d.Applied = snapshot.GetMetadata().GetIndex()
 	d.Configuration = pb.EnsureConfState(snapshot.GetMetadata().GetConfState())
-	d.Machine = Machine{}
+	d.Machine = adapter.Machine{}
 	if data := snapshot.GetData(); len(data) > 0 {
-		Check(json.Unmarshal(data, &d.Machine))
+		adapter.Check(json.Unmarshal(data, &d.Machine))
 	}
 }
 
 // compact replaces the applied entries, if there are any, with a snapshot.
 func (d *Disk) compact() {
-	if d.Applied >= Must(d.FirstIndex()) {
-		Must(d.CreateSnapshot(d.Applied, d.Configuration, Must(json.Marshal(d.Machine))))
-		Check(d.Compact(d.Applied))
+	if d.Applied >= adapter.Must(d.FirstIndex()) {
+		adapter.Must(d.CreateSnapshot(d.Applied, d.Configuration, adapter.Must(json.Marshal(d.Machine))))
+		adapter.Check(d.Compact(d.Applied))
 	}
 }

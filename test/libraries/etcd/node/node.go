@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"raft-conformance/libraries/adapter"
 	"raft-conformance/libraries/etcd/rafttrace"
 )
 
@@ -26,6 +27,10 @@ type Settings struct {
 	AsyncStorageWrites bool
 	// ParallelWrites makes a leader send new entries before it writes them (dissertation §10.2.1).
 	ParallelWrites bool
+	// SeparateWrites stores the entries of a Ready first, and then its HardState, as the README allows.
+	SeparateWrites bool
+	// KeepsRemovedLeader leaves StepDownOnRemoval off, which is the library's default.
+	KeepsRemovedLeader bool
 	// By default, a server starts with an empty log and finds the initial voters in its storage.
 	// With Bootstrap or StartFromSnapshot, only the initial voters know the configuration.
 	Bootstrap, StartFromSnapshot bool
@@ -39,24 +44,15 @@ type Node struct {
 	Trace *rafttrace.Node[*pb.Message]
 	ID    uint64
 	Disk  *Disk
+	// ReadStates collects the confirmed reads, until the caller removes them.
+	ReadStates []raft.ReadState
+	// IsTorn is true if the server has ever crashed between the two writes of a Ready.
+	IsTorn bool
 
 	settings Settings
 	logger   raft.TraceLogger
 	// The MsgStorageApply messages that wait for ApplyNext.
 	toApply []*pb.Message
-}
-
-// Check panics if err is not nil.
-func Check(err error) {
-	if err != nil {
-		panic(err)
-	}
-}
-
-// Must returns value, or panics if err is not nil.
-func Must[T any](value T, err error) T {
-	Check(err)
-	return value
 }
 
 // Start creates a server with new storage. The library uses logger only if built with the with_tla tag.
@@ -76,7 +72,7 @@ func Start(id uint64, settings Settings, logger raft.TraceLogger) *Node {
 		for _, id := range settings.InitialVoters {
 			peers = append(peers, raft.Peer{ID: id})
 		}
-		Check(n.Bootstrap(peers))
+		adapter.Check(n.Bootstrap(peers))
 		n.Process(0)
 	}
 	return n
@@ -84,7 +80,7 @@ func Start(id uint64, settings Settings, logger raft.TraceLogger) *Node {
 
 // Restart simulates a crash and recovery, discarding all volatile state.
 func (n *Node) Restart() {
-	n.toApply = nil
+	n.toApply, n.ReadStates = nil, nil
 	if n.settings.Reapply {
 		n.Disk.restore()
 	}
@@ -99,14 +95,14 @@ func (n *Node) Restart() {
 		PreVote:            n.settings.PreVote,
 		CheckQuorum:        n.settings.CheckQuorum,
 		AsyncStorageWrites: n.settings.AsyncStorageWrites,
-		StepDownOnRemoval:  true,
+		StepDownOnRemoval:  !n.settings.KeepsRemovedLeader,
 		TraceLogger:        n.logger,
 		Logger:             &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
 	if config.AsyncStorageWrites {
 		config.MaxCommittedSizePerReady = 1 // one entry per MsgStorageApply
 	}
-	n.RawNode = Must(raft.NewRawNode(config))
+	n.RawNode = adapter.Must(raft.NewRawNode(config))
 	n.Trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
 }
 
@@ -175,6 +171,7 @@ func (n *Node) Process(crashAfter int) []*pb.Message {
 		if e.hasCrashed() {
 			return e.sent
 		}
+		n.ReadStates = append(n.ReadStates, ready.ReadStates...)
 		if n.settings.AsyncStorageWrites {
 			n.stepLocally(local)
 		} else {
@@ -206,6 +203,10 @@ func (n *Node) route(messages []*pb.Message) (outgoing, local []*pb.Message) {
 }
 
 func (n *Node) write(e *effects, ready raft.Ready) {
+	if n.settings.SeparateWrites && len(ready.Entries) > 0 && !raft.IsEmptyHardState(ready.HardState) && raft.IsEmptySnap(ready.Snapshot) {
+		n.write(e, raft.Ready{Entries: ready.Entries})
+		n.IsTorn, ready.Entries = n.IsTorn || e.hasCrashed(), nil
+	}
 	isEmpty := raft.IsEmptyHardState(ready.HardState) && raft.IsEmptySnap(ready.Snapshot) && len(ready.Entries) == 0
 	if !isEmpty && !e.hasCrashed() {
 		n.Disk.write(ready.HardState, ready.Snapshot, ready.Entries)
@@ -253,7 +254,7 @@ func (n *Node) apply(entries []*pb.Entry) {
 		case entry.GetType() != pb.EntryNormal:
 			n.Trace.Act(func() { n.Disk.Configuration = n.ApplyConfChange(changeIn(entry)) })
 		case len(entry.GetData()) > 0:
-			n.Disk.Machine.execute(entry.GetData())
+			n.Disk.Machine.Execute(entry.GetData())
 		}
 		n.Disk.Applied = entry.GetIndex()
 	}
@@ -268,6 +269,6 @@ func changeIn(entry *pb.Entry) pb.ConfChangeI {
 	if entry.GetType() == pb.EntryConfChange {
 		change = &pb.ConfChange{}
 	}
-	Check(proto.Unmarshal(entry.GetData(), change))
+	adapter.Check(proto.Unmarshal(entry.GetData(), change))
 	return change
 }

@@ -8,7 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 
-	"raft-conformance/libraries/etcd/node"
+	"raft-conformance/libraries/adapter"
 )
 
 type object = map[string]any
@@ -42,8 +42,8 @@ func (l *traceLog) write(id uint64, line object) {
 		base = fmt.Sprint("s", id)
 	}
 	if l.files[base] == nil {
-		l.files[base] = node.Must(os.Create(filepath.Join(l.dir, base+".ndjson")))
-		node.Must(l.files[base].WriteString("INFO: logging started\n"))
+		l.files[base] = adapter.Must(os.Create(filepath.Join(l.dir, base+".ndjson")))
+		adapter.Must(l.files[base].WriteString("INFO: logging started\n"))
 	}
-	node.Check(json.NewEncoder(l.files[base]).Encode(line))
+	adapter.Check(json.NewEncoder(l.files[base]).Encode(line))
 }

@@ -2,7 +2,7 @@
 
 use crate::adapter_loop::Machine;
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
-use raft::{GetEntriesContext, RaftState, Ready, Result, Storage, StorageError};
+use raft::{GetEntriesContext, RaftState, Result, Storage, StorageError};
 
 #[derive(Clone, Default)]
 pub struct Disk {
@@ -36,26 +36,24 @@ impl Disk {
         Ok(position as usize)
     }
 
-    /// Writes the snapshot, entries and hard state of `ready`. Returns false if it has none.
-    pub fn persist(&mut self, ready: &Ready) -> bool {
-        if !ready.snapshot().is_empty() {
-            self.snapshot = ready.snapshot().clone();
-            self.entries.clear();
-            self.applied = self.compacted();
-            self.machine = Machine::load(&self.snapshot.data);
-            self.conf_state = self.snapshot.get_metadata().get_conf_state().clone();
-        }
-        if let Some(first) = ready.entries().first() {
+    /// Replaces the log and the state machine with a snapshot from the leader.
+    pub fn install(&mut self, snapshot: &Snapshot) {
+        self.snapshot = snapshot.clone();
+        self.entries.clear();
+        self.applied = self.compacted();
+        self.machine = Machine::load(&snapshot.data);
+        self.conf_state = snapshot.get_metadata().get_conf_state().clone();
+    }
+
+    /// Writes entries, and discards any stored entries from their first index on.
+    pub fn append(&mut self, entries: &[Entry]) {
+        if let Some(first) = entries.first() {
             let kept = self
                 .position(first.index)
                 .expect("entries should follow the snapshot");
             self.entries.truncate(kept);
-            self.entries.extend_from_slice(ready.entries());
+            self.entries.extend_from_slice(entries);
         }
-        if let Some(hard_state) = ready.hs() {
-            self.hard_state = hard_state.clone();
-        }
-        ready.must_sync() || ready.hs().is_some()
     }
 
     /// Replaces the applied entries with a snapshot.

@@ -11,6 +11,7 @@ mod raft_rs_trace;
 #[rustfmt::skip]
 #[path = "../../../../integrations/recorders/rust/raft_trace.rs"]
 mod raft_trace;
+mod reads;
 mod recording;
 mod server;
 
@@ -20,6 +21,7 @@ use raft::eraftpb::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, Message, MessageType,
 };
 use raft::{Config, ProgressState, SnapshotStatus, StateRole, INVALID_ID};
+use reads::{Envelope, Reads};
 use recording::Recording;
 use serde_json::Value;
 use server::{Node, Server, Settings};
@@ -88,6 +90,37 @@ impl Server {
             self.call(|node| node.report_snapshot(id, SnapshotStatus::Failure));
         }
         self.call(Node::ping);
+        // The library counts responses for each read, and the specification for a whole round. They
+        // would disagree if a forwarded read followed an unconfirmed round.
+        if self.read.index == 0 {
+            for request in std::mem::take(&mut self.reads.forwarded) {
+                self.step_read(request);
+            }
+        }
+    }
+
+    fn step_read(&mut self, message: Message) {
+        // The library may reject a message from a server that is not a member.
+        let _ = self.recorder.step(&mut self.node, message);
+    }
+
+    /// Handles the reads that have arrived with a message from the current term.
+    fn receive_reads(&mut self, carrier: MessageType, reads: Vec<Message>) {
+        if matches!(carrier, MessageType::MsgAppend | MessageType::MsgHeartbeat) {
+            // A response with a higher index would commit entries, unseen by the specification.
+            let committed = self.node.raft.raft_log.committed;
+            for response in reads.into_iter().filter(|read| read.index <= committed) {
+                self.step_read(response);
+            }
+            // The context is longer than that of a read round, and unique across restarts.
+            let context = [self.node.raft.id, self.recording.lines as u64]
+                .map(u64::to_be_bytes)
+                .concat();
+            self.reads.begin(&context);
+            self.call(|node| node.read_index(context));
+        } else if self.node.raft.state == StateRole::Leader && !reads.is_empty() {
+            self.reads.forwarded = reads;
+        }
     }
 
     fn begin_read(&mut self) {
@@ -97,6 +130,7 @@ impl Server {
         let raft = &self.node.raft;
         // A new leader drops the request.
         if raft.pending_read_count() > pending || raft.ready_read_count() > 0 {
+            self.reads.begin(&round.to_be_bytes());
             self.read = Read {
                 round,
                 index: raft.raft_log.committed,
@@ -134,7 +168,7 @@ impl Server {
 }
 
 impl adapter_loop::Server for Server {
-    type Message = Message;
+    type Message = Envelope;
     const LIBRARY: [&'static str; 2] = ["raft-rs", "0.7.0"];
     const FIXED_OPTIONS: &'static [&'static str] =
         &["LeaderNoOp", "ProgressReset", "ConfigurationAppliedLate"];
@@ -181,6 +215,7 @@ impl adapter_loop::Server for Server {
         let settings = Settings {
             config,
             voters: voters.to_vec(),
+            forwards_reads: options.contains(&"ReadIndex"),
             joining,
         };
         let (node, recorder) = server::open(&settings, Disk::new(voters));
@@ -189,15 +224,16 @@ impl adapter_loop::Server for Server {
             recorder,
             recording: Recording::open(id),
             read: Read::default(),
+            reads: Reads::default(),
             settings,
         }
     }
 
-    fn act(&mut self, action: &str, args: &Value, step: &mut Step<Message>) -> Outcome {
+    fn act(&mut self, action: &str, args: &Value, step: &mut Step<Envelope>) -> Outcome {
         let lines = self.recording.lines;
         self.request(action, args)
             .map_err(|error| Stop::Refused(error.to_string()))?;
-        self.process_ready(&Value::Null, step)?;
+        self.process_ready(step)?;
         if matches!(action, "Timeout" | "BecomePreCandidate") && self.recording.lines == lines {
             return Err(Stop::Refused("the server did not campaign".into()));
         }
@@ -206,25 +242,52 @@ impl adapter_loop::Server for Server {
 
     fn receive(
         &mut self,
-        mut message: Message,
+        Envelope { mut message, reads }: Envelope,
         encoded: &Value,
-        step: &mut Step<Message>,
+        step: &mut Step<Envelope>,
     ) -> Outcome {
-        message.entries.truncate(items(&encoded["entries"]).len());
+        let (kind, term) = (message.msg_type, message.term);
+        if kind == MessageType::MsgAppend {
+            message.entries.truncate(items(&encoded["entries"]).len());
+        }
         // The recorder omits heartbeat responses, but they confirm reads.
-        let is_recorded = message.msg_type != MessageType::MsgHeartbeatResponse;
+        let is_recorded = kind != MessageType::MsgHeartbeatResponse;
         let lines = self.recording.lines;
         let result = self.recorder.step(&mut self.node, message);
-        self.process_ready(encoded, step)?;
+        self.reads.enter_term(self.node.raft.term);
+        if self.settings.forwards_reads && term == self.node.raft.term {
+            self.receive_reads(kind, reads);
+        }
+        self.process_ready(step)?;
         if self.recording.lines == lines && (is_recorded || result.is_err()) {
             return Err(Stop::Lost);
         }
         Ok(())
     }
 
+    fn forward(&mut self, command: &str, leader: u64) -> Option<Envelope> {
+        if self.node.raft.id == leader || self.node.raft.leader_id != leader {
+            return None;
+        }
+        self.call(|node| node.propose(vec![], command.into()))
+            .ok()?;
+        let mut ready = self.node.ready();
+        let message = ready.take_persisted_messages().remove(0);
+        self.node.advance(ready);
+        Some(Envelope {
+            message,
+            reads: vec![],
+        })
+    }
+
+    fn take_reads(&mut self) -> Option<Value> {
+        self.reads.marks(self.node.store().applied)
+    }
+
     fn restart(&mut self) {
+        self.reads = Reads::default();
         (self.node, self.recorder) = server::open(&self.settings, self.node.store().clone());
-        self.process_ready(&Value::Null, &mut Step::new(None))
+        self.process_ready(&mut Step::new(None))
             .expect("recovery should have no crash point");
     }
 
@@ -233,9 +296,10 @@ impl adapter_loop::Server for Server {
         let mut state = self.recording.report_state();
         // The recorder writes no line for a step that only applies entries, so its value can lag.
         state["lastApplied"] = disk.applied.into();
-        // It also omits the progress of a server that has rejoined.
+        // It also omits a removed leader's configuration, and the progress of a server that has rejoined.
         let raft = &self.node.raft;
         if raft.state == StateRole::Leader {
+            state["configuration"] = raft_rs_trace::configuration(&disk.conf_state);
             for (id, progress) in raft.prs().iter().filter(|(id, _)| **id != raft.id) {
                 state["nextIndex"][name(*id)] = progress.next_idx.into();
                 state["matchIndex"][name(*id)] = progress.matched.into();

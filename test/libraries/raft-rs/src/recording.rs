@@ -27,12 +27,25 @@ fn path(id: u64) -> PathBuf {
     directory().join(name(id) + ".ndjson")
 }
 
+fn torn_marker() -> PathBuf {
+    directory().join("torn")
+}
+
 impl Recording {
     /// Deletes the traces of the previous run.
     pub fn delete_all() {
-        for file in (1..).map(path).take_while(|file| file.exists()) {
+        for file in (1..)
+            .map(path)
+            .take_while(|file| file.exists())
+            .chain(Some(torn_marker()).filter(|file| file.exists()))
+        {
             std::fs::remove_file(file).expect("trace should be removable");
         }
+    }
+
+    /// Tells the runner not to check the recorder's trace of this run.
+    pub fn mark_torn() {
+        std::fs::write(torn_marker(), "").expect("marker should be writable");
     }
 
     pub fn open(id: u64) -> Recording {
@@ -51,6 +64,9 @@ impl Recording {
     pub fn read_new_lines(&mut self) {
         for line in (&mut self.file).lines() {
             let line = line.expect("trace should be readable");
+            // The recorder takes only a term's first entry for a no-op. A sole voter that crashes
+            // between its writes appends a second one, and the adapter proposes no empty command.
+            let line = line.replace(r#""value":"""#, r#""value":null"#);
             let mut line: Value = serde_json::from_str(&line).expect("line should be JSON");
             if line["action"] == "Restart" {
                 self.unsent.clear();

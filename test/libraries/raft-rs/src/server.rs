@@ -3,11 +3,11 @@
 use crate::adapter_loop::{Outcome, Read, Step};
 use crate::disk::Disk;
 use crate::raft_rs_trace::Recorder;
+use crate::reads::{Envelope, Reads};
 use crate::recording::Recording;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChangeV2, Entry, EntryType, Message, MessageType};
-use raft::{Config, RawNode, StateRole};
-use serde_json::Value;
+use raft::{Config, RawNode, Ready, StateRole};
 
 pub type Node = RawNode<Disk>;
 
@@ -15,6 +15,8 @@ pub struct Settings {
     pub config: Config,
     pub voters: Vec<u64>,
     pub joining: Vec<u64>,
+    /// True if the server begins reads as a follower.
+    pub forwards_reads: bool,
 }
 
 pub struct Server {
@@ -22,6 +24,7 @@ pub struct Server {
     pub recorder: Recorder,
     pub recording: Recording,
     pub read: Read,
+    pub reads: Reads,
     pub settings: Settings,
 }
 
@@ -48,16 +51,14 @@ impl Server {
         self.recorder.act(&mut self.node, act)
     }
 
-    /// Processes the node's work until there is none. `request` is the encoded message that caused
-    /// the work, or null.
-    pub fn process_ready(&mut self, request: &Value, step: &mut Step<Message>) -> Outcome {
+    /// Processes the node's work until there is none.
+    pub fn process_ready(&mut self, step: &mut Step<Envelope>) -> Outcome {
+        self.reads.enter_term(self.node.raft.term);
         while self.node.has_ready() {
             let mut ready = self.node.ready();
-            self.send(ready.take_messages(), request, step)?;
-            if self.node.mut_store().persist(&ready) {
-                self.wrote(step)?;
-            }
-            self.send(ready.take_persisted_messages(), request, step)?;
+            self.send(ready.take_messages(), step)?;
+            self.persist(&ready, step)?;
+            self.send(ready.take_persisted_messages(), step)?;
             self.apply(&ready.take_committed_entries());
             let mut served = ready
                 .read_states()
@@ -66,13 +67,14 @@ impl Server {
             if served.any(|round| round == self.read.round) {
                 self.read.index = 0;
             }
+            self.reads.confirmed.extend(ready.take_read_states());
             let mut light = self.node.advance(ready);
             self.recorder.after_advance(&self.node, light.messages());
             if let Some(commit) = light.commit_index() {
                 self.node.mut_store().hard_state.commit = commit;
                 self.wrote(step)?;
             }
-            self.send(light.take_messages(), request, step)?;
+            self.send(light.take_messages(), step)?;
             self.apply(&light.take_committed_entries());
             self.call(Node::advance_apply);
         }
@@ -83,24 +85,44 @@ impl Server {
         Ok(())
     }
 
+    /// Writes the entries and then the hard state, as the library's documentation does. A snapshot is
+    /// written together with the hard state, which must cover it.
+    fn persist(&mut self, ready: &Ready, step: &mut Step<Envelope>) -> Outcome {
+        let has_snapshot = !ready.snapshot().is_empty();
+        if has_snapshot {
+            self.node.mut_store().install(ready.snapshot());
+        }
+        self.node.mut_store().append(ready.entries());
+        if let Some(hard_state) = ready.hs() {
+            if !has_snapshot && !ready.entries().is_empty() {
+                self.wrote(step).inspect_err(|_| Recording::mark_torn())?;
+            }
+            self.node.mut_store().hard_state = hard_state.clone();
+        }
+        if ready.must_sync() || ready.hs().is_some() {
+            self.wrote(step)?;
+        }
+        Ok(())
+    }
+
     fn flush(&mut self) {
         self.recorder.flush();
         self.recording.read_new_lines();
     }
 
-    fn wrote(&mut self, step: &mut Step<Message>) -> Outcome {
+    fn wrote(&mut self, step: &mut Step<Envelope>) -> Outcome {
         self.flush();
         step.wrote()
     }
 
     /// Sends messages in their recorded form, with the fields that the recorder cannot know.
-    fn send(
-        &mut self,
-        messages: Vec<Message>,
-        request: &Value,
-        step: &mut Step<Message>,
-    ) -> Outcome {
-        for message in messages {
+    fn send(&mut self, messages: Vec<Message>, step: &mut Step<Envelope>) -> Outcome {
+        use MessageType::{MsgReadIndex, MsgReadIndexResp};
+        let is_read =
+            |message: &Message| matches!(message.msg_type, MsgReadIndex | MsgReadIndexResp);
+        let (reads, others): (Vec<_>, _) = messages.into_iter().partition(is_read);
+        self.reads.outbox.extend(reads);
+        for message in others {
             self.flush();
             let mut encoded = self.recording.next_sent();
             if encoded["type"]
@@ -110,9 +132,9 @@ impl Server {
                 encoded["readRound"] = read_round(&message.context).into();
             }
             if message.get_msg_type() == MessageType::MsgHeartbeatResponse {
-                encoded["matchIndex"] = request["prevLogIndex"].clone();
+                encoded["matchIndex"] = 0.into();
             }
-            step.send(message, encoded)?;
+            step.send(self.reads.envelope_for(message), encoded)?;
         }
         Ok(())
     }

@@ -1,0 +1,3 @@
+module raft-conformance/libraries/adapter
+
+go 1.26
