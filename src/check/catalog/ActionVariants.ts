@@ -9,11 +9,13 @@ import type { ActionOutcome } from './CatalogContext.ts'
 import {
   abortTransferOnRemoval,
   changeBeforeOwnCommit,
+  commitAcknowledged,
   commitBeforeChange,
   commitSecondVoter,
   commitStoredByAll,
   changeLearnersEarly,
   keepCommitIndex,
+  loseConflictingEntries,
   loseUnwrittenEntries,
   snapshotBeforeLastApplied,
   withCommitFromVote,
@@ -35,6 +37,7 @@ import {
   startWithNoOp,
   stepDown,
 } from './ElectionVariants.ts'
+import { changeAsNonVoter, keepRemovedVoters, repeatConfiguration } from './JointVariants.ts'
 import {
   acknowledgeCommitIndex,
   acknowledgeSnapshotAsEntries,
@@ -53,6 +56,12 @@ type NamedVariants = Partial<Record<BenignDeviation, ActionVariant>>
 const CHANGE_VARIANTS: NamedVariants = {
   'change-replaced-by-no-op': replaceChangeByNoOp,
   'change-before-own-commit': changeBeforeOwnCommit,
+}
+
+const LEARNER_VARIANTS: NamedVariants = {
+  'learners-changed-early': changeLearnersEarly,
+  ...CHANGE_VARIANTS,
+  'change-by-non-voter': changeAsNonVoter,
 }
 
 /** The benign variants of each action. If several match a line, the first one names it. */
@@ -85,6 +94,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'append-rejected-in-snapshot': rejectInSnapshot,
     'conflict-truncated-on-rejection': truncateOnRejection,
     'conflict-hint-different': changeConflictHint,
+    'acknowledged-entries-committed': commitAcknowledged,
   },
   HandleInstallSnapshotRequest: {
     'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,
@@ -101,14 +111,20 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   ClientRequest: { 'change-replaced-by-no-op': replaceUnloggedChangeByNoOp },
   AddServer: CHANGE_VARIANTS,
   RemoveServer: CHANGE_VARIANTS,
-  ChangeConfiguration: CHANGE_VARIANTS,
+  ChangeConfiguration: {
+    ...CHANGE_VARIANTS,
+    'configuration-repeated': repeatConfiguration,
+    'change-by-non-voter': changeAsNonVoter,
+  },
+  AppendNewConfiguration: { 'removed-voters-kept-as-learners': keepRemovedVoters },
   ApplyEntry: { 'transfer-aborted-on-removal': abortTransferOnRemoval },
   Restart: {
     'commit-index-recovered': keepCommitIndex,
     'unwritten-entries-lost': loseUnwrittenEntries,
+    'crash-after-truncation': loseConflictingEntries,
   },
-  AddLearner: { 'learners-changed-early': changeLearnersEarly, ...CHANGE_VARIANTS },
-  RemoveLearner: { 'learners-changed-early': changeLearnersEarly, ...CHANGE_VARIANTS },
+  AddLearner: LEARNER_VARIANTS,
+  RemoveLearner: LEARNER_VARIANTS,
   TakeSnapshot: { 'snapshot-before-last-applied': snapshotBeforeLastApplied },
 }
 
@@ -141,7 +157,9 @@ const withState = (state: State | undefined) => state && { state }
 /** The deviations that apply on top of another outcome of the action, whether expected or benign. */
 const AMENDMENTS: Partial<Record<BenignDeviation, Amendment>> = {
   'commit-index-recovered': (attempt, outcome) =>
-    outcome.benign.includes('unwritten-entries-lost')
+    outcome.benign.some(
+      (name) => name === 'unwritten-entries-lost' || name === 'crash-after-truncation',
+    )
       ? keepCommitIndex({ ...attempt, expected: outcome })
       : undefined,
   'rejection-omitted': ({ line }, { sends }) =>

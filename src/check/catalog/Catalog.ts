@@ -147,6 +147,24 @@ export const CATALOG = {
     rationale: 'A leader may append any entry of its own term.',
     seenIn: 'etcd-io/raft',
   },
+  'configuration-repeated': {
+    summary:
+      'With JointConsensus, a leader that is asked for its current voters appends its configuration again.',
+    rationale: 'The entry changes no quorum.',
+    seenIn: 'openraft',
+  },
+  'change-by-non-voter': {
+    summary:
+      'With JointConsensus, a leader starts a membership change after it has committed the loss of its own vote.',
+    rationale:
+      'The previous change is complete, and the leader counts itself only where it is a voter (§6).',
+    seenIn: 'openraft',
+  },
+  'removed-voters-kept-as-learners': {
+    summary: 'The entry that ends a joint configuration turns the removed voters into learners.',
+    rationale: 'Learners count toward no quorum.',
+    seenIn: 'openraft',
+  },
   'transfer-aborted-on-removal': {
     summary: 'A leader abandons a transfer when it applies the removal of the target.',
     rationale: 'A leader may abandon a transfer at any time.',
@@ -240,9 +258,16 @@ export const CATALOG = {
   },
   'committed-by-previous-voters': {
     summary:
-      'A leader commits an entry from before its latest single-server change with a majority of the previous voters.',
-    rationale: 'Every server that uses the new configuration has the entry.',
-    seenIn: 'hashicorp/raft',
+      'A leader commits an entry from its term that precedes its latest configuration, with a quorum of the configuration in which it appended the entry.',
+    rationale:
+      'The leader could have committed the entry before the change, and every server that uses the new configuration has the entry.',
+    seenIn: 'hashicorp/raft, SOFAJRaft',
+  },
+  'acknowledged-entries-committed': {
+    summary:
+      'A follower commits entries after the end of a request, up to leaderCommit, if it has acknowledged them in the current term.',
+    rationale: "Its log matches the leader's through those entries.",
+    seenIn: 'openraft',
   },
   'learners-changed-early': {
     summary:
@@ -272,6 +297,12 @@ export const CATALOG = {
       'A server that has led its current term loses uncommitted entries from that term in a crash.',
     rationale: 'It has not counted its own copies toward a commit (dissertation §10.2.1).',
     seenIn: 'MicroRaft',
+  },
+  'crash-after-truncation': {
+    summary:
+      "A follower crashes after it deletes the entries that conflict with its leader's log, and before it appends any others.",
+    rationale: 'The leader of the current term lacks those entries, so they are not committed.',
+    seenIn: 'hashicorp/raft, openraft',
   },
   'snapshot-before-last-applied': {
     summary: 'A server takes a snapshot at an index below lastApplied.',

@@ -2,7 +2,7 @@
 import { prefix, type SetValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
-import { fieldOf, termAt, textOf } from '../observed/Records.ts'
+import { fieldOf, numberAt, termAt, textOf } from '../observed/Records.ts'
 import {
   durableIndex,
   lastIncluded,
@@ -10,7 +10,12 @@ import {
   peerIndex,
   termOfEntry,
 } from '../observed/ServerView.ts'
-import { type ActionInSearch, messageOf, type ActionVariant } from './ActionInSearch.ts'
+import {
+  type ActionInSearch,
+  messageOf,
+  responseField,
+  type ActionVariant,
+} from './ActionInSearch.ts'
 import type { ActionOutcome, Situation } from './CatalogContext.ts'
 
 /** Returns true if a leader of the server's term, or of an earlier one, committed its entry at `index`. */
@@ -68,18 +73,35 @@ export const commitSecondVoter: ActionVariant = (attempt) =>
   })
 
 /**
- * Counts the voters that were in effect when the entry was appended. A server that uses the later
+ * Counts the quorums that were in effect when the entry was appended. A server that uses the later
  * configuration has that configuration's entry, and so has this entry too.
  */
 export const commitBeforeChange: ActionVariant = (attempt) =>
   commitIf(attempt, (index) => {
-    const { context, server, view } = attempt
-    if (!context.options.SingleServerChanges || context.options.ConfigurationAppliedLate)
+    const { context, server, state, view } = attempt
+    if (context.options.ConfigurationAppliedLate || termOfEntry(view, index) !== view.currentTerm)
       return false
-    const voters = votersAt(attempt, index)
-    const replicas = voters.filter((j) => j === server || peerIndex(view.matchIndex, j) >= index)
-    return 2 * replicas.length > voters.length && termOfEntry(view, index) === view.currentTerm
+    const { interner, servers } = context.vocabulary
+    const configuration = context.evaluate('LatestConfiguration', [server, index], state)
+    const replicas = servers.filter((j) => j === server || peerIndex(view.matchIndex, j) >= index)
+    return context.evaluate('IsQuorum', [interner.set(replicas), configuration], state) === true
   })
+
+/** Raises commitIndex to the logged value, which an earlier request of this term has verified. */
+export const commitAcknowledged: ActionVariant = (attempt) => {
+  const { context, line, server, expected } = attempt
+  if (expected === undefined || responseField(attempt, 'success') !== true) return undefined
+  const view = context.viewOf(expected.state, server)
+  const commitIndex = line.state?.commitIndex ?? 0
+  const limit = Math.min(
+    numberAt(messageOf(attempt), 'leaderCommit'),
+    context.terms.get(server, view.currentTerm)?.acknowledged ?? 0,
+  )
+  const rises = commitIndex > view.commitIndex && commitIndex <= limit
+  return rises && isCommitted({ ...attempt, view }, commitIndex)
+    ? { ...expected, state: context.put(expected.state, server, { commitIndex }) }
+    : undefined
+}
 
 /** Takes a membership action as if the leader had committed `index`. lastApplied still guards the action. */
 const changeAsIfCommitted = (attempt: ActionInSearch, index: number) => {
@@ -202,4 +224,23 @@ export const loseUnwrittenEntries: ActionVariant = ({ context, line, server, vie
   if (termOfEntry(view, kept + 1) !== view.currentTerm) return undefined
   const log = prefix(view.log, kept - lastIncluded(view))
   return { state: context.put(expected.state, server, { log }), sends: [] }
+}
+
+/** The first lost entry must conflict with the log of the leader of the server's term. */
+export const loseConflictingEntries: ActionVariant = (attempt) => {
+  const { context, line, server, view, expected } = attempt
+  const { options, vocabulary, sent } = context
+  const kept = observedLastIndex(line.state, lastIncluded(view)) ?? Infinity
+  if (expected === undefined || options.AsynchronousStorage) return undefined
+  if (kept < view.commitIndex || kept >= lastIndex(view)) return undefined
+  const conflicts = vocabulary.servers.some((leader) => {
+    const log = sent.leaderLog(leader, view.currentTerm)
+    return (
+      log !== undefined &&
+      kept < log.length &&
+      termAt(log, kept + 1) !== termOfEntry(view, kept + 1)
+    )
+  })
+  const log = prefix(view.log, kept - lastIncluded(view))
+  return conflicts ? { state: context.put(expected.state, server, { log }), sends: [] } : undefined
 }

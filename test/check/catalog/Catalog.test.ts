@@ -6,12 +6,14 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { act, type CatalogCase, type CatalogLines } from './catalogLines.ts'
 import { ELECTION_CASES } from './electionCases.ts'
+import { JOINT_CASES } from './jointCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
 import { REQUEST_CASES } from './requestCases.ts'
 
 const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
   ...ELECTION_CASES,
   ...REQUEST_CASES,
+  ...JOINT_CASES,
   ...REPLICATION_CASES,
 }
 

@@ -26,6 +26,7 @@ import {
   vote,
   voteRequest,
 } from './catalogLines.ts'
+import { JOINT_COMMIT_CASES } from './jointCases.ts'
 
 const COMPACTION = { options: ['Compaction'] } as const
 
@@ -115,6 +116,18 @@ const installFirst = (lastLogIndex: number) =>
     snapshot: { lastIncludedIndex: 1 },
     lastLogIndex,
   })
+
+const announceToS3 = append('s3', [0, 0], [], 2)
+const unverified = ofS2(append('s3', [0, 0], [], 3))
+
+/** s2 leads term 2 with the first entry of s1, and another second entry. s1 follows it. */
+const SECOND_REPLACED = [
+  ...PROPOSED,
+  ...replicate(append('s2', [0, 0], [entry(1)])),
+  ...elect(voteRequest('s2', 's3', 2, [1, 1])),
+  propose('s2'),
+  ...replicate(ofS2(append('s1', [1, 1]))),
+]
 
 const APPLIED = [...COMMITTED, act('s1', 'ApplyEntry', { lastApplied: 2 })]
 
@@ -289,6 +302,20 @@ export const REPLICATION_CASES = {
       benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
       nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 4 })],
     },
+    ...JOINT_COMMIT_CASES,
+  ],
+  'acknowledged-entries-committed': [
+    {
+      before: [...STORED_BY_S3, send(announceToS3)],
+      benign: [receive(announceToS3, [accepted(announceToS3, 0)], { commitIndex: 2 })],
+      nearMiss: [
+        ...elect(voteRequest('s2', 's1', 2, [2, 1])),
+        propose('s2'),
+        ...replicate(ofS2(append('s1', [2, 1], [entry(2)])), { commitIndex: 3 }),
+        send(unverified),
+        receive(unverified, [accepted(unverified, 0)], { commitIndex: 2 }),
+      ],
+    },
   ],
   'learners-changed-early': [
     {
@@ -368,6 +395,13 @@ export const REPLICATION_CASES = {
       before: STORED_BY_S3.slice(0, PROPOSED.length + 2),
       benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
       nearMiss: [act('s3', 'Restart', { lastLogIndex: 1 })],
+    },
+  ],
+  'crash-after-truncation': [
+    {
+      before: SECOND_REPLACED,
+      benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
+      nearMiss: [act('s1', 'Restart', { lastLogIndex: 0 })],
     },
   ],
   'snapshot-before-last-applied': [

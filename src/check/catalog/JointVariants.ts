@@ -1,0 +1,81 @@
+/** The benign variants of membership changes with JointConsensus. */
+import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { fieldOf, textOf } from '../observed/Records.ts'
+import { type ActionInSearch, type ActionVariant, withLog } from './ActionInSearch.ts'
+import type { ActionOutcome } from './CatalogContext.ts'
+
+type ServerSets = Readonly<Record<'voters' | 'newVoters' | 'learners', readonly Value[]>>
+
+const without = (all: readonly Value[], removed: readonly Value[]): readonly Value[] =>
+  all.filter((j) => !removed.includes(j))
+
+const configurationOf = ({ context, server, state }: ActionInSearch): ServerSets => {
+  const configuration = context.evaluate('ConfigurationOf', [server], state) as FunctionValue
+  const set = (name: string) => (fieldOf(configuration, name) as SetValue).items
+  return { voters: set('voters'), newVoters: set('newVoters'), learners: set('learners') }
+}
+
+/** Appends a configuration entry. The leader keeps the progress of a server that rejoins. */
+const append = (attempt: ActionInSearch, sets: ServerSets): ActionOutcome => {
+  const { context, state, view } = attempt
+  const { interner } = context.vocabulary
+  const configuration = interner.record(
+    Object.entries(sets).map(([name, servers]) => [name, interner.set([...servers])]),
+  )
+  const entry = interner.record([
+    ['term', view.currentTerm],
+    ['configuration', configuration],
+  ])
+  return { state: withLog(attempt, state, interner.append(view.log, entry)), sends: [] }
+}
+
+/** Returns true if MayChange holds, apart from the condition that the leader is a voter. */
+const isSettledLeader = ({ context, server, state, view }: ActionInSearch): boolean =>
+  context.options.JointConsensus &&
+  !context.options.SingleServerChanges &&
+  !context.options.ConfigurationAppliedLate &&
+  textOf(view.role) === 'Leader' &&
+  view.transferTarget === context.vocabulary.nil &&
+  context.evaluate('IsSettled', [server], state) === true
+
+/** Returns the configuration that the action asks for, or undefined if its argument is invalid. */
+const requestedConfiguration = (attempt: ActionInSearch): ServerSets | undefined => {
+  const current = configurationOf(attempt)
+  const { voters, learners } = current
+  const argument = attempt.args[1] as Value
+  if (attempt.action === 'AddLearner')
+    return [...voters, ...learners].includes(argument)
+      ? undefined
+      : { ...current, learners: [...learners, argument] }
+  if (attempt.action === 'RemoveLearner')
+    return learners.includes(argument)
+      ? { ...current, learners: without(learners, [argument]) }
+      : undefined
+  const newVoters = (argument as SetValue).items
+  return { voters, newVoters, learners: without(learners, newVoters) }
+}
+
+export const repeatConfiguration: ActionVariant = (attempt) => {
+  if (!isSettledLeader(attempt)) return undefined
+  const current = configurationOf(attempt)
+  const isRepeated =
+    attempt.args[1] === attempt.context.vocabulary.interner.set([...current.voters])
+  return isRepeated ? append(attempt, current) : undefined
+}
+
+export const changeAsNonVoter: ActionVariant = (attempt) => {
+  if (!isSettledLeader(attempt) || configurationOf(attempt).voters.includes(attempt.server))
+    return undefined
+  const requested = requestedConfiguration(attempt)
+  return requested && append(attempt, requested)
+}
+
+export const keepRemovedVoters: ActionVariant = (attempt) => {
+  if (attempt.expected === undefined) return undefined
+  const { voters, newVoters, learners } = configurationOf(attempt)
+  const removed = without(voters, newVoters)
+  return removed.length > 0
+    ? append(attempt, { voters: newVoters, newVoters: [], learners: [...learners, ...removed] })
+    : undefined
+}
