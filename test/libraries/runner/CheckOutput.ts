@@ -27,6 +27,9 @@ export interface CheckOutput {
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
 }
 
+/** The part of an output that locates its failures. */
+export type CheckFailures = Pick<CheckOutput, 'file' | 'violations' | 'deviations'>
+
 /** Returns the trace files in a directory and its subdirectories. */
 export const tracesIn = (directory: string): readonly string[] =>
   readdirSync(directory, { encoding: 'utf8', recursive: true })
@@ -43,13 +46,13 @@ export const checkFiles = async (
 }
 
 /** Returns the names of the deviations that fail a run, and then those of the violated safety rules. */
-export const failuresOf = ({ deviations, violations }: CheckOutput): readonly string[] => [
+export const failuresOf = ({ deviations, violations }: CheckFailures): readonly string[] => [
   ...deviations.flatMap(({ name, kind, accepted }) => (kind === 'benign' || accepted ? [] : name)),
   ...violations.flatMap(({ rule, waived }) => (waived ? [] : rule)),
 ]
 
 /** Returns the lines of a run in one file, through the line at which the named failure first shows. */
-export const linesThrough = (output: CheckOutput, failure: string): readonly TraceLine[] => {
+export const linesThrough = (output: CheckFailures, failure: string): readonly TraceLine[] => {
   const deviation = output.deviations.find(({ name }) => name === failure)
   const witness = output.violations.find(({ rule }) => rule === failure)?.witness ?? []
   return readFileSync(output.file, 'utf8')

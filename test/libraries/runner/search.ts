@@ -16,7 +16,13 @@ import type { RuleOutcome } from '../../../src/safety/SafetyResult.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
-import { checkFiles, type CheckOutput, failuresOf, linesThrough, tracesIn } from './CheckOutput.ts'
+import {
+  checkFiles,
+  type CheckFailures,
+  failuresOf,
+  linesThrough,
+  tracesIn,
+} from './CheckOutput.ts'
 import type { Library, LibraryBug, SteppedHarness, ThreadedHarness } from './Library.ts'
 import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './tools.ts'
 
@@ -106,7 +112,7 @@ export const attributedFailure = (library: Library, run: RunResult): string | un
   return name && attributed(library, name, ({ condition }) => condition?.(run) ?? true)
 }
 
-export const attributedTraceFailure = (library: Library, output: CheckOutput) => {
+export const attributedTraceFailure = (library: Library, output: CheckFailures) => {
   const [name] = failuresOf(output)
   return (
     name &&
