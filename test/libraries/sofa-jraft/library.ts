@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import type { Library, ThreadedHarness } from '../runner/Library.ts'
 import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
 
@@ -60,9 +61,9 @@ const build = async (): Promise<ThreadedHarness> => {
   }
 }
 
-/** Extracts the library's `NodeImpl.java` into a directory and applies a patch. Returns the file. */
-const patchedNode = async (directory: string, patch: string): Promise<string> => {
-  const file = 'com/alipay/sofa/jraft/core/NodeImpl.java'
+/** Extracts the library's file that a patch changes into a directory, and applies the patch. Returns the file. */
+const patchedSource = async (directory: string, patch: string): Promise<string> => {
+  const [file = ''] = /(?<=^--- a\/).*/.exec(readFileSync(patch, 'utf8')) ?? []
   const sources = join(JARS, `jraft-core-${VERSION}-sources.jar`)
   await runOrThrow('sh', ['-c', 'cd "$0" && jar xf "$1" "$2"', directory, sources, file])
   await runOrThrow('patch', [join(directory, file), patch])
@@ -73,14 +74,51 @@ const reproducer = (name: string) => async (isFixed: boolean) => {
   await installJars()
   const path = (file: string) => join(SOURCE, 'reproducers', file)
   return withTemporaryDirectory(async (directory) => {
-    const fix = isFixed ? [await patchedNode(directory, path(`${name}.patch`))] : []
+    const fix = isFixed ? [await patchedSource(directory, path(`${name}.patch`))] : []
     const flags = await compile(directory, [path('Group.java'), path(`${name}.java`), ...fix])
     return run('java', [...flags, name, directory])
   })
 }
 
-const EARLIER_QUORUM =
-  'A leader commits an entry with a quorum of the configuration in which it appended that entry. The safety monitor still checks that quorum.'
+const isLeaseRead = (lines: readonly TraceLine[]): boolean =>
+  lines.at(-1)?.reads?.served?.some((id) => id.startsWith('lease')) === true
+
+/** Returns the servers that have responded to the latest read round in the lines of a leader's term. */
+const confirmersIn = (lines: readonly TraceLine[]): readonly (string | undefined)[] => {
+  const start = lines.findLastIndex(({ action }) => action === 'BeginReadRound')
+  const round = lines[start]?.sent?.[0]?.readRound
+  return lines
+    .slice(start)
+    .flatMap(({ message }) =>
+      message?.success && message.readRound === round ? message.source : [],
+    )
+}
+
+/**
+ * Returns true if the leader of the last line's term has a joint configuration or is not a voter. If
+ * it served its own read round, the responses must also be a quorum by the library's count.
+ */
+const readsDuringChange = (lines: readonly TraceLine[]): boolean => {
+  const last = lines.at(-1)
+  const ofLeader = lines.filter(
+    ({ state }) => state?.role === 'Leader' && state.currentTerm === last?.state?.currentTerm,
+  )
+  const { server = '', state } = ofLeader.findLast((it) => it.state?.configuration) ?? {}
+  const { voters = [server], newVoters = [] } = state?.configuration ?? {}
+  const counted = newVoters.length > 0 ? newVoters : voters
+  const confirmers = confirmersIn(ofLeader)
+  const responses = counted.filter((voter) => confirmers.includes(voter)).length
+  return (
+    (newVoters.length > 0 || !voters.includes(server)) &&
+    (last?.action !== 'ServeRead' || 2 * (responses + 1) > counted.length)
+  )
+}
+
+/** Returns true if the last line's configuration has one voter, or one new voter if it is joint. */
+const restartsWithOneVoter = (lines: readonly TraceLine[]): boolean => {
+  const { voters = [], newVoters = [] } = lines.at(-1)?.state?.configuration ?? {}
+  return (newVoters.length > 0 ? newVoters : voters).length === 1
+}
 
 export const sofaJraft: Library = {
   id: 'sofa-jraft',
@@ -103,17 +141,16 @@ export const sofaJraft: Library = {
     PreVote: '`NodeImpl.handleElectionTimeout` always starts with pre-votes.',
   },
   restrictions: [
-    'A node gets its next input only when its threads are idle. Races between its handlers, and log writes that outlast a step, are not tested.',
-    'A snapshot is downloaded within one step, and a download is not retried.',
-    "A crash between two writes also loses the messages of that step, so a leader's entries never outrun its disk.",
-    'Lease reads, election priorities and `resetPeers` are not used.',
+    'A node gets its next input only when its threads are idle, because the harness could not otherwise read a consistent state. Races between its handlers are therefore not tested.',
+    "A log write ends within its step, and a crash between two writes also loses the messages of that step. A slower write would block the vote handlers, which wait for the disk on the harness's only scheduler thread.",
+    'A snapshot download and its retries take place within one step, for the same reason: `installSnapshot` blocks its thread until the download ends.',
+    "Lease reads are checked only for freshness, because the library's lease comes from heartbeats and not from the read rounds of the specification.",
+    '`resetPeers` is not used, because its documentation says that it gives up consistency.',
     'A learner is removed before it becomes a voter, because `ConfigurationEntry.isValid` rejects a direct promotion.',
   ],
   accepted: {
     'QuorumContactLapsed.option-missing':
       'A leader steps down without a quorum, but it does not disregard vote requests, so the trace cannot declare CheckQuorum.',
-    'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher': EARLIER_QUORUM,
-    'AppendEntriesRequest.leaderCommit-higher': EARLIER_QUORUM,
     'TimeoutNowRequest.sent-unexpectedly':
       'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
     'UpdateTerm.disabled-by-currentTerm':
@@ -127,7 +164,8 @@ export const sofaJraft: Library = {
         'In a joint configuration, a leader confirms a `ReadOnlySafe` read with the new voters alone. It also counts itself when it is not one of them. If the old voters have elected another leader, the read misses acknowledged writes (observed).',
       code: 'NodeImpl.java:1590-1596, 1613-1621, 1655-1665',
       status: 'No report found',
-      pattern: /^ServeRead\.disabled$/,
+      pattern: /^(ServeRead\.disabled|ReadFreshness)$/,
+      traceCondition: readsDuringChange,
       report: 'sofa-jraft-stale-read',
       reproduce: reproducer('StaleRead'),
     },
@@ -139,8 +177,30 @@ export const sofaJraft: Library = {
       code: 'NodeImpl.java:1138-1143',
       status: 'No report found',
       pattern: /^Restart\.commitIndex-higher$/,
+      traceCondition: restartsWithOneVoter,
       report: 'sofa-jraft-uncommitted-apply',
       reproduce: reproducer('UncommittedApply'),
+    },
+    {
+      title: "A voter elects a new leader during the old leader's lease",
+      losesData: true,
+      details:
+        'A follower that restarts grants a pre-vote at once, and a `ReadOnlyLeaseBased` read on the old leader then misses an acknowledged write, without any clock drift (observed). A delayed vote request or TimeoutNow request has the same effect, because a vote never depends on the lease (inferred).',
+      code: 'NodeImpl.java:1802, 1899-1933',
+      status: 'No report found',
+      pattern: /^ReadFreshness$/,
+      traceCondition: isLeaseRead,
+      report: 'sofa-jraft-stale-lease',
+      reproduce: reproducer('StaleLease'),
+    },
+    {
+      title: 'A replicator throws "already has a snapshot reader"',
+      losesData: false,
+      details:
+        'A failed heartbeat makes a replicator forget that it is sending a snapshot. If its block timer then fires, it tries to send another one and throws (observed). The exception ends only that task, and the first snapshot stays in flight (inferred).',
+      code: 'Replicator.java:623-638, 1209',
+      status: 'No report found',
+      reproduce: reproducer('SecondReader'),
     },
   ],
   build,

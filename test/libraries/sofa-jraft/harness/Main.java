@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,12 +23,15 @@ import java.util.function.Predicate;
  */
 public final class Main {
     private static final List<String> IDS = List.of("s1", "s2", "s3", "s4", "s5");
+    /** A node with priority 0 never starts an election. */
+    private static final List<Integer> PRIORITIES = List.of(0, 60, 80, 80, 100, 100);
 
     private final Network network = new Network();
     private final List<String> initialVoters = IDS.subList(0, 3 + random.nextInt(3));
     private final int maxEntriesPerRequest = pick(List.of(1, 3, 1024));
     /** False in half of the runs, so that a failing read cannot hide the other failures of every run. */
     private final boolean hasReads = random.nextBoolean();
+    private final ReadOnlyOption readOption = pick(List.of(ReadOnlyOption.values()));
     /** True in a fifth of the runs. A power failure loses a step's line, so {@code check} can conclude less. */
     private final boolean hasPowerFailures = random.nextInt(5) == 0;
 
@@ -47,6 +51,7 @@ public final class Main {
     }
 
     private void run(int lines, Path snapshots) {
+        if (random.nextInt(3) == 0) for (String id : IDS) Server.priorities.put(id, pick(PRIORITIES));
         for (String id : IDS) start(id, new Disk(snapshots.resolve(id)));
         repeat(300, this::request);
         repeat(2500, this::fault);
@@ -99,8 +104,8 @@ public final class Main {
                 Server server = random.nextBoolean() ? leader : anyServer();
                 server.step(null, () -> server.node.snapshot(null));
             }
-            case 15, 16, 17 -> leader.read("r" + number);
-            case 18, 19 -> anyServer().read("r" + number);
+            case 15, 16, 17 -> leader.read(readOption, number);
+            case 18, 19 -> anyServer().read(readOption, number);
             default -> leader.step(null, () -> leader.node.apply(new Task(command("x" + number), null)));
         }
     }

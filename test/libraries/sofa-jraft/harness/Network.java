@@ -3,14 +3,12 @@ package harness;
 import static harness.Simulation.random;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
-import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.storage.FileService;
-import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import java.util.HashMap;
@@ -24,6 +22,7 @@ import java.util.concurrent.Future;
 /** Delivers requests and responses, with delays, losses, and partitions. */
 final class Network {
     private static final double LOSS_RATE = 0.01;
+    private static final double CHUNK_LOSS_RATE = 0.2;
     private static final double LONG_DELAY_RATE = 0.03;
 
     /** The latest incarnation of each server. */
@@ -58,7 +57,8 @@ final class Network {
     /** Starts a call. The request leaves the caller at the end of its step. */
     void call(Server caller, String callee, Message request, InvokeCallback done, long timeoutMs) {
         if (request instanceof GetFileRequest download) {
-            done.complete(readFile(caller.id, callee, download), null);
+            Message chunk = readFile(caller.id, callee, download);
+            Simulation.runWithoutDelays(() -> done.complete(chunk, chunk == null ? new InvokeTimeoutException() : null));
             return;
         }
         Future<?> timeout =
@@ -66,12 +66,14 @@ final class Network {
         caller.outbox.add(new Packet(new Call(caller, callee, copy(request), done, timeout), null, 0));
     }
 
-    /** Serves part of a snapshot at once. A failure cancels the download, whose retry would block the step. */
+    /** Returns a chunk of a snapshot, or null if the call fails. */
     private Message readFile(String caller, String callee, GetFileRequest request) {
-        boolean isReachable = servers.get(callee).isUp() && !cutLinks.contains(List.of(caller, callee));
-        return isReachable && FileService.getInstance().handleGetFile(request, null) instanceof GetFileResponse part
-                ? part
-                : RpcFactoryHelper.responseFactory().newResponse(null, RaftError.ECANCELED, "download failed");
+        boolean arrives = servers.get(callee).isUp()
+                && !cutLinks.contains(List.of(caller, callee))
+                && random.nextDouble() >= CHUNK_LOSS_RATE;
+        return arrives && FileService.getInstance().handleGetFile(request, null) instanceof GetFileResponse chunk
+                ? chunk
+                : null;
     }
 
     /** Copies a request, whose buffer the library recycles. */

@@ -4,9 +4,11 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.ElectionPriority;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -22,7 +24,9 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import com.lmax.disruptor.RingBuffer;
 import harness.Network.Packet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -33,6 +37,9 @@ import java.util.concurrent.locks.LockSupport;
  * waits until its Disruptor threads are idle, so the recorded state does not depend on thread timing.
  */
 final class Server {
+    /** The election priority of each server. It is empty in a run without priorities. */
+    static final Map<String, Integer> priorities = new HashMap<>();
+
     final String id;
     final Network network;
     final Disk disk;
@@ -54,7 +61,7 @@ final class Server {
     }
 
     static PeerId peer(String id) {
-        return new PeerId(id, 1);
+        return new PeerId(id, 1, 0, priorities.getOrDefault(id, ElectionPriority.Disabled));
     }
 
     boolean isUp() {
@@ -73,6 +80,7 @@ final class Server {
         options.getRaftOptions().setMaxEntriesSize(maxEntriesPerRequest);
         options.getRaftOptions().setElectionHeartbeatFactor(3);
         options.getRaftOptions().setDisruptorBufferSize(256);
+        options.getRaftOptions().setMaxByteCountPerRpc(4);
         options.getRaftOptions().setSync(false);
         disk.restorePower();
         NodeManager.getInstance().addAddress(peer(id).getEndpoint());
@@ -93,11 +101,12 @@ final class Server {
         NodeManager.getInstance().remove(node);
     }
 
-    /** Starts a ReadIndex read. A follower or a learner asks the leader for the index. */
-    void read(String readId) {
+    /** Starts a read. A follower or a learner asks the leader for the index. */
+    void read(ReadOnlyOption option, int number) {
+        String readId = (option == ReadOnlyOption.ReadOnlyLeaseBased ? "lease" : "r") + number;
         step(null, () -> {
             observer.onReadBegun(readId);
-            node.readIndex(new byte[0], new ReadIndexClosure(-1) {
+            node.readIndex(option, new byte[0], new ReadIndexClosure(-1) {
                 @Override
                 public void run(Status status, long index, byte[] context) {
                     if (status.isOk()) observer.onReadServed(readId);

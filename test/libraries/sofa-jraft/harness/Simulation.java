@@ -28,6 +28,7 @@ public final class Simulation {
     static volatile Server active;
 
     private static final PriorityQueue<Event> events = new PriorityQueue<>();
+    private static final ThreadLocal<Boolean> skipsDelays = ThreadLocal.withInitial(() -> false);
     private static volatile long nowMs = 1_000_000;
     private static long eventCount;
 
@@ -78,8 +79,20 @@ public final class Simulation {
     /** Schedules a step of the server, or an outside event if the server is null. */
     static synchronized Event schedule(Server server, long delayMs, Runnable task) {
         Event event = new Event(server, delayMs, task);
-        events.add(event);
+        if (skipsDelays.get()) event.run();
+        else events.add(event);
         return event;
+    }
+
+    /** Runs a task, and every event that it schedules, at once. A download waits for its retries within a step. */
+    static void runWithoutDelays(Runnable task) {
+        boolean wasSkipping = skipsDelays.get();
+        skipsDelays.set(true);
+        try {
+            task.run();
+        } finally {
+            skipsDelays.set(wasSkipping);
+        }
     }
 
     /** Advances the clock to the next event and runs it. */
@@ -103,13 +116,13 @@ public final class Simulation {
         return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
-    /** Replaces {@link ExecutorService#submit(Runnable)}. As in a real pool, an exception ends only its task. */
+    /** Replaces {@link ExecutorService#submit(Runnable)}. The known exception in library.ts ends only its task. */
     public static Future<?> submit(ExecutorService pool, Runnable task) {
         Event event = schedule(active, 1, () -> {
             try {
                 task.run();
-            } catch (RuntimeException error) {
-                error.printStackTrace();
+            } catch (IllegalArgumentException error) {
+                if (!String.valueOf(error.getMessage()).contains("already has a snapshot reader")) throw error;
             }
         });
         active.poolTasks.add(event);

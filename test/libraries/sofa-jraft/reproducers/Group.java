@@ -1,8 +1,10 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
@@ -13,8 +15,10 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import java.io.IOException;
@@ -26,7 +30,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Three nodes A, B, and C with the default Bolt transport and RocksDB storage, on a network that can drop requests. */
 final class Group {
@@ -38,12 +44,18 @@ final class Group {
 
     private final List<Member> members = List.of(a, b, c);
     private final Path directory;
+    private final Consumer<NodeOptions> settings;
 
     interface Filter {
         boolean delivers(Member from, Member to, Message request);
     }
 
     Group(String directory) throws IOException {
+        this(directory, options -> {});
+    }
+
+    Group(String directory, Consumer<NodeOptions> settings) throws IOException {
+        this.settings = settings;
         this.directory = Files.createTempDirectory(Path.of(directory), "group");
         for (Member member : members) {
             NodeManager.getInstance().addAddress(member.id.getEndpoint());
@@ -78,6 +90,9 @@ final class Group {
         /** The commands that the state machine has applied since the node started. */
         final List<String> applied = new CopyOnWriteArrayList<>();
 
+        /** Returns true if it takes over the response to entries or a snapshot, which the node then never sees. */
+        volatile BiPredicate<Message, RpcRequestClosure> intercepts = (request, done) -> false;
+
         volatile NodeImpl node;
 
         private Member(String name) throws IOException {
@@ -101,6 +116,18 @@ final class Group {
             return result;
         }
 
+        /** Starts a ReadIndex read with the configured option, and returns its status. */
+        Status read() {
+            CompletableFuture<Status> result = new CompletableFuture<>();
+            node.readIndex(new byte[0], new ReadIndexClosure() {
+                @Override
+                public void run(Status status, long index, byte[] context) {
+                    result.complete(status);
+                }
+            });
+            return result.join();
+        }
+
         /** Keeps a leader from stepping down when it loses its quorum, as if its clock were slow. */
         void slowDownClock() {
             node.getOptions().setElectionTimeoutMs(600_000);
@@ -112,6 +139,8 @@ final class Group {
             options.setInitialConf(new Configuration(List.of(a.id, b.id, c.id)));
             options.setLogUri(home.resolve("log").toString());
             options.setRaftMetaUri(home.resolve("meta").toString());
+            options.setSnapshotUri(home.resolve("snapshot").toString());
+            settings.accept(options);
             options.setFsm(new StateMachineAdapter() {
                 @Override
                 public void onApply(Iterator entries) {
@@ -119,6 +148,12 @@ final class Group {
                         applied.add(UTF_8.decode(entries.getData().slice()).toString().strip());
                         if (entries.done() != null) entries.done().run(Status.OK());
                     }
+                }
+
+                /** Saves nothing, because no program loads a snapshot. */
+                @Override
+                public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+                    done.run(Status.OK());
                 }
             });
             applied.clear();
@@ -148,7 +183,14 @@ final class Group {
 
         @Override
         public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+            if (member.intercepts.test(request, done)) return null;
             return arrives(request.getServerId(), request) ? super.handleAppendEntriesRequest(request, done) : dropped();
+        }
+
+        @Override
+        public Message handleInstallSnapshot(InstallSnapshotRequest request, RpcRequestClosure done) {
+            if (member.intercepts.test(request, done)) return null;
+            return arrives(request.getServerId(), request) ? super.handleInstallSnapshot(request, done) : dropped();
         }
 
         @Override

@@ -1,8 +1,6 @@
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Shows that a ReadOnlySafe read during changePeers misses an acknowledged write. Usage: StaleRead DIRECTORY */
 public final class StaleRead {
@@ -22,14 +20,8 @@ public final class StaleRead {
         Group.await("A is cut off, and starts to change the peers to {A}", () -> a.node.listPeers().size() == 1);
         Group.await("B or C acknowledges x=2", () -> b.write("x=2", 0).join() || c.write("x=2", 0).join());
 
-        CompletableFuture<Status> read = new CompletableFuture<>();
-        a.node.readIndex(new byte[0], new ReadIndexClosure() {
-            @Override
-            public void run(Status status, long index, byte[] context) {
-                read.complete(status);
-            }
-        });
-        System.out.println("readIndex on A returns " + read.get() + ", and A has applied " + a.applied);
-        return read.get().isOk() && !a.applied.contains("x=2");
+        Status read = a.read();
+        System.out.println("readIndex on A returns " + read + ", and A has applied " + a.applied);
+        return read.isOk() && !a.applied.contains("x=2");
     }
 }
