@@ -38,6 +38,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesRequest.sent-unexpectedly at 43',
     'HandleRequestVoteResponse.log-longer+nextIndex-higher+role-Leader at 43',
   ],
+  'openraft-0.9.26-early-purge': ['Restart.log-longer+snapshot-higher at 238'],
   'openraft-0.9.26-read': [],
   'openraft-0.9.26-snapshot': [],
   'microraft-0.9-snapshot-crash': ['LogMatching', 'Restart.log-longer at 32'],

@@ -1,80 +1,43 @@
-/** Describes openraft, and builds its harness and its reproducer. */
-import { cpSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
-import { run } from '../../../scripts/running/Process.ts'
-import { because, issueLink, type Library } from '../runner/Library.ts'
+/** Describes openraft, and builds its harness. */
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { cargoReproducer } from '../runner/cargo.ts'
+import { issueLink, type Library } from '../runner/Library.ts'
 import { mergeTraces } from '../runner/mergeTraces.ts'
-import { BUILD_ROOT, cargoBuild, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
+import { cargoBuild, runOrThrow } from '../runner/tools.ts'
 
-const SOURCE = join(SOURCES, 'openraft')
-
-/** The number of scheduler steps in a run, which gives about 1,400 events. */
+/** The number of scheduler steps in a run, which gives about 1,300 events. */
 const STEPS = 3000
 
-/** Builds the reproducer against a copy of openraft that has the fix. Returns the executable. */
-const buildWithFix = async (): Promise<string> => {
-  const { packages } = JSON.parse(
-    await runOrThrow('cargo', [
-      ...['metadata', '--locked', '--format-version=1'],
-      ...['--manifest-path', join(SOURCE, 'Cargo.toml')],
-    ]),
-  ) as { readonly packages: readonly { name: string; manifest_path: string }[] }
-  const released = packages.find(({ name }) => name === 'openraft')?.manifest_path ?? ''
-  const directory = emptyDirectory(resolve(BUILD_ROOT, 'openraft-fixed'))
-  const [library, program] = [join(directory, 'library'), join(directory, 'program')]
-  cpSync(dirname(released), library, { recursive: true })
-  cpSync(SOURCE, program, { recursive: true })
-  const fix = join(program, 'reproducers', 'joint_rollback.patch')
-  await runOrThrow('patch', ['-p1', '-d', library, '-i', fix])
-  const target = join(BUILD_ROOT, 'cargo')
-  await runOrThrow('cargo', [
-    ...['build', '--bin', 'joint-rollback', '--manifest-path', join(program, 'Cargo.toml')],
-    ...['--config=profile.dev.debug=false', '--config=profile.dev.incremental=false'],
-    ...[`--config=patch.crates-io.openraft.path='${library}'`, '--target-dir', target],
-  ])
-  return join(target, 'debug', 'joint-rollback')
+const reproducer = (name: string, ...flags: readonly string[]) =>
+  cargoReproducer('openraft', 'openraft', name, ...flags)
+
+const debugAssertions = (crate: string, areOn: boolean): string =>
+  `--config=profile.dev.package.${crate}.debug-assertions=${areOn}`
+
+/**
+ * Returns true if the last line restarts a server to which a newer snapshot was sent, and whose log
+ * is purged through that snapshot or truncated to its commitIndex.
+ */
+const crashedInInstall = (lines: readonly TraceLine[]): boolean => {
+  const { server, state } = lines.at(-1) ?? {}
+  const committed =
+    lines.slice(0, -1).findLast((line) => line.server === server)?.state?.commitIndex ?? 0
+  return lines
+    .flatMap(({ sent = [] }) => sent)
+    .some(
+      ({ dest, lastIncludedIndex = 0 }) =>
+        dest === server &&
+        lastIncludedIndex > committed &&
+        [lastIncludedIndex, committed].includes(state?.lastLogIndex ?? -1),
+    )
 }
 
-const accepted = {
-  ...because(
-    'A node that denies a vote keeps its own term, role and vote. The effect is the same as losing the request.',
-    'HandleRequestVoteRequest.currentTerm-lower',
-    ...['', 'role-Candidate+', 'role-Leader+'].flatMap((role) =>
-      ['set', 'different'].map(
-        (vote) => `HandleRequestVoteRequest.currentTerm-lower+${role}votedFor-${vote}`,
-      ),
-    ),
-    'RequestVoteResponse.term-lower',
-    'RequestVoteResponse.term-lower+voteGranted-false',
-    'RequestVoteResponse.sent-unexpectedly',
-  ),
-  ...because(
-    'A follower commits up to the last entry that it has accepted from the current leader, even if a delayed request ends earlier.',
-    'HandleAppendEntriesRequest.commitIndex-higher+lastApplied-higher',
-  ),
-  ...because(
-    'With `retain`, the entry that ends a joint configuration turns the removed voters into learners, and the leader keeps replicating to them. Learners count toward no quorum.',
-    ...['HandleAppendEntriesResponse', 'HandleInstallSnapshotResponse', 'AppendEntries']
-      .concat('InstallSnapshot', 'AppendNewConfiguration')
-      .map((action) => `${action}.configuration-different+log-different`),
-    'AppendEntriesRequest.entries-different',
-    'AppendEntriesRequest.sent-unexpectedly',
-  ),
-  ...because(
-    'A leader may repeat its configuration, change it while it is not a voter, and go from a joint configuration back to the old voters or on to another joint one. The last two are safe only without the first bug that we found.',
-    'ChangeConfiguration.disabled',
-    'AddLearner.disabled',
-    'RemoveLearner.disabled',
-  ),
-  ...because(
-    'A crash between deleting conflicting entries and appending their replacements leaves a shorter log. The leader lacks those entries, so they are not committed.',
-    ...['', 'configuration-different+'].flatMap((configuration) =>
-      ['log-shorter', 'currentTerm-higher+log-shorter']
-        .concat('currentTerm-higher+log-shorter+votedFor-cleared')
-        .map((rest) => `Restart.${configuration}${rest}`),
-    ),
-  ),
-}
+/** Returns true if a server installed a snapshot whose second chunk of three bytes is all zeros. */
+const installedGap = (lines: readonly TraceLine[]): boolean =>
+  lines.some(
+    ({ action, digest = '' }) =>
+      action === 'HandleInstallSnapshotRequest' && /^(?!0{6}).{6}0{6}/.test(digest),
+  )
 
 export const openraft: Library = {
   id: 'openraft',
@@ -85,7 +48,7 @@ export const openraft: Library = {
   released: '2026-11-09',
   isThreaded: true,
   harness:
-    "Five whole nodes run on single-threaded Tokio runtimes with paused clocks, with our network and storage. openraft's log starts at index 0 with the initial membership, which the trace moves to its header. The trace shows a `Vote` as `votedFor` only if the node granted it, and treats a response that has no effect as lost.",
+    "Five whole nodes run on single-threaded Tokio runtimes with paused clocks, with our network and storage. openraft's log starts at index 0 with the initial membership, which the trace moves to its header. The trace shows a `Vote` as `votedFor` only if the node granted it, and shows each chunk as its whole snapshot. It treats a message as lost if it has no effect: a discarded response, a buffered chunk, or a vote request that a node denies without adopting its term.",
   lacks: {
     PreVote: '`RaftNetwork` has no such call, and the roadmap in the README lists it as open.',
     LeadershipTransfer: 'Neither `Raft` nor `Trigger` has such a method before version 0.10.',
@@ -100,13 +63,15 @@ export const openraft: Library = {
   alwaysUses: { LeaderNoOp: '`Engine::establish_leader` appends a blank entry.' },
   restrictions: [
     "The `single-term-leader` feature is on, which gives standard Raft's one leader per term. openraft's default mode allows several, which the specification cannot express.",
-    'Only runs whose store implements `save_committed` have reads. Its documentation warns that the state machine can otherwise revert in a restart. Reads are checked for freshness, but not against the read rounds of the specification, so the table does not count them.',
-    'Snapshots are sent whole (`generic-snapshot-data`), so the default transport in chunks does not run.',
-    'A node gets one input at a time, and a write takes no time. Only the building of a snapshot spans other steps.',
-    'The state machine is rebuilt from its snapshot after a crash. A persistent state machine is not tested.',
-    'Debug assertions are off, as in a release build.',
+    'A run has reads only if its store implements `save_committed` or its state machine is persistent, as the documentation of `save_committed` demands. Reads are checked only for freshness, because the messages do not identify a read round.',
+    'A node gets one input at a time, because `RaftCore` is one task that waits for each log write. The state machine runs in another task, but only the building of a snapshot spans other steps, because the specification installs a snapshot in one step.',
+    'A persistent state machine also keeps its snapshot, although openraft could rebuild it. The specification cannot express a lost snapshot.',
+    "openraft's debug assertions are off, as in a release build, because one of them fails (see its bugs).",
   ],
-  accepted,
+  accepted: {
+    'AppendNewConfiguration.configuration-different+log-different':
+      'On request, a leader leaves a committed joint configuration for the old voters, or for the joint configuration of another change. The line has only that entry. Going back is safe only without the first bug that we found.',
+  },
   bugs: [
     {
       title: 'A new leader leaves a joint configuration before it has committed an entry',
@@ -116,17 +81,31 @@ export const openraft: Library = {
       code: 'src/core/raft_core.rs:462-478',
       status: `No report found for 0.9. The source of 0.10.2 has the missing check, from ${issueLink('databendlabs/openraft', 2051)}.`,
       report: 'openraft-joint-rollback',
-      reproduce: async (isFixed) =>
-        run(await (isFixed ? buildWithFix() : cargoBuild('openraft', 'joint-rollback')), []),
+      reproduce: reproducer('joint_rollback'),
     },
     {
       title: 'A follower purges its log before the received snapshot is saved',
-      losesData: false,
+      losesData: true,
       details:
-        'After a crash between the two writes, the follower has neither the snapshot nor the entries that it acknowledged (observed). With `save_committed`, `Raft::new` then fails on the missing entries (observed). Its last log ID does not go back, so the cluster loses no committed entry (inferred).',
-      code: 'src/engine/handler/following_handler/mod.rs:321-325, src/engine/command.rs:193',
+        'After a crash between the two writes, the follower has the last log ID of the snapshot, but its old state machine and membership. It can win an election with the old voters, and we observed a lost write. If the snapshot conflicts with its log, it also deletes acknowledged entries before the conflict (inferred).',
+      code: 'src/engine/handler/following_handler/mod.rs:310, 321-325, src/engine/command.rs:193',
       status: 'No report found. In the source of 0.10.2, the purge waits for the snapshot.',
-      pattern: /^Restart\..*snapshot-/,
+      pattern: /^Restart\..*(snapshot-higher|log-shorter)/,
+      traceCondition: crashedInInstall,
+      report: 'openraft-early-purge',
+      reproduce: reproducer('early_purge', debugAssertions('validit', false)),
+    },
+    {
+      title: 'A follower installs a snapshot with a missing chunk',
+      losesData: true,
+      details:
+        'The default transport accepts a chunk at any offset. If a delayed first chunk reaches a follower that has restarted during the transfer, the snapshot has a gap of zeros. We found this by reading the source, and observed a lost write in a stand-alone program.',
+      code: 'src/network/snapshot_transport.rs:310, 403-412',
+      status: 'No report found',
+      pattern: /^StateMachineSafety$/,
+      traceCondition: installedGap,
+      report: 'openraft-chunk-gap',
+      reproduce: reproducer('chunk_gap'),
     },
     {
       title: 'A removed leader fails a debug assertion in a membership change',
@@ -135,6 +114,7 @@ export const openraft: Library = {
         'A leader that has committed its own removal accepts `change_membership` until its next tick, and then panics in a debug build (observed). Release builds are not affected.',
       code: 'src/engine/handler/replication_handler/mod.rs:74',
       status: 'No report found',
+      reproduce: reproducer('removed_leader', debugAssertions('openraft', true)),
     },
   ],
   build: async () => {

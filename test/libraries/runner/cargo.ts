@@ -20,10 +20,10 @@ const copyWithFix = async (manifest: string, crate: string, patch: string, copy:
 
 /**
  * Returns a function that runs `reproducers/NAME.rs`, an example of the library's Cargo package. It
- * uses the released `crate`, or a copy with the fix in `reproducers/NAME.patch`.
+ * uses the released `crate`, or a copy with the fix in `reproducers/NAME.patch`. Cargo also gets `flags`.
  */
 export const cargoReproducer =
-  (library: string, crate: string, name: string) =>
+  (library: string, crate: string, name: string, ...flags: readonly string[]) =>
   async (isFixed: boolean): Promise<ProcessResult> => {
     const directory = emptyDirectory(resolve(BUILD_ROOT, `${library}-reproducers`))
     for (const file of ['Cargo.toml', 'Cargo.lock', 'reproducers'])
@@ -34,7 +34,7 @@ export const cargoReproducer =
     return run('cargo', [
       ...['run', '--quiet', '--example', name, '--manifest-path', manifest],
       ...['--config=profile.dev.debug=false', '--config=profile.dev.incremental=false'],
-      ...['--target-dir', join(BUILD_ROOT, 'cargo')],
+      ...['--target-dir', join(BUILD_ROOT, 'cargo'), ...flags],
       isFixed ? `--config=patch.crates-io.${crate}.path=${JSON.stringify(fixed)}` : '--locked',
     ])
   }

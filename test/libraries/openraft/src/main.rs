@@ -15,6 +15,7 @@ mod storage;
 mod translate;
 
 use std::collections::BTreeSet;
+use std::io::Cursor;
 use std::time::Duration;
 
 use openraft::{ChangeMembers, Config, EmptyNode, SnapshotPolicy};
@@ -26,10 +27,11 @@ use serde_json::json;
 use network::{Message, Request};
 use raft_trace::Recorder;
 use server::Server;
+use storage::Recovery;
 use translate::{name, names};
 
 openraft::declare_raft_types!(
-    pub Types: D = String, R = (), NodeId = Id, Node = EmptyNode, SnapshotData = storage::Machine
+    pub Types: D = String, R = (), NodeId = Id, Node = EmptyNode
 );
 
 type Id = u64;
@@ -65,7 +67,14 @@ impl Cluster {
             "membership": "on-append",
             "logMayLoseTail": true,
         });
-        let saves_committed = random.gen();
+        let recoveries = [
+            Recovery::FromLeader,
+            Recovery::SavedCommit,
+            Recovery::PersistentMachine,
+        ];
+        let recovery = recoveries[random.gen_range(0..3)];
+        // A snapshot has eight bytes, and so up to three chunks.
+        let snapshot_max_chunk_size = [3, 4, 8][random.gen_range(0..3)];
         let start = |id| {
             // openraft draws a node's timeout once. A range of one value makes the seed decide it.
             let election_timeout = random.gen_range(150..300);
@@ -76,6 +85,7 @@ impl Cluster {
                 snapshot_policy: SnapshotPolicy::LogsSinceLast(random.gen_range(6..30)),
                 max_in_snapshot_log_to_keep: random.gen_range(0..4),
                 purge_batch_size: 2,
+                snapshot_max_chunk_size,
                 ..Config::default()
             };
             let server = Server::new(
@@ -83,7 +93,7 @@ impl Cluster {
                 config,
                 Recorder::open(name(id), &names(SERVERS), &header),
             );
-            server.storage.lock().saves_committed = saves_committed;
+            server.storage.lock().recovery = recovery;
             server
         };
         let mut servers: Vec<Server> = SERVERS.map(start).collect();
@@ -164,7 +174,7 @@ impl Cluster {
             self.in_flight.extend(message.duplicate());
         }
         // Installing a snapshot takes several writes, and is too rare for `crash` to interrupt it.
-        if matches!(message.request, Request::Snapshot(..)) && self.random.gen_bool(0.1) {
+        if matches!(&message.request, Request::Chunk(it) if it.done) && self.random.gen_bool(0.1) {
             self.crash(message.dest);
         }
         self.server(message.dest).receive(message)
@@ -216,8 +226,8 @@ impl Cluster {
     }
 
     fn read(&mut self, id: Id) -> Vec<Message> {
-        // The documentation of `save_committed` warns that reads can be stale without it.
-        if !self.server(id).storage.lock().saves_committed {
+        // The documentation of `save_committed` warns that reads can be stale in this case.
+        if self.server(id).storage.lock().recovery == Recovery::FromLeader {
             return vec![];
         }
         self.requests += 1;
@@ -260,7 +270,8 @@ impl Cluster {
         } else if configs.len() == 1 && !configs[0].contains(&other) && self.random.gen_bool(0.3) {
             let line = json!({"action": "RemoveLearner", "args": {"j": name(other)}});
             (line, ChangeMembers::RemoveNodes([other].into()))
-        } else if configs.get(1) == Some(&voters) {
+        } else if configs.len() > 1 {
+            // Whatever the voters, the call must wait until the joint configuration is committed.
             (json!({"action": "AppendNewConfiguration"}), voters.into())
         } else {
             let line = json!({"action": "ChangeConfiguration", "args": {"newVoters": names(voters.clone())}});

@@ -1,32 +1,28 @@
 //! Turns openraft's calls into messages that the scheduler can delay, drop or duplicate.
 
-use std::future::{pending, Future};
+use std::future::pending;
 use std::sync::mpsc::Sender;
 
-use openraft::error::{
-    Fatal, NetworkError, RPCError, RaftError, ReplicationClosed, StreamingError,
-};
+use openraft::error::{Infallible, InstallSnapshotError, RPCError, RaftError, RemoteError};
 use openraft::network::RPCOption;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse};
-use openraft::raft::{VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
+use openraft::raft::{InstallSnapshotRequest, InstallSnapshotResponse};
 use openraft::{EmptyNode, RaftNetwork, RaftNetworkFactory};
 use tokio::sync::oneshot;
-use tokio::time::timeout;
 
-use crate::storage::Machine;
-use crate::{Id, Snapshot, Types, Vote};
+use crate::{Id, Types};
 
 #[derive(Clone)]
 pub enum Request {
     Vote(VoteRequest<Id>),
     Append(AppendEntriesRequest<Types>),
-    Snapshot(Vote, Machine),
+    Chunk(InstallSnapshotRequest<Types>),
 }
 
 pub enum Response {
     Vote(VoteResponse<Id>),
     Append(AppendEntriesResponse<Id>),
-    Snapshot(SnapshotResponse<Id>),
+    Chunk(Result<InstallSnapshotResponse<Id>, RaftError<Id, InstallSnapshotError>>),
 }
 
 /// A request, or the response to it.
@@ -106,7 +102,7 @@ impl Link {
     }
 }
 
-type CallResult<T> = Result<T, RPCError<Id, EmptyNode, RaftError<Id>>>;
+type CallResult<T, E = Infallible> = Result<T, RPCError<Id, EmptyNode, RaftError<Id, E>>>;
 
 impl RaftNetwork<Types> for Link {
     async fn vote(
@@ -131,19 +127,14 @@ impl RaftNetwork<Types> for Link {
         Ok(response)
     }
 
-    /// Applies the timeout itself, which openraft does for the other calls.
-    async fn full_snapshot(
+    async fn install_snapshot(
         &mut self,
-        vote: Vote,
-        snapshot: Snapshot,
-        _: impl Future<Output = ReplicationClosed> + Send + 'static,
-        option: RPCOption,
-    ) -> Result<SnapshotResponse<Id>, StreamingError<Types, Fatal<Id>>> {
-        let call = self.call(Request::Snapshot(vote, *snapshot.snapshot));
-        match timeout(option.hard_ttl(), call).await {
-            Ok(Response::Snapshot(response)) => Ok(response),
-            Ok(_) => unreachable!(),
-            Err(elapsed) => Err(NetworkError::new(&elapsed).into()),
-        }
+        request: InstallSnapshotRequest<Types>,
+        _: RPCOption,
+    ) -> CallResult<InstallSnapshotResponse<Id>, InstallSnapshotError> {
+        let Response::Chunk(response) = self.call(Request::Chunk(request)).await else {
+            unreachable!()
+        };
+        response.map_err(|error| RPCError::RemoteError(RemoteError::new(self.dest, error)))
     }
 }

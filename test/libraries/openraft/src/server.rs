@@ -114,7 +114,8 @@ impl Server {
         let applied = index(disk.snapshot.applied);
         let last = disk.purged;
         let vote = disk.vote.unwrap_or_default();
-        self.recorder.record(json!({
+        drop(disk);
+        self.record(json!({
             "action": "Restart",
             "state": {
                 "currentTerm": vote.leader_id.term,
@@ -127,9 +128,7 @@ impl Server {
                 "snapshot": {"lastIncludedIndex": index(last), "lastIncludedTerm": term(last)},
             },
             "sent": [],
-            "note": STEPS.fetch_add(1, Ordering::Relaxed),
         }));
-        self.recorder.flush();
     }
 
     /// Runs `input` as a task of the node, and returns the messages that the node sends. The step's
@@ -165,9 +164,13 @@ impl Server {
     }
 
     pub fn receive(&mut self, mut message: Message) -> Vec<Message> {
-        let logged = translate::message(&message);
-        let action = format!("Handle{}", logged["type"].as_str().unwrap());
-        let line = json!({"action": action, "message": logged});
+        let line = if translate::is_ignored(&message) {
+            json!({})
+        } else {
+            let logged = translate::message(&message);
+            let action = format!("Handle{}", logged["type"].as_str().unwrap());
+            json!({"action": action, "message": logged})
+        };
         if let Some(response) = message.response.take() {
             // If the call has timed out, the node never sees the response.
             let Some(caller) = message.caller.filter(|it| !it.is_closed()) else {
@@ -180,11 +183,7 @@ impl Server {
             let response = match message.request.clone() {
                 Request::Vote(it) => Response::Vote(raft.vote(it).await.ok()?),
                 Request::Append(it) => Response::Append(raft.append_entries(it).await.ok()?),
-                Request::Snapshot(vote, it) => Response::Snapshot(
-                    raft.install_full_snapshot(vote, it.to_snapshot())
-                        .await
-                        .ok()?,
-                ),
+                Request::Chunk(it) => Response::Chunk(raft.install_snapshot(it).await),
             };
             outbox.send(message.reply(response)).ok()
         })
@@ -198,13 +197,18 @@ impl Server {
             self.crash();
             return vec![];
         }
+        // Any effect of an ignored request would appear on a line without an input, and fail.
+        if sent.iter().any(translate::is_ignored) {
+            line = json!({});
+        }
         let served: Vec<String> = self.served_reads.1.try_iter().collect();
         if !served.is_empty() {
             line["reads"]["served"] = json!(served);
         }
         let state = self.observe();
+        let logged_sent = translate::sent(&sent);
         let has_effect =
-            !sent.is_empty() || state != self.logged_state || line.get("reads").is_some();
+            logged_sent != json!([]) || state != self.logged_state || line.get("reads").is_some();
         let is_restart = line["action"] == "Restart";
         // A response without effect counts as lost, because openraft discards the responses to its
         // earlier elections and replication streams. A vote or a snapshot can take effect later.
@@ -216,16 +220,27 @@ impl Server {
         if !has_input && state["currentTerm"] != self.logged_state["currentTerm"] {
             line["action"] = json!("Timeout");
         }
+        // The new entry gets a line of its own, so that accepting it cannot excuse the rest of the step.
+        if line["action"] == "AppendNewConfiguration" {
+            line["state"] = self.log_changes();
+            line["state"]["configuration"] = state["configuration"].clone();
+            line["sent"] = json!([]);
+            self.record(std::mem::replace(&mut line, json!({})));
+        }
         line["state"] = merge(state.clone(), self.log_changes());
         // openraft can queue a snapshot's response after a heartbeat, so matchIndex lags the messages.
         line["state"].as_object_mut().unwrap().remove("matchIndex");
-        line["sent"] = sent.iter().map(translate::message).collect();
-        line["digest"] = json!(format!("{:x}", self.storage.lock().machine.digest));
-        line["note"] = json!(STEPS.fetch_add(1, Ordering::Relaxed));
+        line["sent"] = logged_sent;
+        line["digest"] = json!(format!("{:016x}", self.storage.lock().machine.digest));
         self.logged_state = state;
+        self.record(line);
+        sent
+    }
+
+    fn record(&mut self, mut line: Value) {
+        line["note"] = json!(STEPS.fetch_add(1, Ordering::Relaxed));
         self.recorder.record(line);
         self.recorder.flush();
-        sent
     }
 
     /// openraft's `Vote` also names a leader that the node follows, or a candidate that it has only
@@ -270,7 +285,7 @@ impl Server {
             "lastApplied": index(disk.machine.applied),
             "lastLogIndex": index(last),
             "lastLogTerm": term(last),
-            "snapshot": translate::snapshot(&disk.snapshot),
+            "snapshot": translate::snapshot(disk.snapshot.applied, &disk.snapshot.membership),
         });
         if last.is_some() {
             state["configuration"] =

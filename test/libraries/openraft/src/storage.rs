@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::future::pending;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::Cursor;
 use std::ops::RangeBounds;
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -34,9 +35,21 @@ impl Machine {
         };
         Snapshot {
             meta,
-            snapshot: Box::new(self.clone()),
+            snapshot: Box::new(Cursor::new(self.digest.to_be_bytes().to_vec())),
         }
     }
+}
+
+/// The way in which a restarted node gets back the entries that it applied after its snapshot.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum Recovery {
+    /// The node waits until a leader commits them again.
+    #[default]
+    FromLeader,
+    /// The store implements the optional `save_committed`.
+    SavedCommit,
+    /// `apply` writes the state machine to the disk.
+    PersistentMachine,
 }
 
 #[derive(Default)]
@@ -45,12 +58,12 @@ pub struct Contents {
     pub log: BTreeMap<u64, Entry>,
     pub purged: Option<LogId>,
     pub snapshot: Machine,
-    /// Whether the store implements the optional `save_committed`.
-    pub saves_committed: bool,
+    pub recovery: Recovery,
     committed: Option<LogId>,
+    /// A crash loses it unless `recovery` is `PersistentMachine`.
+    pub machine: Machine,
 
     // A crash loses the remaining fields.
-    pub machine: Machine,
     /// Lets the snapshot builder finish, if one is running.
     pub builder: Option<oneshot::Sender<()>>,
     /// The number of writes that succeed before the disk fails.
@@ -73,10 +86,12 @@ impl Storage {
         self.0.lock().unwrap()
     }
 
-    /// Discards the volatile state, and loads the state machine from the snapshot.
+    /// Discards the volatile state, and loads a volatile state machine from the snapshot.
     pub fn recover(&self) {
         let mut contents = self.lock();
-        contents.machine = contents.snapshot.clone();
+        if contents.recovery != Recovery::PersistentMachine {
+            contents.machine = contents.snapshot.clone();
+        }
         contents.builder = None;
         contents.writes_left = None;
         contents.has_failed = false;
@@ -136,7 +151,7 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<()> {
-        if !self.lock().saves_committed {
+        if self.lock().recovery != Recovery::SavedCommit {
             return Ok(());
         }
         self.write(|disk| disk.committed = committed).await
@@ -183,7 +198,7 @@ impl RaftStateMachine<Types> for Storage {
     where
         I: IntoIterator<Item = Entry> + Send,
     {
-        let machine = &mut self.lock().machine;
+        let mut machine = self.lock().machine.clone();
         let apply = |Entry { log_id, payload }| {
             machine.applied = Some(log_id);
             match payload {
@@ -198,7 +213,13 @@ impl RaftStateMachine<Types> for Storage {
                 }
             }
         };
-        Ok(entries.into_iter().map(apply).collect())
+        let results = entries.into_iter().map(apply).collect();
+        if self.lock().recovery == Recovery::PersistentMachine {
+            self.write(|disk| disk.machine = machine).await?;
+        } else {
+            self.lock().machine = machine;
+        }
+        Ok(results)
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {
@@ -208,18 +229,23 @@ impl RaftStateMachine<Types> for Storage {
         }
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Machine>> {
+    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Cursor<Vec<u8>>>> {
         Ok(Box::default())
     }
 
     async fn install_snapshot(
         &mut self,
-        _: &SnapshotMeta<Id, EmptyNode>,
-        machine: Box<Machine>,
+        meta: &SnapshotMeta<Id, EmptyNode>,
+        data: Box<Cursor<Vec<u8>>>,
     ) -> Result<()> {
+        let machine = Machine {
+            applied: meta.last_log_id,
+            membership: meta.last_membership.clone(),
+            digest: u64::from_be_bytes(data.into_inner().try_into().expect("eight bytes")),
+        };
         self.write(|disk| {
-            disk.snapshot = (*machine).clone();
-            disk.machine = *machine;
+            disk.snapshot = machine.clone();
+            disk.machine = machine;
         })
         .await
     }

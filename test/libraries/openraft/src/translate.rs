@@ -4,11 +4,10 @@
 //! trace states that membership in its header and omits the entry, so all other indexes are the same.
 
 use openraft::raft::AppendEntriesResponse;
-use openraft::{EmptyNode, EntryPayload, Membership};
+use openraft::{EmptyNode, EntryPayload, Membership, StoredMembership};
 use serde_json::{json, Value};
 
 use crate::network::{Message, Request, Response};
-use crate::storage::Machine;
 use crate::{Entry, Id, LogId};
 
 pub fn name(id: Id) -> String {
@@ -58,13 +57,40 @@ pub fn entry(entry: &Entry) -> Value {
     }
 }
 
-pub fn snapshot(machine: &Machine) -> Value {
-    let last = machine.applied;
+pub fn snapshot(last: Option<LogId>, membership: &StoredMembership<Id, EmptyNode>) -> Value {
     let mut snapshot = json!({"lastIncludedIndex": index(last), "lastIncludedTerm": term(last)});
     if last.is_some() {
-        snapshot["configuration"] = configuration(machine.membership.membership());
+        snapshot["configuration"] = configuration(membership.membership());
     }
     snapshot
+}
+
+/// Returns true for a response from a node that did not act on the request: it has denied a vote
+/// without adopting the candidate's term, or it has only buffered or refused a chunk. The trace
+/// treats such a request as lost.
+pub fn is_ignored(message: &Message) -> bool {
+    match (&message.request, &message.response) {
+        (Request::Vote(request), Some(Response::Vote(it))) => {
+            !it.vote_granted && it.vote.leader_id.term < request.vote.leader_id.term
+        }
+        (Request::Chunk(request), Some(Response::Chunk(Ok(it)))) => {
+            !request.done && it.vote <= request.vote
+        }
+        (_, Some(Response::Chunk(Err(_)))) => true,
+        _ => false,
+    }
+}
+
+/// Translates the messages of a step. Every chunk stands for its whole snapshot, so only the first
+/// one counts as sent.
+pub fn sent(messages: &[Message]) -> Value {
+    let is_later_chunk = |it: &Message| {
+        it.response.is_none() && matches!(&it.request, Request::Chunk(chunk) if chunk.offset > 0)
+    };
+    let shown = messages
+        .iter()
+        .filter(|it| !is_ignored(it) && !is_later_chunk(it));
+    shown.map(message).collect()
 }
 
 pub fn message(message: &Message) -> Value {
@@ -94,9 +120,9 @@ fn request(request: &Request) -> Value {
             "entries": Vec::from_iter(it.entries.iter().filter(|it| it.log_id.index > 0).map(entry)),
             "leaderCommit": index(it.leader_commit),
         }),
-        Request::Snapshot(vote, machine) => merge(
-            snapshot(machine),
-            json!({"type": "InstallSnapshotRequest", "term": vote.leader_id.term, "done": true}),
+        Request::Chunk(it) => merge(
+            snapshot(it.meta.last_log_id, &it.meta.last_membership),
+            json!({"type": "InstallSnapshotRequest", "term": it.vote.leader_id.term, "done": true}),
         ),
     }
 }
@@ -128,11 +154,11 @@ fn response(request: &Request, response: &Response) -> Value {
                 "matchIndex": index(matched.flatten()),
             })
         }
-        (Request::Snapshot(vote, machine), Response::Snapshot(it)) => json!({
+        (Request::Chunk(request), Response::Chunk(Ok(it))) => json!({
             "type": "InstallSnapshotResponse",
             "term": it.vote.leader_id.term,
-            "lastIncludedIndex": index(machine.applied),
-            "done": it.vote == *vote,
+            "lastIncludedIndex": index(request.meta.last_log_id),
+            "done": it.vote == request.vote,
         }),
         _ => unreachable!("a response has the type of its request"),
     }

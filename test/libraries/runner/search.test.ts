@@ -1,0 +1,25 @@
+import test from 'ava'
+import { openraft } from '../openraft/library.ts'
+import { sofaJraft } from '../sofa-jraft/library.ts'
+import type { Library } from './Library.ts'
+import { attributedTraceFailure } from './search.ts'
+
+/** Returns the name under which a search would count a deviation at a line of a saved trace. */
+const attribute = (library: Library, trace: string, name: string, line: number) =>
+  attributedTraceFailure(library, {
+    file: `traces/libraries/${library.id}-${library.version}-${trace}.ndjson`,
+    deviations: [{ name, kind: 'unexplained', accepted: false, first: { line } }],
+    violations: [],
+  })
+
+test('a read counts as a bug of SOFAJRaft only during a membership change', (t) => {
+  const name = 'ServeRead.disabled'
+  t.is(attribute(sofaJraft, 'joint-read', name, 213), name)
+  t.is(attribute(sofaJraft, 'joint-read', name, 50), `other-cause-of-${name}`)
+})
+
+test('a restart counts as a bug of openraft only if it interrupted the installation of a snapshot', (t) => {
+  const name = 'Restart.log-longer+snapshot-higher'
+  t.is(attribute(openraft, 'early-purge', name, 238), name)
+  t.is(attribute(openraft, 'early-purge', name, 50), `other-cause-of-${name}`)
+})
