@@ -218,6 +218,7 @@ const byNumber = {
   32: bug(
     'Snapshot chunks assembled incorrectly',
     'A follower accepts snapshot chunks out of order, or combines chunks from different snapshots.',
+    ['openraft 0.9.26'],
   ),
   33: bug(
     'Membership changed too early in a term',
@@ -271,6 +272,7 @@ const byNumber = {
       'raft-io 1.0.0',
       'raft-io 1.0.0',
       'raft-rs 0.7.0',
+      'etcd-io/raft 3.7.0',
     ],
   ),
   39: bug(
@@ -296,17 +298,23 @@ const byNumber = {
   42: bug(
     'Read served too early in a term',
     'A leader serves a read before it has committed an entry from its own term.',
-    ['etcd-io/etcd#7331', 'tikv/tikv#6340'],
+    ['etcd-io/etcd#7331', 'tikv/tikv#6340', 'etcd-io/raft 3.7.0'],
   ),
   43: bug(
     'Stale response confirms a read',
     'A leader confirms a read with a response from an earlier read round or an earlier term.',
-    ['etcd-io/etcd#20418', 'hashicorp/raft#666', 'hashicorp/raft 1.8.0', 'raft-io 1.0.0'],
+    [
+      'etcd-io/etcd#20418',
+      'hashicorp/raft#666',
+      'hashicorp/raft 1.8.0',
+      'raft-io 1.0.0',
+      'raft-rs 0.7.0',
+    ],
   ),
   44: bug(
     'Lease outlives its guarantee',
     'A leader keeps its lease after sending TimeoutNow, or a follower votes while a lease depends on it.',
-    ['tikv/raft-rs#234'],
+    ['tikv/raft-rs#234', 'SOFAJRaft 1.4.1'],
   ),
   45: bug(
     'Session expiry mishandled',
@@ -363,7 +371,7 @@ const byNumber = {
   56: bug(
     'Compaction is not crash-safe',
     'A crash during log compaction loses entries that the snapshot does not cover.',
-    ['PySyncObj 0.3.17'],
+    ['PySyncObj 0.3.17', 'openraft 0.9.26'],
   ),
   57: bug(
     'Installed snapshot ignored by the leader',
@@ -373,7 +381,7 @@ const byNumber = {
   58: bug(
     'Election before a configuration is applied',
     'A server that uses its applied configuration campaigns while a committed one is still unapplied.',
-    ['etcd-io/etcd#7280', 'etcd-io/raft#456'],
+    ['etcd-io/etcd#7280', 'etcd-io/raft#456', 'etcd-io/raft 3.7.0', 'raft-rs 0.7.0'],
   ),
   59: bug(
     'Response from a removed server counted',
