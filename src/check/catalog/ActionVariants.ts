@@ -22,6 +22,7 @@ import {
   withResumedLeader,
 } from './CommitVariants.ts'
 import {
+  addServerOnAcknowledgment,
   adoptPreVoteTerm,
   continueCampaign,
   countStalePreVotes,
@@ -29,6 +30,8 @@ import {
   disregardVoteRequest,
   grantPreVote,
   ignorePreVoteDenial,
+  postponeAddServer,
+  registerServer,
   repeatVote,
   replaceChangeByNoOp,
   replaceUnloggedChangeByNoOp,
@@ -96,6 +99,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'conflict-hint-different': changeConflictHint,
     'acknowledged-entries-committed': commitAcknowledged,
   },
+  HandleAppendEntriesResponse: { 'voter-added-after-catch-up': addServerOnAcknowledgment },
   HandleInstallSnapshotRequest: {
     'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,
     'chunk-response-omitted': omitChunkResponse,
@@ -109,7 +113,11 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'committed-by-previous-voters': commitBeforeChange,
   },
   ClientRequest: { 'change-replaced-by-no-op': replaceUnloggedChangeByNoOp },
-  AddServer: CHANGE_VARIANTS,
+  AddServer: {
+    ...CHANGE_VARIANTS,
+    'server-registered-first': registerServer,
+    'voter-added-after-catch-up': postponeAddServer,
+  },
   RemoveServer: CHANGE_VARIANTS,
   ChangeConfiguration: {
     ...CHANGE_VARIANTS,
@@ -123,7 +131,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'unwritten-entries-lost': loseUnwrittenEntries,
     'crash-after-truncation': loseConflictingEntries,
   },
-  AddLearner: LEARNER_VARIANTS,
+  AddLearner: { ...LEARNER_VARIANTS, 'server-registered-first': registerServer },
   RemoveLearner: LEARNER_VARIANTS,
   TakeSnapshot: { 'snapshot-before-last-applied': snapshotBeforeLastApplied },
 }

@@ -54,9 +54,9 @@ export const CATALOG = {
   },
   'stale-pre-vote-counted': {
     summary:
-      'A pre-candidate counts pre-votes that were granted for its current term instead of the next one.',
+      'A pre-candidate counts pre-votes that were granted for its current term instead of the next one, or older ones that arrived in its current term.',
     rationale: 'The election itself still needs a quorum of votes.',
-    seenIn: 'raft-rs',
+    seenIn: 'raft-rs, raft-io',
   },
   'election-retried-without-pre-vote': {
     summary: 'A candidate whose election times out starts the next one without a pre-vote.',
@@ -165,6 +165,18 @@ export const CATALOG = {
     rationale: 'Learners count toward no quorum.',
     seenIn: 'openraft',
   },
+  'voter-added-after-catch-up': {
+    summary:
+      'A leader postpones adding a voter that lacks entries, and adds it in the step that handles its acknowledgment.',
+    rationale: 'The change meets the usual conditions when it is appended (dissertation §4.2.1).',
+    seenIn: 'dqlite raft',
+  },
+  'server-registered-first': {
+    summary:
+      'A leader that is asked to add a non-member only records its address, in an entry that repeats the voters and learners.',
+    rationale: 'The entry changes no quorum.',
+    seenIn: 'dqlite raft',
+  },
   'transfer-aborted-on-removal': {
     summary: 'A leader abandons a transfer when it applies the removal of the target.',
     rationale: 'A leader may abandon a transfer at any time.',
@@ -215,7 +227,8 @@ export const CATALOG = {
     seenIn: 'hashicorp/raft, MicroRaft',
   },
   'snapshot-acknowledged-as-entries': {
-    summary: 'A follower acknowledges a snapshot with an AppendEntries response.',
+    summary:
+      'A server acknowledges a snapshot, or rejects one from an earlier term, with an AppendEntries response.',
     rationale: 'The follower has every entry that it acknowledges.',
     seenIn: 'etcd-io/raft, raft-rs, MicroRaft',
   },

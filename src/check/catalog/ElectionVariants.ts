@@ -1,10 +1,11 @@
-/** The benign variants of the actions that elect a leader. */
+/** The benign variants of the actions that elect a leader or change the membership. */
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
-import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
+import { preVoterOf } from '../sent/TermRecords.ts'
 import {
   type ActionInSearch,
   isCurrent,
@@ -84,7 +85,10 @@ export const adoptPreVoteTerm: ActionVariant = (attempt) => {
     : undefined
 }
 
-/** The previous round of pre-votes asked about the term that is now the current one. */
+/**
+ * The previous round of pre-votes asked about the term that is now the current one. An older pre-vote
+ * counts only if a line shows its arrival, because nearly every voter has granted one at some time.
+ */
 export const countStalePreVotes: ActionVariant = ({
   context,
   line,
@@ -94,16 +98,21 @@ export const countStalePreVotes: ActionVariant = ({
   expected,
 }) => {
   if (expected !== undefined || textOf(view.role) !== 'PreCandidate') return undefined
-  const { vocabulary, sent } = context
+  const { vocabulary, sent, terms } = context
   const grant = {
     type: 'PreVoteResponse',
     dest: line.server,
     term: view.currentTerm,
     voteGranted: true,
   } as const
+  const arrived = [preVoterOf(line), ...(terms.get(server, view.currentTerm)?.preVoters ?? [])]
   const stale = vocabulary
     .peersOf(server)
-    .filter((j) => sent.has(vocabulary.response({ ...grant, source: textOf(j) ?? '' })))
+    .filter(
+      (j) =>
+        arrived.includes(textOf(j)) ||
+        sent.has(vocabulary.response({ ...grant, source: textOf(j) ?? '' })),
+    )
   const votesGranted = vocabulary.interner.set([...view.votesGranted.items, ...stale])
   return context.run('BecomeCandidate', [server], context.put(state, server, { votesGranted }))
 }
@@ -165,15 +174,15 @@ export const repeatedConfiguration = ({ context, server, state, view }: Situatio
     ['configuration', context.evaluate('LatestConfiguration', [server, lastIndex(view)], state)],
   ])
 
-/** Returns the state in which a new leader has appended `entry` as its first entry. */
-export const withFirstEntry = (situation: Situation, state: State, entry: Value): State =>
+/** Returns the state in which a leader has appended `entry`. */
+export const withEntry = (situation: Situation, state: State, entry: Value): State =>
   withLog(situation, state, situation.context.vocabulary.interner.append(situation.view.log, entry))
 
 const startTermWith = (attempt: ActionInSearch, entry: Value): ActionOutcome | undefined => {
   const { expected, view } = attempt
   const shown = shownEntry(attempt, lastIndex(view) + 1)
   return expected !== undefined && shown !== undefined && matchesEntry(entry, shown)
-    ? { state: withFirstEntry(attempt, expected.state, entry), sends: [] }
+    ? { state: withEntry(attempt, expected.state, entry), sends: [] }
     : undefined
 }
 
@@ -201,4 +210,36 @@ export const replaceUnloggedChangeByNoOp: ActionVariant = (attempt) => {
   return (SingleServerChanges || JointConsensus) && attempt.line.args?.v === undefined
     ? replaceChangeByNoOp(attempt)
     : undefined
+}
+
+/** The first half of a catch-up. The line must show that the log has not grown. */
+export const postponeAddServer: ActionVariant = ({ line, state, view, args, expected }) =>
+  expected !== undefined &&
+  observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
+  peerIndex(view.matchIndex, args[1] as Value) < lastIndex(view)
+    ? { state, sends: [] }
+    : undefined
+
+/** The second half of a catch-up, which does not wait for a leadership transfer to end. */
+export const addServerOnAcknowledgment: ActionVariant = (attempt) => {
+  const { context, server, view, expected } = attempt
+  const response = messageOf(attempt)
+  const isAdded = shownEntry(attempt, lastIndex(view) + 1)?.configuration !== undefined
+  if (!expected || !isAdded || !isCurrent(attempt) || field(response, 'success') !== true)
+    return undefined
+  const idle = context.put(expected.state, server, { transferTarget: context.vocabulary.nil })
+  const added = context.run('AddServer', [server, fieldOf(response, 'source')], idle)
+  const { transferTarget } = view
+  return added && { ...added, state: context.put(added.state, server, { transferTarget }) }
+}
+
+export const registerServer: ActionVariant = (attempt) => {
+  const { context, server, state, view, args, expected } = attempt
+  if (!expected || shownEntry(attempt, lastIndex(view) + 1)?.configuration === undefined)
+    return undefined
+  const configuration = context.evaluate('ConfigurationOf', [server], state)
+  const members = context.evaluate('Members', [configuration], state) as SetValue
+  return members.items.includes(args[1] as Value)
+    ? undefined
+    : { state: withEntry(attempt, state, repeatedConfiguration(attempt)), sends: [] }
 }

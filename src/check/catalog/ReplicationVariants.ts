@@ -93,7 +93,13 @@ export const changeConflictHint: ActionVariant = (attempt) => {
 
 export const acknowledgeSnapshotAsEntries: ActionVariant = (attempt) => {
   const { context, server, line, expected } = attempt
-  if (expected === undefined || responseField(attempt, 'done') !== true) return undefined
+  if (expected === undefined) return undefined
+  if (!isCurrent(attempt))
+    return {
+      ...expected,
+      sends: respond(attempt, { type: 'AppendEntriesResponse', success: false }),
+    }
+  if (responseField(attempt, 'done') !== true) return undefined
   // A follower that already has the snapshot's entries may acknowledge its commitIndex instead.
   const { commitIndex } = context.viewOf(expected.state, server)
   const matchIndex = line.sent?.some((m) => m.matchIndex === commitIndex)

@@ -203,17 +203,19 @@ const sendSnapshot = ({ context, view }: Situation, m: Addressed) => {
   return leads ? namedSnapshot(request) : named(request, 'append-after-step-down')
 }
 
-/** Allows an acknowledgment of durable entries that end with an entry from the current leader. */
+/** Allows an acknowledgment of durable entries that the current leader has too. */
 const sendAcknowledgment = ({ context, view }: Situation, m: Addressed) => {
   const { matchIndex = durableIndex(view), success = true, readRound = 0 } = m
-  const leader = context.terms.get(context.vocabulary.server(m.dest), m.term)?.asLeader
+  const leader = leaderFacts(context, { ...m, source: m.dest, dest: m.source })
+  const last = leader?.entryAt(matchIndex) as FunctionValue | undefined
   const isTrue =
     success &&
     readRound === 0 &&
     leader !== undefined &&
     m.term === view.currentTerm &&
     matchIndex <= durableIndex(view) &&
-    termOfEntry(view, lastIndex(view)) === m.term
+    (termOfEntry(view, lastIndex(view)) === m.term ||
+      (last !== undefined && numberAt(last, 'term') === termOfEntry(view, matchIndex)))
   return context.options.AsynchronousStorage && isTrue
     ? named(context.vocabulary.response({ ...m, success, matchIndex }), 'acknowledgment-delayed')
     : undefined

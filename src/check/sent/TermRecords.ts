@@ -4,6 +4,7 @@
  */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { UndoLog } from '../UndoLog.ts'
@@ -20,6 +21,8 @@ export interface TermRecord {
   readonly omitsSends: boolean
   /** The highest last log index after a line that does not log its sends. */
   readonly lastSendableIndex: number
+  /** The IDs of the servers whose pre-votes, for any term, the server received as a pre-candidate. */
+  readonly preVoters: readonly string[]
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
   /** The server's latest variables as the leader of the term, if it led the term. */
@@ -33,6 +36,7 @@ export interface TermRecords {
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
   readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
+  readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
   readonly recordSend: (message: FunctionValue) => void
   /** Returns the values that garbage collection must keep. */
   readonly roots: () => readonly Value[]
@@ -46,6 +50,12 @@ const acknowledgedBy = (message: FunctionValue): number => {
   const isInstalled = field(message, 'done') === true && field(message, 'data') === undefined
   return isInstalled ? numberAt(message, 'lastIncludedIndex') : -1
 }
+
+/** Returns the sender of the granted pre-vote that a line receives, if it receives one. */
+export const preVoterOf = ({ message = {} }: TraceLine): string | undefined =>
+  'type' in message && message.type === 'PreVoteResponse' && message.voteGranted === true
+    ? message.source
+    : undefined
 
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
@@ -64,6 +74,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       hasResponded: false,
       omitsSends: false,
       lastSendableIndex: 0,
+      preVoters: [],
       snapshots: [],
       asLeader: undefined,
     }
@@ -96,6 +107,13 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
+    },
+    recordReceive: (server, view, line) => {
+      const voter = preVoterOf(line)
+      if (voter === undefined || textOf(view.role) !== 'PreCandidate') return
+      const record = recordOf(server, view.currentTerm)
+      if (!record.preVoters.includes(voter))
+        undo.assign(record, 'preVoters', [...record.preVoters, voter])
     },
     recordSend: (message) => {
       const acknowledged = acknowledgedBy(message)

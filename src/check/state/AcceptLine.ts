@@ -52,6 +52,7 @@ const recordSent = (
       terms.recordSend(message)
     }
     terms.recordState(i, node.view, line.sent === undefined)
+    terms.recordReceive(i, node.view, line)
     if (isLeader(node)) sent.keepLog(i, node.view.currentTerm, log)
     node.sent.forEach(take)
     sendsWithHigherCommit(context, line, node, limit).forEach(take)

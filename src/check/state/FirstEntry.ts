@@ -1,6 +1,6 @@
 /** Infers the benign deviation `term-starts-with-configuration` if the leader did not log its log. */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { repeatedConfiguration, withFirstEntry } from '../catalog/ElectionVariants.ts'
+import { repeatedConfiguration, withEntry } from '../catalog/ElectionVariants.ts'
 import { matchesEntry } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { createLineSearch, rootNode, situationOf } from '../search/CheckContext.ts'
@@ -31,7 +31,7 @@ export const inferFirstEntry = (
     if (!matchesEntry(entry, first)) return []
     const log = checkerState.spec.interner.append(fullLogOrPlaceholders(checkerState, node), entry)
     context.sent.keepLog(search.i, term, log)
-    return [withFirstEntry(situation, state, entry)]
+    return [withEntry(situation, state, entry)]
   })
   if (extended.length > 0) context.undo.set(states, search.i, extended)
   return extended.length > 0

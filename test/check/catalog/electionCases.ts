@@ -191,7 +191,25 @@ export const ELECTION_CASES = {
       nearMiss: [
         receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' }),
         SECOND_ROUND,
-        receive(preVote(slowPoll, true), [], { currentTerm: 3, role: 'Candidate' }),
+        act('s1', 'BecomeCandidate', { currentTerm: 3, role: 'Candidate' }),
+      ],
+    },
+    {
+      variant: 'from an older round',
+      header: {
+        ...PRE_VOTE,
+        servers: ['s1', 's2', 's3', 's4'],
+        initial: { s1: { currentTerm: 2, role: 'Follower' } },
+        inFlight: 'unknown',
+      },
+      before: [SECOND_ROUND],
+      benign: [
+        receive(preVote(slowPoll, true), [], { role: 'PreCandidate' }),
+        receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
+      ],
+      nearMiss: [
+        receive(preVote(poll, true), [], { role: 'PreCandidate' }),
+        receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
       ],
     },
   ],

@@ -56,6 +56,9 @@ const toS3 = snapshot('s3', 2)
 const bothToS3 = append('s3', [0, 0], TWO_ENTRIES)
 const firstToS3 = append('s3', [0, 0], [entry(1)])
 const bothWithCommit = append('s2', [0, 0], TWO_ENTRIES, 1)
+const probe = { ...append('s3', [1, 1]), term: 2 }
+const inherited = { ...firstToS3, term: 2 }
+const fromSuccessor = { ...append('s3', [0, 0]), source: 's2', term: 2 }
 const afterSecond = append('s2', [2, 1], [], 2)
 
 /** s2 has the first entry, and s1 has committed it. */
@@ -146,6 +149,30 @@ export const REPLICATION_CASES = {
       benign: [receive(both), act('s2', 'CompleteWrite', {}, [accepted(both, 2)])],
       nearMiss: [receive(both), act('s2', 'CompleteWrite', {}, [accepted(both, 3)])],
     },
+    {
+      variant: 'of entries from an earlier term',
+      header: { options: ['AsynchronousStorage'] },
+      before: [...ELECTED, propose('s1'), send(firstToS3)],
+      benign: [
+        act('s1', 'CompleteWrite'),
+        act('s1', 'Restart'),
+        ...elect(voteRequest('s1', 's2', 2, [1, 1])),
+        send(probe),
+        receive(probe, [rejected(probe)]),
+        receive(rejected(probe)),
+        send(inherited),
+        receive(inherited),
+        act('s3', 'CompleteWrite', {}, [accepted(inherited, 1)]),
+      ],
+      nearMiss: [
+        receive(firstToS3),
+        act('s1', 'Restart', { log: [] }),
+        ...elect(voteRequest('s2', 's1', 2)),
+        send(fromSuccessor),
+        receive(fromSuccessor, [accepted(fromSuccessor, 0)]),
+        act('s3', 'CompleteWrite', {}, [accepted(fromSuccessor, 1)]),
+      ],
+    },
   ],
   'commit-index-acknowledged': onBothSides(
     { before: [...ELECTED, send(heartbeat), ...STORED_BY_S2] },
@@ -180,6 +207,13 @@ export const REPLICATION_CASES = {
   ),
   'append-rejected-in-snapshot': [
     {
+      variant: 'from the start of the log',
+      header: COMPACTION,
+      before: ANNOUNCED,
+      benign: [takeSnapshot('s2', 2), receive(both, [rejected(both)])],
+      nearMiss: [receive(both, [rejected(both)])],
+    },
+    {
       header: COMPACTION,
       before: [...ANNOUNCED, send(afterSecond)],
       benign: [takeSnapshot('s2', 2), receive(afterSecond, [rejected(afterSecond)])],
@@ -204,12 +238,21 @@ export const REPLICATION_CASES = {
       nearMiss: omitSends('s2', [receive(afterSecond), receive(rejected(afterSecond))]),
     },
   ],
-  'snapshot-acknowledged-as-entries': onBothSides(
-    { header: COMPACTION, before: [...COMPACTED, sendSnapshot(toS3)] },
-    toS3,
-    accepted(toS3, 2),
-    accepted(toS3, 3),
-  ),
+  'snapshot-acknowledged-as-entries': [
+    ...onBothSides(
+      { header: COMPACTION, before: [...COMPACTED, sendSnapshot(toS3)] },
+      toS3,
+      accepted(toS3, 2),
+      accepted(toS3, 3),
+    ),
+    {
+      variant: 'from an earlier term',
+      header: COMPACTION,
+      before: [...COMPACTED, sendSnapshot(toS3), act('s3', 'Timeout')],
+      benign: [act('s3', 'Timeout'), receive(toS3, [rejected(toS3, 2)])],
+      nearMiss: [receive(toS3, [rejected(toS3)])],
+    },
+  ],
   'chunk-response-omitted': [
     {
       header: COMPACTION,

@@ -1,4 +1,5 @@
 /** The test cases for the catalog's entries about the requests of a leader. */
+import type { ObservedState } from '../../../src/trace/Observed.ts'
 import {
   accepted,
   act,
@@ -52,6 +53,19 @@ const winAndSend = (value: string) =>
   receive(vote(comeback, true), [{ ...append('s3', [1, 1], [{ term: 1, value }], 2), term: 2 }], {
     role: 'Leader',
   })
+
+const GROWING = { options: ['SingleServerChanges'], initialVoters: ['s1', 's2'] } as const
+const addS3 = (state: ObservedState) => ({ ...act('s1', 'AddServer', state), args: { j: 's3' } })
+const withVoters = (from: number, ...voters: readonly string[]): ObservedState => ({
+  logTail: { from, entries: [{ term: 1, configuration: { voters } }] },
+})
+const addsLearner = { term: 1, configuration: { learners: ['s3'] } }
+const WITH_LEARNER: CatalogLines = [
+  ...COMMITTED,
+  { ...act('s1', 'AddLearner'), args: { j: 's3' } },
+  ...replicate(append('s2', [2, 1], [addsLearner], 2), { commitIndex: 3 }),
+]
+const catchUp = append('s3', [0, 0], [...TWO_ENTRIES, addsLearner], 3)
 
 const challenge = voteRequest('s2', 's1', 2, [2, 1])
 const ofTerm2 = (request: Request) => ({ ...request, source: 's2', term: 2 })
@@ -203,6 +217,29 @@ export const REQUEST_CASES = {
       before: COMMITTED,
       benign: [requestWithNoOp],
       nearMiss: [{ ...requestWithNoOp, args: { v: 'x' } }],
+    },
+  ],
+  'voter-added-after-catch-up': [
+    {
+      header: GROWING,
+      before: WITH_LEARNER,
+      benign: [addS3({ lastLogIndex: 3 }), ...replicate(catchUp, withVoters(4, 's1', 's2', 's3'))],
+      nearMiss: replicate(append('s2', [3, 1], [], 3), withVoters(4, 's1', 's2', 's3')),
+    },
+    {
+      variant: 'only if the server lacks entries',
+      header: GROWING,
+      before: WITH_LEARNER,
+      benign: [addS3({ lastLogIndex: 3 })],
+      nearMiss: [...replicate(catchUp), addS3({ lastLogIndex: 3 })],
+    },
+  ],
+  'server-registered-first': [
+    {
+      header: GROWING,
+      before: COMMITTED,
+      benign: [addS3(withVoters(3, 's1', 's2'))],
+      nearMiss: [addS3(withVoters(3, 's1'))],
     },
   ],
   'transfer-aborted-on-removal': [
