@@ -1,6 +1,14 @@
 import { cargoReproducer } from '../runner/cargo.ts'
-import { because, type Library } from '../runner/Library.ts'
+import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
+import type { Library } from '../runner/Library.ts'
 import { cargoBuild } from '../runner/tools.ts'
+import {
+  commitsOnlyTheRequest,
+  countsFormerVoter,
+  echoesStaleProbe,
+  noOpOmitsLearners,
+  snapshotsItself,
+} from './conditions.ts'
 
 const reproducer = (name: string) => cargoReproducer('raft-io', 'raft-io', name)
 
@@ -27,18 +35,8 @@ export const raftIo: Library = {
     chunks: '`InstallSnapshot` carries the whole snapshot.',
   },
   alwaysUses: { PreVote: 'Every election timeout starts a pre-vote (`src/node.rs:753`).' },
-  restrictions: [
-    'The optional `WalLog` storage and wire framing are not used.',
-    'A pre-vote response from a server that is no longer a voter is dropped. The library would count it (`src/node.rs:1343`), which at worst starts a needless election.',
-  ],
+  restrictions: ['The optional `WalLog` storage and wire framing are not used.'],
   accepted: {
-    ...because(
-      'A pre-candidate counts pre-votes from any earlier term (`src/node.rs:1343`). The election itself still needs a quorum of votes.',
-      'HandlePreVoteResponse.currentTerm-higher+role-Candidate',
-      'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-set',
-      'HandlePreVoteResponse.currentTerm-higher+role-Candidate+votedFor-different',
-      'RequestVoteRequest.sent-unexpectedly',
-    ),
     'InstallSnapshotResponse.lastIncludedIndex-higher':
       'A follower responds to a stale snapshot with the index of its own, which is committed.',
   },
@@ -62,6 +60,7 @@ export const raftIo: Library = {
       code: 'src/node.rs:1458',
       status: 'No report found',
       pattern: /^(BeginReadRound|HandleAppendEntriesResponse|RemoveServer)\.readIndex-lower$/,
+      condition: leaderIsLeaving,
       report: 'raft-io-removed-leader-read',
       reproduce: reproducer('removed_leader_read'),
     },
@@ -73,6 +72,7 @@ export const raftIo: Library = {
       code: 'src/node.rs:1432',
       status: 'No report found',
       pattern: /^AppendEntriesResponse\.readRound-higher$/,
+      condition: echoesStaleProbe,
       report: 'raft-io-stale-probe',
       reproduce: reproducer('stale_probe'),
     },
@@ -84,8 +84,10 @@ export const raftIo: Library = {
       code: 'src/node.rs:752',
       status: 'No report found',
       pattern: /^stuck$/,
+      condition: waitsForNonVoter,
       galleryTests: ['RemovedServerStandsNoMore'],
       report: 'raft-io-removal-deadlock',
+      reproduce: reproducer('removal_deadlock'),
     },
     {
       title: 'A leadership transfer never times out',
@@ -96,6 +98,7 @@ export const raftIo: Library = {
       status: 'No report found',
       pattern: /^AbortTransfer\.transferTarget-(set|different)$/,
       galleryTests: ['AbortedTransferGoesOn'],
+      reproduce: reproducer('endless_transfer'),
     },
     {
       title: 'A new leader’s no-op drops the learners',
@@ -105,7 +108,9 @@ export const raftIo: Library = {
       code: 'src/node.rs:888',
       status: 'No report found',
       pattern: /^(AppendEntriesRequest\.sent-unexpectedly|HandleRequestVoteResponse\.log-longer)$/,
+      condition: noOpOmitsLearners,
       report: 'raft-io-learner-dropped',
+      reproduce: reproducer('learner_dropped'),
     },
     {
       title: 'A joining server can record itself as a voter in a snapshot',
@@ -115,6 +120,8 @@ export const raftIo: Library = {
       code: 'src/node.rs:421, 1168',
       status: 'No report found',
       pattern: /^(SnapshotConfiguration|TakeSnapshot\.snapshot-different)$/,
+      condition: snapshotsItself,
+      reproduce: reproducer('joiner_snapshot'),
     },
     {
       title: 'A follower’s commit index decreases',
@@ -124,8 +131,22 @@ export const raftIo: Library = {
       code: 'src/node.rs:1532, 1582',
       status: 'No report found',
       pattern: /^HandleAppendEntriesRequest\.commitIndex-lower$/,
+      condition: commitsOnlyTheRequest,
       galleryTests: ['CommitIndexFallsToTheRequest'],
       report: 'raft-io-commit-index-decreases',
+      reproduce: reproducer('commit_index_decreases'),
+    },
+    {
+      title: 'A pre-candidate counts the pre-vote of a removed server',
+      losesData: false,
+      details:
+        'The pre-vote is delayed until its sender has been removed. We observed that a partitioned server starts an election, whose term later deposes the leader.',
+      code: 'src/node.rs:1343',
+      status: 'No report found',
+      pattern:
+        /^(RequestVoteRequest\.sent-unexpectedly|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate.*)$/,
+      condition: countsFormerVoter,
+      reproduce: reproducer('removed_pre_vote'),
     },
   ],
   build: async () => ({ adapter: await cargoBuild('raft-io', 'raft-io-adapter') }),

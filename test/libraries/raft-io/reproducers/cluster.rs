@@ -36,12 +36,18 @@ impl Cluster {
     pub fn new(voters: &[u64]) -> Cluster {
         let mut cluster = Cluster::default();
         for &id in voters {
-            cluster
-                .nodes
-                .insert(id, RaftNode::new(RaftConfig::new(id, voters.to_vec())));
-            cluster.applied.insert(id, vec![]);
+            cluster.start(id, voters);
         }
         cluster
+    }
+
+    /// Starts a node, or restarts it from its log.
+    pub fn start(&mut self, id: u64, voters: &[u64]) {
+        let log = self.nodes.get(&id).map(|node| node.log().clone());
+        let config = RaftConfig::new(id, voters.to_vec());
+        self.nodes
+            .insert(id, RaftNode::with_log(config, log.unwrap_or_default()));
+        self.applied.insert(id, vec![]);
     }
 
     /// Gives an event to a node, and delivers all resulting messages in order. Returns the

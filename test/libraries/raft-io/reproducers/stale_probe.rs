@@ -3,7 +3,7 @@
 mod cluster;
 
 use cluster::{finish, setup_failed, without, Cluster};
-use raft_io::{Event, RaftConfig, RaftNode};
+use raft_io::Event;
 
 fn main() {
     let all = [1, 2, 3];
@@ -14,11 +14,7 @@ fn main() {
     let (b, delayed_probe) = cluster.step(a, Event::Read { id: 1 }, &[a]).remove(0);
 
     // A restarts, which resets its read sequence number, and wins the next term.
-    let log = cluster.nodes[&a].log().clone();
-    cluster
-        .nodes
-        .insert(a, RaftNode::with_log(RaftConfig::new(a, all), log));
-    cluster.applied.insert(a, vec![]);
+    cluster.start(a, &all);
     for &id in rest.iter().cycle().take(20) {
         cluster.step(id, Event::Tick, &[]);
     }

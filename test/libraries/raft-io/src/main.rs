@@ -185,13 +185,9 @@ impl Server for Node {
         if let Message::AppendEntries(m) = &mut message {
             m.entries.truncate(items(&encoded["entries"]).len());
         }
-        if matches!(&message, Message::PreVoteReply(m) if !self.raft.members().contains(&m.from)) {
-            return Err(Stop::Lost);
-        }
         let actions = self.step(Event::Message(message.clone()))?;
         match message {
             Message::RequestVote(_) if actions.is_empty() => Err(Stop::Lost),
-            Message::PreVoteReply(m) if m.term > self.raft.term() => Err(Stop::Lost),
             _ => self.perform(actions, encoded, step),
         }
     }
