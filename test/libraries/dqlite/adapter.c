@@ -5,7 +5,7 @@
 
 #include "server.h"
 
-static struct server *servers;
+struct server *servers;
 static size_t server_count;
 
 // Every message that has been sent, addressed from its sender. A `note` is an index in this array.
@@ -36,6 +36,10 @@ static struct server *server_named(const char *name) {
   fail("the request names an unknown server");
 }
 
+// Returns true if a server is a spare while it is not a member. The other servers join and leave
+// with raft_add and raft_remove. The gallery expects servers 3 and 4 to join with a single entry.
+static bool rests_as_spare(raft_id id) { return id == 3 || id == 4; }
+
 // Returns the options of a cluster: those that are always on, and the requested optional ones.
 static json_t *options_for(const json_t *requested) {
   const char *optional[] = {"PreVote", "LeadershipTransfer", "SingleServerChanges", "Compaction",
@@ -65,7 +69,10 @@ static json_t *create_cluster(const json_t *init) {
     const char *name = json_string_value(json_array_get(names, k));
     servers[k] = (struct server){k + 1, name, .pre_vote = contains(options, "PreVote"),
                                  .slow_disk = contains(options, "AsynchronousStorage")};
-    raft_configuration_add(&initial, k + 1, name, contains(voters, name) ? RAFT_VOTER : RAFT_SPARE);
+    bool is_voter = contains(voters, name);
+    servers[k].was_absent = !is_voter && !rests_as_spare(k + 1);
+    if (!servers[k].was_absent)
+      raft_configuration_add(&initial, k + 1, name, is_voter ? RAFT_VOTER : RAFT_SPARE);
   }
   for (size_t k = 0; k < server_count; k++)
     server_start(&servers[k], &initial);
@@ -74,8 +81,8 @@ static json_t *create_cluster(const json_t *init) {
                    options_for(options), "can", "crash", "meanwhile", "shorten", "does",
                    "UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex",
                    "ApplyEntry", "RequestVote", "RequestPreVote", "AppendEntries",
-                   "InstallSnapshot", "TimeoutNow", "StepDown", "LeaderContactLapsed",
-                   "mayDecline", "AdvanceCommitIndex");
+                   "InstallSnapshot", "TimeoutNow", "StepDown", "LeaderContactLapsed", "mayDecline",
+                   "AdvanceCommitIndex");
 }
 
 static void deliver(struct server *s, const json_t *json) {
@@ -88,20 +95,39 @@ static void deliver(struct server *s, const json_t *json) {
   server_receive(s, message);
 }
 
+// Submits a command, or a barrier instead of a command that ends in 7.
 static int submit(struct raft *r, const char *command) {
+  if (command[strlen(command) - 1] == '7')
+    return raft_barrier(r, raft_malloc(sizeof(struct raft_barrier)), NULL);
   struct raft_buffer buffer = {arena_copy(command, strlen(command) + 1), strlen(command) + 1};
   return raft_apply(r, raft_malloc(sizeof(struct raft_apply)), &buffer, 1, NULL);
 }
 
-// Assigns a role. If an earlier promotion still waits for its server to catch up, it times out
-// first.
-static int assign(struct server *s, raft_id id, int role) {
+enum { ABSENT = -1 };
+
+static int role_in(const struct raft_configuration *configuration, raft_id id) {
+  for (unsigned k = 0; k < configuration->n; k++)
+    if (configuration->servers[k].id == id)
+      return configuration->servers[k].role;
+  return ABSENT;
+}
+
+// Takes the next step toward giving a server a role. If an earlier promotion still waits for its
+// server to catch up, it times out first.
+static int change_role(struct server *s, raft_id id, int role) {
   struct raft *r = &s->raft;
+  struct raft_change *request = raft_malloc(sizeof *request);
   if (raft_state(r) == RAFT_LEADER && r->leader_state.promotee_id != 0) {
     r->leader_state.round_start -= CATCH_UP_TIMEOUT + 1;
     server_tick(s, 0);
   }
-  return raft_assign(r, raft_malloc(sizeof(struct raft_change)), id, role, NULL);
+  if (role == RAFT_SPARE && !rests_as_spare(id)) {
+    servers[id - 1].was_absent = true;
+    return raft_remove(r, request, id, NULL);
+  }
+  if (role_in(&r->configuration, id) == ABSENT)
+    return raft_add(r, request, id, servers[id - 1].name, NULL);
+  return raft_assign(r, request, id, role, NULL);
 }
 
 // Lets time pass without any response. The leader's first check may still see earlier responses.
@@ -132,11 +158,11 @@ static int perform(struct server *s, const json_t *event) {
   if (equals(action, "ClientRequest"))
     return submit(r, string_at(args, "v"));
   if (equals(action, "AddServer"))
-    return assign(s, target, RAFT_VOTER);
+    return change_role(s, target, RAFT_VOTER);
   if (equals(action, "AddLearner"))
-    return assign(s, target, RAFT_STANDBY);
+    return change_role(s, target, RAFT_STANDBY);
   if (equals(action, "RemoveServer") || equals(action, "RemoveLearner"))
-    return assign(s, target, RAFT_SPARE);
+    return change_role(s, target, RAFT_SPARE);
   if (equals(action, "TransferLeadership"))
     return raft_transfer(r, raft_malloc(sizeof(struct raft_transfer)), target, NULL);
   if (equals(action, "AbortTransfer"))
@@ -191,6 +217,17 @@ static bool demands_reaction(const json_t *message, const json_t *state) {
          integer_at(message, "term") > integer_at(state, "currentTerm");
 }
 
+// Returns true if a voter has denied a vote without adopting the later term of the request, because
+// it follows a leader. The candidate ignores the denial, whose term is stale.
+static bool disregards_election(const struct server *s, const json_t *message,
+                                const json_t *state) {
+  return message != NULL && equals(string_at(message, "type"), "RequestVoteRequest") &&
+         !json_is_true(json_object_get(message, "leadershipTransfer")) &&
+         integer_at(message, "term") > integer_at(state, "currentTerm") &&
+         s->raft.state == RAFT_FOLLOWER && s->raft.follower_state.current_leader.id != 0 &&
+         role_in(&s->raft.configuration, s->id) == RAFT_VOTER;
+}
+
 static json_t *step(const json_t *event) {
   struct server *s = server_named(string_at(event, "server"));
   const json_t *crash = json_object_get(event, "crash");
@@ -209,8 +246,11 @@ static json_t *step(const json_t *event) {
     server_start(s, NULL);
 
   json_auto_t *state = state_json(s);
+  const json_t *message = json_object_get(event, "message");
+  if (meanwhile == NULL && disregards_election(s, message, state))
+    s->sent = 0;
   bool has_effect = s->sent > 0 || crash != NULL || !json_equal(before, state);
-  if (!has_effect && demands_reaction(json_object_get(event, "message"), state))
+  if (!has_effect && demands_reaction(message, state))
     return json_pack("{ss}", "lost", "the server ignored the message");
   return json_pack("{sO so so ss?}", "state", state, "sent", take_sent(s), "digest",
                    json_sprintf("%" PRIx64, s->machine.digest), "executed", s->machine.executed);

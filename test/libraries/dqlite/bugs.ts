@@ -1,12 +1,33 @@
+import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
 import { issueLink, type LibraryBug } from '../runner/Library.ts'
 import { REPOSITORY, reproducer } from './build.ts'
+import {
+  acceptsStaleRequest,
+  acknowledgesEarlierWrite,
+  acknowledgesOwnEnd,
+  acknowledgesUnwrittenSnapshot,
+  campaignedDuringWrite,
+  commitsEarlierTerm,
+  hidesLaterTerm,
+  lostEntryAfterRestart,
+  nonVoterKeepsLeader,
+  rollsBackIntoSnapshot,
+  snapshotsLaterConfiguration,
+  soleVoterKeepsTerm,
+  votesForTransferTarget,
+} from './conditions.ts'
 
 const commit = (hash: string): string => `[${hash}](${REPOSITORY}/commit/${hash})`
 
 const UNCHANGED = 'The code is the same in dqlite as of June 2026.'
 const STILL_OCCURS = `The reproducer also fails on 0.18.1, the last release. ${UNCHANGED}`
+const ROLLBACK_FIXED = `Fixed in 0.17.1 (${commit('baa8f52')})`
 
 const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: reproducer(name) })
+
+/** The first symptoms of a server that uses another configuration than the latest one in its log. */
+const WRONG_CONFIGURATION =
+  /^(omitted-Become(Candidate|Leader)|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.(.*\+)?configuration-different.*|Handle(PreVote|RequestVote)Response\..*role-(Candidate|Leader).*)$/
 
 export const bugs: readonly LibraryBug[] = [
   {
@@ -28,6 +49,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/election.c:203-209',
     status: `No report found. ${STILL_OCCURS}`,
     pattern: /^SingleVote$/,
+    condition: votesForTransferTarget,
     ...reported('transfer-double-vote'),
   },
   {
@@ -38,7 +60,8 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/convert.c:167-170',
     status: `${issueLink('canonical/dqlite', 689)}, which mentions no data loss. ${STILL_OCCURS}`,
     pattern:
-      /^(ElectionSafety|LeaderAppendOnly|Restart\..*role-Leader.*|(Timeout|BecomePreCandidate|HandleTimeoutNowRequest)\..*(currentTerm-lower|role-Leader).*)$/,
+      /^(ElectionSafety|LeaderAppendOnly|CommitOwnTerm|Restart\..*role-Leader.*|(Timeout|BecomePreCandidate|HandleTimeoutNowRequest)\..*(currentTerm-lower|role-Leader).*)$/,
+    condition: soleVoterKeepsTerm,
     ...reported('sole-voter-term'),
   },
   {
@@ -49,58 +72,103 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/recv_append_entries.c:128',
     status: `No report found. The line is unchanged, but since 0.17.1 a new leader first sends a barrier entry (${commit('29bb302')}), and the reproducer passes on 0.18.1.`,
     pattern: /^AcknowledgedEntriesHeld$/,
+    condition: acknowledgesOwnEnd,
     galleryTests: ['AcknowledgesItsLastIndex'],
     ...reported('stale-entries-acknowledged'),
   },
   {
+    title: 'The rejection of a stale request that starts at the first entry reads as a success',
+    losesData: true,
+    details:
+      'A rejection carries the request’s previous index, and 0 means success. The request is delayed until its sender leads a later term. We observed the loss of an acknowledged write.',
+    code: 'src/recv_append_entries.c:39-55',
+    status: `No report found. ${STILL_OCCURS}`,
+    pattern:
+      /^(AcknowledgedEntries(Held|Durable)|AppendEntriesResponse\.(matchIndex-higher\+)?success-true)$/,
+    condition: acceptsStaleRequest,
+    ...reported('rejection-reads-as-success'),
+  },
+  {
     title: 'A leader commits entries from earlier terms by counting replicas',
     losesData: true,
-    details: 'We observed the commit. The loss of the entry is inferred from Figure 8.',
+    details:
+      'We observed the run of Figure 8 with three voters: a leader applies a command, and a later leader replaces it.',
     code: 'src/replication.c:1623-1658',
     status: `${issueLink('canonical/raft', 220)}, fixed in 0.17.1 (${commit('524f735')})`,
     pattern:
       /^(CommitOwnTerm|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher\+lastApplied-higher.*)$/,
+    condition: commitsEarlierTerm,
     galleryTests: ['OldTermCommittedByCounting'],
+    reproduce: reproducer('earlier-term-committed'),
+  },
+  {
+    title: 'A follower acknowledges an earlier leader’s entries in its current term',
+    losesData: true,
+    details:
+      'The term changes during the write, and the new leader counts the response for its own entries. We observed the loss of an acknowledged write.',
+    code: 'src/replication.c:839, 908',
+    status: `Fixed in 0.17.1 (${commit('35479fc')})`,
+    pattern: /^(AcknowledgedEntriesHeld|AppendEntriesResponse\.sent-unexpectedly)$/,
+    condition: acknowledgesEarlierWrite,
+    reproduce: reproducer('earlier-write-acknowledged'),
   },
   {
     title: 'A snapshot contains an uncommitted configuration',
     losesData: true,
     details:
-      'We observed such snapshots. We infer that a server that restores one can count quorums in a configuration that was never committed.',
+      'A server that installs the snapshot keeps that configuration, even if it is never committed. We observed that it wins an election with it, and the loss of an acknowledged write.',
     code: 'src/replication.c:1523',
-    status: `Fixed in 0.17.1 (${commit('baa8f52')})`,
+    status: ROLLBACK_FIXED,
     // The step also completes any pending write, which can commit entries.
     pattern:
       /^(SnapshotConfiguration|TakeSnapshot\.(commitIndex-higher\+lastApplied-higher\+)?snapshot-different)$/,
+    condition: snapshotsLaterConfiguration,
     galleryTests: ['LatestConfigurationCovered'],
+    reproduce: reproducer('snapshot-configuration'),
+  },
+  {
+    title: 'A restarted server regards the last configuration in its log as committed',
+    losesData: true,
+    details:
+      'It keeps the configuration when a leader replaces that entry. We found this by reading the code, and observed the loss of an acknowledged write.',
+    code: 'src/start.c:31',
+    status: ROLLBACK_FIXED,
+    pattern: WRONG_CONFIGURATION,
+    condition: lostEntryAfterRestart,
+    reproduce: reproducer('restart-configuration'),
   },
   {
     title: 'A server that campaigns during a write ignores the configuration in that write',
     losesData: true,
     details:
-      'We observed candidates and leaders that use an older configuration than the latest one in their log. The loss of data is inferred.',
+      'It uses the previous configuration until it restarts or receives the next one. We observed that a removed server elects it, and the loss of an acknowledged write.',
     code: 'src/replication.c:866-884',
     status: `Fixed in 0.18.0 (${commit('634cb11')}, ${commit('f65b6e7')})`,
-    pattern:
-      /^(omitted-BecomeLeader|PreVoteRequest\.sent-unexpectedly|(HandleRequestVoteResponse|CompleteWrite)\.configuration-different.*)$/,
+    pattern: WRONG_CONFIGURATION,
+    condition: campaignedDuringWrite,
+    reproduce: reproducer('campaign-during-write'),
+  },
+  {
+    title: 'A follower crashes when it rolls back to a configuration that it has compacted',
+    losesData: false,
+    details:
+      'A leader replaces the follower’s uncommitted configuration entry. We found this by reading the code, and observed a segmentation fault.',
+    code: 'src/membership.c:158-166',
+    status: ROLLBACK_FIXED,
+    pattern: /^crash$/,
+    condition: rollsBackIntoSnapshot,
+    reproduce: reproducer('rollback-crash'),
   },
   {
     title: 'A follower acknowledges a snapshot whose entries it has not written',
     losesData: false,
     details:
-      'We observed the acknowledgment. The entries are already committed, but we infer that the leader will not resend them if the follower crashes.',
+      'We observed that the leader counts entries that are not on the follower’s disk. They are already committed, so we infer that no write is lost.',
     code: 'src/replication.c:1277-1283',
     status: `No report found. ${UNCHANGED}`,
     pattern: /^AcknowledgedEntriesDurable$/,
-  },
-  {
-    title: 'The rejection of a stale request that starts at the first entry reads as a success',
-    losesData: false,
-    details:
-      'A rejection carries the request’s previous index, and 0 means success. We observed the response. We infer that its recipient miscounts it if it leads the later term by then, but have not shown a loss.',
-    code: 'src/recv_append_entries.c:39-55',
-    status: `No report found. ${UNCHANGED}`,
-    pattern: /^AppendEntriesResponse\.(matchIndex-higher\+)?success-true$/,
+    condition: acknowledgesUnwrittenSnapshot,
+    reproduce: reproducer('unwritten-snapshot'),
   },
   {
     title: 'A denied pre-vote hides the voter’s later term, so no leader is elected',
@@ -108,25 +176,33 @@ export const bugs: readonly LibraryBug[] = [
     details:
       'The denial repeats the term of the request. We observed two voters that denied each other’s pre-votes indefinitely: one had the longer log, and never learned the other’s later term.',
     code: 'src/recv_request_vote.c:83-86, 111-113',
-    status: `No report found. ${issueLink('canonical/raft', 281)} proposed repeating the term to fix another deadlock. ${UNCHANGED}`,
+    status: `No report found. ${issueLink('canonical/raft', 281)} proposed repeating the term to fix another deadlock. ${STILL_OCCURS}`,
     pattern: /^stuck$/,
+    condition: hidesLaterTerm,
+    reproduce: reproducer('pre-vote-deadlock'),
   },
   {
-    title: 'A leader that is removing itself counts itself when it checks for a quorum',
+    title: 'A leader that is demoting itself counts itself when it checks for a quorum',
     losesData: false,
     details:
-      'We observed that the leader of two voters removes itself, loses contact with the other, and does not step down. We infer that its clients keep waiting instead of trying another server. Commits and reads do not depend on this check.',
+      'We observed that the leader of two voters makes itself a spare, loses contact with the other, and does not step down. We infer that its clients keep waiting instead of trying another server. Commits and reads do not depend on this check.',
     code: 'src/tick.c:95-96',
-    status: 'No report found',
+    status: 'No report found. The reproducer also fails on 0.18.1, the last release.',
     pattern: /^QuorumContactLapsed\..*role-Leader$/,
+    condition: leaderIsLeaving,
+    reproduce: reproducer('demoted-leader-stays'),
   },
   {
     title: 'A server that is not a voter in its own configuration neither votes nor campaigns',
     losesData: false,
     details:
-      'We observed both during an uncommitted membership change. We infer that the cluster can then be unable to elect a leader (dissertation §4.1 and §4.2.2).',
-    code: 'src/election.c:198-201, src/tick.c:26-43',
-    status: `No report found. ${UNCHANGED}`,
+      'Its configuration may be out of date or uncommitted (dissertation §4.1 and §4.2.2). We observed that two of three voters elect no leader, because one has not received its promotion.',
+    code: 'src/election.c:198-201, src/recv_request_vote.c:58-64, src/tick.c:26-43',
+    status: `No report found. ${STILL_OCCURS}`,
+    pattern:
+      /^(stuck|RequestVoteResponse\.(sent-unexpectedly|term-lower.*)|HandleRequestVoteRequest\.currentTerm-lower.*)$/,
+    condition: (run) => waitsForNonVoter(run) || nonVoterKeepsLeader(run),
     galleryTests: ['LearnerDoesNotVote', 'RemovedServerStandsNoMore'],
+    reproduce: reproducer('promoted-server-abstains'),
   },
 ]

@@ -12,44 +12,21 @@ const accepted = {
     'AppendEntriesResponse.matchIndex-higher',
   ),
   ...because(
-    'A follower rejects a request that starts inside its snapshot, and rejects a stale snapshot with an AppendEntries response.',
-    'AppendEntriesResponse.success-false',
-    'AppendEntriesResponse.matchIndex-lower+success-false',
-    'AppendEntriesResponse.sent-unexpectedly',
-  ),
-  ...because(
     'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need.',
     'HandleAppendEntriesRequest.commitIndex-lower',
     'HandleInstallSnapshotRequest.commitIndex-lower',
     'CompleteWrite.commitIndex-higher+lastApplied-higher',
     'TakeSnapshot.commitIndex-higher+lastApplied-higher',
   ),
-  ...because(
-    'A leader appends a promotion only when the new voter has caught up, in the step that handles its response.',
-    'AddServer.configuration-different+log-shorter',
-    'HandleAppendEntriesResponse.configuration-different+log-longer',
-    'HandleAppendEntriesResponse.configuration-different+log-longer+nextIndex-higher',
-    'AppendEntriesRequest.sent-unexpectedly',
-  ),
-  ...because(
-    'A candidate that times out repeats its election without a pre-vote, and keeps the flag of a leadership transfer. This can only depose a leader.',
-    'BecomePreCandidate.currentTerm-higher+role-Candidate',
-    'RequestVoteRequest.sent-unexpectedly',
-    'RequestVoteRequest.leadershipTransfer-true',
-  ),
+  'RequestVoteRequest.leadershipTransfer-true':
+    'A candidate that times out keeps the flag of a leadership transfer. This can only depose a leader.',
   ...because(
     'A denied pre-vote has the term of the request instead of the voter’s term. This is safe, because a pre-vote binds no server. A run in which it prevents every election is reported as a bug.',
     'PreVoteResponse.term-lower',
     'PreVoteResponse.term-higher',
   ),
-  ...because(
-    'A follower denies votes until its own timer fires, even if a leadership transfer has ended its leader’s term.',
-    'PreVoteResponse.voteGranted-false',
-    'RequestVoteResponse.term-lower+voteGranted-false',
-    'RequestVoteResponse.sent-unexpectedly',
-    'HandleRequestVoteRequest.currentTerm-lower',
-    'HandleRequestVoteRequest.currentTerm-lower+votedFor-different',
-  ),
+  'PreVoteResponse.voteGranted-false':
+    'A follower denies pre-votes until its own timer fires, even if a leadership transfer has ended its leader’s term.',
   ...because(
     'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
     'HandleAppendEntriesResponse.nextIndex-lower',
@@ -69,7 +46,7 @@ export const dqlite: Library = {
   version: VERSION,
   released: '2022-08-23',
   harness:
-    'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners and spares as non-members, and omits a non-leader’s configuration while it has a write pending. It calls private functions to read the log and to take a snapshot on request.',
+    'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners, spares as non-members and barriers as commands, and omits a non-leader’s configuration while it has a write pending. A vote request that a voter disregards because it follows a leader counts as lost. The adapter calls private functions to read the log and to take a snapshot on request.',
   lacks: {
     JointConsensus: '`raft_add`, `raft_assign` and `raft_remove` each change one server.',
     ConfigurationAppliedLate:
@@ -85,10 +62,11 @@ export const dqlite: Library = {
   },
   restrictions: [
     'A cluster starts with at least two voters, because a sole voter is already leader when `raft_start` returns. It may shrink to one.',
-    'Every server is bootstrapped, as a voter or a spare, and membership changes use `raft_assign`. Only a reproducer calls `raft_remove`, and nothing calls `raft_add`.',
-    'A promotion that is still catching up times out before the next membership change is requested.',
+    'A server that joins later is bootstrapped too, because a trace cannot show a log without the bootstrap entry. Only a reproducer starts a server with an empty disk.',
+    'A leader’s `nextIndex` and `matchIndex` are not compared for a server that joins with `raft_add` or leaves with `raft_remove`.',
+    'A promotion that is still catching up times out before the next membership change is requested, because the library would reject that change.',
     'A snapshot is saved within one step, after any pending writes, and keeps one trailing entry.',
-    'The libuv backend does not run, disk operations never fail, and no client calls `raft_barrier`.',
+    'The libuv backend does not run, because it uses real files, sockets and timers. Disk operations never fail.',
   ],
   accepted,
   bugs,

@@ -35,7 +35,8 @@ struct server {
   raft_id id;
   const char *name;
   bool pre_vote;
-  bool slow_disk; // Log writes wait for server_complete_write.
+  bool slow_disk;  // Log writes wait for server_complete_write.
+  bool was_absent; // Some configuration has not listed this server, even as a spare.
   struct disk disk;
   raft_time now;
 
@@ -54,6 +55,11 @@ struct server {
   raft_io_recv_cb receive;
   struct operation *network_queue, *disk_queue;
 };
+
+// adapter.c
+
+// The servers of the current cluster. The server with ID k is at index k - 1.
+extern struct server *servers;
 
 // arena.c
 

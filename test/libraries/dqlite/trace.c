@@ -19,7 +19,10 @@ static json_t *configuration_json(const struct raft_configuration *configuration
                    "learners", servers_json(configuration, RAFT_STANDBY));
 }
 
+// Converts an entry. A barrier stands for a command, whose value it does not store.
 static json_t *entry_json(const struct raft_entry *entry) {
+  if (entry->type == RAFT_BARRIER)
+    return json_pack("{sI}", "term", shifted(entry->term));
   if (entry->type == RAFT_COMMAND)
     return json_pack("{sI ss}", "term", shifted(entry->term), "value", entry->buf.base);
   struct raft_configuration configuration = decode_configuration(&entry->buf);
@@ -39,22 +42,23 @@ static const char *role_of(const struct raft *r) {
   return r->state == RAFT_LEADER ? "Leader" : "Follower";
 }
 
-// Returns the address of a server, or NULL for ID 0. Every configuration lists every server.
-static const char *name_of(const struct raft *r, raft_id id) {
-  return id == 0 ? NULL : r->configuration.servers[id - 1].address;
-}
+// Returns the address of a server, or NULL for ID 0.
+static const char *name_of(raft_id id) { return id == 0 ? NULL : servers[id - 1].name; }
 
+// Converts a leader's variables. The library tracks only the servers in its configuration, while
+// the specification tracks all of them.
 static json_t *leader_json(const struct raft *r) {
   json_t *next = json_object(), *match = json_object();
-  for (raft_id id = 1; id <= r->configuration.n; id++) {
-    const struct raft_progress *progress = &r->leader_state.progress[id - 1];
-    if (id == r->id)
+  for (unsigned k = 0; k < r->configuration.n; k++) {
+    const struct raft_progress *progress = &r->leader_state.progress[k];
+    raft_id id = r->configuration.servers[k].id;
+    if (id == r->id || servers[id - 1].was_absent)
       continue;
-    json_object_set_new(next, name_of(r, id), json_integer(shifted(progress->next_index - 1) + 1));
-    json_object_set_new(match, name_of(r, id), json_integer(shifted(progress->match_index)));
+    json_object_set_new(next, name_of(id), json_integer(shifted(progress->next_index - 1) + 1));
+    json_object_set_new(match, name_of(id), json_integer(shifted(progress->match_index)));
   }
   return json_pack("{so so ss?}", "nextIndex", next, "matchIndex", match, "transferTarget",
-                   name_of(r, r->transfer == NULL ? 0 : r->transfer->id));
+                   name_of(r->transfer == NULL ? 0 : r->transfer->id));
 }
 
 json_t *state_json(struct server *s) {
@@ -65,7 +69,7 @@ json_t *state_json(struct server *s) {
     json_array_append_new(log, entry_json(entry_at(r, k)));
   json_t *state =
       json_pack("{ss sI ss? so sI sI}", "role", role_of(r), "currentTerm", shifted(r->current_term),
-                "votedFor", name_of(r, r->voted_for), "log", log, "commitIndex",
+                "votedFor", name_of(r->voted_for), "log", log, "commitIndex",
                 shifted(r->commit_index), "lastApplied", shifted(r->last_applied));
   // A follower starts to use a configuration only when its entry has been written.
   if (s->disk_queue == NULL || r->state == RAFT_LEADER)

@@ -1,13 +1,6 @@
 // A new leader changes the configuration before it has committed an entry from its own term.
 #include "cluster.h"
 
-static int remove_server(raft_id leader, raft_id id) {
-  int error =
-      raft_remove(&nodes[leader].raft, raft_calloc(1, sizeof(struct raft_change)), id, NULL);
-  flush(leader);
-  return error;
-}
-
 int main(void) {
   start_cluster(4, 4);
   require(elect(1, 2, 3), "server 1 is elected");

@@ -16,7 +16,7 @@ static struct node {
   raft_time now;
   char applied[CAPACITY]; // The state machine. Each command is one character.
 
-  // The disk, and the appends that have not reached it yet.
+  // The disk and its pending writes. The log keeps the entries that a snapshot covers.
   raft_term term;
   raft_id vote;
   struct raft_entry log[CAPACITY];
@@ -27,6 +27,8 @@ static struct node {
     unsigned count;
   } pending[CAPACITY];
   size_t pending_count;
+  struct raft_snapshot *snapshot;
+  struct raft_io_snapshot_put *pending_put;
   bool is_disk_stalled;
 } nodes[MAX_SERVERS + 1];
 
@@ -61,6 +63,18 @@ static struct raft_entry *copy_entries(const struct raft_entry *source, size_t c
     entries[k].buf.base = memcpy(batch + k * CAPACITY, source[k].buf.base, source[k].buf.len);
   }
   return entries;
+}
+
+static struct raft_snapshot *copy_snapshot(const struct raft_snapshot *source) {
+  struct raft_snapshot *snapshot = copy(source, sizeof *source);
+  snapshot->bufs = copy(source->bufs, sizeof *source->bufs);
+  snapshot->bufs->base = copy(source->bufs->base, source->bufs->len);
+  raft_configuration_init(&snapshot->configuration);
+  for (unsigned k = 0; k < source->configuration.n; k++) {
+    const struct raft_server *server = &source->configuration.servers[k];
+    raft_configuration_add(&snapshot->configuration, server->id, server->address, server->role);
+  }
+  return snapshot;
 }
 
 static void store(struct node *n, const struct raft_entry *entries, size_t count) {
@@ -138,6 +152,24 @@ static int io_truncate(struct raft_io *io, raft_index index) {
   return 0;
 }
 
+// A restart ignores the snapshot and replays the log, so no program may restart a server that has
+// installed a snapshot.
+static int io_snapshot_put(struct raft_io *io, unsigned trailing,
+                           struct raft_io_snapshot_put *request,
+                           const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb cb) {
+  struct node *n = io->impl;
+  request->cb = cb;
+  n->snapshot = copy_snapshot(snapshot);
+  n->pending_put = request;
+  return 0;
+}
+
+static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
+                           raft_io_snapshot_get_cb cb) {
+  cb(request, copy_snapshot(((struct node *)io->impl)->snapshot), 0);
+  return 0;
+}
+
 static raft_time io_time(struct raft_io *io) { return ((struct node *)io->impl)->now; }
 
 static int io_random(struct raft_io *io, int min, int max) { return min; }
@@ -148,7 +180,19 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *command, vo
   return 0;
 }
 
-// Completes a server's pending appends, unless its disk is stalled.
+static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer **buffers, unsigned *count) {
+  struct raft_buffer buffer = {copy(fsm->data, CAPACITY), CAPACITY};
+  *buffers = copy(&buffer, sizeof buffer);
+  *count = 1;
+  return 0;
+}
+
+static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer) {
+  memcpy(fsm->data, buffer->base, CAPACITY);
+  return 0;
+}
+
+// Completes a server's pending writes, unless its disk is stalled.
 static void flush(raft_id id) {
   struct node *n = &nodes[id];
   if (n->is_disk_stalled)
@@ -158,6 +202,9 @@ static void flush(raft_id id) {
     n->pending[k].request->cb(n->pending[k].request, 0);
   }
   n->pending_count = 0;
+  if (n->pending_put != NULL)
+    n->pending_put->cb(n->pending_put, 0);
+  n->pending_put = NULL;
 }
 
 // Starts a server from its disk, after bootstrapping it with `initial` if that is not NULL.
@@ -167,7 +214,7 @@ static void start(raft_id id, const struct raft_configuration *initial) {
   n->pending_count = 0;
   n->is_disk_stalled = false;
   n->now += ELECTION_TIMEOUT;
-  n->fsm = (struct raft_fsm){.version = 1, .data = n->applied, .apply = fsm_apply};
+  n->fsm = (struct raft_fsm){1, n->applied, fsm_apply, fsm_snapshot, fsm_restore};
   n->io = (struct raft_io){
       .version = 1,
       .impl = n,
@@ -180,6 +227,8 @@ static void start(raft_id id, const struct raft_configuration *initial) {
       .send = io_send,
       .append = io_append,
       .truncate = io_truncate,
+      .snapshot_put = io_snapshot_put,
+      .snapshot_get = io_snapshot_get,
       .time = io_time,
       .random = io_random,
   };
@@ -224,13 +273,26 @@ static bool deliver(raft_id from, raft_id to) {
   return false;
 }
 
+// Advances the first server's clock, and delivers messages between the two until none is left.
+static void exchange(raft_id id, raft_id other, raft_time milliseconds) {
+  tick(id, milliseconds);
+  while (deliver(id, other) || deliver(other, id)) {
+  }
+}
+
 // Lets a leader and a follower communicate for three heartbeat intervals.
 static void replicate(raft_id leader, raft_id follower) {
-  for (int round = 0; round < 3; round++) {
-    tick(leader, HEARTBEAT_TIMEOUT);
-    while (deliver(leader, follower) || deliver(follower, leader)) {
-    }
+  for (int round = 0; round < 3; round++)
+    exchange(leader, follower, HEARTBEAT_TIMEOUT);
+}
+
+// Lets two servers time out in turn while they reach only each other. Returns true if one wins.
+static bool elect_either(raft_id a, raft_id b) {
+  for (int round = 0; round < 1000 && !is_leader(a) && !is_leader(b); round++) {
+    lose_messages();
+    exchange(round % 2 == 0 ? a : b, round % 2 == 0 ? b : a, ELECTION_TIMEOUT);
   }
+  return is_leader(a) || is_leader(b);
 }
 
 // Cuts a server off until it has timed out and become a candidate.
@@ -269,6 +331,34 @@ static void submit(raft_id id, char *command) {
   request->data = command;
   require(raft_apply(&nodes[id].raft, request, &buffer, 1, on_applied) == 0, "raft_apply succeeds");
   flush(id);
+}
+
+// Starts to remove a server. Returns the library's error code.
+static int remove_server(raft_id leader, raft_id id) {
+  int error =
+      raft_remove(&nodes[leader].raft, raft_calloc(1, sizeof(struct raft_change)), id, NULL);
+  flush(leader);
+  return error;
+}
+
+// Starts to change a server's role.
+static void assign(raft_id leader, raft_id id, int role) {
+  struct raft_change *request = raft_calloc(1, sizeof *request);
+  require(raft_assign(&nodes[leader].raft, request, id, role, NULL) == 0, "raft_assign succeeds");
+  flush(leader);
+}
+
+// Makes a server take a snapshot after every second entry, and keep one trailing entry.
+static void compact_early(raft_id id) {
+  raft_set_snapshot_threshold(&nodes[id].raft, 2);
+  raft_set_snapshot_trailing(&nodes[id].raft, 1);
+}
+
+// Returns the program's exit code, and prints the symptom if it occurred.
+static int report(bool is_reproduced, const char *symptom) {
+  if (is_reproduced)
+    printf("REPRODUCED: %s\n", symptom);
+  return is_reproduced;
 }
 
 // Compares the acknowledged commands with a leader's state machine, which must have applied the

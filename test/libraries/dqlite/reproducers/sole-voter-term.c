@@ -2,7 +2,6 @@
 #include "cluster.h"
 
 int main(void) {
-  static struct raft_change promotion;
   start_cluster(2, 1);
 
   // The stand-by stores a, but the leader crashes before its own write completes.
@@ -17,8 +16,7 @@ int main(void) {
   replicate(1, 2);
   require(strchr(acknowledged, 'x') != NULL, "x is acknowledged");
 
-  require(raft_assign(&nodes[1].raft, &promotion, 2, RAFT_VOTER, NULL) == 0,
-          "raft_assign succeeds");
+  assign(1, 2, RAFT_VOTER);
   replicate(1, 2);
   require(elect(2, 1, 0), "server 2 is elected");
   submit(2, "y");

@@ -1,0 +1,181 @@
+/** Tests whether a failed run has the cause of a known bug. */
+import { isDeepStrictEqual } from 'node:util'
+import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import { namesOf } from '../../../src/trace/RaftTrace.ts'
+import {
+  denialsWithoutLeader,
+  indexedLog,
+  inFailedStep,
+  lastChangeOf,
+  receivedAs,
+  type ServerStep,
+  stepsOf,
+  votersIn,
+} from '../runner/FailedStep.ts'
+
+const termAt = (state: ObservedState, index = 0): number | undefined =>
+  indexedLog(state).find((entry) => entry.index === index)?.term
+
+/** Returns the index that a step acknowledges, or 0. */
+const acknowledgedBy = ({ line }: ServerStep): number =>
+  line.sent?.find(({ success }) => success === true)?.matchIndex ?? 0
+
+/** Returns the steps of the failing server, from its last restart on. */
+const sinceRestart = (run: RunResult): readonly ServerStep[] => {
+  const steps = stepsOf(run).filter(({ line }) => line.server === run.lines.at(-1)?.server)
+  const restart = steps.findLastIndex(({ line }) => namesOf(line).includes('Restart'))
+  return steps.slice(Math.max(restart, 0))
+}
+
+/**
+ * Returns a condition that tests the step that sent a false acknowledgment. The monitor may notice
+ * such an acknowledgment only when the leader receives it.
+ */
+const inAcknowledgingStep =
+  (holds: Parameters<typeof inFailedStep>[0]) =>
+  (run: RunResult): boolean => {
+    const response = receivedAs(run.lines.at(-1) ?? {}, 'AppendEntriesResponse')
+    const end = run.lines.findLastIndex(
+      ({ sent = [] }) => response === undefined || sent.some((m) => isDeepStrictEqual(m, response)),
+    )
+    return inFailedStep(holds)({ ...run, lines: run.lines.slice(0, end + 1) })
+  }
+
+export const votesForTransferTarget = inFailedStep(({ line, before }, run) => {
+  const candidate = receivedAs(line, 'RequestVoteRequest')?.source
+  return (
+    candidate !== undefined &&
+    before.votedFor !== candidate &&
+    sinceRestart(run).some(({ after }) => after.transferTarget === candidate)
+  )
+})
+
+/** A sole voter has started to lead the term of the failure without an election. */
+export const soleVoterKeepsTerm = inFailedStep((failed, run) =>
+  stepsOf(run).some(
+    ({ line, before, after }) =>
+      after.role === 'Leader' &&
+      (before.role !== 'Leader' || namesOf(line).includes('Restart')) &&
+      after.currentTerm === (failed.after.currentTerm ?? failed.before.currentTerm) &&
+      isDeepStrictEqual(votersIn(after, run), [line.server]),
+  ),
+)
+
+/** A follower acknowledges more entries than the current leader's request covers. */
+export const acknowledgesOwnEnd = inAcknowledgingStep((step) => {
+  const {
+    term = -1,
+    prevLogIndex = 0,
+    entries = [],
+  } = receivedAs(step.line, 'AppendEntriesRequest') ?? {}
+  return (
+    term >= (step.before.currentTerm ?? 0) && acknowledgedBy(step) > prevLogIndex + entries.length
+  )
+})
+
+/** A follower completes and acknowledges a write that it started in an earlier term. */
+export const acknowledgesEarlierWrite = inAcknowledgingStep((step, run) => {
+  const { durableIndex = Infinity, currentTerm = 0 } = step.before
+  const next = durableIndex + 1
+  const start = sinceRestart(run).findLast(
+    ({ before, after }) =>
+      termAt(after, next) !== undefined && termAt(before, next) !== termAt(after, next),
+  )
+  return (
+    acknowledgedBy(step) > 0 &&
+    step.line.action !== 'HandleAppendEntriesRequest' &&
+    (start?.after.currentTerm ?? Infinity) < currentTerm
+  )
+})
+
+export const acceptsStaleRequest = inAcknowledgingStep(({ line, before }) => {
+  const { term = Infinity, prevLogIndex } = receivedAs(line, 'AppendEntriesRequest') ?? {}
+  return term < (before.currentTerm ?? 0) && prevLogIndex === 0
+})
+
+export const acknowledgesUnwrittenSnapshot = inAcknowledgingStep(({ line, before }) => {
+  const { lastIncludedIndex = 0, lastIncludedTerm = 0 } =
+    receivedAs(line, 'InstallSnapshotRequest') ?? {}
+  return (
+    termAt(before, lastIncludedIndex) === lastIncludedTerm &&
+    lastIncludedIndex > (before.durableIndex ?? Infinity)
+  )
+})
+
+export const commitsEarlierTerm = inFailedStep(({ line, before, after }) => {
+  const index = after.commitIndex ?? line.sent?.at(-1)?.leaderCommit ?? 0
+  return (
+    before.role === 'Leader' &&
+    index > (before.commitIndex ?? 0) &&
+    (termAt(before, index) ?? Infinity) < (before.currentTerm ?? 0)
+  )
+})
+
+export const snapshotsLaterConfiguration = inFailedStep(({ before, after: { snapshot = {} } }) =>
+  indexedLog(before).some(
+    ({ index, configuration }) =>
+      index > (snapshot.lastIncludedIndex ?? Infinity) &&
+      isDeepStrictEqual(configuration, snapshot.configuration),
+  ),
+)
+
+/** The failing server has campaigned while its latest configuration entry was not written yet. */
+export const campaignedDuringWrite = inFailedStep(({ before }, run) => {
+  const change = lastChangeOf(before)
+  return sinceRestart(run).some(
+    ({ after }) =>
+      after.role?.endsWith('Candidate') === true &&
+      isDeepStrictEqual(lastChangeOf(after), change) &&
+      (change?.index ?? 0) > (after.durableIndex ?? Infinity),
+  )
+})
+
+/** Returns true if the request that a step receives replaces the entry at `index`. */
+const replacesEntry = ({ line, before }: ServerStep, index: number): boolean => {
+  const { prevLogIndex = 0, entries = [] } = receivedAs(line, 'AppendEntriesRequest') ?? {}
+  return entries.some(({ term }, k) => {
+    const position = prevLogIndex + k + 1
+    return position <= index && term !== (termAt(before, position) ?? term)
+  })
+}
+
+/** The failing server restarted with a configuration entry that a leader has since replaced. */
+export const lostEntryAfterRestart = (run: RunResult): boolean => {
+  const steps = sinceRestart(run)
+  const change = lastChangeOf(steps[0]?.after ?? {})
+  return change !== undefined && steps.some((step) => replacesEntry(step, change.index))
+}
+
+/** A leader replaces a follower's only configuration entry after its snapshot. */
+export const rollsBackIntoSnapshot = inFailedStep((step) => {
+  const [change, ...later] = indexedLog(step.before).filter(({ configuration }) => configuration)
+  return (
+    step.before.snapshot !== undefined &&
+    later.length === 0 &&
+    replacesEntry(step, change?.index ?? 0)
+  )
+})
+
+/** A voter keeps denying a pre-vote for a past term to a server whose log is ahead of its own. */
+export const hidesLaterTerm = (run: RunResult): boolean =>
+  denialsWithoutLeader(run).some(({ line, after }) => {
+    const {
+      term = Infinity,
+      lastLogTerm = 0,
+      lastLogIndex = 0,
+    } = receivedAs(line, 'PreVoteRequest') ?? {}
+    const last = indexedLog(after).at(-1)
+    const lead =
+      lastLogTerm - (last?.term ?? after.snapshot?.lastIncludedTerm ?? 0) ||
+      lastLogIndex - (last?.index ?? after.snapshot?.lastIncludedIndex ?? 0)
+    return term < (after.currentTerm ?? 0) && lead > 0
+  })
+
+/** A non-voter disregards a vote request from a later term, because it never forgets its leader. */
+export const nonVoterKeepsLeader = inFailedStep(
+  ({ line, before, after }, run) =>
+    (receivedAs(line, 'RequestVoteRequest')?.term ?? 0) > (before.currentTerm ?? 0) &&
+    after.currentTerm === before.currentTerm &&
+    !votersIn(before, run).includes(line.server),
+)
