@@ -71,7 +71,8 @@ export const bugs: readonly LibraryBug[] = [
       'It responds to a new leader’s heartbeat with the end of its own log, and the leader counts that index for its own entries. We observed the loss of an acknowledged write, with three voters and no crash.',
     code: 'src/recv_append_entries.c:128',
     status: `No report found. The line is unchanged, but since 0.17.1 a new leader first sends a barrier entry (${commit('29bb302')}), and the reproducer passes on 0.18.1.`,
-    pattern: /^AcknowledgedEntriesHeld$/,
+    // The monitor takes an acknowledgment as evidence of the follower's log when it checks a vote.
+    pattern: /^(AcknowledgedEntriesHeld|ElectionRestriction)$/,
     condition: acknowledgesOwnEnd,
     galleryTests: ['AcknowledgesItsLastIndex'],
     ...reported('stale-entries-acknowledged'),

@@ -29,17 +29,21 @@ const sinceRestart = (run: RunResult): readonly ServerStep[] => {
 }
 
 /**
- * Returns a condition that tests the step that sent a false acknowledgment. The monitor may notice
- * such an acknowledgment only when the leader receives it.
+ * Returns a condition that tests the failed step, the step that sent its message, and each line in
+ * the proof of the violation. The monitor may notice a false acknowledgment only at a later line.
  */
-const inAcknowledgingStep =
+const inEvidence =
   (holds: Parameters<typeof inFailedStep>[0]) =>
   (run: RunResult): boolean => {
-    const response = receivedAs(run.lines.at(-1) ?? {}, 'AppendEntriesResponse')
-    const end = run.lines.findLastIndex(
-      ({ sent = [] }) => response === undefined || sent.some((m) => isDeepStrictEqual(m, response)),
+    const witness = run.results?.safety.violations[0]?.witness ?? []
+    const { message } = run.lines.at(-1) ?? {}
+    const sender = run.lines.findLastIndex(({ sent }) =>
+      sent?.some((m) => isDeepStrictEqual(m, message)),
     )
-    return inFailedStep(holds)({ ...run, lines: run.lines.slice(0, end + 1) })
+    // The header is line 1.
+    return [run.lines.length, sender + 1, ...witness.map(({ line }) => line - 1)].some((end) =>
+      inFailedStep(holds)({ ...run, lines: run.lines.slice(0, end) }),
+    )
   }
 
 export const votesForTransferTarget = inFailedStep(({ line, before }, run) => {
@@ -62,20 +66,24 @@ export const soleVoterKeepsTerm = inFailedStep((failed, run) =>
   ),
 )
 
-/** A follower acknowledges more entries than the current leader's request covers. */
-export const acknowledgesOwnEnd = inAcknowledgingStep((step) => {
+/** A follower acknowledges an earlier leader's entry that the current leader's request does not cover. */
+export const acknowledgesOwnEnd = inEvidence((step) => {
+  const { line, before } = step
   const {
     term = -1,
     prevLogIndex = 0,
     entries = [],
-  } = receivedAs(step.line, 'AppendEntriesRequest') ?? {}
+  } = receivedAs(line, 'AppendEntriesRequest') ?? {}
+  const index = acknowledgedBy(step)
   return (
-    term >= (step.before.currentTerm ?? 0) && acknowledgedBy(step) > prevLogIndex + entries.length
+    term >= (before.currentTerm ?? 0) &&
+    index > prevLogIndex + entries.length &&
+    termAt(before, index) !== term
   )
 })
 
 /** A follower completes and acknowledges a write that it started in an earlier term. */
-export const acknowledgesEarlierWrite = inAcknowledgingStep((step, run) => {
+export const acknowledgesEarlierWrite = inEvidence((step, run) => {
   const { durableIndex = Infinity, currentTerm = 0 } = step.before
   const next = durableIndex + 1
   const start = sinceRestart(run).findLast(
@@ -89,12 +97,12 @@ export const acknowledgesEarlierWrite = inAcknowledgingStep((step, run) => {
   )
 })
 
-export const acceptsStaleRequest = inAcknowledgingStep(({ line, before }) => {
+export const acceptsStaleRequest = inEvidence(({ line, before }) => {
   const { term = Infinity, prevLogIndex } = receivedAs(line, 'AppendEntriesRequest') ?? {}
   return term < (before.currentTerm ?? 0) && prevLogIndex === 0
 })
 
-export const acknowledgesUnwrittenSnapshot = inAcknowledgingStep(({ line, before }) => {
+export const acknowledgesUnwrittenSnapshot = inEvidence(({ line, before }) => {
   const { lastIncludedIndex = 0, lastIncludedTerm = 0 } =
     receivedAs(line, 'InstallSnapshotRequest') ?? {}
   return (

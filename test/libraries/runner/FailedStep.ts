@@ -31,7 +31,7 @@ export const inFailedStep =
 
 /** Returns the message that a line receives if it has the given type. */
 export const receivedAs = (
-  { message = {} }: Pick<TraceLine, 'message'>,
+  { message = {} }: TraceLine,
   type: string,
 ): ObservedMessage | undefined => ('type' in message && message.type === type ? message : undefined)
 
