@@ -149,6 +149,7 @@ const byNumber = {
       'bakwc/PySyncObj#167',
       'gaggle 2.1.4',
       'dqlite raft 0.15.0',
+      'dqlite raft 0.15.0',
     ],
   ),
   20: bug(
