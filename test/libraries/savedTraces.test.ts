@@ -116,6 +116,8 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'Restart.votedFor-cleared at 6',
   ],
   'raftos-0.2.6-vote-kept': ['HandleRequestVoteRequest.votedFor-set at 10'],
+  'ratis-3.3.0-faults': [],
+  'ratis-3.3.0-transfer': [],
   'sofa-jraft-1.4.1-faults': [],
   'sofa-jraft-1.4.1-joint-read': ['ServeRead.disabled at 213'],
 }
