@@ -192,7 +192,7 @@ const byNumber = {
   26: bug(
     'Conflicting log kept after a snapshot',
     'A follower keeps its log although its entry at lastIncludedIndex has a different term.',
-    ['hashicorp/raft#704', 'hashicorp/raft#697', 'hashicorp/raft 1.8.0'],
+    ['hashicorp/raft#704', 'hashicorp/raft#697', 'hashicorp/raft 1.8.0', 'Apache Ratis 3.3.0'],
   ),
   27: bug(
     'Matching log discarded after a snapshot',
@@ -213,7 +213,7 @@ const byNumber = {
   30: bug(
     'Wrong configuration in a snapshot',
     'A snapshot does not store, or does not restore, the configuration as of its last index.',
-    ['databendlabs/openraft#1808', 'PySyncObj 0.3.17'],
+    ['databendlabs/openraft#1808', 'PySyncObj 0.3.17', 'Apache Ratis 3.3.0'],
   ),
   31: bug('Sessions missing from a snapshot', 'A snapshot omits the client sessions.'),
   32: bug(
@@ -236,7 +236,13 @@ const byNumber = {
   34: bug(
     'Latest configuration not used',
     'A server uses a configuration other than the latest one in its log.',
-    ['eBay/NuRaft#67', 'scylladb/scylladb#30936', 'PySyncObj 0.3.17', 'hashicorp/raft 1.8.0'],
+    [
+      'eBay/NuRaft#67',
+      'scylladb/scylladb#30936',
+      'PySyncObj 0.3.17',
+      'hashicorp/raft 1.8.0',
+      'Apache Ratis 3.3.0',
+    ],
   ),
   35: bug(
     'Concurrent membership changes',
@@ -254,6 +260,7 @@ const byNumber = {
       'etcd-io/raft@bd3c759',
       'SOFAJRaft 1.4.1',
       'SOFAJRaft 1.4.1',
+      'Apache Ratis 3.3.0',
     ],
   ),
   37: bug(
@@ -310,6 +317,7 @@ const byNumber = {
       'hashicorp/raft 1.8.0',
       'raft-io 1.0.0',
       'raft-rs 0.7.0',
+      'Apache Ratis 3.3.0',
     ],
   ),
   44: bug(
