@@ -121,10 +121,21 @@ const expectedIn = (language: Language, state: number): readonly string[] => {
   return names
 }
 
+/**
+ * Returns a function that gives the parser a few lines of `text` at a time. The lexer rereads a
+ * line to find a column, and each read of a plain string would copy the next 10 kB.
+ */
+const inChunks =
+  (text: string) =>
+  (index: number): string =>
+    text.slice(index, text.indexOf('\n', index + 80) + 1 || text.length)
+
 /** Parses `text` and returns its tree, or undefined if parsing times out. */
 const parseWithin = (parser: Parser, text: string, limitMs: number): Tree | undefined => {
   const end = performance.now() + limitMs
-  const tree = parser.parse(text, null, { progressCallback: () => performance.now() > end })
+  const tree = parser.parse(inChunks(text), null, {
+    progressCallback: () => performance.now() > end,
+  })
   if (tree === null) parser.reset()
   return tree ?? undefined
 }
