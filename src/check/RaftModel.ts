@@ -79,13 +79,17 @@ export const compileRaftSpec = (
   header: ClusterSettings,
 ): CompiledSpec => compileSpecification(withHeader(specification, header))
 
+const compiledSpecs = new WeakMap<Specification, Map<string, CompiledSpec>>()
+
 /**
  * Returns a function that compiles the specification for a header and caches it by its settings.
+ * All such functions for one specification share the cache.
  */
 export const createSpecCache = (
   specification: Specification,
 ): ((header: ClusterSettings) => CompiledSpec) => {
-  const cache = new Map<string, CompiledSpec>()
+  const cache = compiledSpecs.get(specification) ?? new Map<string, CompiledSpec>()
+  compiledSpecs.set(specification, cache)
   return (header) => {
     const { servers, initialVoters, maxSessions, options } = header
     const key = JSON.stringify([

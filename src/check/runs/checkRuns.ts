@@ -21,11 +21,8 @@ export interface PendingRun {
   readonly check: () => Promise<E.Either<InputProblem, CheckedRun>>
 }
 
-let specCache: Promise<ReturnType<typeof createSpecCache>> | undefined
-
 /** Loads the specification on first use, because the safety monitor does not need it. */
-const specFor: SpecForHeader = async (header) =>
-  (await (specCache ??= raftSpecification().then(createSpecCache)))(header)
+const specFor: SpecForHeader = async (header) => createSpecCache(await raftSpecification())(header)
 
 /**
  * Groups sources into runs: a single file, one file per server, or one Raft group of either. The
