@@ -65,15 +65,22 @@ export interface Unit {
   readonly line: number
 }
 
+/** The units of each text that has been parsed. The pages specialize the same modules many times. */
+const parsed = new Map<string, readonly Unit[]>()
+
 /** Parses a module and returns its top-level units in order. Throws if the text has no module. */
 export const readUnits = (grammar: Grammar, file: string, text: string): readonly Unit[] => {
+  const known = parsed.get(text)
+  if (known !== undefined) return known
   const tree = grammar.parse(moduleText({ file, text }))
   const module = tree.children.find(({ type }) => type === 'module')
   if (module === undefined) throw new Error(`${file} does not contain a TLA+ module`)
-  return module.children.map((unit) => ({
+  const units = module.children.map((unit) => ({
     node: nodeOf(unit, { line: 0, column: 1 })[0],
     line: unit.span.line,
   }))
+  parsed.set(text, units)
+  return units
 }
 
 /** Returns `node` moved to the position of the first argument. */
