@@ -120,15 +120,43 @@ const intermediateStates = (
 const SIMULATIONS = 60
 const UNTIMED_RUNS = 600
 
-/** Yields simulations, and then untimed runs, which also have requests that no real client makes. */
-function* runsFor({ options, minServers = 3 }: Mutant) {
+/** Unlike a simulation, an untimed run also has requests that no real client makes. */
+type RunId = readonly [kind: 'simulation' | 'untimed', seed: number]
+
+/**
+ * The run to try first for each mutant that only a rare state reveals. A stale entry only costs
+ * time, because the search then tries all runs.
+ */
+const REVEALED_BY: Readonly<Record<string, RunId>> = {
+  BacksOffPastSharedTerm: ['simulation', 9],
+  ChangeCompletedDuringATransfer: ['untimed', 38],
+  CommitsByReadRound: ['untimed', 16],
+  ConflictAtTheLastOfItsTerm: ['simulation', 9],
+  ConflictingEntryKept: ['simulation', 56],
+  ConflictingSuffixKept: ['simulation', 56],
+  HigherPrevLogTermAccepted: ['simulation', 16],
+  HigherTermEntryKept: ['simulation', 16],
+  OwnEntriesOfTheTermNotLookedFor: ['simulation', 9],
+  RestartStopsRemovedLeader: ['untimed', 174],
+  SuffixDropped: ['simulation', 44],
+}
+
+const runOf = ({ options, minServers = 3 }: Mutant, [kind, seed]: RunId) => {
   const names = OPTIONS.filter((name) => options[name])
-  for (let seed = 1; seed <= SIMULATIONS; seed++) yield stressRun(seed, names, minServers)
+  if (kind === 'simulation') return stressRun(seed, names, minServers)
   const servers = serverIds(minServers)
   const initialVoters = options.SingleServerChanges ? servers.slice(0, 2) : servers
+  const run = randomRun({ servers, initialVoters, options: names, steps: 300, seed })
+  return { constants: run.constants, steps: run.coreSteps }
+}
+
+/** Yields simulations and untimed runs in turn, because some mutants need one particular kind. */
+function* runsFor(mutant: Mutant) {
+  const first = REVEALED_BY[mutant.name]
+  if (first !== undefined) yield runOf(mutant, first)
   for (let seed = 1; seed <= UNTIMED_RUNS; seed++) {
-    const run = randomRun({ servers, initialVoters, options: names, steps: 300, seed })
-    yield { constants: run.constants, steps: run.coreSteps }
+    if (seed <= SIMULATIONS) yield runOf(mutant, ['simulation', seed])
+    yield runOf(mutant, ['untimed', seed])
   }
 }
 
