@@ -5,8 +5,8 @@ import { editOf, makeModels, killByConform, killByExplore } from './kill.ts'
 import { noRequirements } from './Mutant.ts'
 import { specMutants } from './spec.ts'
 
-/** A small model with neither LeaderNoOp nor PreVote enabled. */
-const smallest = baseModels().filter(({ name }) => name === 'ConflictHint')
+/** A small model without options. */
+const smallest = baseModels().filter(({ name }) => name === 'PlainRaft')
 
 test.serial('the correct rules survive', async (t) => {
   const result = await killByConform(makeModels(), noRequirements, { Timeout }, smallest)
@@ -20,7 +20,7 @@ test.serial('a faulty rule is killed, and the result names the model and the dep
 })
 
 test.serial('a mutant survives if no model has the options that it requires', async (t) => {
-  const wanted = { ...noRequirements, options: { ConflictHint: true, LeaderNoOp: true } }
+  const wanted = { ...noRequirements, options: { ConflictHint: false, LeaderNoOp: true } }
   const result = await killByConform(makeModels(), wanted, { Timeout }, smallest)
   t.is(result._tag, 'Survived')
 })

@@ -5,7 +5,7 @@ import { memoryIo } from '../memoryIo.ts'
 
 test('two models pass in two worker threads and are reported largest first', async (t) => {
   const memory = memoryIo({}, { readText: nodeIo().readText, packageRoot: nodeIo().packageRoot })
-  const code = await main(['conform', 'AppliedLateMachine', 'LeaderElection', '--json'], memory.io)
+  const code = await main(['conform', 'AppliedLateMachine', 'PlainRaft', '--json'], memory.io)
   const document = JSON.parse(memory.stdout()) as {
     readonly workers: number
     readonly models: readonly { readonly model: string; readonly failures: readonly string[] }[]
@@ -14,7 +14,7 @@ test('two models pass in two worker threads and are reported largest first', asy
   t.deepEqual(
     document.models.map(({ model, failures }) => [model, failures]),
     [
-      ['LeaderElection', []],
+      ['PlainRaft', []],
       ['AppliedLateMachine', []],
     ],
   )
