@@ -83,6 +83,7 @@ const thinned = (line: TraceLine, drops: Drops): TraceLine => {
 }
 
 const RUNS = 48
+const runs = Array.from({ length: RUNS }, (_, k) => ({ seed: k + 1, ...runOf(k + 1) }))
 
 for (const [percent, conforming] of [
   [10, 0.95],
@@ -92,9 +93,8 @@ for (const [percent, conforming] of [
   test(`no run deviates with ${percent} percent of its fields omitted`, async (t) => {
     const check = createTraceChecker(await raftSpecification())
     let conforms = 0
-    for (let seed = 1; seed <= RUNS; seed++)
+    for (const { seed, header, lines } of runs)
       for (const perField of [true, false]) {
-        const { header, lines } = runOf(seed)
         const drops = dropping(seed, percent, perField)
         const { conformance } = check({ header, lines: lines.map((line) => thinned(line, drops)) })
         if (conformance === 'conforms') conforms++

@@ -16,6 +16,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { Specification } from '../../src/tla/Tla.ts'
 import { stateOf } from '../../src/trace/observe.ts'
 import { TraceLine, type TraceHeader } from '../../src/trace/RaftTrace.ts'
+import { deepFreeze } from '../raft/deepFreeze.ts'
 import { corruptions, type Choose, type JsonRecord } from './corruptions.ts'
 import { randomRun, type RandomRun } from './randomRun.ts'
 
@@ -97,8 +98,16 @@ const membershipTrace = (seed: number): InMemoryTrace => {
   return { header, lines: steps.map(withFullState(constants)) }
 }
 
-export const validTrace = (seed: number): InMemoryTrace =>
-  seed % 2 === 0 ? simulated(seed) : membershipTrace((seed - 1) / 2)
+const validTraces = new Map<number, InMemoryTrace>()
+
+/** Returns the valid trace for a seed. The trace is frozen, because all callers share it. */
+export const validTrace = (seed: number): InMemoryTrace => {
+  const trace =
+    validTraces.get(seed) ??
+    deepFreeze(seed % 2 === 0 ? simulated(seed) : membershipTrace((seed - 1) / 2))
+  validTraces.set(seed, trace)
+  return trace
+}
 
 const seededChooser = (seed: number): Choose => {
   let rng = seeded(seed)
