@@ -8,6 +8,8 @@ export interface OracleTlcJob {
   readonly config: string
   readonly spec: string
   readonly libraries: readonly string[]
+  /** True if the run takes only seconds, so that the JVM's optimizing compiler would not pay off. */
+  readonly isShort?: boolean
 }
 
 /**
@@ -21,6 +23,7 @@ export const runTlc = (jar: string, job: OracleTlcJob): Promise<ProcessResult> =
     mkdirSync(temporary)
     return run('java', [
       '-XX:+UseParallelGC',
+      ...(job.isShort === true ? ['-XX:TieredStopAtLevel=1'] : []),
       // TLC recurses deeply when it evaluates a long trace.
       '-Xss64m',
       `-Djava.io.tmpdir=${temporary}`,

@@ -80,6 +80,7 @@ const compareBatch = (jar: string, batch: readonly [Case, ...Case[]]) =>
       config: join(directory, 'TraceRaft.cfg'),
       spec: join(directory, 'TraceRaft.tla'),
       libraries: [resolve('spec')],
+      isShort: true,
     }
     copyFileSync(join('spec', 'TraceRaft.tla'), job.spec)
     writeFileSync(job.config, config)
