@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
+import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { count } from '../../../src/report/Format.ts'
 import { LIBRARIES } from './libraries.ts'
@@ -46,12 +47,14 @@ const runGallery = async (
   adapter: string,
 ): Promise<LibraryResults['gallery']> => {
   const directory = traceDirectoryOf(library)
-  const { gallery } = (await runJson([
+  const { gallery: findings } = (await runJson([
     ...['fuzz', '--adapter', `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`],
     ...['--only', 'gallery', '--save', `${directory}/gallery.ndjson`],
+    // The results are the same if a bug is accepted, but `fuzz` spends no time on shrinking its run.
+    ...['--accept', gallery.map(({ name }) => name).join()],
     ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],
   ])) as { readonly gallery: readonly GalleryFinding[] }
-  return Object.fromEntries(gallery.map((it) => [it.name, 'why' in it ? it.why : it.verdict]))
+  return Object.fromEntries(findings.map((it) => [it.name, 'why' in it ? it.why : it.verdict]))
 }
 
 const summaryOf = (library: Library, results: LibraryResults): string => {
