@@ -79,6 +79,9 @@ const everywhere = {
     // No function uses `this`, so declare members as properties, which can be destructured safely.
     '@typescript-eslint/method-signature-style': ['error', 'property'],
     '@typescript-eslint/no-meaningless-void-operator': 'off',
+    // These two rules are slow, and the code may declare neither classes nor enums.
+    '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
+    '@typescript-eslint/no-unsafe-enum-assignment': 'off',
     'no-restricted-syntax': ['error', ...restrictedSyntax],
     'no-restricted-imports': ['error', restrictedImports],
     'no-console': 'error',
