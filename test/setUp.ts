@@ -1,4 +1,8 @@
-/** Runs before each test file, so that tests use the same V8 flags as the program. */
+/** Runs before each test file, so that tests use the program's V8 flags. */
+import { setFlagsFromString } from 'node:v8'
 import { setV8Flags } from '../src/cli/v8Flags.ts'
 
 setV8Flags()
+// The tests keep every core busy, so the optimizing compiler competes with them. Optimize only
+// functions that are 15 times as hot as by default. Later versions of Node do not have this flag.
+if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000')
