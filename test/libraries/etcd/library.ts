@@ -49,7 +49,7 @@ export const etcd: Library = {
       details:
         'The application writes the entries and the `HardState` of a `Ready` separately, as the README allows, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
       code: 'raft.go:983, README.md:116',
-      status: `No report found. ${issueLink('etcd-io/etcd', 7625)} discussed the need for a durable commit index in 2019.`,
+      status: `The requirement is known from ${issueLink('etcd-io/etcd', 7625)}, but is not documented. We found no report of a lost write.`,
       report: 'etcd-lost-commit-index',
       reproduce: reproducer('lost-commit-index'),
     },
@@ -57,7 +57,7 @@ export const etcd: Library = {
       title: 'A removed or demoted leader serves reads without confirmation if one voter remains',
       losesData: true,
       details:
-        '`StepDownOnRemoval` is off, which is the default, and the application keeps the leader running. We observed a stale read with `ReadOnlySafe`.',
+        'The leader of two voters gives up its vote. `StepDownOnRemoval` is off, which is the default, and the application keeps the leader running. We observed a stale read with `ReadOnlySafe`.',
       code: 'raft.go:1356',
       status: `No report found. ${issueLink('etcd-io/raft', 83)} plans to make every such leader step down.`,
       pattern: UNCONFIRMED_READ,

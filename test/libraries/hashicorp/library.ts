@@ -180,7 +180,7 @@ export const hashicorp: Library = {
       title: 'A follower keeps conflicting entries when it installs a snapshot',
       losesData: true,
       details:
-        'If the server later leads, it replicates those entries as committed. With five voters, the default settings and only network faults, we observed a follower that applied an uncommitted command instead of an acknowledged write. A conflict at the last index of the snapshot also makes the follower receive the snapshot again and again.',
+        'If the server later leads, it replicates those entries as committed. With five voters, the default settings, network faults and two leadership transfers, we observed a follower that applied an uncommitted command instead of an acknowledged write. A conflict at the last index of the snapshot also makes the follower receive the snapshot again and again.',
       code: 'raft.go:1965-1971, replication.go:614-630',
       status: `${issueLink('hashicorp/raft', 697)} reports the repeated snapshots.`,
       pattern: /^HandleInstallSnapshotRequest\.log-(different|longer)$/,

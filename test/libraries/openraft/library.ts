@@ -87,7 +87,7 @@ export const openraft: Library = {
       title: 'A follower purges its log before the received snapshot is saved',
       losesData: true,
       details:
-        'After a crash between the two writes, the follower has the last log ID of the snapshot, but its old state machine and membership. It can win an election with the old voters, and we observed a lost write. If the snapshot conflicts with its log, it also deletes acknowledged entries before the conflict (inferred).',
+        'After a crash between the two writes, the follower has the last log ID of the snapshot, but its old state machine and membership. It can win an election with the old voters, and we observed a lost write. If the snapshot conflicts with its log, it first deletes its uncommitted entries, as documented. The search counts a crash at that point under this bug, although we have not shown a lost write from it.',
       code: 'src/engine/handler/following_handler/mod.rs:310, 321-325, src/engine/command.rs:193',
       status: 'No report found. In the source of 0.10.2, the purge waits for the snapshot.',
       pattern: /^Restart\..*(snapshot-higher|log-shorter)/,
@@ -99,7 +99,7 @@ export const openraft: Library = {
       title: 'A follower installs a snapshot with a missing chunk',
       losesData: true,
       details:
-        'The default transport accepts a chunk at any offset. If a delayed first chunk reaches a follower that has restarted during the transfer, the snapshot has a gap of zeros. We found this by reading the source, and observed a lost write in a stand-alone program.',
+        'The default transport accepts a chunk at any offset. If a delayed first chunk reaches a follower that has restarted during the transfer, the snapshot has a gap of zeros. We found this by reading the source, and observed a lost write in a stand-alone program whose state machine does not validate the snapshot.',
       code: 'src/network/snapshot_transport.rs:310, 403-412',
       status: 'No report found',
       pattern: /^StateMachineSafety$/,

@@ -74,7 +74,7 @@ export const raftRs: Library = {
       details:
         'The application writes the entries and then the hard state of a `Ready`, as the documentation does, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
       code: 'src/raft.rs:1516, src/lib.rs:312-337',
-      status: 'No report found',
+      status: `No report found. ${issueLink('etcd-io/etcd', 7625)} describes the requirement for etcd.`,
       report: 'raft-rs-lost-commit-index',
       reproduce: cargoReproducer('raft-rs', 'raft', 'lost_commit_index'),
     },
@@ -83,7 +83,7 @@ export const raftRs: Library = {
         'A forwarded read that arrives twice lets an old heartbeat response confirm later reads',
       losesData: true,
       details:
-        'A deposed leader receives a duplicate or a retry of an old `MsgReadIndex`, and then a delayed response to it. With a stand-alone program, we observed a stale read with `ReadOnlyOption::Safe`. The search has not reached this case.',
+        'A deposed leader receives a duplicate of an old `MsgReadIndex`, and then a delayed heartbeat response with its context. With a stand-alone program, we observed a stale read with `ReadOnlyOption::Safe`. A retry with the same context has the same effect (inferred). The search has not reached this case.',
       code: 'src/read_only.rs:86-127',
       status: `No report found. ${issueLink('etcd-io/etcd', 20418)} describes the same bug in etcd, where it is fixed.`,
       report: 'raft-rs-repeated-read',

@@ -185,7 +185,7 @@ export const sofaJraft: Library = {
       title: "A voter elects a new leader during the old leader's lease",
       losesData: true,
       details:
-        'A follower that restarts grants a pre-vote at once, and a `ReadOnlyLeaseBased` read on the old leader then misses an acknowledged write, without any clock drift (observed). A delayed vote request or TimeoutNow request has the same effect, because a vote never depends on the lease (inferred).',
+        'A follower that restarts within the lease (900 ms by default) grants a pre-vote at once, and a `ReadOnlyLeaseBased` read on the old leader then misses an acknowledged write, without any clock drift (observed with an election timeout of six seconds). A delayed vote request or TimeoutNow request has the same effect, because a vote never depends on the lease (inferred).',
       code: 'NodeImpl.java:1802, 1899-1933',
       status: 'No report found',
       pattern: /^ReadFreshness$/,
