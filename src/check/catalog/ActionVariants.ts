@@ -22,7 +22,6 @@ import {
   withResumedLeader,
 } from './CommitVariants.ts'
 import {
-  addServerOnAcknowledgment,
   adoptPreVoteTerm,
   continueCampaign,
   countStalePreVotes,
@@ -30,17 +29,23 @@ import {
   disregardVoteRequest,
   grantPreVote,
   ignorePreVoteDenial,
-  postponeAddServer,
-  registerServer,
   repeatVote,
   replaceChangeByNoOp,
   replaceUnloggedChangeByNoOp,
+  resign,
   retryElection,
   startWithConfiguration,
   startWithNoOp,
   stepDown,
 } from './ElectionVariants.ts'
-import { changeAsNonVoter, keepRemovedVoters, repeatConfiguration } from './JointVariants.ts'
+import {
+  addServerOnAcknowledgment,
+  changeAsNonVoter,
+  keepRemovedVoters,
+  postponeAddServer,
+  registerServer,
+  repeatConfiguration,
+} from './MembershipVariants.ts'
 import {
   acknowledgeCommitIndex,
   acknowledgeSnapshotAsEntries,
@@ -84,6 +89,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'pre-vote-denial-ignored': ignorePreVoteDenial,
     'pre-vote-term-adopted': adoptPreVoteTerm,
   },
+  QuorumContactLapsed: { 'leader-steps-down': resign },
   BecomePreCandidate: { 'election-retried-without-pre-vote': retryElection },
   BecomeCandidate: { 'stale-pre-vote-counted': countStalePreVotes },
   BecomeLeader: {

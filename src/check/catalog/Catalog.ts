@@ -68,6 +68,12 @@ export const CATALOG = {
     rationale: 'The server keeps its term and its vote.',
     seenIn: 'etcd-io/raft, raft-rs, dragonboat',
   },
+  'leader-steps-down': {
+    summary:
+      'A leader steps down without a quorum although the header does not list CheckQuorum, which would also make it disregard vote requests.',
+    rationale: 'The server keeps its term and its vote.',
+    seenIn: 'SOFAJRaft, Apache Ratis',
+  },
   'campaign-continues-after-snapshot': {
     summary:
       'A candidate or pre-candidate keeps its role when it receives a snapshot that leaves its configuration unchanged.',

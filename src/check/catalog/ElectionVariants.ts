@@ -1,10 +1,10 @@
-/** The benign variants of the actions that elect a leader or change the membership. */
+/** The benign variants of the actions that elect a leader. */
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
-import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import {
   type ActionInSearch,
@@ -152,8 +152,22 @@ export const stepDown: ActionVariant = (attempt) => {
   return { state: context.put(expected.state, server, follower), sends: [] }
 }
 
+/** Steps down as for a response from a later term, but keeps the term and the vote. */
+export const resign: ActionVariant = ({ context, line, server, state, view }) => {
+  if (context.options.CheckQuorum || textOf(view.role) !== 'Leader') return undefined
+  const { currentTerm, votedFor } = view
+  const later = context.vocabulary.response({
+    ...{ type: 'AppendEntriesResponse', source: line.server, dest: line.server },
+    term: currentTerm + 1,
+  })
+  const deposed = context.run('UpdateTerm', [later], state)
+  return (
+    deposed && { ...deposed, state: context.put(deposed.state, server, { currentTerm, votedFor }) }
+  )
+}
+
 /** Returns the entry at `index` as far as the line's state or sent requests show it. */
-const shownEntry = ({ line, view }: Situation, index: number): ObservedEntry | undefined => {
+export const shownEntry = ({ line, view }: Situation, index: number): ObservedEntry | undefined => {
   const { logTail, log } = line.state ?? {}
   const sent = line.sent?.find(
     ({ prevLogIndex, entries }) => prevLogIndex === index - 1 && entries?.length,
@@ -210,36 +224,4 @@ export const replaceUnloggedChangeByNoOp: ActionVariant = (attempt) => {
   return (SingleServerChanges || JointConsensus) && attempt.line.args?.v === undefined
     ? replaceChangeByNoOp(attempt)
     : undefined
-}
-
-/** The first half of a catch-up. The line must show that the log has not grown. */
-export const postponeAddServer: ActionVariant = ({ line, state, view, args, expected }) =>
-  expected !== undefined &&
-  observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
-  peerIndex(view.matchIndex, args[1] as Value) < lastIndex(view)
-    ? { state, sends: [] }
-    : undefined
-
-/** The second half of a catch-up, which does not wait for a leadership transfer to end. */
-export const addServerOnAcknowledgment: ActionVariant = (attempt) => {
-  const { context, server, view, expected } = attempt
-  const response = messageOf(attempt)
-  const isAdded = shownEntry(attempt, lastIndex(view) + 1)?.configuration !== undefined
-  if (!expected || !isAdded || !isCurrent(attempt) || field(response, 'success') !== true)
-    return undefined
-  const idle = context.put(expected.state, server, { transferTarget: context.vocabulary.nil })
-  const added = context.run('AddServer', [server, fieldOf(response, 'source')], idle)
-  const { transferTarget } = view
-  return added && { ...added, state: context.put(added.state, server, { transferTarget }) }
-}
-
-export const registerServer: ActionVariant = (attempt) => {
-  const { context, server, state, view, args, expected } = attempt
-  if (!expected || shownEntry(attempt, lastIndex(view) + 1)?.configuration === undefined)
-    return undefined
-  const configuration = context.evaluate('ConfigurationOf', [server], state)
-  const members = context.evaluate('Members', [configuration], state) as SetValue
-  return members.items.includes(args[1] as Value)
-    ? undefined
-    : { state: withEntry(attempt, state, repeatedConfiguration(attempt)), sends: [] }
 }

@@ -233,6 +233,13 @@ export const ELECTION_CASES = {
       nearMiss: [receive(vote(rival, false), [], { role: 'Follower', votedFor: null })],
     },
   ],
+  'leader-steps-down': [
+    {
+      before: ELECTED,
+      benign: [act('s1', 'QuorumContactLapsed', { role: 'Follower', currentTerm: 1 })],
+      nearMiss: [act('s1', 'QuorumContactLapsed', { role: 'Follower', votedFor: null })],
+    },
+  ],
   'campaign-continues-after-snapshot': [
     {
       header: {

@@ -32,8 +32,6 @@ export const ratis: Library = {
     'The pipelined log appender of the gRPC transport, snapshots of several chunks, snapshot notifications, leases and priorities are not used.',
   ],
   accepted: {
-    'QuorumContactLapsed.option-missing':
-      'A leader steps down without a quorum, but it does not disregard vote requests, so the trace cannot declare CheckQuorum.',
     'Server.role-Follower':
       'A candidate becomes a follower when its requests are denied or fail, or when it repeats a vote. It keeps its term and its vote.',
     ...because(

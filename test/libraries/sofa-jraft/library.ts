@@ -149,8 +149,6 @@ export const sofaJraft: Library = {
     'A learner is removed before it becomes a voter, because `ConfigurationEntry.isValid` rejects a direct promotion.',
   ],
   accepted: {
-    'QuorumContactLapsed.option-missing':
-      'A leader steps down without a quorum, but it does not disregard vote requests, so the trace cannot declare CheckQuorum.',
     'TimeoutNowRequest.sent-unexpectedly':
       'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
     'UpdateTerm.disabled-by-currentTerm':

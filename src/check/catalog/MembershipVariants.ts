@@ -1,9 +1,18 @@
-/** The benign variants of membership changes with JointConsensus. */
+/** The benign variants of membership changes. */
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
-import { type ActionInSearch, type ActionVariant, withLog } from './ActionInSearch.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
+import {
+  type ActionInSearch,
+  type ActionVariant,
+  isCurrent,
+  messageOf,
+  withLog,
+} from './ActionInSearch.ts'
 import type { ActionOutcome } from './CatalogContext.ts'
+import { repeatedConfiguration, shownEntry, withEntry } from './ElectionVariants.ts'
 
 type ServerSets = Readonly<Record<'voters' | 'newVoters' | 'learners', readonly Value[]>>
 
@@ -78,4 +87,36 @@ export const keepRemovedVoters: ActionVariant = (attempt) => {
   return removed.length > 0
     ? append(attempt, { voters: newVoters, newVoters: [], learners: [...learners, ...removed] })
     : undefined
+}
+
+/** The first half of a catch-up. The line must show that the log has not grown. */
+export const postponeAddServer: ActionVariant = ({ line, state, view, args, expected }) =>
+  expected !== undefined &&
+  observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
+  peerIndex(view.matchIndex, args[1] as Value) < lastIndex(view)
+    ? { state, sends: [] }
+    : undefined
+
+/** The second half of a catch-up, which does not wait for a leadership transfer to end. */
+export const addServerOnAcknowledgment: ActionVariant = (attempt) => {
+  const { context, server, view, expected } = attempt
+  const response = messageOf(attempt)
+  const isAdded = shownEntry(attempt, lastIndex(view) + 1)?.configuration !== undefined
+  if (!expected || !isAdded || !isCurrent(attempt) || field(response, 'success') !== true)
+    return undefined
+  const idle = context.put(expected.state, server, { transferTarget: context.vocabulary.nil })
+  const added = context.run('AddServer', [server, fieldOf(response, 'source')], idle)
+  const { transferTarget } = view
+  return added && { ...added, state: context.put(added.state, server, { transferTarget }) }
+}
+
+export const registerServer: ActionVariant = (attempt) => {
+  const { context, server, state, view, args, expected } = attempt
+  if (!expected || shownEntry(attempt, lastIndex(view) + 1)?.configuration === undefined)
+    return undefined
+  const configuration = context.evaluate('ConfigurationOf', [server], state)
+  const members = context.evaluate('Members', [configuration], state) as SetValue
+  return members.items.includes(args[1] as Value)
+    ? undefined
+    : { state: withEntry(attempt, state, repeatedConfiguration(attempt)), sends: [] }
 }
