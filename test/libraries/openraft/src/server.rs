@@ -223,7 +223,18 @@ impl Server {
         // The new entry gets a line of its own, so that accepting it cannot excuse the rest of the step.
         if line["action"] == "AppendNewConfiguration" {
             line["state"] = self.log_changes();
-            line["state"]["configuration"] = state["configuration"].clone();
+            for name in ["configuration", "lastLogIndex", "lastLogTerm"] {
+                line["state"][name] = state[name].clone();
+            }
+            for name in [
+                "currentTerm",
+                "votedFor",
+                "role",
+                "commitIndex",
+                "lastApplied",
+            ] {
+                line["state"][name] = self.logged_state[name].clone();
+            }
             line["sent"] = json!([]);
             self.record(std::mem::replace(&mut line, json!({})));
         }
