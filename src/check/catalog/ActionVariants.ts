@@ -42,6 +42,7 @@ import {
   addServerOnAcknowledgment,
   changeAsNonVoter,
   keepRemovedVoters,
+  leaveJointDuringTransfer,
   postponeAddServer,
   registerServer,
   repeatConfiguration,
@@ -130,7 +131,10 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
     'configuration-repeated': repeatConfiguration,
     'change-by-non-voter': changeAsNonVoter,
   },
-  AppendNewConfiguration: { 'removed-voters-kept-as-learners': keepRemovedVoters },
+  AppendNewConfiguration: {
+    'removed-voters-kept-as-learners': keepRemovedVoters,
+    'joint-change-ended-in-transfer': leaveJointDuringTransfer,
+  },
   ApplyEntry: { 'transfer-aborted-on-removal': abortTransferOnRemoval },
   Restart: {
     'commit-index-recovered': keepCommitIndex,

@@ -171,6 +171,13 @@ export const CATALOG = {
     rationale: 'Learners count toward no quorum.',
     seenIn: 'openraft',
   },
+  'joint-change-ended-in-transfer': {
+    summary:
+      'A leader appends the entry that ends a joint configuration during a leadership transfer.',
+    rationale:
+      'The target may lack that entry and lose its election, which only fails the transfer.',
+    seenIn: 'raft-rs',
+  },
   'voter-added-after-catch-up': {
     summary:
       'A leader postpones adding a voter that lacks entries, and adds it in the step that handles its acknowledgment.',

@@ -1,6 +1,7 @@
 /** The benign variants of membership changes. */
+import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
@@ -89,6 +90,24 @@ export const keepRemovedVoters: ActionVariant = (attempt) => {
     : undefined
 }
 
+/** Takes a membership action as if no leadership transfer were in progress. */
+const despiteTransfer = (
+  { context, server, view }: ActionInSearch,
+  state: State,
+  action: ActionName,
+  ...args: readonly Value[]
+): ActionOutcome | undefined => {
+  const idle = context.put(state, server, { transferTarget: context.vocabulary.nil })
+  const taken = context.run(action, [server, ...args], idle)
+  const { transferTarget } = view
+  return taken && { ...taken, state: context.put(taken.state, server, { transferTarget }) }
+}
+
+export const leaveJointDuringTransfer: ActionVariant = (attempt) =>
+  attempt.expected === undefined
+    ? despiteTransfer(attempt, attempt.state, 'AppendNewConfiguration')
+    : undefined
+
 /** The first half of a catch-up. The line must show that the log has not grown. */
 export const postponeAddServer: ActionVariant = ({ line, state, view, args, expected }) =>
   expected !== undefined &&
@@ -99,15 +118,12 @@ export const postponeAddServer: ActionVariant = ({ line, state, view, args, expe
 
 /** The second half of a catch-up, which does not wait for a leadership transfer to end. */
 export const addServerOnAcknowledgment: ActionVariant = (attempt) => {
-  const { context, server, view, expected } = attempt
+  const { view, expected } = attempt
   const response = messageOf(attempt)
   const isAdded = shownEntry(attempt, lastIndex(view) + 1)?.configuration !== undefined
   if (!expected || !isAdded || !isCurrent(attempt) || field(response, 'success') !== true)
     return undefined
-  const idle = context.put(expected.state, server, { transferTarget: context.vocabulary.nil })
-  const added = context.run('AddServer', [server, fieldOf(response, 'source')], idle)
-  const { transferTarget } = view
-  return added && { ...added, state: context.put(added.state, server, { transferTarget }) }
+  return despiteTransfer(attempt, expected.state, 'AddServer', fieldOf(response, 'source'))
 }
 
 export const registerServer: ActionVariant = (attempt) => {

@@ -88,4 +88,12 @@ export const JOINT_CASES = {
       nearMiss: [endChange(['s1'], ['s2', 's3'])],
     },
   ],
+  'joint-change-ended-in-transfer': [
+    {
+      header: { options: ['JointConsensus', 'LeadershipTransfer'] },
+      before: [...JOINT, { ...act('s1', 'TransferLeadership'), args: { j: 's2' } }],
+      benign: [act('s1', 'AppendNewConfiguration', { lastLogIndex: 2, transferTarget: 's2' })],
+      nearMiss: [endChange(['s1'])],
+    },
+  ],
 } satisfies Record<string, readonly CatalogCase[]>
