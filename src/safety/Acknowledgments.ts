@@ -3,6 +3,7 @@ import { assuming, check, count, countUnknown, type Witness } from './Findings.t
 import { commonPrefix, logOf } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
+  interruptedLeaderTerm,
   type LoggedMessage,
   mayReceiveEntries,
   type MonitoredStep,
@@ -89,11 +90,11 @@ export const contains = (
 }
 
 /** Releases the acknowledged entries that a later leader may have replaced. */
-const releaseReplaced = (
-  { logs, findings }: MonitorState,
-  { server, opaque, minTerm }: MonitoredStep,
-): void => {
-  const { acknowledged, maxLeaderTerm: term } = server
+const releaseReplaced = ({ logs, findings }: MonitorState, step: MonitoredStep): void => {
+  const { server, opaque, minTerm } = step
+  const { acknowledged } = server
+  const unsavedTerm = interruptedLeaderTerm(step)
+  const term = Math.max(server.maxLeaderTerm, unsavedTerm)
   if (acknowledged === undefined || term <= acknowledged.term) return
   const mayBeSeveralLeaders =
     term === Infinity || (opaque && term > Math.max(acknowledged.term + 1, minTerm))
@@ -104,7 +105,9 @@ const releaseReplaced = (
   )
   const index = Math.min(acknowledged.index, least)
   if (index < Math.min(acknowledged.index, most)) count(findings, 'AcknowledgedEntriesKept', false)
-  server.acknowledged = index > 0 ? { term, index, at: acknowledged.at } : undefined
+  // A server that has not saved the term may still follow the leader of any term in between.
+  const owner = unsavedTerm > 0 ? acknowledged.term : term
+  server.acknowledged = index > 0 ? { term: owner, index, at: acknowledged.at } : undefined
 }
 
 /** Returns false if `m` is known to acknowledge no entry. */

@@ -48,8 +48,8 @@ export const findContradiction = (line: TraceLine): string | undefined => {
   const { server, message, sent, state, diskLost, interrupted } = line
   if (diskLost === true && !namesOf(line).includes('Restart'))
     return 'diskLost is true, but the line is not a Restart; add "action":"Restart" or remove diskLost'
-  if (interrupted === true && state !== undefined && !namesOf(line).includes('Restart'))
-    return 'interrupted is true, but the line has a state and is not a Restart; log the state on the Restart that follows'
+  if (interrupted === true && state !== undefined && namesOf(line).at(-1) !== 'Restart')
+    return 'interrupted is true, but the line has a state and its last action is not a Restart; log the state on the Restart that follows'
   return (
     (message && inReceived(line, message)) ??
     (sent && inSent(server, sent)) ??

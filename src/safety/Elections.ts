@@ -15,7 +15,13 @@ import {
   mayHandle,
   type MonitoredStep,
 } from './MonitoredStep.ts'
-import { type MonitorState, type ServerFacts, termFacts, type VoteFact } from './MonitorState.ts'
+import {
+  type MonitorState,
+  type ServerFacts,
+  type TermFacts,
+  termFacts,
+  type VoteFact,
+} from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
@@ -76,13 +82,17 @@ export const recordLogClaim = (
   if (leader?.id === candidate) checkLogClaim(monitor, term, candidate)
 }
 
+const hasVoted = ({ votes, extraVotes }: TermFacts, voter: string, candidate: string): boolean =>
+  votes.get(voter)?.candidate === candidate ||
+  extraVotes.some((vote) => vote.voter === voter && vote.candidate === candidate)
+
 /** Records a vote, and checks that the voter has not voted for another candidate in that term. */
 export const recordVote = (monitor: MonitorState, voter: string, vote: VoteFact): void => {
   const facts = termFacts(monitor, vote.term)
   const first = facts.votes.get(voter) ?? vote
   facts.votes.set(voter, first)
-  if (first.candidate !== vote.candidate && !facts.doubleVoters.includes(voter))
-    facts.doubleVoters = [...facts.doubleVoters, voter]
+  if (!hasVoted(facts, voter, vote.candidate))
+    facts.extraVotes = [...facts.extraVotes, { voter, candidate: vote.candidate }]
   check(monitor.findings, 'SingleVote', first.candidate === vote.candidate, () => [
     `${voter} voted for both ${first.candidate} and ${vote.candidate} in term ${vote.term}.`,
     first.at,
@@ -128,12 +138,11 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
     term,
     at,
     configurations: possibleConfigurations(monitor, term, log, wins ? step : undefined),
-    mayHaveActed: (voter) => {
-      const vote = facts.votes.get(voter.id)
-      if (vote === undefined) return boundOf(voter.may.votedFor, term, id) > 0
-      return vote.candidate === id || facts.doubleVoters.includes(voter.id)
-    },
-    hasActed: (voter) => facts.votes.get(voter.id)?.candidate === id,
+    mayHaveActed: (voter) =>
+      facts.votes.has(voter.id)
+        ? hasVoted(facts, voter.id, id)
+        : boundOf(voter.may.votedFor, term, id) > 0,
+    hasActed: (voter) => hasVoted(facts, voter.id, id),
     leader: {
       id,
       logged,

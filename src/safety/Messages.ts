@@ -90,8 +90,9 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
   }
   if (index === 0 || m.dest === undefined || termFacts(monitor, term).leader?.id !== m.dest) return
   const confirmed = recordCountedReplica(monitor, sender, { term, index, at })
+  const leaderTerm = Math.max(sender.maxLeaderTerm, sender.unsavedLeaderTerm)
   const isCurrent =
-    monitor.order !== 'per-server' && sender.maxLeaderTerm <= term && sender.diskLostInTerm < term
+    monitor.order !== 'per-server' && leaderTerm <= term && sender.diskLostInTerm < term
   if (confirmed !== undefined && isCurrent && m.type === 'AppendEntriesResponse')
     requireKept(sender, { term, index, at: assuming(confirmed, ['causal']) })
 }

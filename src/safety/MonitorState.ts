@@ -70,9 +70,9 @@ export interface ServerFacts {
   minTermAt: Witness | undefined
   /** The only term that the server can lead without starting another election, if it is known. */
   leadableTerm: number | undefined
-  /** No leader of a later term has reached the server. */
+  /** No leader of a later term has reached the server, except in a step that a crash interrupted. */
   maxLeaderTerm: number
-  /** The highest term of an AppendEntries request during which the server has crashed, or 0. */
+  /** No leader of a later term has reached the server in a step that a crash interrupted. */
   unsavedLeaderTerm: number
   /** The server's log is a prefix of the log of this term's leader. */
   logOwner: number | undefined
@@ -105,8 +105,8 @@ export interface TermFacts {
   leader?: { readonly id: string; readonly at: Witness; readonly confirmed: boolean }
   /** The first vote of each voter. */
   readonly votes: Map<string, VoteFact>
-  /** The servers that violated SingleVote, and so may count toward any candidate's quorum. */
-  doubleVoters: readonly string[]
+  /** The later votes that violate SingleVote. They still count toward their candidates' quorums. */
+  extraVotes: readonly { readonly voter: string; readonly candidate: string }[]
   /** The most up-to-date last entry that each candidate claimed in a RequestVote request. */
   readonly claimedLogEnds: Map<string, EntryFact>
   /** The last entry that each candidate really had. Its term may be unknown. */
@@ -267,7 +267,7 @@ export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {
   if (known !== undefined) return known
   const facts = {
     votes: new Map(),
-    doubleVoters: [],
+    extraVotes: [],
     claimedLogEnds: new Map(),
     candidateLogEnds: new Map(),
     acks: new Map(),

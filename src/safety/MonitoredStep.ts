@@ -146,12 +146,30 @@ const receivedMessage = (
   return { type, dest: server, ...message }
 }
 
+/** Returns true if a crash interrupted the line's step, and the Restart is on the server's next line. */
+export const endsInCrash = (line: TraceLine): boolean =>
+  line.interrupted === true && !namesOf(line).includes('Restart')
+
+/** Returns true if the line logs every change. A step that ends in a crash has no state to log. */
+export const logsChangesOn = ({ logsChanges }: MonitorState, line: TraceLine): boolean =>
+  logsChanges && !endsInCrash(line)
+
 /**
  * Returns true if the variables on a server's previous line keep their values unless they are logged
  * again. A variable in the header's initial state does not, because it may never be logged.
  */
-export const carriesOver = ({ logsChanges }: MonitorState, server: ServerFacts): boolean =>
-  logsChanges && server.hasLogged
+export const carriesOver = (monitor: MonitorState, server: ServerFacts, line: TraceLine): boolean =>
+  logsChangesOn(monitor, line) && server.hasLogged
+
+/**
+ * Returns an upper bound on the term of a leader's request during which the server crashed, or 0. A
+ * server may write the request's entries before its term, and crash in between.
+ */
+export const interruptedLeaderTerm = ({ line, restarts, message }: MonitoredStep): number =>
+  (restarts || line.interrupted === true) &&
+  (message?.type === 'AppendEntriesRequest' || message?.type === 'InstallSnapshotRequest')
+    ? (message.term ?? Infinity)
+    : 0
 
 type MutableState = { -readonly [V in keyof KnownState]: KnownState[V] }
 
@@ -213,7 +231,7 @@ export const readStep = (
   const { state: before, minTerm } = server
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
-  if (carriesOver(monitor, server)) addUnchanged(state, before, !restarts && !opaque)
+  if (carriesOver(monitor, server, line)) addUnchanged(state, before, !restarts && !opaque)
   const actsAsLeader = state.role === undefined && onlyLeads(line, actions)
   // A role that the server has never logged must stay out of its state, or it would carry over.
   if (actsAsLeader && before.role === 'Leader') state.role = 'Leader'

@@ -1,6 +1,7 @@
 /** Records everything that a step may have done. The quorum rules argue from these upper bounds. */
 import { commonPrefix } from './LeaderLogs.ts'
 import {
+  interruptedLeaderTerm,
   lastIndexDelivered,
   type LoggedMessage,
   type MonitoredStep,
@@ -81,11 +82,9 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordRequests(monitor, step, received)
   recordResponses(step, received)
   recordStored(monitor, step, step)
+  server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
   if (term === undefined) return
-  // A server may write a request's entries before its term, and crash in between.
-  if (step.restarts && step.message?.type === 'AppendEntriesRequest')
-    server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, step.message.term ?? 0)
-  server.maxLeaderTerm = Math.min(server.maxLeaderTerm, Math.max(term, server.unsavedLeaderTerm))
+  server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
   // The bounds are already closed if the previous line showed the same term.
   if (step.before.currentTerm === term && term === minTerm) return
   for (const bounds of Object.values(server.may)) {

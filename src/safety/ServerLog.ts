@@ -6,6 +6,7 @@ import {
   carriesOver,
   type KnownState,
   lastIndexDelivered,
+  logsChangesOn,
   type MonitoredStep,
   mayHandle,
   mayReceiveEntries,
@@ -33,13 +34,13 @@ const tailOf = (
   return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
 }
 
-const shownLog = ({ logsChanges, mayCompact }: MonitorState, step: MonitoredStep): ShownLog => {
+const shownLog = (monitor: MonitorState, step: MonitoredStep): ShownLog => {
   const { server, state: shown } = step
-  const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0)
+  const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (monitor.mayCompact ? undefined : 0)
   const tail = tailOf(shown, snapshotIndex)
   const length = tail === undefined ? shown.lastLogIndex : tail.from - 1 + tail.entries.length
   const omitsLog = (length ?? shown.log ?? shown.lastLogTerm) === undefined
-  if (!omitsLog || !logsChanges || !server.showsLogLength)
+  if (!omitsLog || !logsChangesOn(monitor, step.line) || !server.showsLogLength)
     return { length, tail, snapshotIndex, unchanged: false }
   const previous = server.logLength
   return {
@@ -171,7 +172,7 @@ const noteShownFields = ({ server, state }: MonitoredStep, { length, tail }: Sho
 export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at, leaderTerm } = step
   const { snapshot } = step.state
-  if (snapshot !== undefined || !carriesOver(monitor, server)) server.snapshot = snapshot
+  if (snapshot !== undefined || !carriesOver(monitor, server, step.line)) server.snapshot = snapshot
   const log = shownLog(monitor, step)
   const { length, tail } = log
   const maxLength =

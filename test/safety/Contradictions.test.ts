@@ -13,6 +13,11 @@ const errorOf = async (line: Omit<TraceLine, 'server'>, header = HEADER): Promis
 
 const invalid: readonly (readonly [string, Omit<TraceLine, 'server'>, RegExp])[] = [
   ['a state after an interrupted step', { interrupted: true, state: {} }, /not a Restart/],
+  [
+    'an action after an interrupted restart',
+    { interrupted: true, actions: ['Restart', 'Timeout'], state: {} },
+    /not a Restart/,
+  ],
   ['diskLost without a restart', { action: 'Timeout', diskLost: true }, /not a Restart/],
   ['two different lengths', { state: { lastLogIndex: 1, logLength: 2 } }, /disagree/],
   [

@@ -273,3 +273,13 @@ test('a leader that wins with a repeated vote is not also reported as lacking a 
   ]
   t.deepEqual(violated(lines), ['SingleVote'])
 })
+
+test('a repeated vote counts only for the candidates that received it', (t) => {
+  const lines = [
+    candidate('s3', 1, [], { votedFor: 's3' }),
+    candidate('s2', 1, [], { votedFor: 's2' }),
+    grantVote(follower('s2', 1, []), 's3'),
+    leader('s1', 1, []),
+  ]
+  t.deepEqual(violated(lines), ['SingleVote', 'ElectionQuorum'])
+})

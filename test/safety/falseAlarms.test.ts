@@ -1,7 +1,7 @@
 /** Correct runs that the monitor once reported as violations. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, follower, leader, monitorLines } from './handWritten.ts'
+import { acknowledge, follower, grantVote, leader, monitorLines } from './handWritten.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, header).violations.map(({ rule }) => rule)
@@ -117,4 +117,59 @@ test("a follower may write a later leader's entries, and crash before it writes 
   ]
   t.deepEqual(rulesViolated(crashIn(2), {}), [])
   t.deepEqual(rulesViolated(crashIn(1), {}), ['AcknowledgedEntriesKept'])
+})
+
+const ACKNOWLEDGED = acknowledge(follower('s2', 1, [1, 1]), [1, 1])
+
+/** Returns a step in which s2 crashes during a request, and restarts in term 1 with `log`. */
+const crashDuring = (
+  message: NonNullable<TraceLine['message']>,
+  log: readonly number[],
+): TraceLine => ({
+  ...follower('s2', 1, log),
+  ...{ action: 'Restart', interrupted: true, message },
+})
+const requestIn = (term: number) => ({ type: 'AppendEntriesRequest', term }) as const
+
+test('a crash before the term is written may also follow a snapshot, or a request of an unlogged term', (t) => {
+  const snapshot = { type: 'InstallSnapshotRequest', term: 2 } as const
+  for (const message of [snapshot, { type: 'AppendEntriesRequest' } as const])
+    t.deepEqual(rulesViolated([ACKNOWLEDGED, crashDuring(message, [1, 2])], {}), [])
+})
+
+test('a follower that has not written the term may follow the leader of a term in between', (t) => {
+  const lines = [
+    ACKNOWLEDGED,
+    crashDuring(requestIn(3), [1, 1, 3]),
+    { ...follower('s2', 2, [1, 2]), message: requestIn(2) },
+  ]
+  t.deepEqual(rulesViolated(lines, {}), [])
+})
+
+test('an acknowledgment may arrive after a crash has replaced its entries', (t) => {
+  const response = { ...ACKNOWLEDGED.sent?.[0], source: 's2' }
+  const lines = [
+    ...[leader('s1', 1, [1, 1]), ACKNOWLEDGED, crashDuring(requestIn(2), [1, 2])],
+    { ...leader('s1', 1, [1, 1]), message: response },
+    { ...follower('s2', 1, [1, 2]), action: 'Restart' } as const,
+  ]
+  t.deepEqual(rulesViolated(lines, {}), [])
+})
+
+test('a term that was never written excuses no later step', (t) => {
+  const crash = crashDuring(requestIn(3), [])
+  const forgets = { ...follower('s2', 1, []), action: 'Restart' } as const
+  t.deepEqual(rulesViolated([crash, ACKNOWLEDGED, forgets], {}), ['AcknowledgedEntriesKept'])
+  const votes = grantVote(follower('s2', 2, [1, 1]), 's3')
+  t.deepEqual(rulesViolated([crash, ACKNOWLEDGED, votes], {}), ['ElectionRestriction'])
+})
+
+test('an interrupted step has no state, but may change it even if all changes are logged', (t) => {
+  const { message, sent, server } = ACKNOWLEDGED
+  const lines = [
+    follower('s2', 0, []),
+    { server, interrupted: true, ...(message && { message }), ...(sent && { sent }) },
+    { ...follower('s2', 1, [1, 1]), action: 'Restart', interrupted: true } as const,
+  ]
+  t.deepEqual(rulesViolated(lines, { complete: ['changes'] }), [])
 })
