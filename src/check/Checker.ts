@@ -62,7 +62,10 @@ export interface CheckedLine extends NumberedLine {
   /** The 1-based position of the line in the order of checking. */
   readonly event: number
   readonly benign: readonly BenignDeviation[]
-  /** Set if a part of the line is allowed by neither the specification nor the catalog. */
+  /**
+   * Set if a part of the line is allowed by neither the specification nor the catalog. Its
+   * `unexplained` list is empty if a crash explains that part.
+   */
   readonly divergence?: Divergence | undefined
   /** Set if the checker cannot advance past the line. It must not be given further lines. */
   readonly stop?: SearchStop | undefined

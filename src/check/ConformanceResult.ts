@@ -54,6 +54,21 @@ const SHOWS_NOTHING = {
   remedy: 'log "action" and "state" on each line',
 }
 
+const ONLY_PARTIAL_STEPS = {
+  reason: 'every line is an interrupted step that the specification does not match',
+  remedy: 'set "interrupted" only on steps during which the server crashed',
+}
+
+/**
+ * Returns true if a crash explains everything about a line that the specification does not match.
+ * The specification's steps are atomic, so only the safety monitor can check such a line.
+ */
+const isPartial = ({ line, divergence, benign }: CheckedLine): boolean =>
+  line.interrupted === true &&
+  (divergence === undefined
+    ? benign.length > 0 && namesOf(line).includes('Restart')
+    : divergence.unexplained.length === 0)
+
 /** Returns a reducer over the lines of a trace, which must be added in the order of checking. */
 export const createTally = (
   { options = [], accept = [] }: TraceHeader,
@@ -61,7 +76,8 @@ export const createTally = (
 ): ConformanceTally => {
   const coverage = createCoverageTracker(optionsNamed(options))
   const groups = new Map<string, DeviationGroup>()
-  let [messagesBeforeTrace, partialSteps, mostStates, namesActions] = [0, 0, 1, false]
+  let [messagesBeforeTrace, partialSteps, mostStates] = [0, 0, 1]
+  let [hasCheckedLine, namesActions] = [false, false]
   let firstFailure: DeviationGroup | undefined
   let last: CheckedLine | undefined
   const count = ({ line, number }: CheckedLine, name: string, divergence?: Divergence): void => {
@@ -80,13 +96,13 @@ export const createTally = (
     add: (checked) => {
       last = checked
       const { line, divergence, benign } = checked
-      // The specification's steps are atomic, so only the safety monitor can check a part of one.
-      if (line.interrupted === true && divergence?.event !== 0) {
-        if (divergence !== undefined || benign.length > 0) partialSteps++
-      } else {
-        for (const { name } of divergence?.unexplained ?? []) count(checked, name, divergence)
-        for (const name of benign) count(checked, name)
+      if (isPartial(checked)) {
+        partialSteps++
+        return
       }
+      hasCheckedLine = true
+      for (const { name } of divergence?.unexplained ?? []) count(checked, name, divergence)
+      for (const name of benign) count(checked, name)
       if (checked.stop !== undefined) return
       coverage.line(line, checked.actions)
       namesActions ||= namesOf(line).length > 0
@@ -102,7 +118,11 @@ export const createTally = (
       const stop =
         last?.stop ??
         (last && showsNothing
-          ? { server: last.line.server, line: last.number, ...SHOWS_NOTHING }
+          ? {
+              server: last.line.server,
+              line: last.number,
+              ...(hasCheckedLine ? SHOWS_NOTHING : ONLY_PARTIAL_STEPS),
+            }
           : undefined)
       const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
       return {

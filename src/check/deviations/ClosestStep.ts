@@ -10,6 +10,7 @@ import {
   showView,
 } from '../reasons/Divergence.ts'
 import { createLineSearch, rootNode } from '../search/CheckContext.ts'
+import { isDueToCrash } from '../search/InterruptedStep.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
@@ -132,12 +133,13 @@ export const acceptDeviatingLine = (
     actions: namesOf(line),
     differences: [],
   }
+  const all = differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)]
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.benign.length > 0 && differences.length > 0 ? differences : failures,
-    differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)],
+    all.filter((reason) => !isDueToCrash(line, reason)),
   )
   assumeSent(checkerState, line, closest)
   const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)

@@ -2,8 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { findContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
+import { endsInCrash } from '../../safety/MonitoredStep.ts'
 import type { Lines } from '../../trace/lines.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/read.ts'
 import type { RunFile, RunFiles } from './perServerRun.ts'
 import { type InputProblem, openSource } from './TraceSources.ts'
@@ -46,6 +47,7 @@ export const openRun = async (
   const tornLines: TraceLocation[] = []
   let problem: InputProblem | undefined
   let first: TraceLine | undefined
+  const crashed = new Set<string>()
   const hasFile = (id: string): boolean => runFiles.some(({ server = id }) => server === id)
 
   const errorIn = (line: TraceLine, server = line.server): string | undefined => {
@@ -54,6 +56,9 @@ export const openRun = async (
     const sender = line.message?.source
     if (sender !== undefined && !hasFile(sender))
       return `the message is from ${sender}, which has no trace file; add that server's file`
+    if (crashed.delete(server) && !namesOf(line).includes('Restart'))
+      return `the previous step of ${server} is interrupted, expected a Restart; log the Restart, or remove "interrupted"`
+    if (endsInCrash(line) && header.mayLoseLines !== true) crashed.add(server)
     first ??= line
     return line.group === first.group ? findContradiction(line) : MIXED_GROUPS
   }

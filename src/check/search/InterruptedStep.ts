@@ -3,13 +3,24 @@
  * atomic, so the closest it has are the step without its sends, and no step at all.
  */
 import type { State } from '../../tla/Tla.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { Reason } from '../reasons/Divergence.ts'
 import type { CheckContext } from './CheckContext.ts'
 import { type LineSearchOptions, type LineSearchResult, searchLine } from './Search.ts'
 
 /** Returns true if a line has an interrupted action that sent nothing, and the Restart after it. */
 export const mayBeUndone = ({ interrupted, sent, actions }: TraceLine): boolean =>
   interrupted === true && sent?.length === 0 && actions?.length === 2 && actions[1] === 'Restart'
+
+/**
+ * Returns true if a crash explains why a line does not match. A crash can prevent a send or a write,
+ * but it cannot produce a message or enable an action.
+ */
+export const isDueToCrash = (line: TraceLine, reason: Reason): boolean =>
+  line.interrupted === true &&
+  (reason._tag === 'SendsOther'
+    ? reason.differences.length === 0
+    : reason._tag === 'OtherState' && namesOf(line).includes('Restart'))
 
 /** Searches for paths in which the crash came after all of the step's writes, or before any. */
 export const searchInterruptedStep = (
@@ -20,6 +31,9 @@ export const searchInterruptedStep = (
 ): LineSearchResult => {
   const input = { server, action, ...(args && { args }), ...(message && { message }) }
   const step = searchLine(context, states, input, options)
+  // A disabled action may have been ignored, but a message that was not sent cannot have arrived.
+  if (step.nodes.length === 0 && step.mismatches.some(({ _tag }) => _tag !== 'NotEnabled'))
+    return step
   const written = new Map(step.nodes.map((node) => [node.state, node]))
   const restart = { server, action: 'Restart', state, sent: [] } as const
   const restarted = searchLine(context, [...written.keys(), ...states], restart, options)

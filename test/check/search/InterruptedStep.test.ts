@@ -1,8 +1,18 @@
 /** Tests steps that a crash interrupted, of which only some writes and sends took place. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { act, campaign, ELECTED, FIRST_REQUEST, receive, vote } from '../catalog/catalogLines.ts'
-import { checkedRunOf } from '../testTraces.ts'
+import {
+  act,
+  append,
+  campaign,
+  ELECTED,
+  entry,
+  FIRST_REQUEST,
+  PROPOSED,
+  receive,
+  vote,
+} from '../catalog/catalogLines.ts'
+import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], order: 'causal' },
@@ -43,4 +53,39 @@ test('an interrupted step is accepted in a trace without a global order', async 
   const lines = [voteCutShort(null), campaign(FIRST_REQUEST)]
   const { conformance } = await checkedRunOf([{ ...header, order: 'per-server' }, ...lines])
   t.like(conformance, { conformance: 'conforms', partialSteps: 1 })
+})
+
+test('a crash does not excuse receiving a message that was never sent', async (t) => {
+  const undone = { ...voteCutShort(null), state: { currentTerm: 0 } }
+  for (const line of [undone, voteCutShort(null), voteCutShort('s1')])
+    t.like(await check(line), { deviations: [{ name: 'RequestVoteRequest.never-sent' }] })
+})
+
+/** Returns the two lines of a step in which s1 sends an entry to s2, and then crashes. */
+const sendCutShort = (previous: readonly [number, number]): readonly TraceLine[] =>
+  [
+    { server: 's1', action: 'AppendEntries', sent: [append('s2', previous, [entry(1)])] } as const,
+    act('s1', 'Restart'),
+  ].map((line) => ({ ...line, interrupted: true }))
+
+test('a crash does not excuse the messages that a step sent', async (t) => {
+  const findings = async (lines: readonly TraceLine[]) =>
+    findingsOf(await checkedRunOf([header, ...lines]))
+  t.like(await findings([...ELECTED, ...sendCutShort([0, 0])]), {
+    unexplained: ['AppendEntries.disabled at 5'],
+  })
+  t.like(await findings([...PROPOSED, ...sendCutShort([1, 1])]), {
+    benign: ['pipelined-append at 7'],
+  })
+})
+
+test('conformance is inconclusive if only the safety monitor checks every line', async (t) => {
+  const line = { ...act('s1', 'Restart', { currentTerm: 7 }), interrupted: true }
+  t.like(await check(line), { conformance: 'inconclusive', partialSteps: 1 })
+})
+
+test('the line after an interrupted step must be a Restart, unless lines may be missing', async (t) => {
+  const lines = [{ server: 's1', action: 'Timeout', interrupted: true }, act('s1', 'Timeout')]
+  await t.throwsAsync(checkedRunOf([header, ...lines]), { message: /"line":3.*expected a Restart/ })
+  await t.notThrowsAsync(checkedRunOf([{ ...header, mayLoseLines: true }, ...lines]))
 })
