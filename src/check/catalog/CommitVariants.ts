@@ -235,11 +235,9 @@ export const loseConflictingEntries: ActionVariant = (attempt) => {
   if (kept < view.commitIndex || kept >= lastIndex(view)) return undefined
   const conflicts = vocabulary.servers.some((leader) => {
     const log = sent.leaderLog(leader, view.currentTerm)
-    return (
-      log !== undefined &&
-      kept < log.length &&
-      termAt(log, kept + 1) !== termOfEntry(view, kept + 1)
-    )
+    const term = log !== undefined && kept < log.length ? termAt(log, kept + 1) : 0
+    // The placeholder for a compacted entry has a negative term, and proves no conflict.
+    return term > 0 && term !== termOfEntry(view, kept + 1)
   })
   const log = prefix(view.log, kept - lastIncluded(view))
   return conflicts ? { state: context.put(expected.state, server, { log }), sends: [] } : undefined

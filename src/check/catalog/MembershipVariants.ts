@@ -74,9 +74,11 @@ export const repeatConfiguration: ActionVariant = (attempt) => {
   return isRepeated ? append(attempt, current) : undefined
 }
 
+/** CatchUp is excluded because this variant neither checks nor resets the catch-up rounds. */
 export const changeAsNonVoter: ActionVariant = (attempt) => {
-  if (!isSettledLeader(attempt) || configurationOf(attempt).voters.includes(attempt.server))
-    return undefined
+  const { context, server } = attempt
+  if (context.options.CatchUp || !isSettledLeader(attempt)) return undefined
+  if (configurationOf(attempt).voters.includes(server)) return undefined
   const requested = requestedConfiguration(attempt)
   return requested && append(attempt, requested)
 }

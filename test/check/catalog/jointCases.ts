@@ -69,6 +69,13 @@ export const JOINT_CASES = {
       nearMiss: [changeTo('s2', 's3')],
     },
     {
+      variant: 'without CatchUp',
+      header,
+      before: [...LEAVING, ...COMMIT_NEW],
+      benign: [changeTo('s2', 's3')],
+      nearMissHeader: { options: ['JointConsensus', 'CatchUp'] },
+    },
+    {
       variant: 'of the learners',
       header,
       before: [...LEAVING, ...COMMIT_NEW],

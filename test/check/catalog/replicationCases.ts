@@ -132,6 +132,25 @@ const SECOND_REPLACED = [
   ...replicate(ofS2(append('s1', [1, 1]))),
 ]
 
+/** A leader of term 2 whose log is a snapshot of two entries from term 1. */
+const COMPACTED_LEADER = {
+  role: 'Leader',
+  ...{ currentTerm: 2, votedFor: 's1', commitIndex: 2, lastApplied: 2 },
+  snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 },
+  ...{
+    nextIndex: { s2: 3, s3: 3 },
+    matchIndex: { s2: 0, s3: 0 },
+    snapshotOffset: { s2: 0, s3: 0 },
+  },
+} as const
+
+const followerWith = (length: number) =>
+  ({
+    ...{ currentTerm: 2, votedFor: 's1', commitIndex: 0 },
+    role: 'Follower',
+    log: Array.from({ length }, () => entry(1)),
+  }) as const
+
 const APPLIED = [...COMMITTED, act('s1', 'ApplyEntry', { lastApplied: 2 })]
 
 export const REPLICATION_CASES = {
@@ -445,6 +464,14 @@ export const REPLICATION_CASES = {
       before: SECOND_REPLACED,
       benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
       nearMiss: [act('s1', 'Restart', { lastLogIndex: 0 })],
+    },
+    {
+      variant: "after the leader's snapshot",
+      header: { ...COMPACTION, initial: { s1: COMPACTED_LEADER, s2: followerWith(4) } },
+      before: [propose('s1')],
+      benign: [act('s2', 'Restart', { lastLogIndex: 2 })],
+      nearMiss: [act('s2', 'Restart', { lastLogIndex: 0 })],
+      nearMissHeader: { initial: { s1: COMPACTED_LEADER, s2: followerWith(1) } },
     },
   ],
   'snapshot-before-last-applied': [
