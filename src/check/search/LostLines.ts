@@ -41,18 +41,17 @@ export const missingRestartField = ({ options }: CheckContext, state: ObservedSt
 }
 
 /**
- * Returns false if the logged state is unreachable from the node. Terms never decrease, a vote
- * never changes within a term, and a leader never shortens its log.
+ * Returns false if the logged state is unreachable from the node, or reachable without it. Terms
+ * never decrease, a vote never changes within a term, and a leader never shortens its log.
  */
-const mayLeadTo = (node: SearchNode, logged: ObservedState): boolean => {
+const mayLeadTo = (before: ServerView, node: SearchNode, logged: ObservedState): boolean => {
   const { view } = node
   const { currentTerm = 0, votedFor } = logged
-  if (view.currentTerm !== currentTerm) return view.currentTerm < currentTerm
+  const isTooLong = isLeader(node) && lastIndex(view) > (observedLastIndex(logged) ?? 0)
+  // An entry that a leader appends, never sends and then loses has no effect.
+  if (view.currentTerm < currentTerm) return !isTooLong || lastIndex(view) <= lastIndex(before)
   const vote = textOf(view.votedFor) ?? null
-  return (
-    (vote === null || vote === votedFor) &&
-    (!isLeader(node) || lastIndex(view) <= (observedLastIndex(logged) ?? 0))
-  )
+  return view.currentTerm === currentTerm && (vote === null || vote === votedFor) && !isTooLong
 }
 
 /** Returns true if an AppendEntries request can change the receiver's log. */
@@ -134,7 +133,7 @@ export const searchLostLines = (
     const step = expandLostStep(context, i, state, restart, left)
     left = step.left
     const fresh = step.nodes
-      .filter((node) => mayLeadTo(node, logged))
+      .filter((node) => mayLeadTo(context.viewOf(state, i), node, logged))
       .map((node) => node.state)
       .filter((next) => !reached.some((known) => sameState(known, next)))
     reached.push(...fresh)

@@ -5,6 +5,7 @@ import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { ELECTED } from '../catalog/catalogLines.ts'
 import { createTraceChecker } from '../testTraces.ts'
 import { membershipRun, runWithLostLines } from '../partialRuns.ts'
 
@@ -66,4 +67,10 @@ test('a Restart line waits for the logs of other servers only if steps were lost
   checker.advance({ line: campaigns, number: 2 })
   t.is(checker.readiness(restarts(disk)), 'Ready')
   t.is(checker.readiness(restarts({ ...disk, currentTerm: 2 })), 'Open')
+})
+
+test("a leader's wrong restart in a later term deviates, although it could have lost any number of entries", async (t) => {
+  const check = createTraceChecker(await raftSpecification())
+  const lines = [...ELECTED, restarts({ ...disk, currentTerm: 2, votedFor: 's3' })]
+  t.like(check({ header, lines }), { checked: { divergence: { line: 5 } } })
 })
