@@ -93,6 +93,14 @@ for (const [field, value] of [
     t.regex(stderr, new RegExp(`^run\\.ndjson:1: the header sets "${field ?? ''}"`))
   })
 
+test('an interrupted step is rejected instead of reported as a difference', async (t) => {
+  const line =
+    '{"server":"s1","actions":["Timeout","Restart"],"interrupted":true,"state":{"currentTerm":0}}'
+  const { code, stderr } = await replayText(textOf(header, line))
+  t.is(code, 2)
+  t.regex(stderr, /^run\.ndjson:2: the step is interrupted/)
+})
+
 test('a .json file that is not valid ITF is rejected', async (t) => {
   const { io, stderr } = memoryIo({ 'run.itf.json': '{}' })
   t.is(await main(['replay', 'run.itf.json'], io), 2)

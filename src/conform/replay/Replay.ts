@@ -297,6 +297,8 @@ export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => 
     line: (line) => {
       const before = states.get(line.server)
       if (before === undefined) return E.left(`server ${line.server} is not listed in the header`)
+      if (line.interrupted === true)
+        return E.left('the step is interrupted, but replay requires whole steps; use check instead')
       const ended = run(rules, constants, line, before.server)
       if ('_tag' in ended)
         return ended._tag === 'Underspecified' ? E.left(ended.message) : E.right(ended)
