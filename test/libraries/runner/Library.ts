@@ -83,6 +83,11 @@ export interface Library {
   readonly restrictions: readonly string[]
   /** For each accepted deviation or gallery symptom, the reason why it is harmless. */
   readonly accepted: Readonly<Record<string, string>>
+  /**
+   * For a threaded library, the names in `accepted` that are harmless only if their first occurrence
+   * meets a condition like `traceCondition`. They can include safety rules.
+   */
+  readonly acceptedIf?: Readonly<Record<string, (lines: readonly TraceLine[]) => boolean>>
   readonly bugs: readonly LibraryBug[]
   /** Installs the library and builds the harness. Throws if a tool fails. */
   readonly build: () => Promise<SteppedHarness | ThreadedHarness>

@@ -23,3 +23,23 @@ test('a restart counts as a bug of openraft only if it interrupted the installat
   t.is(attribute(openraft, 'early-purge', name, 238), name)
   t.is(attribute(openraft, 'early-purge', name, 50), `other-cause-of-${name}`)
 })
+
+test('a harmless failure needs its condition, and hides neither a bug nor a safety violation', (t) => {
+  const library: Library = {
+    ...sofaJraft,
+    acceptedIf: { 'BecomeLeader.disabled': (lines) => lines.length < 100 },
+  }
+  const nameOf = (line: number, later: readonly string[], rules: readonly string[] = []) =>
+    attributedTraceFailure(library, {
+      file: 'traces/libraries/sofa-jraft-1.4.1-joint-read.ndjson',
+      deviations: ['BecomeLeader.disabled', ...later].map((name, k) => ({
+        ...{ name, kind: 'unexplained', accepted: false },
+        first: { line: k === 0 ? line : 213 },
+      })),
+      violations: rules.map((rule) => ({ rule, waived: false, witness: [{ line: 213 }] })),
+    })
+  t.is(nameOf(50, ['Restart.log-different']), 'harmless-BecomeLeader.disabled')
+  t.is(nameOf(150, []), 'other-cause-of-BecomeLeader.disabled')
+  t.is(nameOf(50, ['Restart.log-different', 'ServeRead.disabled']), 'ServeRead.disabled')
+  t.is(nameOf(50, [], ['ElectionSafety']), 'ElectionSafety')
+})

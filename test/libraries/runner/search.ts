@@ -67,8 +67,10 @@ const RECORDED_RUNS = 6
 /** Returns the directory that holds the traces of a library's last search. */
 export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 'traces', id)
 
-const acceptedDeviations = ({ accepted }: Library): readonly string[] =>
-  Object.keys(accepted).filter((name) => !gallery.some((test) => test.name === name))
+const acceptedDeviations = ({ accepted, acceptedIf = {} }: Library): readonly string[] =>
+  Object.keys(accepted).filter(
+    (name) => !(name in acceptedIf) && !gallery.some((test) => test.name === name),
+  )
 
 /**
  * Returns the number of reads that a run served and that were checked. A trace can mark a read as
@@ -112,12 +114,31 @@ export const attributedFailure = (library: Library, run: RunResult): string | un
   return name && attributed(library, name, ({ condition }) => condition?.(run) ?? true)
 }
 
+/** The prefix of a failure that meets its condition in `acceptedIf`. */
+export const HARMLESS = 'harmless-'
+
+/**
+ * Returns the name under which to count a trace's failure. A harmless failure can cause further
+ * deviations, so only a known bug or a violated safety rule takes its place.
+ */
 export const attributedTraceFailure = (library: Library, output: CheckFailures) => {
-  const [name] = failuresOf(output)
-  return (
-    name &&
-    attributed(library, name, (bug) => bug.traceCondition?.(linesThrough(output, name)) ?? true)
-  )
+  const { bugs, acceptedIf = {} } = library
+  const isHarmless = (name: string) => acceptedIf[name]?.(linesThrough(output, name)) ?? false
+  const meets = (name: string) => (bug: LibraryBug) =>
+    bug.traceCondition?.(linesThrough(output, name)) ?? true
+  const isKnown = (name: string) =>
+    bugs.filter(({ pattern }) => pattern?.test(name)).some(meets(name))
+  const counted = (name: string) =>
+    name in acceptedIf && !isKnown(name)
+      ? `other-cause-of-${name}`
+      : attributed(library, name, meets(name))
+  const [first, ...later] = failuresOf(output)
+  if (first === undefined || !isHarmless(first)) return first && counted(first)
+  const others = later.filter((name) => !isHarmless(name))
+  const next =
+    others.find(isKnown) ??
+    others.find((name) => output.violations.some(({ rule }) => rule === name))
+  return next === undefined ? HARMLESS + first : counted(next)
 }
 
 /** Checks the recorder's traces of runs that passed through the adapter. */
