@@ -213,7 +213,7 @@ const byNumber = {
   30: bug(
     'Wrong configuration in a snapshot',
     'A snapshot does not store, or does not restore, the configuration as of its last index.',
-    ['databendlabs/openraft#1808', 'PySyncObj 0.3.17', 'Apache Ratis 3.3.0'],
+    ['databendlabs/openraft#1808', 'PySyncObj 0.3.17', 'Apache Ratis 3.3.0', 'Apache Ratis 3.3.0'],
   ),
   31: bug('Sessions missing from a snapshot', 'A snapshot omits the client sessions.'),
   32: bug(

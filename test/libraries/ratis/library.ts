@@ -1,7 +1,19 @@
 import { because, type Library } from '../runner/Library.ts'
 import { buildHarness, reproducer, VERSION } from './build.ts'
+import {
+  adoptsConfigurationEarly,
+  adoptsStaleConfiguration,
+  conflictsWithSnapshot,
+  dropsLoggedConfiguration,
+  dropsSnapshotConfiguration,
+  followsEarlierRead,
+  startsTerm,
+  winsInSingleMode,
+} from './causes.ts'
 
 const NO_REPORT = 'No report found in the pull requests; we did not search the JIRA project'
+const SINGLE_MODE_FAILURES = ['BecomeCandidate.disabled', 'BecomeLeader.disabled', 'ElectionQuorum']
+const SNAPSHOT_CONFIGURATION = 'HandleInstallSnapshotRequest.configuration-different'
 
 export const ratis: Library = {
   id: 'ratis',
@@ -13,6 +25,7 @@ export const ratis: Library = {
   isThreaded: true,
   harness: [
     "Five servers run with the library's segmented log, snapshot files and default log appender. The harness replaces the transport, and rewrites the library's blocking calls so that its threads run one at a time, in virtual time.",
+    'The network duplicates and reorders messages, which gRPC and Netty do only across connections. Servers purge their logs through each snapshot, which is not the default.',
     'The trace adds one to each index. It logs metadata entries, and configuration entries that change nothing, as commands, and a joint configuration that changes only listeners as a stable one.',
     "It derives the pre-candidate role, pre-vote terms and read rounds, and shows a transfer only while the leader sends TimeoutNow. A follower's response gets the request's term, although Ratis sends the term from before the request, which the leader ignores. A rejection of committed entries is logged as an acknowledgment of the follower's commitIndex.",
     'The trace omits forwarded reads, TimeoutNow responses, and messages that a server disregards.',
@@ -33,7 +46,7 @@ export const ratis: Library = {
   ],
   accepted: {
     'Server.role-Follower':
-      'A candidate becomes a follower when its requests are denied or fail, or when it repeats a vote. It keeps its term and its vote.',
+      'A candidate becomes a follower when its requests are denied or fail, or when it repeats a vote. The name covers no other change of state, so it keeps its term and its vote.',
     ...because(
       'A server that is not a voter starts a campaign, and shuts down before it sends a request.',
       'BecomePreCandidate.disabled-by-heardFromLeader',
@@ -41,20 +54,26 @@ export const ratis: Library = {
       'Timeout.disabled-by-commitIndex',
     ),
     ...because(
-      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. The safety monitor still reports `ElectionQuorum`.',
-      'BecomeCandidate.disabled',
-      'BecomeLeader.disabled',
+      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. These names are accepted only in that configuration.',
+      ...SINGLE_MODE_FAILURES,
     ),
+    [SNAPSHOT_CONFIGURATION]:
+      "A snapshot request carries the leader's latest configuration, so a follower can use a configuration before it has the entry. The previous one is committed, and their quorums overlap. The name is accepted only if the request is up to date.",
+  },
+  acceptedIf: {
+    ...Object.fromEntries(SINGLE_MODE_FAILURES.map((name) => [name, winsInSingleMode])),
+    [SNAPSHOT_CONFIGURATION]: adoptsConfigurationEarly,
   },
   bugs: [
     {
       title: 'A leader confirms only the first linearizable read at each commit index',
       losesData: true,
       details:
-        'With `raft.server.read.option=LINEARIZABLE` and no lease, later reads at that index send no heartbeats. A deposed leader serves reads that miss acknowledged writes (observed).',
+        'With `raft.server.read.option=LINEARIZABLE`, which is not the default, and no lease, later reads at that index send no heartbeats. Until it steps down, a deposed leader serves reads that miss acknowledged writes (observed with a long election timeout).',
       code: 'ReadIndexHeartbeats.java:136, 176-178',
       status: NO_REPORT,
       pattern: /^(ServeRead\.disabled|ReadFreshness)$/,
+      traceCondition: followsEarlierRead,
       report: 'ratis-stale-read',
       reproduce: reproducer('StaleRead'),
     },
@@ -62,10 +81,11 @@ export const ratis: Library = {
       title: 'A new leader leaves a joint configuration that is not committed',
       losesData: true,
       details:
-        'The first entry of a term has only the new peers, so it commits without the old ones. They can elect a second leader, and both leaders acknowledge writes (observed).',
+        'The first entry of a term has only the new peers, so it commits without the old ones. If a majority of the old peers is disjoint from a majority of the new ones, it can elect a second leader, and both leaders acknowledge writes (observed).',
       code: 'LeaderStateImpl.java:298-301',
       status: NO_REPORT,
       pattern: /^AppendNewConfiguration\.disabled-by-commitIndex\+disabled-by-lastApplied$/,
+      traceCondition: startsTerm,
       report: 'ratis-joint-skipped',
       reproduce: reproducer('JointSkipped'),
     },
@@ -73,10 +93,11 @@ export const ratis: Library = {
       title: 'A follower forgets a configuration that is in its log',
       losesData: true,
       details:
-        'A late copy of an AppendEntries request removes every later configuration, but no entries. The old peers can then elect the follower, and acknowledged writes are lost (observed). A request that replaces a conflicting entry also loses the configurations that it carries. After that, we observed a commit without a quorum.',
+        'An AppendEntries request that arrives after its retry removes every later configuration, but no entries. The old peers can then elect the follower, and acknowledged writes are lost (observed). With gRPC or Netty, that takes a request from an abandoned connection (inferred). A request that replaces a conflicting entry also loses the configurations that it carries, without any reordering.',
       code: 'ServerState.java:397-406, RaftServerImpl.java:1691, 1981',
       status: NO_REPORT,
       pattern: /^HandleAppendEntriesRequest\.configuration-different$/,
+      traceCondition: dropsLoggedConfiguration,
       report: 'ratis-configuration-forgotten',
       reproduce: reproducer('StaleAppend'),
     },
@@ -84,21 +105,35 @@ export const ratis: Library = {
       title: 'A follower adopts the configuration in a snapshot request that it rejects',
       losesData: true,
       details:
-        "A late request from a deposed leader restores an old configuration. The old peers can then elect the follower, and acknowledged writes are lost (observed). A request also carries the leader's latest configuration instead of the snapshot's. The search counts that under this bug, although we saw no damage from it.",
-      code: 'SnapshotInstallationHandler.java:149-161, LeaderProtoUtils.java:66',
+        'A late request from a deposed leader restores an old configuration. The old peers can then elect the follower, and acknowledged writes are lost (observed with `raft.server.log.purge.upto.snapshot.index`, which is off by default).',
+      code: 'SnapshotInstallationHandler.java:149-161',
       status: NO_REPORT,
       pattern: /^HandleInstallSnapshotRequest\.configuration-different$/,
+      traceCondition: adoptsStaleConfiguration,
       report: 'ratis-stale-snapshot',
       reproduce: reproducer('StaleSnapshot'),
+    },
+    {
+      title: 'A follower returns to a configuration from before the snapshot that it installed',
+      losesData: true,
+      details:
+        "A snapshot request carries the leader's latest configuration instead of the snapshot's, and the next AppendEntries request removes it. Until the follower catches up, removed peers can elect it, and acknowledged writes are lost (observed with one entry per request and `raft.server.log.purge.upto.snapshot.index`, which are not the defaults).",
+      code: 'LeaderProtoUtils.java:66-67, ServerState.java:401',
+      status: NO_REPORT,
+      pattern: /^HandleAppendEntriesRequest\.configuration-different$/,
+      traceCondition: dropsSnapshotConfiguration,
+      report: 'ratis-snapshot-forgotten',
+      reproduce: reproducer('SnapshotForgotten'),
     },
     {
       title: 'A follower keeps conflicting entries when it installs a snapshot',
       losesData: true,
       details:
-        'The log keeps a segment that extends past the snapshot. If the follower later leads, it replicates uncommitted entries from that segment in place of committed ones, and the state machines diverge (observed).',
+        'The log keeps a segment that extends past the snapshot. If the follower later leads, it replicates uncommitted entries from that segment in place of committed ones, and the state machines diverge (observed with `raft.server.log.purge.upto.snapshot.index`, which is off by default).',
       code: 'ServerState.java:425-430, SegmentedRaftLog.java:507-530',
       status: NO_REPORT,
       pattern: /^HandleInstallSnapshotRequest\.(configuration-different\+)?log-longer$/,
+      traceCondition: conflictsWithSnapshot,
       report: 'ratis-conflict-kept',
       reproduce: reproducer('ConflictKept'),
     },

@@ -48,6 +48,9 @@ public final class Group {
     private static List<String> initialPeers;
     private static Path directory;
 
+    /** The settings that a program adds before it starts the servers. */
+    static final RaftProperties settings = new RaftProperties();
+
     /** Decides which requests arrive. */
     static volatile Filter network = (from, to, request) -> true;
 
@@ -72,7 +75,7 @@ public final class Group {
 
     private static void start(String id, boolean campaigns) throws IOException {
         Path storage = directory.resolve(id);
-        RaftProperties properties = new RaftProperties();
+        RaftProperties properties = new RaftProperties(settings);
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, Transport.class.getName());
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(20, TimeUnit.DAYS));
@@ -148,7 +151,10 @@ public final class Group {
         throw new TimeoutException(id + " was not elected");
     }
 
-    /** Makes a follower campaign without a restart, in place of its election timeout. Returns true if it wins. */
+    /**
+     * Makes a follower campaign without a restart. The request, which no leader sent, stands for its election
+     * timeout. Returns true if it wins.
+     */
     static boolean campaign(String id) throws Exception {
         RaftServer.Division follower = division(id);
         server(id).startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -184,8 +190,12 @@ public final class Group {
     }
 
     static CompletableFuture<RaftClientReply> setPeers(String id, String... ids) throws IOException {
+        return setPeers(id, peers(List.of(ids)));
+    }
+
+    static CompletableFuture<RaftClientReply> setPeers(String id, List<RaftPeer> peers) throws IOException {
         return server(id).setConfigurationAsync(
-                new SetConfigurationRequest(ClientId.randomId(), RaftPeerId.valueOf(id), ID, 0, peers(List.of(ids))));
+                new SetConfigurationRequest(ClientId.randomId(), RaftPeerId.valueOf(id), ID, 0, peers));
     }
 
     /** Takes a snapshot, and waits until the server has purged its first log segment. */
