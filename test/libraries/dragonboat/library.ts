@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path'
-import { goReproducer } from '../runner/goReproducer.ts'
+import { goReproducer } from '../runner/go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { BUILD_ROOT, commandLine, runOrThrow, SOURCES } from '../runner/tools.ts'
 import { needsObserverVote, sendsNoHeartbeats, sentUnsavedCommit } from './conditions.ts'

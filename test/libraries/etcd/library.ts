@@ -1,6 +1,5 @@
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/go.ts'
-import { goReproducer } from '../runner/goReproducer.ts'
+import { compileGo, goReproducer, withRecorder } from '../runner/go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/tools.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from './removedLeader.ts'

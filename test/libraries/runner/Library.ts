@@ -50,10 +50,10 @@ export interface LibraryBug {
   /** The name of our report in `docs/results/reports`, without the extension. */
   readonly report?: string
   /**
-   * Runs the report's stand-alone program against the released package, or against a copy with the
-   * report's fix. The program exits with 1 and prints `REPRODUCED` if the bug occurs, and otherwise with 0.
+   * Runs the bug's stand-alone program against the released package, or against a copy with our
+   * fix. The program exits with 1 and prints `REPRODUCED` if the bug occurs, and otherwise with 0.
    */
-  readonly reproduce?: (isFixed: boolean) => Promise<ProcessResult>
+  readonly reproduce: (isFixed: boolean) => Promise<ProcessResult>
 }
 
 /**

@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import type { GalleryBug } from '../../../src/adapter/gallery/GalleryBug.ts'
+import { isExplained } from './attribution.ts'
 import type { Library, LibraryFeature } from './Library.ts'
-import { HARMLESS, type SearchTotals, traceDirectoryOf } from './search.ts'
+import { type SearchTotals, traceDirectoryOf } from './search.ts'
 import { SOURCES } from './tools.ts'
 
 export interface LibraryResults extends SearchTotals {
@@ -53,8 +54,7 @@ export const unexplainedResults = (library: Library, results: LibraryResults): s
   const directory = traceDirectoryOf(library)
   return [
     ...Object.keys(failures)
-      .filter((name) => !name.startsWith(HARMLESS))
-      .filter((name) => !(name in accepted) && !bugs.some(({ pattern }) => pattern?.test(name)))
+      .filter((name) => !isExplained(library, name))
       .map((name) => `${join(directory, name)}-1: no known bug explains this failure`),
     ...affected
       .filter((name) => !confirmed.includes(name) && !(name in accepted))

@@ -1,8 +1,9 @@
-/** Helpers for building the Go drivers. */
+/** Helpers for building the Go harnesses, and running the stand-alone programs in Go. */
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
-import { PROGRAM, runOrThrow } from './tools.ts'
+import { type ProcessResult, run } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory, PROGRAM, runOrThrow, SOURCES } from './tools.ts'
 
 /**
  * Copies a Go module to the build directory and installs a recorder with `raft-conformance init`,
@@ -40,3 +41,25 @@ export const compileGo = async (
   ])
   return program
 }
+
+/**
+ * Returns a function that runs the package `reproducers/NAME` of a library. It uses the released
+ * `module`, or a copy with the fix in `reproducers/NAME/fix.patch`.
+ */
+export const goReproducer =
+  (library: string, module: string, name: string) =>
+  async (isFixed: boolean): Promise<ProcessResult> => {
+    const directory = emptyDirectory(resolve(BUILD_ROOT, `${library}-reproducers`))
+    const go = (...args: readonly string[]) => runOrThrow('go', ['-C', directory, ...args])
+    cpSync(join(SOURCES, library, 'reproducers'), directory, { recursive: true })
+    if (isFixed) {
+      const { Dir } = JSON.parse(await go('mod', 'download', '-json', module)) as { Dir: string }
+      const copy = join(directory, 'library')
+      await runOrThrow('cp', ['-R', Dir, copy])
+      await runOrThrow('chmod', ['-R', 'u+w', copy])
+      await runOrThrow('patch', ['-p1', '-d', copy, '-i', join(directory, name, 'fix.patch')])
+      await go('mod', 'edit', `-replace=${module}=./library`)
+    }
+    await go('build', '-ldflags=-s', '-o', 'program', `./${name}`)
+    return run(join(directory, 'program'), [])
+  }

@@ -100,7 +100,6 @@ const testLibrary = async (library: Library, budget: SearchBudget, publish: bool
 const testReproducers = async ({ id, bugs }: Library): Promise<readonly boolean[]> => {
   const outcomes: boolean[] = []
   for (const { title, reproduce } of bugs) {
-    if (reproduce === undefined) continue
     const [released, fixed] = [await reproduce(false), await reproduce(true)]
     const isReproduced = released.status === 1 && released.output.includes('REPRODUCED')
     outcomes.push(

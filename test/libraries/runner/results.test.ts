@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { attributedFailure } from './attribution.ts'
 import { LIBRARIES } from './libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'
 import { generatedParts, RESULTS_PAGES, withResults } from './pages.ts'
@@ -11,7 +12,7 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { attributedFailure, checkedReads } from './search.ts'
+import { checkedReads } from './search.ts'
 
 const toy: Library = {
   ...{ id: 'toy', name: 'toy', url: '', language: 'Go', version: '1', released: '2020-01-02' },
@@ -23,6 +24,7 @@ const forgetsVote: LibraryBug = {
   ...{ title: 'A vote is lost', losesData: true, details: '', code: 'raft.go:7', status: '' },
   pattern: /^VoteRetention$/,
   galleryTests: ['VoteForgottenAtRestart'],
+  reproduce: () => Promise.reject(new Error('not run')),
 }
 
 const clean: LibraryResults = {
@@ -97,6 +99,14 @@ test('a failure with the name of a known bug is unexplained unless it meets the 
     })
   t.is(nameAfter(1), 'crash')
   t.is(nameAfter(2), 'other-cause-of-crash')
+})
+
+test('a bug that is recognized by a stuck cluster or a crash also has a condition', (t) => {
+  const vague = LIBRARIES.flatMap(({ bugs }) => bugs).filter(
+    ({ pattern }) => pattern?.test('stuck') === true || pattern?.test('crash') === true,
+  )
+  t.true(vague.length > 0)
+  for (const { title, condition } of vague) t.truthy(condition, title)
 })
 
 const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(library) }))

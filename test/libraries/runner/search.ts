@@ -5,7 +5,7 @@
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { executeRun, failureName, type RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { executeRun } from '../../../src/adapter/AdapterRun.ts'
 import { type AdapterFailure, createClient } from '../../../src/adapter/Client.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import { probe, searchPlans } from '../../../src/adapter/search/Plans.ts'
@@ -16,14 +16,9 @@ import type { RuleOutcome } from '../../../src/safety/SafetyResult.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
-import {
-  checkFiles,
-  type CheckFailures,
-  failuresOf,
-  linesThrough,
-  tracesIn,
-} from './CheckOutput.ts'
-import type { Library, LibraryBug, SteppedHarness, ThreadedHarness } from './Library.ts'
+import { attributedFailure, attributedTraceFailure } from './attribution.ts'
+import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
+import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
 import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './tools.ts'
 
 type Counts = Record<string, number>
@@ -98,47 +93,6 @@ const addRun = ({ library, totals }: Search, run: RunSummary): string | undefine
   return nth <= SAVED_RUNS
     ? join(traceDirectoryOf(library), `${failure ?? 'inconclusive'}-${nth}`)
     : undefined
-}
-
-/**
- * Returns the name under which to count a run's failure. If the run meets the condition of no bug
- * that matches its name, the name gets a prefix that no pattern matches.
- */
-const attributed = ({ bugs }: Library, name: string, meets: (bug: LibraryBug) => boolean) => {
-  const candidates = bugs.filter(({ pattern }) => pattern?.test(name))
-  return candidates.length === 0 || candidates.some(meets) ? name : `other-cause-of-${name}`
-}
-
-export const attributedFailure = (library: Library, run: RunResult): string | undefined => {
-  const name = failureName(run)
-  return name && attributed(library, name, ({ condition }) => condition?.(run) ?? true)
-}
-
-/** The prefix of a failure that meets its condition in `acceptedIf`. */
-export const HARMLESS = 'harmless-'
-
-/**
- * Returns the name under which to count a trace's failure. A harmless failure can cause further
- * deviations, so only a known bug or a violated safety rule takes its place.
- */
-export const attributedTraceFailure = (library: Library, output: CheckFailures) => {
-  const { bugs, acceptedIf = {} } = library
-  const isHarmless = (name: string) => acceptedIf[name]?.(linesThrough(output, name)) ?? false
-  const meets = (name: string) => (bug: LibraryBug) =>
-    bug.traceCondition?.(linesThrough(output, name)) ?? true
-  const isKnown = (name: string) =>
-    bugs.filter(({ pattern }) => pattern?.test(name)).some(meets(name))
-  const counted = (name: string) =>
-    name in acceptedIf && !isKnown(name)
-      ? `other-cause-of-${name}`
-      : attributed(library, name, meets(name))
-  const [first, ...later] = failuresOf(output)
-  if (first === undefined || !isHarmless(first)) return first && counted(first)
-  const others = later.filter((name) => !isHarmless(name))
-  const next =
-    others.find(isKnown) ??
-    others.find((name) => output.violations.some(({ rule }) => rule === name))
-  return next === undefined ? HARMLESS + first : counted(next)
 }
 
 /** Checks the recorder's traces of runs that passed through the adapter. */

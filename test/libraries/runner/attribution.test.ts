@@ -1,8 +1,8 @@
 import test from 'ava'
 import { openraft } from '../openraft/library.ts'
 import { sofaJraft } from '../sofa-jraft/library.ts'
+import { attributedTraceFailure } from './attribution.ts'
 import type { Library } from './Library.ts'
-import { attributedTraceFailure } from './search.ts'
 
 /** Returns the name under which a search would count a deviation at a line of a saved trace. */
 const attribute = (library: Library, trace: string, name: string, line: number) =>

@@ -1,0 +1,57 @@
+/**
+ * Chooses the name under which a search counts a failed run. The name is that of the failure, unless
+ * the run misses the condition of every bug that the name suggests, or meets one that makes it harmless.
+ */
+import { failureName, type RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { type CheckFailures, failuresOf, linesThrough } from './CheckOutput.ts'
+import type { Library, LibraryBug } from './Library.ts'
+
+const HARMLESS = 'harmless-'
+const OTHER_CAUSE = 'other-cause-of-'
+
+const bugsMatching = ({ bugs }: Library, name: string): readonly LibraryBug[] =>
+  bugs.filter(({ pattern }) => pattern?.test(name))
+
+/** Returns true if a counted name stands for a known bug or a harmless failure. */
+export const isExplained = (library: Library, name: string): boolean =>
+  name.startsWith(HARMLESS) ||
+  (!name.startsWith(OTHER_CAUSE) && bugsMatching(library, name).length > 0)
+
+/** Returns the name for a run of an adapter, or undefined if the run did not fail. */
+export const attributedFailure = (library: Library, run: RunResult): string | undefined => {
+  const name = failureName(run)
+  if (name === undefined) return undefined
+  const bugs = bugsMatching(library, name)
+  return bugs.length === 0 || bugs.some(({ condition }) => condition?.(run) ?? true)
+    ? name
+    : OTHER_CAUSE + name
+}
+
+/**
+ * Returns the name for a checked trace, or undefined if the trace did not fail. A harmless failure
+ * can cause further deviations, so only a known bug or a violated safety rule takes its place.
+ */
+export const attributedTraceFailure = (
+  library: Library,
+  output: CheckFailures,
+): string | undefined => {
+  const { acceptedIf = {} } = library
+  const isHarmless = (name: string): boolean =>
+    acceptedIf[name]?.(linesThrough(output, name)) ?? false
+  const isKnownBug = (name: string): boolean =>
+    bugsMatching(library, name).some(
+      ({ traceCondition }) => traceCondition?.(linesThrough(output, name)) ?? true,
+    )
+  const attribute = (name: string): string => {
+    const hasCondition = name in acceptedIf || bugsMatching(library, name).length > 0
+    return hasCondition && !isKnownBug(name) ? OTHER_CAUSE + name : name
+  }
+  const [first, ...later] = failuresOf(output)
+  if (first === undefined) return undefined
+  if (!isHarmless(first)) return attribute(first)
+  const others = later.filter((name) => !isHarmless(name))
+  const next =
+    others.find(isKnownBug) ??
+    others.find((name) => output.violations.some(({ rule }) => rule === name))
+  return next === undefined ? HARMLESS + first : attribute(next)
+}
