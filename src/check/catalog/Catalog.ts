@@ -181,7 +181,8 @@ export const CATALOG = {
   'voter-added-after-catch-up': {
     summary:
       'A leader postpones adding a voter that lacks entries, and adds it in the step that handles its acknowledgment.',
-    rationale: 'The change meets the usual conditions when it is appended (dissertation §4.2.1).',
+    rationale:
+      'The change meets the usual conditions when it is appended (dissertation §4.2.1), except that it may interrupt a leadership transfer.',
     seenIn: 'dqlite raft',
   },
   'server-registered-first': {

@@ -105,7 +105,10 @@ export const countStalePreVotes: ActionVariant = ({
     term: view.currentTerm,
     voteGranted: true,
   } as const
-  const arrived = [preVoterOf(line), ...(terms.get(server, view.currentTerm)?.preVoters ?? [])]
+  const arrived = [
+    preVoterOf(line, view),
+    ...(terms.get(server, view.currentTerm)?.preVoters ?? []),
+  ]
   const stale = vocabulary
     .peersOf(server)
     .filter(
@@ -155,6 +158,9 @@ export const stepDown: ActionVariant = (attempt) => {
 /** Steps down as for a response from a later term, but keeps the term and the vote. */
 export const resign: ActionVariant = ({ context, line, server, state, view }) => {
   if (context.options.CheckQuorum || textOf(view.role) !== 'Leader') return undefined
+  const alone = context.vocabulary.interner.set([server])
+  const configuration = context.evaluate('ConfigurationOf', [server], state)
+  if (context.evaluate('IsQuorum', [alone, configuration], state) === true) return undefined
   const { currentTerm, votedFor } = view
   const later = context.vocabulary.response({
     ...{ type: 'AppendEntriesResponse', source: line.server, dest: line.server },

@@ -40,6 +40,20 @@ const append = (attempt: ActionInSearch, sets: ServerSets): ActionOutcome => {
   return { state: withLog(attempt, state, interner.append(view.log, entry)), sends: [] }
 }
 
+/** Returns `state` in which the catch-up rounds of the given peers end at `index`. */
+const withRoundEnd = (
+  { context, server }: ActionInSearch,
+  state: State,
+  peers: readonly Value[],
+  index: number,
+): State => {
+  const roundEnd = peers.reduce<FunctionValue>(
+    (ends, j) => context.vocabulary.interner.replace(ends, ends.domain.items.indexOf(j), index),
+    context.viewOf(state, server).roundEnd as FunctionValue,
+  )
+  return context.put(state, server, { roundEnd })
+}
+
 /** Returns true if MayChange holds, apart from the condition that the leader is a voter. */
 const isSettledLeader = ({ context, server, state, view }: ActionInSearch): boolean =>
   context.options.JointConsensus &&
@@ -83,13 +97,15 @@ export const changeAsNonVoter: ActionVariant = (attempt) => {
   return requested && append(attempt, requested)
 }
 
+/** Clears roundEnd as AddLearner does, so that a round from an earlier promotion does not count. */
 export const keepRemovedVoters: ActionVariant = (attempt) => {
   if (attempt.expected === undefined) return undefined
   const { voters, newVoters, learners } = configurationOf(attempt)
   const removed = without(voters, newVoters)
-  return removed.length > 0
-    ? append(attempt, { voters: newVoters, newVoters: [], learners: [...learners, ...removed] })
-    : undefined
+  if (removed.length === 0) return undefined
+  const sets = { voters: newVoters, newVoters: [], learners: [...learners, ...removed] }
+  const peers = without(removed, [attempt.server])
+  return { state: withRoundEnd(attempt, append(attempt, sets).state, peers, 0), sends: [] }
 }
 
 /** Takes a membership action as if no leadership transfer were in progress. */
@@ -110,22 +126,39 @@ export const leaveJointDuringTransfer: ActionVariant = (attempt) =>
     ? despiteTransfer(attempt, attempt.state, 'AppendNewConfiguration')
     : undefined
 
-/** The first half of a catch-up. The line must show that the log has not grown. */
-export const postponeAddServer: ActionVariant = ({ line, state, view, args, expected }) =>
-  expected !== undefined &&
-  observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
-  peerIndex(view.matchIndex, args[1] as Value) < lastIndex(view)
-    ? { state, sends: [] }
+/**
+ * The first half of a catch-up. It records the request as a round, even without CatchUp. The line
+ * must show that the log has not grown.
+ */
+export const postponeAddServer: ActionVariant = (attempt) => {
+  const { line, state, view, args, expected } = attempt
+  const j = args[1] as Value
+  return expected !== undefined &&
+    observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
+    peerIndex(view.matchIndex, j) < lastIndex(view)
+    ? { state: withRoundEnd(attempt, state, [j], lastIndex(view)), sends: [] }
     : undefined
+}
+
+/** Returns true if peer `j` has completed a round that started after the latest membership change. */
+const hasEndedRound = ({ context, server }: ActionInSearch, state: State, j: Value): boolean => {
+  const view = context.viewOf(state, server)
+  const end = peerIndex(view.roundEnd, j)
+  const changed = context.evaluate('LatestConfigurationIndex', [server, lastIndex(view)], state)
+  return end > 0 && end >= (changed as number) && peerIndex(view.matchIndex, j) >= end
+}
 
 /** The second half of a catch-up, which does not wait for a leadership transfer to end. */
 export const addServerOnAcknowledgment: ActionVariant = (attempt) => {
-  const { view, expected } = attempt
+  const { server, view, expected } = attempt
   const response = messageOf(attempt)
+  const j = fieldOf(response, 'source')
   const isAdded = shownEntry(attempt, lastIndex(view) + 1)?.configuration !== undefined
   if (!expected || !isAdded || !isCurrent(attempt) || field(response, 'success') !== true)
     return undefined
-  return despiteTransfer(attempt, expected.state, 'AddServer', fieldOf(response, 'source'))
+  if (j === server || !hasEndedRound(attempt, expected.state, j)) return undefined
+  const added = despiteTransfer(attempt, expected.state, 'AddServer', j)
+  return added && { ...added, state: withRoundEnd(attempt, added.state, [j], 0) }
 }
 
 export const registerServer: ActionVariant = (attempt) => {

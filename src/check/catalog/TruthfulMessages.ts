@@ -213,6 +213,7 @@ const sendAcknowledgment = ({ context, view }: Situation, m: Addressed) => {
     readRound === 0 &&
     leader !== undefined &&
     m.term === view.currentTerm &&
+    textOf(view.role) !== 'Candidate' &&
     matchIndex <= durableIndex(view) &&
     (termOfEntry(view, lastIndex(view)) === m.term ||
       (last !== undefined && numberAt(last, 'term') === termOfEntry(view, matchIndex)))

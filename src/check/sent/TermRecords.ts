@@ -15,13 +15,13 @@ export interface TermRecord {
   readonly readRound: number
   /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
   readonly acknowledged: number
-  /** True if the server has accepted or rejected a leader's request. */
+  /** True if the server has accepted or rejected a request from the leader of the term. */
   readonly hasResponded: boolean
   /** True if one of the server's lines does not log its sends. */
   readonly omitsSends: boolean
   /** The highest last log index after a line that does not log its sends. */
   readonly lastSendableIndex: number
-  /** The IDs of the servers whose pre-votes, for any term, the server received as a pre-candidate. */
+  /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
   readonly preVoters: readonly string[]
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
@@ -37,7 +37,8 @@ export interface TermRecords {
   readonly highestCommit: (server: Value) => number
   readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
-  readonly recordSend: (message: FunctionValue) => void
+  /** @param handledTerm the term of the message that the sender was handling, if it is known */
+  readonly recordSend: (message: FunctionValue, handledTerm?: number) => void
   /** Returns the values that garbage collection must keep. */
   readonly roots: () => readonly Value[]
 }
@@ -51,9 +52,12 @@ const acknowledgedBy = (message: FunctionValue): number => {
   return isInstalled ? numberAt(message, 'lastIncludedIndex') : -1
 }
 
-/** Returns the sender of the granted pre-vote that a line receives, if it receives one. */
-export const preVoterOf = ({ message = {} }: TraceLine): string | undefined =>
-  'type' in message && message.type === 'PreVoteResponse' && message.voteGranted === true
+/** Returns the sender of the granted pre-vote that a line receives, unless it is for a later round. */
+export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): string | undefined =>
+  'type' in message &&
+  message.type === 'PreVoteResponse' &&
+  message.voteGranted === true &&
+  (message.term ?? 0) <= view.currentTerm + 1
     ? message.source
     : undefined
 
@@ -109,16 +113,17 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
     },
     recordReceive: (server, view, line) => {
-      const voter = preVoterOf(line)
+      const voter = preVoterOf(line, view)
       if (voter === undefined || textOf(view.role) !== 'PreCandidate') return
       const record = recordOf(server, view.currentTerm)
       if (!record.preVoters.includes(voter))
         undo.assign(record, 'preVoters', [...record.preVoters, voter])
     },
-    recordSend: (message) => {
+    recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)
       const leaderCommit = field(message, 'leaderCommit') as number | undefined
-      const responds = acknowledged >= 0 || field(message, 'success') === false
+      const rejects = field(message, 'success') === false
+      const responds = acknowledged >= 0 || (rejects && handledTerm >= numberAt(message, 'term'))
       if (!responds && leaderCommit === undefined) return
       const record = recordOf(fieldOf(message, 'source'), numberAt(message, 'term'))
       if (responds && !record.hasResponded) undo.assign(record, 'hasResponded', true)

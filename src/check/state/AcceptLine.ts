@@ -49,7 +49,7 @@ const recordSent = (
       if (node.benign.length === 0 || isCurrentSend(node, message)) sent.add(message, log)
       else if (!sent.has(message)) sent.addDivergent(message)
       links?.sent(message, number)
-      terms.recordSend(message)
+      terms.recordSend(message, line.message?.term)
     }
     terms.recordState(i, node.view, line.sent === undefined)
     terms.recordReceive(i, node.view, line)

@@ -30,6 +30,7 @@ import {
 const PRE_VOTE = { options: ['PreVote'] } as const
 const rival = voteRequest('s3', 's2', 1)
 const inThirdTerm = voteRequest('s3', 's2', 3)
+const heartbeat = append('s2', [0, 0])
 const probe = { ...append('s2', [2, 1]), term: 2 }
 const later = voteRequest('s3', 's2', 2)
 const poll = preVoteRequest('s1', 's2', 1)
@@ -110,6 +111,25 @@ export const ELECTION_CASES = {
     },
   ],
   'vote-request-disregarded': [
+    {
+      variant: 'not after a request from an earlier term',
+      before: [
+        ...ELECTED,
+        send(heartbeat),
+        act('s3', 'Timeout'),
+        act('s3', 'Timeout'),
+        campaign(inThirdTerm),
+      ],
+      benign: [
+        receive(heartbeat, [accepted(heartbeat, 0)]),
+        receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 }),
+      ],
+      nearMiss: [
+        act('s2', 'Timeout'),
+        receive(heartbeat, [rejected(heartbeat, 2)]),
+        receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
+      ],
+    },
     {
       before: [...ELECTED, act('s3', 'Timeout'), campaign(later)],
       benign: [
@@ -195,6 +215,17 @@ export const ELECTION_CASES = {
       ],
     },
     {
+      variant: 'not from a later round',
+      header: {
+        ...PRE_VOTE,
+        initial: { s1: { currentTerm: 2, role: 'Follower' } },
+        inFlight: 'unknown',
+      },
+      before: [SECOND_ROUND],
+      benign: [receive(preVote(poll, true), [], { role: 'Candidate' })],
+      nearMiss: [receive(preVote(poll, true, 4), [], { role: 'Candidate' })],
+    },
+    {
       variant: 'from an older round',
       header: {
         ...PRE_VOTE,
@@ -238,6 +269,16 @@ export const ELECTION_CASES = {
       before: ELECTED,
       benign: [act('s1', 'QuorumContactLapsed', { role: 'Follower', currentTerm: 1 })],
       nearMiss: [act('s1', 'QuorumContactLapsed', { role: 'Follower', votedFor: null })],
+    },
+    {
+      variant: 'unless it is a quorum by itself',
+      header: { options: ['SingleServerChanges'], initialVoters: ['s1', 's2'] },
+      before: COMMITTED,
+      benign: [act('s1', 'QuorumContactLapsed')],
+      nearMiss: [
+        { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
+        act('s1', 'QuorumContactLapsed'),
+      ],
     },
   ],
   'campaign-continues-after-snapshot': [

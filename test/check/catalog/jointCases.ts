@@ -39,6 +39,11 @@ const JOINT = [
 /** s1 has also appended the new configuration. */
 const LEAVING = [...JOINT, endChange(['s2'])]
 const COMMIT_NEW = replicate(append('s2', [1, 1], [{ term: 1 }], 1), { commitIndex: 2 })
+/** Returns the lines in which s2 stores the entry at `index` and s1 commits it. */
+const commitWithS2 = (index: number) =>
+  replicate(append('s2', [index - 1, index > 1 ? 1 : 0], [{ term: 1 }], index - 1), {
+    commitIndex: index,
+  })
 const REPEAT = changeTo('s1', 's2', 's3')
 
 /** The cases of `committed-by-previous-voters` with JointConsensus. */
@@ -93,6 +98,26 @@ export const JOINT_CASES = {
       before: JOINT,
       benign: [endChange(['s2'], ['s1', 's3'])],
       nearMiss: [endChange(['s1'], ['s2', 's3'])],
+    },
+    {
+      variant: 'without their earlier catch-up rounds',
+      header: { options: ['JointConsensus', 'CatchUp'], initialVoters: ['s1', 's2'] },
+      before: [
+        ...ELECTED,
+        changeLearner('AddLearner', 's3'),
+        ...commitWithS2(1),
+        { ...act('s1', 'StartRound'), args: { j: 's3' } },
+        ...replicate(append('s3', [0, 0], [{ term: 1 }], 1)),
+        changeTo('s1', 's2', 's3'),
+        ...commitWithS2(2),
+        endChange(['s1', 's2', 's3']),
+        ...commitWithS2(3),
+        changeTo('s1', 's2'),
+        ...commitWithS2(4),
+        endChange(['s1', 's2'], ['s3']),
+      ],
+      benign: commitWithS2(5),
+      nearMiss: [...commitWithS2(5), changeTo('s1', 's2', 's3')],
     },
   ],
   'joint-change-ended-in-transfer': [

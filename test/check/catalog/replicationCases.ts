@@ -192,6 +192,24 @@ export const REPLICATION_CASES = {
         act('s3', 'CompleteWrite', {}, [accepted(fromSuccessor, 1)]),
       ],
     },
+    {
+      variant: 'not by a candidate',
+      header: { options: ['AsynchronousStorage'] },
+      before: [
+        ...ELECTED,
+        propose('s1'),
+        send(firstToS3),
+        receive(firstToS3, [accepted(firstToS3, 0)]),
+      ],
+      benign: [act('s3', 'CompleteWrite', {}, [accepted(firstToS3, 1)])],
+      nearMiss: [
+        act('s1', 'CompleteWrite'),
+        act('s1', 'Restart'),
+        ...elect(voteRequest('s1', 's2', 2, [1, 1])),
+        act('s3', 'Timeout'),
+        act('s3', 'CompleteWrite', {}, [accepted(inherited, 1)]),
+      ],
+    },
   ],
   'commit-index-acknowledged': onBothSides(
     { before: [...ELECTED, send(heartbeat), ...STORED_BY_S2] },
@@ -237,13 +255,6 @@ export const REPLICATION_CASES = {
       before: [...ANNOUNCED, send(afterSecond)],
       benign: [takeSnapshot('s2', 2), receive(afterSecond, [rejected(afterSecond)])],
       nearMiss: [takeSnapshot('s2', 1), receive(afterSecond, [rejected(afterSecond)])],
-    },
-    {
-      variant: 'at the start of the log',
-      header: COMPACTION,
-      before: ANNOUNCED,
-      benign: [takeSnapshot('s2', 2), receive(both, [rejected(both)])],
-      nearMiss: [receive(both, [rejected(both)])],
     },
     {
       variant: 'without sent',

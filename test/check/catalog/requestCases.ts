@@ -233,6 +233,35 @@ export const REQUEST_CASES = {
       benign: [addS3({ lastLogIndex: 3 })],
       nearMiss: [...replicate(catchUp), addS3({ lastLogIndex: 3 })],
     },
+    {
+      variant: 'only on request',
+      header: GROWING,
+      before: WITH_LEARNER,
+      benign: [addS3({ lastLogIndex: 3 })],
+      nearMiss: replicate(catchUp, withVoters(4, 's1', 's2', 's3')),
+    },
+    {
+      variant: 'only once the server has caught up',
+      header: GROWING,
+      before: WITH_LEARNER,
+      benign: [addS3({ lastLogIndex: 3 })],
+      nearMiss: [
+        addS3({ lastLogIndex: 3 }),
+        ...replicate(append('s3', [0, 0], TWO_ENTRIES, 3), withVoters(4, 's1', 's2', 's3')),
+      ],
+    },
+    {
+      variant: 'not after the removal of the server',
+      header: GROWING,
+      before: [...WITH_LEARNER, send(catchUp), receive(catchUp, [accepted(catchUp, 3)])],
+      benign: [addS3({ lastLogIndex: 3 })],
+      nearMiss: [
+        addS3({ lastLogIndex: 3 }),
+        { ...act('s1', 'RemoveLearner'), args: { j: 's3' } },
+        ...replicate(append('s2', [3, 1], [{ term: 1 }], 3), { commitIndex: 4 }),
+        receive(accepted(catchUp, 3), [], withVoters(5, 's1', 's2', 's3')),
+      ],
+    },
   ],
   'server-registered-first': [
     {
