@@ -5,6 +5,7 @@ import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { act, type CatalogCase, type CatalogLines } from './catalogLines.ts'
+import { COMMIT_CASES } from './commitCases.ts'
 import { ELECTION_CASES } from './electionCases.ts'
 import { JOINT_CASES } from './jointCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
@@ -15,6 +16,7 @@ const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
   ...REQUEST_CASES,
   ...JOINT_CASES,
   ...REPLICATION_CASES,
+  ...COMMIT_CASES,
 }
 
 const specFor = createSpecCache(await raftSpecification())
