@@ -11,6 +11,7 @@ import {
   hidesLaterTerm,
   lostEntryAfterRestart,
   nonVoterKeepsLeader,
+  resendsCompactedStart,
   rollsBackIntoSnapshot,
   snapshotsLaterConfiguration,
   soleVoterKeepsTerm,
@@ -159,6 +160,18 @@ export const bugs: readonly LibraryBug[] = [
     pattern: /^crash$/,
     condition: rollsBackIntoSnapshot,
     reproduce: reproducer('rollback-crash'),
+  },
+  {
+    title: 'A follower shuts down when it receives the first entry again after compacting it',
+    losesData: false,
+    details:
+      'It rejects a retry whose previous entry it has compacted, so a leader without a snapshot resends its whole log. The follower takes those entries for new ones. We observed the shutdown after one lost response, with one trailing entry.',
+    code: 'src/replication.c:937-946, 1024-1028',
+    status:
+      'No report found. On 0.18.1, the last release, the reproducer ends in a segmentation fault.',
+    pattern: /^crash$/,
+    condition: resendsCompactedStart,
+    reproduce: reproducer('compacted-entries-resent'),
   },
   {
     title: 'A follower acknowledges a snapshot whose entries it has not written',

@@ -165,6 +165,12 @@ export const rollsBackIntoSnapshot = inFailedStep((step) => {
   )
 })
 
+/** A follower with a snapshot receives a current request that starts at the first entry. */
+export const resendsCompactedStart = inFailedStep(({ line, before }) => {
+  const { term = -1, prevLogIndex } = receivedAs(line, 'AppendEntriesRequest') ?? {}
+  return before.snapshot !== undefined && prevLogIndex === 0 && term >= (before.currentTerm ?? 0)
+})
+
 /** A voter keeps denying a pre-vote for a past term to a server whose log is ahead of its own. */
 export const hidesLaterTerm = (run: RunResult): boolean =>
   denialsWithoutLeader(run).some(({ line, after }) => {
