@@ -80,3 +80,14 @@ test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is an unexplained de
   t.deepEqual(findingsOf(run).unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 90'])
   t.deepEqual(run.safety.violations, [])
 })
+
+test('a nextIndex that stays at matchIndex is reported only on the line that puts it there', async (t) => {
+  const state = { commitIndex: 0, matchIndex: { s2: 1 }, nextIndex: { s2: 1 } }
+  const { unexplained } = await findings(
+    ...election,
+    { server: 's2', message: request(0, 'x') },
+    { server: 's1', action: 'HandleAppendEntriesResponse', state },
+    { server: 's1', action: 'AppendEntries', sent: [request(1)], state },
+  )
+  t.deepEqual(unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 7'])
+})
