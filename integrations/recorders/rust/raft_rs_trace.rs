@@ -253,9 +253,8 @@ impl Recorder {
         let mut state = json!({
             "currentTerm": raft.term, "votedFor": name_or_nil(raft.vote), "role": role, "commitIndex": log.committed,
         });
-        let conf = raft.prs().conf().to_conf_state();
         // Omit the configuration of a server that has not joined yet or has been removed.
-        if conf.get_voters().contains(&raft.id) || conf.get_learners().contains(&raft.id) {
+        if raft.prs().get(raft.id).is_some() {
             state["configuration"] = self.configuration.clone();
         }
         // A snapshot that the leader has sent counts as taken, even if the log has not been
@@ -329,17 +328,18 @@ impl Recorder {
     }
 
     /// Infers the action from the state change, for a step in which no message was received.
-    fn infer_action(&self, now: &Value, new: &[Entry], sent: &[Value]) -> Value {
+    fn infer_action<T: Storage>(&self, node: &RawNode<T>, now: &Value, new: &[Entry], sent: &[Value]) -> Value {
         let was = |field: &str| self.last_state.get(field).unwrap_or(&Value::Null);
         let is = |field: &str| now.get(field).unwrap_or(&Value::Null);
         let named = |action: &str| json!({"action": action});
         if sent.first().is_some_and(|first| first["type"] == "PreVoteRequest") {
             named("BecomePreCandidate")
         } else if is("currentTerm") != was("currentTerm") {
-            named("Timeout")
+            // A sole voter wins its pre-vote and starts the election in one step, without a request.
+            named(if node.raft.pre_vote { "BecomePreCandidate" } else { "Timeout" })
         } else if was("role") == "Leader" && is("role") != "Leader" {
             // The library leaves it to the application to stop a leader that has been removed.
-            named(if is("configuration").is_null() { "StepDown" } else { "QuorumContactLapsed" })
+            named(if node.raft.promotable() { "QuorumContactLapsed" } else { "StepDown" })
         } else if is("transferTarget").is_string() && is("transferTarget") != was("transferTarget") {
             json!({"action": "TransferLeadership", "args": {"j": is("transferTarget")}})
         } else if was("transferTarget").is_string() && is("transferTarget").is_null() {
@@ -391,7 +391,7 @@ impl Recorder {
         }
         if line.get("action").is_none() {
             let new = if end.0 > self.end.0 { log_from(node, self.end.0 + 1) } else { vec![] };
-            line = self.infer_action(&state, &new, &sent);
+            line = self.infer_action(node, &state, &new, &sent);
         }
         self.last_state = state.clone();
         if end != self.end {
