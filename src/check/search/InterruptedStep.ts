@@ -14,13 +14,18 @@ export const mayBeUndone = ({ interrupted, sent, actions }: TraceLine): boolean 
 
 /**
  * Returns true if a crash explains why a line does not match. A crash can prevent a send or a write,
- * but it cannot produce a message or enable an action.
+ * but it cannot produce a message or enable the line's action.
  */
-export const isDueToCrash = (line: TraceLine, reason: Reason): boolean =>
-  line.interrupted === true &&
-  (reason._tag === 'SendsOther'
-    ? reason.differences.length === 0
-    : reason._tag === 'OtherState' && namesOf(line).includes('Restart'))
+export const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
+  if (line.interrupted !== true) return false
+  if (reason._tag === 'SendsOther') return reason.differences.length === 0
+  const names = namesOf(line)
+  // The search tries unnamed actions, such as ApplyEntry, only to reach the logged state.
+  const isAboutState =
+    reason._tag === 'OtherState' ||
+    (reason._tag === 'NotEnabled' && !names.some((name) => reason.action.startsWith(`${name}(`)))
+  return isAboutState && names.includes('Restart')
+}
 
 /** Searches for paths in which the crash came after all of the step's writes, or before any. */
 export const searchInterruptedStep = (

@@ -77,9 +77,9 @@ export const beforeEntries = (
   j: Value,
   to: ObservedMessage,
 ): readonly SearchNode[] => {
+  if (!canMoveNextIndex(search, node, j)) return [node]
   // After a deviation has lowered nextIndex to matchIndex or below, a move could not be undone.
-  const isTooLow = peerIndex(node.view.nextIndex, j) <= peerIndex(node.view.matchIndex, j)
-  if (!canMoveNextIndex(search, node, j) || isTooLow) return [node]
+  if (peerIndex(node.view.nextIndex, j) <= peerIndex(node.view.matchIndex, j)) return [node]
   const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
   if (before !== undefined) {
     const there = moveNextIndex(search, node, j, before + 1)

@@ -5,12 +5,14 @@ import {
   act,
   append,
   campaign,
+  COMMITTED,
   ELECTED,
   entry,
   FIRST_REQUEST,
   PROPOSED,
   receive,
   vote,
+  voteRequest,
 } from '../catalog/catalogLines.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
@@ -88,4 +90,14 @@ test('the line after an interrupted step must be a Restart, unless lines may be 
   const lines = [{ server: 's1', action: 'Timeout', interrupted: true }, act('s1', 'Timeout')]
   await t.throwsAsync(checkedRunOf([header, ...lines]), { message: /"line":3.*expected a Restart/ })
   await t.notThrowsAsync(checkedRunOf([{ ...header, mayLoseLines: true }, ...lines]))
+})
+
+test('a partial write does not deviate if the restart also recovers its applied entries', async (t) => {
+  const request = voteRequest('s2', 's1', 2, [2, 1])
+  const crash: TraceLine = {
+    ...{ ...voteCutShort(null), server: 's1', message: request },
+    state: { currentTerm: 2, votedFor: null, commitIndex: 2, lastApplied: 2 },
+  }
+  const result = await check(...COMMITTED, campaign(request), crash)
+  t.like(result, { conformance: 'conforms', partialSteps: 1 })
 })
