@@ -99,10 +99,10 @@ export const beforeSnapshot = (
   node: SearchNode,
   j: Value,
 ): readonly SearchNode[] => {
+  if (!canMoveNextIndex(search, node, j)) return [node]
   const covered = lastIncluded(node.view)
   const isAhead = covered > 0 && peerIndex(node.view.nextIndex, j) > covered
-  const [lowered = node] =
-    isAhead && canMoveNextIndex(search, node, j) ? moveNextIndex(search, node, j, covered) : []
+  const [lowered = node] = isAhead ? moveNextIndex(search, node, j, covered) : []
   return [lowered]
 }
 
