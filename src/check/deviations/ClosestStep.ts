@@ -10,13 +10,12 @@ import {
   showView,
 } from '../reasons/Divergence.ts'
 import { createLineSearch, rootNode } from '../search/CheckContext.ts'
-import { isDueToCrash } from '../search/InterruptedStep.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
-import { nameOf } from './DeviationNames.ts'
+import { actionOf, nameOf } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { resynchronize } from './Resynchronize.ts'
 
@@ -101,6 +100,21 @@ const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchN
 /** Returns true for a wrong role, which is reported first because it causes the wrong sends. */
 const hasOtherRole = (reason: Reason): boolean =>
   reason._tag === 'OtherState' && reason.differences.some(({ field }) => field === 'role')
+
+/**
+ * Returns true if a crash explains why a line does not match. A crash can prevent a send or a write,
+ * but it cannot produce a message or enable the line's action.
+ */
+const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
+  if (line.interrupted !== true) return false
+  if (reason._tag === 'SendsOther') return reason.differences.length === 0
+  const names: readonly string[] = namesOf(line)
+  // The search tries unnamed actions, such as ApplyEntry, only to reach the logged state.
+  const isAboutState =
+    reason._tag === 'OtherState' ||
+    (reason._tag === 'NotEnabled' && !names.includes(actionOf(reason.action)))
+  return isAboutState && names.includes('Restart')
+}
 
 export interface DeviatingLine extends AcceptedLine {
   readonly divergence: Divergence

@@ -3,29 +3,13 @@
  * atomic, so the closest it has are the step without its sends, and no step at all.
  */
 import type { State } from '../../tla/Tla.ts'
-import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import type { Reason } from '../reasons/Divergence.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckContext } from './CheckContext.ts'
 import { type LineSearchOptions, type LineSearchResult, searchLine } from './Search.ts'
 
 /** Returns true if a line has an interrupted action that sent nothing, and the Restart after it. */
 export const mayBeUndone = ({ interrupted, sent, actions }: TraceLine): boolean =>
   interrupted === true && sent?.length === 0 && actions?.length === 2 && actions[1] === 'Restart'
-
-/**
- * Returns true if a crash explains why a line does not match. A crash can prevent a send or a write,
- * but it cannot produce a message or enable the line's action.
- */
-export const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
-  if (line.interrupted !== true) return false
-  if (reason._tag === 'SendsOther') return reason.differences.length === 0
-  const names = namesOf(line)
-  // The search tries unnamed actions, such as ApplyEntry, only to reach the logged state.
-  const isAboutState =
-    reason._tag === 'OtherState' ||
-    (reason._tag === 'NotEnabled' && !names.some((name) => reason.action.startsWith(`${name}(`)))
-  return isAboutState && names.includes('Restart')
-}
 
 /** Searches for paths in which the crash came after all of the step's writes, or before any. */
 export const searchInterruptedStep = (

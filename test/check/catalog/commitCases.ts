@@ -14,7 +14,6 @@ import {
   receive,
   replicate,
   send,
-  snapshot,
   takeSnapshot,
   vote,
   voteRequest,
