@@ -1,13 +1,13 @@
 /** Builds the harness and the reproducers for Apache Ratis. Requires Java, Maven, `unzip` and `patch`. */
-import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import {
   type ProcessResult,
   run,
   withTemporaryDirectory,
 } from '../../../scripts/running/Process.ts'
 import type { ThreadedHarness } from '../runner/Library.ts'
+import { mavenProject } from '../runner/maven.ts'
 import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
 
 export const VERSION = '3.3.0'
@@ -15,7 +15,6 @@ export const VERSION = '3.3.0'
 const SOURCE = join(SOURCES, 'ratis')
 const BUILD = resolve(BUILD_ROOT, 'ratis')
 const JARS = join(BUILD, 'jars')
-/** The SHA-256 checksum of all the jars that `pom.xml` selects, concatenated in the order of their names. */
 const JARS_SHA256 = '27fa22e1ff52a66db905bc963e7e1a1c8bb56838562ed58479f6f89f510a41d9'
 /** The jars that start threads, block or read the clock. */
 const REWRITTEN = ['common', 'server', 'server-api'].map((name) =>
@@ -23,33 +22,8 @@ const REWRITTEN = ['common', 'server', 'server-api'].map((name) =>
 )
 /** The number of trace lines per run. */
 const LINES = 1500
-/** Flags that save CPU time in a short-lived JVM. */
-const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-const installJars = async (): Promise<void> => {
-  if (!existsSync(JARS))
-    await runOrThrow('mvn', [
-      ...['-B', '-ntp', '-f', join(SOURCE, 'pom.xml')],
-      ...['dependency:copy-dependencies', `-DoutputDirectory=${JARS}`],
-    ])
-  const hash = createHash('sha256')
-  for (const jar of readdirSync(JARS).toSorted()) hash.update(readFileSync(join(JARS, jar)))
-  const sha256 = hash.digest('hex')
-  if (sha256 !== JARS_SHA256)
-    throw new Error(
-      `${JARS} has SHA-256 checksum ${sha256}, expected ${JARS_SHA256}. Delete the directory and try again.`,
-    )
-}
-
-/** Compiles Java files into a directory. Returns the flags that run them, ahead of the library's classes. */
-const compile = async (directory: string, files: readonly string[]): Promise<readonly string[]> => {
-  const classPath = [directory, join(JARS, '*')].join(delimiter)
-  await runOrThrow('javac', [
-    ...JVM_FLAGS.map((flag) => `-J${flag}`),
-    ...['-proc:none', '-cp', classPath, '-sourcepath', directory, '-d', directory, ...files],
-  ])
-  return [...JVM_FLAGS, '-cp', classPath]
-}
+const { installJars, compile } = mavenProject('ratis', JARS, JARS_SHA256)
 
 export const buildHarness = async (): Promise<ThreadedHarness> => {
   await installJars()

@@ -1,46 +1,20 @@
-import { createHash } from 'node:crypto'
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import type { Library, ThreadedHarness } from '../runner/Library.ts'
+import { mavenProject } from '../runner/maven.ts'
 import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
 
 const VERSION = '1.4.1'
 const SOURCE = join(SOURCES, 'sofa-jraft')
 const BUILD = resolve(BUILD_ROOT, 'sofa-jraft')
 const JARS = join(BUILD, 'jars')
-/** The SHA-256 checksum of all the jars that `pom.xml` selects, concatenated in the order of their names. */
 const JARS_SHA256 = 'e48ac68d6d56b0457615253cf95352c90edfe122edd688469eac8695bcc9a6e3'
 /** The number of trace lines per run. */
 const LINES = 2500
-/** Flags that save CPU time in a short-lived JVM. */
-const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-const installJars = async (): Promise<void> => {
-  if (!existsSync(JARS))
-    await runOrThrow('mvn', [
-      ...['-B', '-ntp', '-f', join(SOURCE, 'pom.xml')],
-      ...['dependency:copy-dependencies', `-DoutputDirectory=${JARS}`],
-    ])
-  const hash = createHash('sha256')
-  for (const jar of readdirSync(JARS).toSorted()) hash.update(readFileSync(join(JARS, jar)))
-  const sha256 = hash.digest('hex')
-  if (sha256 !== JARS_SHA256)
-    throw new Error(
-      `${JARS} has SHA-256 checksum ${sha256}, expected ${JARS_SHA256}. Delete the directory and try again.`,
-    )
-}
-
-/** Compiles Java files into a directory. Returns the flags that run them, ahead of the library's classes. */
-const compile = async (directory: string, files: readonly string[]): Promise<readonly string[]> => {
-  const classPath = [directory, join(JARS, '*')].join(delimiter)
-  await runOrThrow('javac', [
-    ...JVM_FLAGS.map((flag) => `-J${flag}`),
-    ...['-proc:none', '-cp', classPath, '-sourcepath', directory, '-d', directory, ...files],
-  ])
-  return [...JVM_FLAGS, '-cp', classPath]
-}
+const { installJars, compile } = mavenProject('sofa-jraft', JARS, JARS_SHA256)
 
 const build = async (): Promise<ThreadedHarness> => {
   await installJars()
