@@ -1,6 +1,6 @@
 /**
  * Matches a step that a crash interrupted (`"interrupted": true`). The specification's steps are
- * atomic, so the closest it has are the step without its sends, and no step at all.
+ * atomic, so the search tries two cases: the step made all of its writes, or it made none.
  */
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
@@ -20,7 +20,7 @@ export const searchInterruptedStep = (
 ): LineSearchResult => {
   const input = { server, action, ...(args && { args }), ...(message && { message }) }
   const step = searchLine(context, states, input, options)
-  // A disabled action may have been ignored, but a message that was not sent cannot have arrived.
+  // The server may have ignored a disabled action, but it cannot receive a message that was never sent.
   if (step.nodes.length === 0 && step.mismatches.some(({ _tag }) => _tag !== 'NotEnabled'))
     return step
   const written = new Map(step.nodes.map((node) => [node.state, node]))
