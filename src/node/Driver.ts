@@ -132,6 +132,7 @@ const handle = (driver: Driver, input: HostInput<Resolver>): Promise<void> | und
     return undefined
   const { host, effects } = advance(driver.settings, driver.host, input, currentMoment())
   driver.host = host
+  driver.tracer?.observe(input, effects)
   return performAll(driver, effects)
 }
 

@@ -10,19 +10,21 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
 import * as t from 'io-ts'
+import type { HostEffect, HostInput } from '../host/HostState.ts'
 import type { HostStep } from '../host/HostStep.ts'
+import { noTracedReads, type TracedReads, traceReads } from '../host/TracedReads.ts'
 import { serverSet } from '../raft/Configuration.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
 import { durableIndex } from '../raft/Storage.ts'
-import { headerWith, restartLine, stepLines } from '../trace/observe.ts'
+import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/complete.ts'
+import { headerWith } from '../trace/observe.ts'
 import type { ObservedState } from '../trace/Observed.ts'
-import { TraceLine } from '../trace/RaftTrace.ts'
+import { type ReadMarks, TraceLine } from '../trace/RaftTrace.ts'
 import { inTwoChunks } from './SnapshotChunks.ts'
 
-/** The runtime logs every step, with all changed variables, before it sends the step's messages. */
-const DECLARATIONS = { complete: ['changes', 'steps', 'received'], membership: 'on-append' }
-
 export interface Tracer {
+  /** Notes the reads in an input and in its effects. Call this before performing the effects. */
+  readonly observe: (input: HostInput<unknown>, effects: readonly HostEffect<unknown>[]) => void
   /** Saves a step's lines before its Persist effect is performed. */
   readonly prepare: (step: HostStep) => void
   readonly record: (step: HostStep) => void
@@ -50,7 +52,7 @@ const headerText = (constants: Constants, servers: readonly ServerId[]): string 
   jsonLine({
     ...headerWith({ ...constants, servers }),
     initialVoters: constants.initialVoters,
-    ...DECLARATIONS,
+    ...declarationsOf(constants, 'per-server'),
   })
 
 /** Returns a string that every Persist effect changes. The log is written by Write effects. */
@@ -72,9 +74,9 @@ const idsIn = ({ message = {}, state }: TraceLine): readonly ServerId[] => [
  * Returns the lines for a step. A leader with writes in progress logs commitIndex and durableIndex even if
  * they are unchanged, because `check` would otherwise consider every commit that those writes could enable.
  */
-const linesFor = (constants: Constants, step: HostStep): readonly TraceLine[] => {
+const linesFor = (constants: Constants, step: HostStep, reads: ReadMarks): readonly TraceLine[] => {
   const { role, stored, commitIndex } = step.before
-  const lines = stepLines(constants, step)
+  const lines = completeStepLines(constants, step, reads)
   if (role._tag !== 'Leader' || stored.length < 2) return lines
   let durable = durableIndex(step.before)
   return lines.map((line) => {
@@ -182,15 +184,19 @@ export const openTrace = (
     fs.appendFileSync(path, text)
     offset += Buffer.byteLength(text)
   }
+  let reads: TracedReads<unknown> = noTracedReads
   const textOf = (step: HostStep): string => {
-    const lines = linesFor(constants, step)
+    const lines = linesFor(constants, step, reads.marks)
     declare(lines.flatMap(idsIn))
     return (splitsState ? lines.map(inTwoChunks) : lines).map(jsonLine).join('')
   }
   declare([server.id, ...constants.servers])
-  append(earlier.unlogged + jsonLine(restartLine(constants, null, server)))
+  append(earlier.unlogged + jsonLine(completeRestartLine(constants, null, server)))
   fs.rmSync(preparedPath, { force: true })
   return {
+    observe: (input, effects) => {
+      reads = traceReads(reads, input, effects)
+    },
     prepare: (step) =>
       fs.writeFileSync(
         preparedPath,

@@ -11,11 +11,12 @@ import {
   nextTickMs,
   startHost,
 } from '../host/HostState.ts'
+import { noTracedReads, traceReads } from '../host/TracedReads.ts'
 import { runRule } from '../raft/Actions.ts'
 import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Server } from '../raft/Server.ts'
-import { restartLine, stepLines } from '../trace/observe.ts'
+import { completeRestartLine, completeStepLines } from '../trace/complete.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { handleResult } from './Administration.ts'
 import { sendReply } from './Clients.ts'
@@ -79,7 +80,7 @@ const perform = (
         break
       case 'Record':
         countStep(world.stats, effect.step)
-        taken = stepLines(world.constants, effect.step).map((line) => ({
+        taken = completeStepLines(world.constants, effect.step, node.reads.marks).map((line) => ({
           line,
           server: effect.step.after,
         }))
@@ -129,6 +130,7 @@ export const deliver = (
   const { config, rng } = world
   const { server } = node.host
   const outcome = advance(world.settings, node.host, input, momentOf(world))
+  node.reads = traceReads(node.reads, input, outcome.effects)
   const isCrashing =
     outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
   const effects = isCrashing
@@ -145,6 +147,7 @@ export const deliver = (
 /** Starts a host from the server's disk. */
 export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.host = startHost(world.settings, node.id, node.disk, momentOf(world))
+  node.reads = noTracedReads
   node.up = true
   node.tickAtUs = Infinity
   scheduleTick(world, node)
@@ -161,5 +164,5 @@ export const restart = (world: SimulatedWorld, node: SimulatedServer): Simulated
   const server = isNone(result) ? node.host.server : result.value.server
   node.host = { ...node.host, server }
   stats.restarts += 1
-  return { line: restartLine(constants, before, server), server }
+  return { line: completeRestartLine(constants, before, server), server }
 }

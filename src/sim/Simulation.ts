@@ -9,8 +9,9 @@ import type { HostRequest } from '../host/Requests.ts'
 import type { Rules } from '../raft/Actions.ts'
 import { afterWrite } from '../raft/Disk.ts'
 import type { Message } from '../raft/Message.ts'
+import { declarationsOf } from '../trace/complete.ts'
 import { headerWith } from '../trace/observe.ts'
-import type { TraceHeader } from '../trace/RaftTrace.ts'
+import type { LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
 import { randomMembership, randomTransfer, retryLater } from './Administration.ts'
 import { type ClientRequest, handleClientEvent, startClients, stopClients } from './Clients.ts'
 import { type SimulationConfig, constantsOf } from './Config.ts'
@@ -212,9 +213,16 @@ export const headerOf = (
   implementation: NonNullable<TraceHeader['implementation']>,
 ): TraceHeader => headerWith(constantsOf(config), { implementation, seed: config.seed })
 
-/** Returns the header for an unaltered trace, with the declarations that the safety monitor uses. */
-export const completeHeaderOf: typeof headerOf = (config, implementation) => ({
+/**
+ * Returns the header for an unaltered trace, with the declarations that the safety monitor uses.
+ *
+ * @param order 'per-server' if the lines are split into one file per server
+ */
+export const completeHeaderOf = (
+  config: SimulationConfig,
+  implementation: NonNullable<TraceHeader['implementation']>,
+  order: LineOrder = 'real-time',
+): TraceHeader => ({
   ...headerOf(config, implementation),
-  complete: ['changes', 'steps', 'received'],
-  order: 'real-time',
+  ...declarationsOf(constantsOf(config), order),
 })

@@ -2,6 +2,7 @@
 import type { HostSettings } from '../host/HostSettings.ts'
 import { type Host, type HostEffect, type HostInput, startHost } from '../host/HostState.ts'
 import type { HostRequest } from '../host/Requests.ts'
+import { noTracedReads, type TracedReads } from '../host/TracedReads.ts'
 import type { Rules } from '../raft/Actions.ts'
 import { emptyDisk } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
@@ -43,6 +44,7 @@ export type SimulationEvent =
 export interface SimulatedServer {
   readonly id: ServerId
   host: Host<SimulatedRequest>
+  reads: TracedReads<SimulatedRequest>
   disk: Disk
   up: boolean
   /** The number of times that the server has crashed. */
@@ -94,6 +96,7 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
   return {
     id,
     host,
+    reads: noTracedReads,
     disk,
     up: false,
     incarnation: 0,

@@ -48,7 +48,7 @@ export const variablesOf = (constants: Constants, server: Server): Variables => 
   return { ...defaults, ...ownVariables(server) }
 }
 
-const snapshotOf = ({ snapshot }: Server): Required<ObservedSnapshot> => {
+export const snapshotOf = ({ snapshot }: Server): Required<ObservedSnapshot> => {
   const { lastIncludedIndex, lastIncludedTerm, configuration } = snapshot
   return { lastIncludedIndex, lastIncludedTerm, configuration }
 }

@@ -143,7 +143,7 @@ test('a seed produces a fixed trace on every Node.js version', (t) => {
  * The expected hashes of the simulated traces. Update them only for an intended change to the core,
  * simulator, or trace format.
  */
-const FINGERPRINTS: readonly string[] = ['0a242a67542d40f7', 'fc67b9a783769363', '0f895d9ac7c823a7']
+const FINGERPRINTS: readonly string[] = ['ef89059f473926b2', '77e57ae0b2598fae', '34e8e1f35d20f85b']
 
 test('a run with every fault enabled increments every statistic', (t) => {
   const { stats } = run({ ...changing, options: singleServer, loss: 0.1, steps: 10_000 })

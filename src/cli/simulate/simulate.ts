@@ -126,7 +126,9 @@ const writeRun = async (
   record: (operation: ClientOperation) => void,
 ): Promise<SimulationStats> => {
   const run: Generator<SimulatedStep, SimulationStats, undefined> = simulate(config, {}, record)
-  await write(`${headerText(completeHeaderOf(config, { name: 'raft-conformance', version }))}\n`)
+  const order = perServer ? 'per-server' : 'real-time'
+  const header = completeHeaderOf(config, { name: 'raft-conformance', version }, order)
+  await write(`${headerText(header)}\n`)
   const writer = bufferedWriter(write, perServer)
   for (let steps = 1; ; steps += 1) {
     const next = run.next()

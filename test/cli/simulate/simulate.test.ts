@@ -66,7 +66,7 @@ test('--per-server splits the trace into one file per server', async (t) => {
   const [header = '', ...lines] = stdout.trimEnd().split('\n')
   for (const id of ['s1', 's2', 's3'])
     t.deepEqual(files.get(`logs/run.${id}.ndjson`)?.trimEnd().split('\n'), [
-      header,
+      header.replace('"order":"real-time"', '"order":"per-server"'),
       ...lines.filter((line) => line.startsWith(`{"server":"${id}"`)),
     ])
   t.regex((await runSimulate([...SHORT, '--per-server'])).stderr, /add --out FILE/)

@@ -1,0 +1,73 @@
+/**
+ * The traces of the simulator and the Node runtime. They add everything else that the safety monitor can
+ * use to the lines of observe.ts: digests, reads, configurations and recovered snapshots.
+ */
+import { sameConfiguration } from '../raft/Configuration.ts'
+import type { Constants, Server } from '../raft/Server.ts'
+import { configurationOf } from '../raft/ServerConfiguration.ts'
+import { digestOf } from './Digest.ts'
+import { type LoggedStep, restartLine, snapshotOf, stepLines } from './observe.ts'
+import type { LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+
+const changesMembership = ({ options }: Constants): boolean =>
+  options.JointConsensus || options.SingleServerChanges
+
+/** Returns the header declarations for a trace that has the lines of every step and every restart. */
+export const declarationsOf = (
+  constants: Constants,
+  order: LineOrder,
+): Pick<TraceHeader, 'complete' | 'order' | 'membership'> => ({
+  complete: ['changes', 'steps', 'received'],
+  order,
+  ...(changesMembership(constants) && {
+    membership: constants.options.ConfigurationAppliedLate ? 'on-apply' : 'on-append',
+  }),
+})
+
+/**
+ * Returns the lines for a step. The last one has the reads, and the configuration if it changed. If the
+ * step applied entries or served a read, that line also has lastApplied and a digest.
+ */
+export const completeStepLines = (
+  constants: Constants,
+  step: LoggedStep,
+  reads: ReadMarks,
+): readonly TraceLine[] => {
+  const { before, after } = step
+  const configuration = configurationOf(constants, after)
+  const reconfigures = !sameConfiguration(configurationOf(constants, before), configuration)
+  const showsMachine = before.lastApplied !== after.lastApplied || reads.served !== undefined
+  const completed = (line: TraceLine): TraceLine => ({
+    ...line,
+    ...((reconfigures || showsMachine) && {
+      state: {
+        ...line.state,
+        ...(reconfigures && { configuration }),
+        ...(showsMachine && { lastApplied: after.lastApplied }),
+      },
+    }),
+    ...(showsMachine && { digest: digestOf(after.machine, before.machine) }),
+    ...((reads.begun ?? reads.served) && { reads }),
+  })
+  const lines = stepLines(constants, step)
+  return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))
+}
+
+/**
+ * Returns the line for a restart, with the recovered snapshot, configuration and digest.
+ *
+ * @param before the state before the crash, or null if it is unknown
+ */
+export const completeRestartLine = (
+  constants: Constants,
+  before: Server | null,
+  after: Server,
+): TraceLine => {
+  const line = restartLine(constants, before, after)
+  const state = {
+    ...line.state,
+    ...(constants.options.Compaction && { snapshot: snapshotOf(after) }),
+    ...(changesMembership(constants) && { configuration: configurationOf(constants, after) }),
+  }
+  return { ...line, state, digest: digestOf(after.machine) }
+}
