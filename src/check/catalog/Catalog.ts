@@ -76,8 +76,9 @@ export const CATALOG = {
   },
   'campaign-continues-after-snapshot': {
     summary:
-      'A candidate or pre-candidate keeps its role when it receives a snapshot that leaves its configuration unchanged.',
-    rationale: 'The term already has a leader, so the candidate cannot win it.',
+      'A candidate or pre-candidate keeps its role when it receives a snapshot that leaves its configuration unchanged. For a candidate, the snapshot must cover no membership change from the current term.',
+    rationale:
+      "The term already has a leader, and the snapshot cannot win the candidate a quorum that is disjoint from the leader's.",
     seenIn: 'hashicorp/raft',
   },
   'term-starts-with-no-op': {
@@ -131,7 +132,8 @@ export const CATALOG = {
     seenIn: 'hashicorp/raft, MicroRaft, openraft',
   },
   'leader-commit-understated': {
-    summary: 'A leader sends a leaderCommit below its commitIndex.',
+    summary:
+      'A leader sends a leaderCommit below its commitIndex. With ConfigurationAppliedLate, a request that carries a membership change must still commit the earlier changes.',
     rationale: 'The follower learns of the commit later.',
     seenIn: 'hashicorp/raft, raft-rs',
   },

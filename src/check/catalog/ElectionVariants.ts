@@ -1,9 +1,9 @@
 /** The benign variants of the actions that elect a leader. */
-import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
+import { at, type FunctionValue, type SetValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, termAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import {
@@ -128,10 +128,28 @@ export const retryElection: ActionVariant = ({ context, server, view, expected }
   return context.run('BecomeCandidate', [server], polled)
 }
 
-/** A new configuration could turn the candidate's votes into a quorum, so it must stay the same. */
+/** Returns true unless the sender is known to have appended no change through `index` in its term. */
+const mayHaveChangedMembership = (attempt: ActionInSearch, index: number): boolean => {
+  const { currentTerm } = attempt.view
+  const log = attempt.context.sent.leaderLog(fieldOf(messageOf(attempt), 'source'), currentTerm)
+  if (log === undefined || index > log.length) return true
+  for (let k = index; k > 0 && termAt(log, k) === currentTerm; k--)
+    if (field(at(log, k) as FunctionValue, 'configuration') !== undefined) return true
+  return false
+}
+
+/**
+ * A new configuration could turn the candidate's votes into a quorum, so it must stay the same.
+ * Changes from the leader's own term are unsafe even if they cancel out: the snapshot makes the
+ * candidate's log up to date for voters that took no part in the leader's election. A pre-candidate
+ * is not affected, because it campaigns for the next term.
+ */
 export const continueCampaign: ActionVariant = (attempt) => {
   const { context, server, state, view, expected } = attempt
   if (expected === undefined || !isCurrent(attempt) || textOf(view.role) === 'Follower')
+    return undefined
+  const installed = lastIncluded(context.viewOf(expected.state, server))
+  if (textOf(view.role) === 'Candidate' && mayHaveChangedMembership(attempt, installed))
     return undefined
   const configurationIn = (each: State) => context.evaluate('ConfigurationOf', [server], each)
   const { role, votesGranted, leadershipTransfer, heardFromLeader } = view

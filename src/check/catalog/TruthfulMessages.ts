@@ -95,9 +95,31 @@ const leaderFacts = (
   }
 }
 
+/**
+ * Returns true if a request for the entries `first` through `last` carries a membership change, but
+ * its leaderCommit is below an earlier committed change. With ConfigurationAppliedLate, the follower
+ * could then campaign with voters that are two changes old, whose quorums need not overlap the leader's.
+ */
+const hidesCommittedChange = (
+  { entryAt, commitIndex }: LeaderFacts,
+  [first, last]: readonly [number, number],
+  leaderCommit: number,
+): boolean => {
+  const mayBeChange = (index: number): boolean => {
+    const entry = entryAt(index) as FunctionValue | undefined
+    return entry === undefined || field(entry, 'configuration') !== undefined
+  }
+  let carried = last
+  while (carried >= first && !mayBeChange(carried)) carried--
+  if (carried < first) return false
+  for (let index = Math.min(carried - 1, commitIndex); index > leaderCommit; index--)
+    if (mayBeChange(index)) return true
+  return false
+}
+
 /** Returns the request that `m` describes if it is a slice of the leader's log. */
 const truthfulAppend = (
-  { vocabulary }: CatalogContext,
+  { vocabulary, options }: CatalogContext,
   m: Addressed,
   leader: LeaderFacts,
 ): FunctionValue | undefined => {
@@ -115,6 +137,9 @@ const truthfulAppend = (
       : (termOfEntry(leader.view, prevLogIndex) ?? (previous && numberAt(previous, 'term')))
   const entries = (m.entries ?? []).map((_, k) => leader.entryAt(prevLogIndex + k + 1))
   if (prevLogTerm === undefined || !entries.every((entry) => entry !== undefined)) return undefined
+  const range = [prevLogIndex + 1, prevLogIndex + entries.length] as const
+  if (options.ConfigurationAppliedLate && hidesCommittedChange(leader, range, leaderCommit))
+    return undefined
   const message = vocabulary.request(m, {
     ...{ prevLogIndex, prevLogTerm, leaderCommit, readRound },
     entries: vocabulary.interner.sequence(entries),

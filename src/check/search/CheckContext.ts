@@ -64,7 +64,12 @@ export const createCheckContext = (spec: CompiledSpec, header: TraceHeader): Che
   const vocabulary = createVocabulary(interner, header.servers, options)
   const viewOf = createView(specification)
   const undo = createUndoLog()
-  const sent = createSentMessages(undo, interner, vocabulary.servers)
+  const sent = createSentMessages(
+    undo,
+    interner,
+    vocabulary.servers,
+    options.ConfigurationAppliedLate,
+  )
   const mayPredateTrace = preTraceMessages(header)
   return {
     options,

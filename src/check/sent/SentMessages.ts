@@ -7,6 +7,7 @@
  * range stays valid because a leader only appends to its log (Leader Append-Only, Figure 3).
  */
 import {
+  at,
   type FunctionValue,
   type Interner,
   prefix,
@@ -29,7 +30,7 @@ import {
   width,
   type MessageCodec,
 } from './MessageRows.ts'
-import { fieldOf, textOf, termAt } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf, termAt } from '../observed/Records.ts'
 import { createRows, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
@@ -158,6 +159,20 @@ const isSnapshot = (message: FunctionValue): boolean =>
   textOf(fieldOf(message, 'type')) === 'InstallSnapshotRequest'
 
 /**
+ * Returns the last index that a leader's log can have had while its commitIndex was `leaderCommit`,
+ * up to `end`. A leader appends a membership change only after it has committed the previous one.
+ */
+const lastIndexAtCommit = (log: SequenceValue, leaderCommit: number, end: number): number => {
+  let uncommitted: Value | undefined
+  for (let index = leaderCommit + 1; index <= end; index++) {
+    const configuration = field(at(log, index) as FunctionValue, 'configuration')
+    uncommitted ??= configuration
+    if (configuration !== undefined && configuration !== uncommitted) return index - 1
+  }
+  return end
+}
+
+/**
  * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
  */
 const createWildcards = (
@@ -165,7 +180,18 @@ const createWildcards = (
   rows: Rows,
   { encode, decode }: MessageCodec,
   logs: LeaderLogs,
+  isAppliedLate: boolean,
 ) => {
+  /**
+   * Returns the last index, up to `end`, that a wildcard with this request's leaderCommit covers. A
+   * wildcard also covers entries that the leader appended later. With ConfigurationAppliedLate, that
+   * would admit an unsafe request: a membership change that does not commit the previous one.
+   */
+  const lastCovered = (request: FunctionValue, end: number): number => {
+    if (!isAppliedLate) return end
+    const log = logs.logOf(fieldOf(request, 'source'), termOf(request)) as SequenceValue
+    return lastIndexAtCommit(log, numberAt(request, 'leaderCommit'), end)
+  }
   /** Returns the wildcard row that represents the request with any number of entries. */
   const anyEntriesRow = (message: FunctionValue): Int32Array => {
     const row = encode(message)
@@ -206,13 +232,14 @@ const createWildcards = (
     if ((head & anyEntriesFlag) === 0) return visit(row)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
+    const last = lastCovered(heartbeat, log.length)
     if ((head & anyIndexFlag) === 0) {
-      const maxEntries = log.length - (row[prevLogIndexSlot] as number)
+      const maxEntries = last - (row[prevLogIndexSlot] as number)
       for (let n = 0; n <= maxEntries; n++) if (!visit(row.with(entriesSlot, n))) return false
       return true
     }
     const first = mustGet(earliest, rows.numberOf(row)) + 1
-    for (let before = first; before <= log.length; before++) {
+    for (let before = first; before <= last; before++) {
       const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
       following[prevLogTermSlot] = termAt(log, before)
       if (!everyRow(following, visit)) return false
@@ -229,8 +256,11 @@ const createWildcards = (
     decodeRow,
     everyRow,
     isRepeated,
-    has: (message: FunctionValue): boolean =>
-      rows.has(anyEntriesRow(message)) || matchesAnyIndexRow(message),
+    has: (message: FunctionValue): boolean => {
+      if (!rows.has(anyEntriesRow(message)) && !matchesAnyIndexRow(message)) return false
+      const end = prevLogIndexOf(message) + (fieldOf(message, 'entries') as SequenceValue).length
+      return lastCovered(message, end) === end
+    },
     addPossible: (heartbeat: FunctionValue, orLater: boolean): void => {
       rows.add(anyEntriesRow(heartbeat))
       if (!orLater) return
@@ -247,12 +277,13 @@ export const createSentMessages = (
   undo: UndoLog,
   interner: Interner,
   servers: readonly Value[],
+  isAppliedLate = false,
 ): SentMessages => {
   const rows = createRows(undo, width, kindOf)
   const codec = createCodec(interner, servers)
   const { encode, kindsOf } = codec
   const logs = createLeaderLogs(undo, interner)
-  const wildcards = createWildcards(undo, rows, codec, logs)
+  const wildcards = createWildcards(undo, rows, codec, logs, isAppliedLate)
   /** The messages that are not stored as rows: InstallSnapshot requests and divergent messages. */
   const verbatim: ReadonlySet<FunctionValue> = new Set()
   const has = (message: FunctionValue): boolean => {

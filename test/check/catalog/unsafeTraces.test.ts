@@ -1,0 +1,67 @@
+/** Runs in which a step that resembles an entry of the catalog leads to a safety violation. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkedRunOf, findingsOf } from '../testTraces.ts'
+
+const traceOf = (name: string): string => readFileSync(`test/check/catalog/${name}.ndjson`, 'utf8')
+
+/** Returns a trace without the given keys, at any depth of its lines. */
+const without = (trace: string, keys: readonly string[]): readonly object[] =>
+  trace
+    .trimEnd()
+    .split('\n')
+    .map(
+      (line) =>
+        JSON.parse(line, (key, value: unknown) =>
+          keys.includes(key) ? undefined : value,
+        ) as object,
+    )
+
+// On line 10, s1 sends its second membership change with a leaderCommit below the first one. s2
+// receives it on line 11, and later campaigns with the original voters.
+const understated = traceOf('understated-commit')
+
+for (const [omitted, cause] of [
+  [[], 'AppendEntriesRequest.leaderCommit-lower at 10'],
+  [['value', 'configuration'], 'AppendEntriesRequest.leaderCommit-lower at 10'],
+  [['leaderCommit'], 'HandleAppendEntriesRequest.commitIndex-lower at 11'],
+  [['sent'], 'AppendEntriesRequest.leaderCommit-lower at 11'],
+  [['sent', 'message'], 'HandleAppendEntriesRequest.commitIndex-lower at 11'],
+  [['sent', 'commitIndex', 'lastApplied'], 'AppendEntriesRequest.leaderCommit-lower at 11'],
+] as const)
+  test(`a change that does not commit the previous one is unexplained (omitted: ${omitted.join(', ') || 'nothing'})`, async (t) => {
+    const { unexplained } = findingsOf(await checkedRunOf(without(understated, omitted)))
+    t.is(unexplained[0], cause)
+    const correct = understated.replaceAll(
+      '["s1"],"newVoters":[],"learners":[]}}],"leaderCommit":1',
+      '["s1"],"newVoters":[],"learners":[]}}],"leaderCommit":2',
+    )
+    const lines = correct.replace(
+      '"lastLogIndex":3,"lastLogTerm":1,"commitIndex":1',
+      '"commitIndex":2',
+    )
+    t.like(await checkedRunOf(without(lines, omitted).slice(0, 13)), { verdict: 'passed' })
+  })
+
+test('a heartbeat may understate leaderCommit after two membership changes', async (t) => {
+  const heartbeat = { type: 'AppendEntriesRequest', dest: 's2', prevLogIndex: 2, leaderCommit: 0 }
+  const run = await checkedRunOf([
+    ...without(understated, []).slice(0, 9),
+    {
+      server: 's1',
+      action: 'RemoveServer',
+      args: { j: 's2' },
+      sent: [{ ...heartbeat, entries: [] }],
+    },
+  ])
+  t.like(findingsOf(run), { unexplained: [], benign: ['leader-commit-understated at 10'] })
+})
+
+test('a candidate must step down for a snapshot whose membership changes cancel out', async (t) => {
+  const trace = traceOf('candidate-keeps-role')
+  t.deepEqual(findingsOf(await checkedRunOf(trace)), {
+    violations: ['ElectionSafety at 50'],
+    unexplained: ['HandleInstallSnapshotRequest.role-Candidate at 46'],
+    benign: [],
+  })
+})
