@@ -1,14 +1,12 @@
 /** Groups trace files into runs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import {
   combineIntoRun,
-  coversEachServerOnce,
-  isPerServerFile,
   previewOf,
   type RunFiles,
+  showPartsOfRun,
   type TracePreview,
 } from './perServerRun.ts'
 import { forScanning, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
@@ -25,108 +23,98 @@ export interface NamedRun {
   readonly run: E.Either<InputProblem, RunFiles>
 }
 
-type Grouped = Promise<E.Either<InputProblem, readonly NamedRun[]>>
+type Grouped = E.Either<InputProblem, readonly NamedRun[]>
 
 /** The number of lines that are read to find out which servers write to a file. */
 const PREVIEW_LINES = 1000
 
-const preview = async (
-  source: TraceSource,
-  maxLines = PREVIEW_LINES,
-): Promise<E.Either<InputProblem, TracePreview>> => {
+/** A file's preview, or the problem with its header. */
+interface Previewed {
+  readonly file: string
+  readonly preview: E.Either<InputProblem, TracePreview>
+}
+
+const previewSource = async (source: TraceSource, maxLines: number): Promise<Previewed> => {
+  const { file } = source
   const trace = await openSource(forScanning(source))
-  if (E.isLeft(trace)) return trace
+  if (E.isLeft(trace)) return { file, preview: trace }
+  const { header, batches, close } = trace.right
   const lines: TraceLine[] = []
+  const silent = new Set(header.servers)
   if (maxLines > 0)
-    for await (const batch of trace.right.batches) {
+    for await (const batch of batches) {
       // The check reports an invalid line later, when it reaches the line.
       if (E.isLeft(batch)) break
-      for (const { line } of batch.right.lines) lines.push(line)
-      if (lines.length >= maxLines) break
+      for (const { line } of batch.right.lines) {
+        lines.push(line)
+        silent.delete(line.server)
+      }
+      if (lines.length >= maxLines || silent.size === 0) break
     }
-  await trace.right.close()
-  return E.right(previewOf(source, trace.right.header, lines))
+  await close()
+  return { file, preview: E.right(previewOf(source, header, lines)) }
 }
 
-/**
- * Returns previews of the files if they appear to be per-server files of one run, and undefined
- * otherwise. Stops once there are more files than servers, because they cannot all belong to one
- * run.
- */
-const previewPerServerFiles = async (
-  sources: readonly TraceSource[],
-): Promise<readonly TracePreview[] | undefined> => {
-  const previews: TracePreview[] = []
-  for (const source of sources) {
-    const result = await preview(source)
-    if (E.isLeft(result)) return undefined
-    previews.push(result.right)
-    const { servers } = result.right
-    if (servers.length > 1 && !previews.some(isPerServerFile)) return undefined
-    // The header of an etcd log lists only the servers that its own events mention.
-    if (previews.length > new Set(previews.flatMap(({ header }) => header.servers)).size) break
-  }
-  return previews.some(isPerServerFile) || coversEachServerOnce(previews) ? previews : undefined
-}
+const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
+  files.map(({ file: name, preview }) => ({
+    name,
+    run: pipe(
+      preview,
+      E.map(({ header, source }): RunFiles => ({ name, header, files: [{ source }] })),
+    ),
+  }))
 
-const asSeparateRuns = async (sources: readonly TraceSource[]): Grouped => {
-  const runs: NamedRun[] = []
-  for (const source of sources) {
-    const name = source.file
-    const toRun = ({ header }: TracePreview): RunFiles => ({ name, header, files: [{ source }] })
-    runs.push({ name, run: pipe(await preview(source, 0), E.map(toRun)) })
-  }
-  return E.right(runs)
-}
-
-const asOneRun = (previews: readonly TracePreview[]): E.Either<InputProblem, readonly NamedRun[]> =>
+const asOneRun = (files: readonly Previewed[]): Grouped =>
   pipe(
-    combineIntoRun(previews),
+    files,
+    E.traverseArray(({ preview }) => preview),
+    E.flatMap(combineIntoRun),
     E.map((run) => [{ name: run.name, run: E.right(run) }]),
   )
 
-/** Returns one run if the files are per-server files, and otherwise one run per file. */
-const runsAmong = async (sources: readonly TraceSource[]): Grouped => {
-  const parts = sources.length === 1 ? undefined : await previewPerServerFiles(sources)
-  return parts === undefined ? asSeparateRuns(sources) : asOneRun(parts)
-}
+const belongTogether = (files: readonly Previewed[]): boolean =>
+  files.length > 1 &&
+  showPartsOfRun(files.flatMap(({ preview }) => (E.isRight(preview) ? [preview.right] : [])))
 
-const groupByDirectory = (sources: readonly TraceSource[]): readonly (readonly TraceSource[])[] => {
-  const directories = new Map<string, TraceSource[]>()
-  for (const source of sources) {
-    const directory = source.file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
-    directories.set(directory, [...(directories.get(directory) ?? []), source])
+const groupByDirectory = (files: readonly Previewed[]): readonly (readonly Previewed[])[] => {
+  const directories = new Map<string, Previewed[]>()
+  for (const each of files) {
+    const directory = each.file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
+    directories.set(directory, [...(directories.get(directory) ?? []), each])
   }
   return [...directories.values()]
 }
 
 /** Returns one run if all files belong together, and otherwise groups them per directory. */
-const runsByDirectory = async (sources: readonly TraceSource[]): Grouped => {
-  const all = await runsAmong(sources)
-  const directories = groupByDirectory(sources)
-  const isOneRun = E.isRight(all) && all.right.length === 1
-  if (isOneRun || directories.length === 1 || directories.every(({ length }) => length === 1))
-    return all
+const runsByDirectory = (files: readonly Previewed[]): Grouped => {
+  const all = belongTogether(files) ? asOneRun(files) : undefined
+  if (all !== undefined && E.isRight(all)) return all
+  const directories = groupByDirectory(files)
+  const runs = directories.filter(belongTogether)
+  // If each server has its own directory, no directory shows that its files are parts of a run.
+  const others = directories.filter((directory) => !runs.includes(directory))
+  const groups = belongTogether(others.flat()) ? [...runs, others.flat()] : directories
   return pipe(
-    directories,
-    TE.traverseSeqArray((directory) => () => runsAmong(directory)),
-    TE.map((runs) => runs.flat()),
-  )()
+    groups,
+    E.traverseArray((group) =>
+      belongTogether(group) ? asOneRun(group) : E.right(asSeparateRuns(group)),
+    ),
+    E.map((found) => found.flat()),
+  )
 }
 
 /**
  * Groups trace files into runs. Returns a problem if files that appear to belong to one run are
- * inconsistent with each other.
+ * inconsistent with each other, or if one of the run's files is missing or unreadable.
  */
-export const groupIntoRuns = (
+export const groupIntoRuns = async (
   sources: readonly TraceSource[],
   { oneRun, separateRuns }: GroupingOptions,
-): Grouped => {
-  if (separateRuns) return asSeparateRuns(sources)
-  if (!oneRun) return runsByDirectory(sources)
-  return pipe(
-    sources,
-    TE.traverseSeqArray((source) => () => preview(source)),
-    TE.flatMapEither(asOneRun),
-  )()
+): Promise<Grouped> => {
+  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
+  const files: Previewed[] = []
+  for (const source of sources)
+    files.push(await previewSource(source, isSeparate ? 0 : PREVIEW_LINES))
+  if (isSeparate) return E.right(asSeparateRuns(files))
+  return oneRun ? asOneRun(files) : runsByDirectory(files)
 }

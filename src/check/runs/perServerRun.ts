@@ -1,11 +1,8 @@
-/**
- * Recognizes and validates per-server trace files. If a file has lines from only one server but
- * shows messages received from other servers, it must be one part of a larger run (ADR 0009).
- */
+/** Recognizes trace files that are parts of one run, and combines them (ADR 0009). */
 import * as E from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
-import { etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
+import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import {
   type LineLocation,
@@ -24,8 +21,8 @@ export interface TracePreview {
   readonly header: TraceHeader
   /** The servers that logged at least one of the previewed lines. */
   readonly servers: readonly string[]
-  /** True if a previewed line receives a message from a server that is not in `servers`. */
-  readonly receivesFromOthers: boolean
+  /** The senders of the previewed lines' received messages, other than those in `servers`. */
+  readonly otherSenders: readonly string[]
 }
 
 /** Summarizes which servers appear in a trace file's first lines. */
@@ -35,11 +32,9 @@ export const previewOf = (
   lines: readonly TraceLine[],
 ): TracePreview => {
   const servers = [...new Set(lines.map(({ server }) => server))]
-  const receivesFromOthers = lines.some(({ message }) => {
-    const sender = message?.source
-    return sender !== undefined && !servers.includes(sender)
-  })
-  return { source, file: source.file, header, servers, receivesFromOthers }
+  const senders = new Set(lines.flatMap(({ message }) => message?.source ?? []))
+  const otherSenders = [...senders].filter((id) => !servers.includes(id))
+  return { source, file: source.file, header, servers, otherSenders }
 }
 
 export interface RunFile {
@@ -209,6 +204,12 @@ export const combineIntoRun = (
     })
   const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
   const idle = files.filter(({ servers }) => servers.length === 0)
+  const surplus = idle[absent.length]
+  if (surplus !== undefined)
+    return E.left({
+      file: surplus.file,
+      message: `the file has no events and every server already has a file, expected one file per server; remove the file, ${SEPARATE_RUNS_HINT}`,
+    })
   if (absent.length !== idle.length && !(idle.length === 0 && mayLackFiles(first.header)))
     return E.left({
       message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
@@ -232,11 +233,39 @@ export const combineIntoRun = (
   })
 }
 
-/** Returns true if only one server logs to the file, and it receives messages from other servers. */
-export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): boolean =>
-  servers.length === 1 && receivesFromOthers
+const shareServer = (a: readonly string[], b: readonly string[]): boolean =>
+  a.some((id) => b.includes(id))
 
-/** Returns true if there is one file per server of the header, and no two share a server. */
-export const coversEachServerOnce = (files: readonly TracePreview[]): boolean =>
-  withAllServers(files).every(({ header }) => header.servers.length === files.length) &&
-  findServerConflict(files) === undefined
+/** Returns true if the files describe one cluster, and no server has lines in both. */
+const areComplementary = (a: TracePreview, b: TracePreview): boolean =>
+  a !== b && !shareServer(a.servers, b.servers) && shareServer(a.header.servers, b.header.servers)
+
+const haveSameHeader = (a: TracePreview, b: TracePreview): boolean => {
+  const [first = a, second = b] = withAllServers([a, b])
+  return a.header.note === ETCD_NOTE || findHeaderConflict(first, second) === undefined
+}
+
+/** Returns true if file `a` receives messages whose sends can only be in file `b`. */
+const dependsOn = (a: TracePreview, b: TracePreview): boolean =>
+  a.header.inFlight !== 'unknown' &&
+  shareServer(a.otherSenders, b.servers) &&
+  (a.servers.length === 1 || areComplementary(a, b))
+
+/**
+ * Returns true if some of the files appear to be parts of one run, whether or not the other parts are
+ * present. The result does not depend on the order of the files.
+ */
+export const showPartsOfRun = (files: readonly TracePreview[]): boolean => {
+  if (files.every(({ servers }) => servers.length <= 1))
+    return files.some(
+      (a) =>
+        a.otherSenders.length > 0 ||
+        (a.header.servers.length > 1 && files.some((b) => areComplementary(a, b))),
+    )
+  // Among traces of whole clusters, a short one can look like a part by chance, so headers must agree.
+  const areParts = (a: TracePreview, b: TracePreview): boolean =>
+    dependsOn(a, b) || (a.servers.length === 1 && b.servers.length === 1 && areComplementary(a, b))
+  return files
+    .filter(({ servers, otherSenders }) => servers.length === 1 || otherSenders.length > 0)
+    .some((a) => files.some((b) => areParts(a, b) && haveSameHeader(a, b)))
+}

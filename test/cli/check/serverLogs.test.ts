@@ -103,15 +103,9 @@ test('--one-run and --separate-runs override the automatic grouping of files', a
   const { code, stdout } = await check(logs, '--separate-runs')
   t.regex(stdout, /^s1\.ndjson:3: .*RequestVoteResponse\.never-sent[^]*\n2 runs: 2 failed\n$/)
   t.is(code, 1)
-  const servers = ['s1', 's2', 's3']
-  const silent = {
-    's1.ndjson': file(s1Lines.slice(0, 1), { servers }),
-    's2.ndjson': file([{ server: 's2', action: 'Timeout', state: { currentTerm: 1 } }], {
-      servers,
-    }),
-  }
-  t.regex((await check(silent)).stdout, /\n2 runs: 2 passed\n$/)
-  t.regex((await check(silent, '--one-run')).stderr, /^no trace file for s3/)
+  const same = { 'a.ndjson': file(s1Lines.slice(0, 1)), 'b.ndjson': file(s1Lines.slice(0, 1)) }
+  t.regex((await check(same)).stdout, /\n2 runs: 2 passed\n$/)
+  t.regex((await check(same, '--one-run')).stderr, /^b\.ndjson: both this file and a\.ndjson/)
 })
 
 test('a deviation in a merged run names the file, the line, and all merged files', async (t) => {
