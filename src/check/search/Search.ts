@@ -21,7 +21,7 @@ import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { exceedsLog } from './Responses.ts'
-import { chain } from './Moves.ts'
+import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withBenign, withMismatch } from './Path.ts'
 import { type CandidateMessage, candidateMessages, mayOmitMessage, receivedBy } from './Received.ts'
 import { createLineSearch, rootNode, type Tolerance, type CheckContext } from './CheckContext.ts'
@@ -95,6 +95,17 @@ const isExact = ({ mismatches }: SearchNode): boolean => mismatches.length === 0
  * pass does not try completing writes in order to match the logged values.
  */
 const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
+
+/**
+ * Returns true if the line shows a commit that its `actions` do not list and that the leader has not yet
+ * made. The search then needs a second pass, even if another possible state has already made the commit.
+ */
+const needsUnlistedCommit = ({ actions, state, sent = [] }: TraceLine, node: SearchNode): boolean =>
+  actions?.includes('AdvanceCommitIndex') === false &&
+  isLeader(node) &&
+  [state?.commitIndex, state?.lastApplied, ...sent.map((m) => m.leaderCommit)].some(
+    (index = 0) => index > node.view.commitIndex,
+  )
 
 /** Returns every message sent to the server, if the line may have omitted a received message. */
 const unloggedMessages = (
@@ -170,7 +181,9 @@ export const searchLine = (
       ? [...budget.mismatches]
       : [{ _tag: 'NotAllowed', action: disallowed }, ...budget.mismatches]
   const exhaustive = chain(failed, ([start, m]) =>
-    !isMatched || hasPendingWrites(start) ? matchingPaths(search, start, m, true) : [],
+    !isMatched || hasPendingWrites(start) || needsUnlistedCommit(line, start)
+      ? matchingPaths(search, start, m, true)
+      : [],
   )
   const unchecked = found.filter((received) => received.unchecked)
   const nodes = exhaustive.length === 0 ? directed : [...directed, ...exhaustive]

@@ -1,6 +1,6 @@
 /** Tests leaders that never log commitIndex, although their requests carry it as leaderCommit. */
 import test from 'ava'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createTraceChecker, validTrace } from '../testTraces.ts'
 
@@ -41,4 +41,25 @@ test('a leaderCommit that the leader cannot have reached deviates even if commit
       : line
   })
   t.like(check({ ...trace, lines }), { checked: { divergence: { event: at + 1 } } })
+})
+
+test('an unlisted commit is considered even if a possible snapshot already implies it', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
+  const request = { type: 'AppendEntriesRequest', dest: 's2', leaderCommit: 1 } as const
+  const log = [{ term: 1, value: 'x' }]
+  const leader = { currentTerm: 1, votedFor: 's1', commitIndex: 0, lastApplied: 0, log }
+  const progress = { nextIndex: { s2: 2 }, matchIndex: { s2: 1 }, snapshotOffset: { s2: 0 } }
+  const header: TraceHeader = {
+    ...{ format: FORMAT, version: VERSION, servers: ['s1', 's2'], options: ['Compaction'] },
+    initial: {
+      s1: { ...leader, ...progress, role: 'Leader' },
+      s2: { ...leader, role: 'Follower' },
+    },
+  }
+  const lines: readonly TraceLine[] = [
+    { server: 's1' },
+    { server: 's1', actions: ['AppendEntries'], sent: [request] },
+    { server: 's1', action: 'Restart', state: { lastApplied: 0 } },
+  ]
+  t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
 })
