@@ -15,10 +15,11 @@ const HEX_DIGITS = 13
 /** Returns a hash of `text` that also depends on every bit of `seed`, which is itself a hash. */
 const hashText = (text: string, seed: number): number => {
   let low = (seed >>> 0) ^ 0x243f6a88
-  let high = Math.floor(seed / 2 ** 32) ^ text.length
-  // The four rounds after the last character spread it over all bits.
-  for (let k = 0; k < text.length + 4; k++) {
-    low = Math.imul(low ^ (k < text.length ? text.charCodeAt(k) : 0), 0x85ebca6b) + high
+  let high = Math.floor(seed / 2 ** 32)
+  // Extra rounds spread the seed over all bits before the text, and the last character after it.
+  for (let k = -3; k < text.length + 3; k++) {
+    const input = k >= 0 && k < text.length ? text.charCodeAt(k) : ~text.length
+    low = Math.imul(low ^ input, 0x85ebca6b) + high
     low ^= low >>> 15
     high = Math.imul(high ^ low, 0xc2b2ae35)
     high ^= high >>> 13
@@ -52,7 +53,8 @@ const termOf = (key: string | number, child: unknown, earlier?: unknown): number
 
 /** Returns a container's terms. Hashes only the children that differ from those of `earlier`. */
 const termsOf = (container: Container, earlier: unknown): Terms => {
-  const base = isContainer(earlier) && cache.has(earlier) ? earlier : EMPTY
+  const isSameKind = isContainer(earlier) && Array.isArray(earlier) === Array.isArray(container)
+  const base = isSameKind && cache.has(earlier) ? earlier : EMPTY
   const known = cache.get(base) ?? { sum: 0, count: 0 }
   let [sum, count, removed] = [known.sum, 0, known.count]
   const add = (term: number): void => {

@@ -143,7 +143,7 @@ test('a seed produces a fixed trace on every Node.js version', (t) => {
  * The expected hashes of the simulated traces. Update them only for an intended change to the core,
  * simulator, or trace format.
  */
-const FINGERPRINTS: readonly string[] = ['ef89059f473926b2', '77e57ae0b2598fae', '34e8e1f35d20f85b']
+const FINGERPRINTS: readonly string[] = ['0e3f75eda03f881f', '3d59f5b22414408e', 'b1fd212bdefbfd2e']
 
 test('a run with every fault enabled increments every statistic', (t) => {
   const { stats } = run({ ...changing, options: singleServer, loss: 0.1, steps: 10_000 })
