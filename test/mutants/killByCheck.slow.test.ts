@@ -41,9 +41,14 @@ for (const name of multiStep) {
   })
 }
 
-test('traces do not reveal mutants that only apply entries or respond to clients incorrectly', async (t) => {
+test('of the mutants that only apply entries or respond incorrectly, traces reveal the stale read', async (t) => {
   const applying = mutants.filter(({ breaks }) => breaks === 'application')
   t.is(applying.length, 9)
-  for (const mutant of applying)
-    t.like(await killByCheck(mutant, mutant.replaces, 3), { _tag: 'Survived' }, mutant.name)
+  for (const mutant of applying) {
+    const expected =
+      mutant.name === 'AnswersWhenTheRoundBegins'
+        ? { _tag: 'Killed', detail: 'violates ReadFreshness' }
+        : { _tag: 'Survived' }
+    t.like(await killByCheck(mutant, mutant.replaces, 3), expected, mutant.name)
+  }
 })

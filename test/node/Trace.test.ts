@@ -112,7 +112,10 @@ const withJoin = test.macro(async (t, machine: ListMachine, expected: RegExp) =>
   await retry(nodes, (node) => node.propose(10))
   await retry(nodes, (node) => node.read())
   await Promise.all(nodes.map((node) => node.stop()))
-  t.regex(fs.readFileSync(join(trace, 'd@h_4.ndjson'), 'utf8'), expected)
+  const text = fs.readFileSync(join(trace, 'd@h_4.ndjson'), 'utf8')
+  t.regex(text, expected)
+  t.regex(text, /"InstallSnapshotRequest".*"digest":/)
+  t.regex(text, /"ServeRead".*"lastApplied":.*"served":\["r\d+"\]/)
   await assertPasses(t, trace)
 })
 
@@ -128,6 +131,27 @@ test.serial(
   chunkedList,
   /"InstallSnapshotRequest".*"offset":1,"done":true/,
 )
+
+test.serial('a state machine that depends on its server violates StateMachineDigest', async (t) => {
+  const [data, trace] = [newDirectory(), newDirectory()]
+  const initialVoters = ['a@h:1', 'b@h:2']
+  const network = new Map<string, TransportListener>()
+  const nodes = await Promise.all(
+    initialVoters.map((id, k) => {
+      const [storage, transport] = [join(data, id.charAt(0)), transportIn(network, id)]
+      createJournal(storage, { cluster: 'test', id, initialVoters })
+      const machine: ListMachine = { ...list, apply: (state, n) => list.apply(state, n + k) }
+      return startNode({ id, machine, storage, transport, trace, electionTimeoutMs: 150 })
+    }),
+  )
+  await retry(nodes, (node) => node.propose(1))
+  // The follower learns of the commit from the requests that confirm this read.
+  await retry(nodes, (node) => node.read())
+  await Promise.all(nodes.map((node) => node.stop()))
+  const { code, output } = await check(trace)
+  t.is(code, 1)
+  t.regex(output, /violates StateMachineDigest/)
+})
 
 // Runs that pass events directly to the core, so that a crash can happen at an exact point.
 

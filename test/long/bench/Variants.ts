@@ -102,7 +102,7 @@ export const variants: readonly Variant[] = [
   },
   {
     name: 'state: term, role, commitIndex',
-    lines: mapLines(({ state = {}, ...line }) => ({
+    lines: mapLines(({ state = {}, digest: _, ...line }) => ({
       ...line,
       state: pickFields(['currentTerm', 'role', 'commitIndex'], state),
     })),
