@@ -60,7 +60,10 @@ const simulated = (seed: number): InMemoryTrace => {
   }
   return {
     header: headerOf(config, { name: 'simulator' }),
-    lines: [...simulate(config)].map(withFullState(constantsOf(config))),
+    // Conformance ignores digests, and a digest is invalid once a test has removed lastApplied.
+    lines: [...simulate(config)]
+      .map(withFullState(constantsOf(config)))
+      .map(({ digest: _, ...line }) => line),
   }
 }
 
