@@ -3,10 +3,12 @@
  * use to the lines of observe.ts: digests, reads, configurations and recovered snapshots.
  */
 import { sameConfiguration } from '../raft/Configuration.ts'
+import { slice, termAt } from '../raft/Log.ts'
 import type { Constants, Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import { digestOf } from './Digest.ts'
 import { type LoggedStep, restartLine, snapshotOf, stepLines } from './observe.ts'
+import type { ObservedState } from './Observed.ts'
 import type { LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
 
 const changesMembership = ({ options }: Constants): boolean =>
@@ -53,6 +55,15 @@ export const completeStepLines = (
   return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))
 }
 
+/** Returns the entries that a restart brought back, because the write that deleted them was lost. */
+const restoredTail = (before: Server, { log, snapshot }: Server): ObservedState => {
+  const compacted = Math.max(before.snapshot.lastIncludedIndex, snapshot.lastIncludedIndex)
+  let kept = Math.min(before.log.length, log.length)
+  while (kept > compacted && termAt(before.log, kept) !== termAt(log, kept)) kept--
+  const from = Math.max(kept, snapshot.lastIncludedIndex) + 1
+  return from > log.length ? {} : { logTail: { from, entries: slice(log, from, log.length) } }
+}
+
 /**
  * Returns the line for a restart, with the recovered snapshot, configuration and digest.
  *
@@ -66,6 +77,7 @@ export const completeRestartLine = (
   const line = restartLine(constants, before, after)
   const state = {
     ...line.state,
+    ...(before !== null && restoredTail(before, after)),
     ...(constants.options.Compaction && { snapshot: snapshotOf(after) }),
     ...(changesMembership(constants) && { configuration: configurationOf(constants, after) }),
   }
