@@ -20,6 +20,7 @@ import type {
   ReadyResponse,
   StepResponse,
 } from '../trace/Adapter.ts'
+import { withoutNegatives } from '../trace/ImpossibleValues.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
@@ -224,7 +225,8 @@ export const createCheckedSteps = (
     if (why !== undefined) return { kind: 'invalid', why }
     const number = lines.push(line) + 1 // The header is line 1.
     // Made-up messages say nothing about the safety of the implementation.
-    if (header.inFlight !== 'unknown') monitor.add(line, { file: ADAPTER_TRACE, line: number })
+    if (header.inFlight !== 'unknown')
+      monitor.add(withoutNegatives(line), { file: ADAPTER_TRACE, line: number })
     tally.add(advance(line, number))
     const violates = monitor.violations().some((each) => !isWaived(each, header))
     if (violates || tally.firstFailure() !== undefined) return { kind: 'checked' }

@@ -10,6 +10,7 @@ import { internalActions } from '../raft/step.ts'
 import { createMonitor } from '../safety/Monitor.ts'
 import type { AdapterInput, EventResponse, InitRequest } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
+import { withoutNegatives } from '../trace/ImpossibleValues.ts'
 import { OPTIONS, TraceLine } from '../trace/RaftTrace.ts'
 import { allMessageFields } from '../trace/Variables.ts'
 import type { RunPlan } from './AdapterRun.ts'
@@ -123,7 +124,7 @@ const isImpossible = (vector: AdapterVector): boolean => {
   const monitor = createMonitor(header, 'per-server', () => at)
   for (const line of linesOf(vector))
     if (line?.message !== undefined)
-      monitor.add({ ...line, message: withPreviousEntry(line.message) }, at)
+      monitor.add(withoutNegatives({ ...line, message: withPreviousEntry(line.message) }), at)
   return monitor.finish().violations.length > 0
 }
 

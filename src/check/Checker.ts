@@ -16,11 +16,13 @@ import { noteFreeNextIndex, searchWithFreeNextIndex } from './state/FreeNextInde
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
+import { possibleFields } from '../trace/ImpossibleValues.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import type { NumberedLine } from '../trace/read.ts'
 import type { BenignDeviation } from './catalog/Catalog.ts'
 import { acceptDeviatingLine, divergenceAt } from './deviations/ClosestStep.ts'
 import { advanceFallbackState, searchFromFallback } from './deviations/FallbackState.ts'
+import { splitImpossible } from './deviations/ImpossibleFields.ts'
 import type { ServerView } from './observed/ServerView.ts'
 import { type Divergence, type Reason, reasonsFor } from './reasons/Divergence.ts'
 import { type InconclusiveReason, type SearchStop, stopAt } from './reasons/InconclusiveReasons.ts'
@@ -239,6 +241,28 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
     : { stop: stop('tooManySends') }
 }
 
+/** Checks the possible part of a line, and adds a deviation for each of its impossible values. */
+const checkSplitLine = (
+  checkerState: CheckerState,
+  { line, number }: NumberedLine,
+  impossible: readonly Reason[],
+): Outcome => {
+  if (impossible.length === 0) return checkLine(checkerState, { line, number })
+  const at = { server: line.server, line: number, event: checkerState.events }
+  const first = divergenceAt(checkerState, at, impossible, impossible)
+  const outcome = checkLine(checkerState, { line, number })
+  const { reasons = [], unexplained = [] } = outcome.divergence ?? {}
+  const others = unexplained.filter(({ name }) => first.unexplained.every((it) => it.name !== name))
+  return {
+    ...outcome,
+    divergence: {
+      ...first,
+      reasons: [...impossible, ...reasons],
+      unexplained: [...first.unexplained, ...others],
+    },
+  }
+}
+
 /** Loads the header's initial states. Returns the outcome for the first line if they are unusable. */
 const checkHeader = (checkerState: CheckerState): Outcome | undefined => {
   const error = loadInitialStates(checkerState)
@@ -264,9 +288,10 @@ const advance = (
   const { context } = checkerState
   const { line, number } = numbered
   context.undo.assign(checkerState, 'events', checkerState.events + 1)
-  if (fixed === undefined) learnFrom(checkerState, line)
+  const { possible, reasons } = splitImpossible(line)
+  if (fixed === undefined) learnFrom(checkerState, possible)
   const states = statesOf(checkerState, line.server)
-  const outcome = fixed ?? checkLine(checkerState, numbered)
+  const outcome = fixed ?? checkSplitLine(checkerState, { line: possible, number }, reasons)
   sweep(checkerState)
   return {
     line,
@@ -341,7 +366,7 @@ export const createChecker = (
       enabledness(
         context,
         statesOf(checkerState, input.server),
-        input,
+        { ...input, ...(input.message && { message: possibleFields(input.message) }) },
         inputContext,
         limits.perLine,
       ),
@@ -353,8 +378,12 @@ export const createChecker = (
         inputContext,
         limits.perLine,
       ),
-    readiness: (line) => (headerOutcome === undefined ? readiness(checkerState, line) : 'Ready'),
-    lookAhead: (line, tolerates = 'nothing') => lookAhead(checkerState, line, tolerates),
+    readiness: (line) =>
+      headerOutcome === undefined
+        ? readiness(checkerState, splitImpossible(line).possible)
+        : 'Ready',
+    lookAhead: (line, tolerates = 'nothing') =>
+      lookAhead(checkerState, splitImpossible(line).possible, tolerates),
     save: () => save(checkerState),
   }
 }

@@ -128,6 +128,14 @@ const showStatistics = ({
   ]
 }
 
+const showSkipped = (skipped: ReportedRun['skipped']): readonly string[] =>
+  skipped
+    .slice(0, 1)
+    .map(
+      (first) =>
+        `Skipped ${plural(skipped.length, 'unknown event')}, starting with ${first.name} at ${showLocation(first)}. No safety rule is fully checked.`,
+    )
+
 /** Formats the ways in which the input was adjusted, and the files that were written. */
 export const showNotes = ({
   run,
@@ -136,6 +144,7 @@ export const showNotes = ({
   safety,
   reorderedAt,
   tornLines,
+  skipped,
   written = [],
 }: ReportedRun): readonly string[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
@@ -163,6 +172,7 @@ export const showNotes = ({
     ...(partialSteps === 0
       ? []
       : [`Checked only against the safety rules: ${plural(partialSteps, 'interrupted step')}`]),
+    ...showSkipped(skipped),
     ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
     ...written.map(
       ({ file, events, note }) =>
@@ -239,6 +249,7 @@ export const checkedRunToJson = (checked: ReportedRun) => {
       first: { ...each.first, ...locate(run, each.first) },
     })),
     stop: conformance?.stop && { ...conformance.stop, ...locate(run, conformance.stop) },
+    ...(checked.skipped.length > 0 && { skipped: checked.skipped }),
     files: run.files.map(({ source }) => source.file),
     options: header.options ?? [],
     ...{ group: run.group, messages, explanation, reorderedAt, tornLines, written, seconds },

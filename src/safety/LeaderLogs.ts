@@ -89,6 +89,10 @@ export const logOf = ({ byTerm }: LeaderLogs, term: number): LeaderLog => {
 export const inheritedLength = ({ firstOwn, inherited }: LeaderLog): number | undefined =>
   firstOwn === (inherited?.index ?? 0) + 1 ? firstOwn - 1 : undefined
 
+/** A faulty server can list a voter twice. That is a deviation, and does not change any quorum. */
+const distinct = (ids: readonly string[]): readonly string[] =>
+  ids.every((id, k) => ids.indexOf(id) === k) ? ids : [...new Set(ids)]
+
 /** Returns the voters of a logged configuration, or undefined if some of them may be unlogged. */
 export const votersOf = (
   { neverJoint }: LeaderLogs,
@@ -96,7 +100,9 @@ export const votersOf = (
 ): VoterSets | undefined => {
   if (configuration === undefined) return undefined
   const { voters = [], newVoters = neverJoint ? [] : undefined } = configuration
-  return voters.length > 0 && newVoters !== undefined ? { voters, newVoters } : undefined
+  return voters.length > 0 && newVoters !== undefined
+    ? { voters: distinct(voters), newVoters: distinct(newVoters) }
+    : undefined
 }
 
 const conflict = ({ findings }: LeaderLogs, ...evidence: Evidence): void => {

@@ -7,7 +7,7 @@ export interface VoterSets {
   readonly newVoters: readonly string[]
 }
 
-const keyOf = (ids: readonly string[]): string => JSON.stringify(ids.toSorted())
+const keyOf = (ids: readonly string[]): string => JSON.stringify([...new Set(ids)].toSorted())
 
 export const showServers = (ids: readonly string[]): string => `{${ids.toSorted().join(', ')}}`
 

@@ -19,7 +19,7 @@ import {
   required,
   text,
 } from './Codec.ts'
-import { decodeValue, show } from './explain.ts'
+import { decodeReported, decodeValue, show } from './explain.ts'
 import { ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
@@ -179,7 +179,7 @@ const decodeResponse = <A>(
 ): E.Either<string, A | RejectedResponse> =>
   has(value, 'refused')
     ? decodeValue(RejectedResponse, 'the response', value)
-    : decodeValue(codec, 'the response', value)
+    : decodeReported(codec, 'the response', value)
 
 /** Parses the response to `init`. Returns an error message if the line is malformed. */
 export const readReadyResponse = (
@@ -195,7 +195,7 @@ const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvel
       `${where} is ${show(value)}, expected a message (a JSON object); correct the value`,
     )
   const { note, ...rest } = value
-  const decoded = decodeValue(ObservedMessage, 'the message', rest)
+  const decoded = decodeReported(ObservedMessage, 'the message', rest)
   if (E.isLeft(decoded)) return E.left(`${where}: ${decoded.left}`)
   const { dest } = decoded.right
   if (dest === undefined || !('type' in decoded.right))

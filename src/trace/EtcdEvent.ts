@@ -68,7 +68,16 @@ export type EtcdEvent = t.TypeOf<typeof EtcdEvent>
 export interface NumberedEvent {
   readonly number: number
   readonly event: EtcdEvent
+  /** The unknown events that the server may have logged since its previous known event. */
+  readonly skipped?: readonly UnknownEvent[]
 }
+
+/** The fields that are read from any event, including those that forks of etcd-io/raft add. */
+export const AnyEvent = t.readonly(
+  t.intersection([t.type({ name: t.string }), t.partial({ nid: t.unknown, msg: t.unknown })]),
+)
+
+export type UnknownEvent = t.TypeOf<typeof AnyEvent>
 
 /** Distinguishes trace events from other lines that the same logger writes. */
 export const EtcdLine = t.readonly(t.type({ tag: t.literal('trace'), event: t.unknown }))

@@ -31,6 +31,7 @@ export const etcdHeaderCompletion = (
   return E.right((header) => ({
     ...(initialVoters !== undefined && { initialVoters }),
     ...header,
+    ...(headers.some(({ mayLoseLines }) => mayLoseLines) && { mayLoseLines: true }),
     servers: [...new Set(headers.flatMap(({ servers }) => servers))],
     options: OPTIONS.filter((name) => used.has(name)),
     complete: (header.complete ?? []).filter((name) =>

@@ -52,7 +52,10 @@ export const survivingEvents = (logged: readonly NumberedEvent[]): SurvivingEven
   let startLine: number | undefined
   for (const now of logged) {
     const { event, number } = now
-    if (event.name === 'InitState') startLine = number
+    // An unknown event was a restart if the server has not loaded its term yet.
+    const isUnloaded = event.state.term === 0 && (events.at(-1)?.event.state.term ?? 0) > 0
+    const followsStart = isUnloaded && now.skipped !== undefined && startLine === undefined
+    if (event.name === 'InitState' || followsStart) startLine = number
     else if (startLine === undefined) events.push(now)
     else if (event.name === 'BecomeFollower') {
       const at = recoveredPosition(events, event)

@@ -91,5 +91,9 @@ export const startOfServer = (
     ...(k === log - 1 && configurationEntry(voters)),
   }))
   const initial = log === 0 && state.term === 0 ? undefined : stateWith(event, entries)
-  return E.right(bootstrapped(events) ?? { event, initial, voters, steps: events.slice(1) })
+  const bootstrap = bootstrapped(events)
+  const changes = bootstrap ? events.slice(2, events.length - bootstrap.steps.length) : []
+  if (changes.some((change) => change.event.name !== 'ApplyConfChange'))
+    return problem('an incomplete bootstrap, expected an ApplyConfChange event for each entry')
+  return E.right(bootstrap ?? { event, initial, voters, steps: events.slice(1) })
 }

@@ -30,6 +30,8 @@ export interface EtcdServer {
    * The specification keeps the applied configuration across a restart.
    */
   isCatchingUp: boolean
+  /** True if an unknown event came after the server's last logged state. */
+  hasSkipped?: boolean
   /** The events of the entries that the leader is about to append. */
   proposals: NumberedEvent[]
 }
@@ -105,15 +107,30 @@ export const add = (
 }
 
 /**
+ * Notes the unknown events before `now`, which may have changed the state or received another request.
+ * A step that they interrupt gets the number of `now`, so that no earlier line depends on them.
+ */
+export const skipEvents = (server: EtcdServer, { number, skipped }: NumberedEvent): void => {
+  if (skipped === undefined) return
+  server.hasSkipped = true
+  server.proposals = server.proposals.map((proposal) => ({ ...proposal, number }))
+  if (skipped.some(({ msg }) => msg !== undefined)) delete server.request
+  else if (server.request !== undefined) server.request = { ...server.request, number }
+}
+
+/**
  * Handles an event that occurs between two steps. Uses the event's state as the result of the
  * server's previous line, and discards any request that received no response.
  */
 export const endStep: EventHandler = (cluster, server, { event, number }) => {
   delete server.request
-  const { draft } = server
+  const { draft, hasSkipped } = server
   const state = stateOf(event, server)
+  delete server.hasSkipped
   if (draft === undefined) return
-  draft.state ??= state
+  // After an unknown event, the state need not be the result of the previous line.
+  if (hasSkipped !== true) draft.state ??= state
   // If the state changed without an event, emit a line with no action and let the checker infer one.
-  if (differs(draft.state, state)) add(cluster, server, number, {}).state = state
+  if (draft.state === undefined || differs(draft.state, state))
+    add(cluster, server, number, {}).state = state
 }

@@ -129,12 +129,18 @@ export const ServerId = text('a server ID (a non-empty string)', 1)
  * The largest term or index in a trace. TLC's integers have 32 bits, and the sum of two values must
  * fit.
  */
-const MAX_INTEGER = 1_000_000_000
+export const MAX_INTEGER = 1_000_000_000
+/**
+ * A term or an index that a server holds or sends. A faulty server can have any integer there, and it
+ * is for the checker to object, so the codec limits only the magnitude.
+ */
+export const Integer = integer(-MAX_INTEGER, MAX_INTEGER)
 export const Natural = integer(0, MAX_INTEGER)
 export const Positive = integer(1, MAX_INTEGER)
 export const Command = text('a command (a string)')
 
-const Servers = list(ServerId, { unique: true })
+/** A faulty server can list an ID twice, which matches no set of the specification. */
+const Servers = list(ServerId)
 
 const Configuration = closed<ObservedConfiguration>('a configuration', {
   voters: optional(Servers),
@@ -145,10 +151,10 @@ const Configuration = closed<ObservedConfiguration>('a configuration', {
 const Entry = closed<ObservedEntry>(
   'an entry',
   {
-    term: optional(Natural),
+    term: optional(Integer),
     value: optional(nullable(Command)),
-    clientId: optional(Natural),
-    sequenceNum: optional(Natural),
+    clientId: optional(Integer),
+    sequenceNum: optional(Integer),
     configuration: optional(Configuration),
     registration: optional(constant(true)),
   },
@@ -156,10 +162,10 @@ const Entry = closed<ObservedEntry>(
 )
 
 const Session = closed<ObservedSession>('a session', {
-  clientId: optional(Natural),
-  sequenceNum: optional(Natural),
+  clientId: optional(Integer),
+  sequenceNum: optional(Integer),
   response: optional(nullable(Command)),
-  lastIndex: optional(Natural),
+  lastIndex: optional(Integer),
 })
 
 const Chunk = closed<ObservedChunk>(
@@ -169,8 +175,8 @@ const Chunk = closed<ObservedChunk>(
 )
 
 const Snapshot = closed<ObservedSnapshot>('a snapshot', {
-  lastIncludedIndex: optional(Natural),
-  lastIncludedTerm: optional(Natural),
+  lastIncludedIndex: optional(Integer),
+  lastIncludedTerm: optional(Integer),
   configuration: optional(Configuration),
 })
 
@@ -178,7 +184,7 @@ const Snapshot = closed<ObservedSnapshot>('a snapshot', {
 const codecOf = (of: ValueKind<unknown>): Codec<unknown> => {
   switch (of.kind) {
     case 'number':
-      return Natural
+      return Integer
     case 'flag':
       return flag
     case 'name':
@@ -188,7 +194,7 @@ const codecOf = (of: ValueKind<unknown>): Codec<unknown> => {
     case 'servers':
       return Servers
     case 'perPeer':
-      return dictionary('server', integer(of.min, MAX_INTEGER))
+      return dictionary('server', Integer)
     case 'entries':
       return list(Entry)
     case 'configuration':
@@ -217,10 +223,10 @@ export const ObservedState: Codec<ObservedState> = closed<ObservedState>('a stat
     }),
   ),
   snapshot: optional(Snapshot),
-  logLength: optional(Natural),
-  lastLogIndex: optional(Natural),
-  lastLogTerm: optional(Natural),
-  durableIndex: optional(Natural),
+  logLength: optional(Integer),
+  lastLogIndex: optional(Integer),
+  lastLogTerm: optional(Integer),
+  durableIndex: optional(Integer),
   commitIndex,
   lastApplied,
   configuration: optional(Configuration),
@@ -230,7 +236,7 @@ export const ObservedState: Codec<ObservedState> = closed<ObservedState>('a stat
 const envelope = {
   source: optional(ServerId),
   dest: optional(ServerId),
-  term: optional(Natural),
+  term: optional(Integer),
 }
 
 const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
@@ -239,7 +245,7 @@ const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
     ...envelope,
     ...optionalOf(messageFields[type]),
     // A follower that fetches entries reports where its log ends. The core never sends this field.
-    ...(type === 'AppendEntriesResponse' && { lastLogIndex: optional(Natural) }),
+    ...(type === 'AppendEntriesResponse' && { lastLogIndex: optional(Integer) }),
   })
 
 export const ObservedMessage: Codec<ObservedMessage> = cases<TypedMessage, UntypedMessage>(

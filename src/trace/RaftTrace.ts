@@ -21,7 +21,15 @@ import {
   text,
   integer,
 } from './Codec.ts'
-import { Command, Natural, ObservedMessage, ObservedState, Positive, ServerId } from './Observed.ts'
+import {
+  Command,
+  Integer,
+  Natural,
+  ObservedMessage,
+  ObservedState,
+  Positive,
+  ServerId,
+} from './Observed.ts'
 
 export const FORMAT = 'raft-trace'
 export const VERSION = 1
@@ -192,8 +200,8 @@ export const TraceLine = closed<TraceLine>(
         n: optional(Natural),
         v: optional(Command),
         c: optional(Natural),
-        N: optional(Positive),
-        newVoters: optional(list(ServerId, { min: 1, unique: true })),
+        N: optional(Integer),
+        newVoters: optional(list(ServerId, { unique: true })),
       }),
     ),
     message: optional(ObservedMessage),

@@ -23,8 +23,8 @@ export type ValueKind<A> = {
 } & (
   | { readonly kind: 'number' | 'flag' | 'server' | 'servers' }
   | { readonly kind: 'name'; readonly names: readonly string[] }
-  /** An integer of at least `min` for each of the other servers. */
-  | { readonly kind: 'perPeer'; readonly min: number }
+  /** An integer for each of the other servers. */
+  | { readonly kind: 'perPeer' }
   | { readonly kind: 'entries' | 'configuration' | 'data' }
 )
 
@@ -55,10 +55,9 @@ const oneOf = <A extends string>(...names: readonly [A, ...A[]]): ValueKind<A> =
   names,
   defaultValue: () => names[0],
 })
-const perPeer = (min: number): ValueKind<PerPeer<number>> => ({
+const perPeer = (initial: number): ValueKind<PerPeer<number>> => ({
   kind: 'perPeer',
-  min,
-  defaultValue: (peers = []) => Object.fromEntries(peers.map((peer) => [peer, min])),
+  defaultValue: (peers = []) => Object.fromEntries(peers.map((peer) => [peer, initial])),
 })
 const entries: ValueKind<readonly Entry[]> = { kind: 'entries', defaultValue: () => [] }
 const data: ValueKind<SnapshotData> = { kind: 'data', defaultValue: () => [] }

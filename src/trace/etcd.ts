@@ -19,9 +19,8 @@ import {
 import { receivedRequestOf, responseOf, requestOf } from './EtcdMessages.ts'
 import { survivingEvents } from './EtcdRestart.ts'
 import { type EtcdStart, startOfServer } from './EtcdStart.ts'
-import { add, endStep } from './EtcdSteps.ts'
+import { add, endStep, skipEvents } from './EtcdSteps.ts'
 import type { EtcdCluster, EventHandler, EtcdServer } from './EtcdSteps.ts'
-import { show } from './explain.ts'
 import type { TraceProblem } from './lines.ts'
 import type { TraceHeader } from './RaftTrace.ts'
 import { FORMAT, MAX_SERVERS, VERSION } from './RaftTrace.ts'
@@ -207,6 +206,7 @@ const translateSteps = (cluster: EtcdCluster, starts: readonly EtcdStart[]): voi
     return events.map((now) => ({ server, now }))
   })
   for (const { server, now } of steps.toSorted((a, b) => a.now.number - b.now.number)) {
+    skipEvents(server, now)
     HANDLERS[now.event.name]?.(cluster, server, now)
     server.previous = now.event
   }
@@ -265,18 +265,12 @@ const groupByServer = (events: readonly NumberedEvent[]): readonly (readonly Num
 
 /**
  * Translates etcd events to a raft-trace. Each trace line gets the line number of its first event
- * in the etcd file. Returns an error for an unknown event, too many servers, or a recording that
+ * in the etcd file. Returns an error for too many servers, or a recording that
  * starts after the cluster was created.
  */
 export const traceOfEtcd = (
   events: readonly NumberedEvent[],
 ): E.Either<TraceProblem, EtcdTrace> => {
-  const unknown = events.find(({ event }) => !Object.hasOwn(HANDLERS, event.name))
-  if (unknown !== undefined)
-    return E.left({
-      line: unknown.number,
-      message: `event.name is ${show(unknown.event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
-    })
   const ids = [...new Set(events.flatMap(({ event }) => serversIn(event)))]
   if (ids.length > MAX_SERVERS)
     return E.left({

@@ -5,6 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import type { Codec, Form } from './Codec.ts'
+import { saturateUnderflows } from './ImpossibleValues.ts'
 
 const MAX_SHOWN_LENGTH = 40
 
@@ -114,3 +115,7 @@ export const decodeValue = <A>(
   const message = E.isLeft(errors) ? explain(subject, errors.left) : `${subject} is invalid`
   return E.left(`${message}${advice(message, codec.form)}`)
 }
+
+/** Like `decodeValue`, but for values that a server reports, whose indexes may have wrapped around. */
+export const decodeReported: typeof decodeValue = (codec, subject, value) =>
+  codec.is(value) ? E.right(value) : decodeValue(codec, subject, saturateUnderflows(value))

@@ -8,6 +8,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import type { Index, ServerId, Term } from '../raft/Server.ts'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
+import { findImpossibility } from './ImpossibleValues.ts'
 import type { ObservedConfiguration, ObservedEntry, ObservedState } from './Observed.ts'
 import type { TraceHeader } from './RaftTrace.ts'
 import { type RoleTag, roleVariables } from './Variables.ts'
@@ -103,6 +104,11 @@ const checkIndexes = (state: ObservedState, covered: Index, last: Index): string
 
 const start = (declared: Declaration): E.Either<string, ServerStart> => {
   const [{ options = [] }, , state] = declared
+  for (const [name, value] of Object.entries(state)) {
+    const { expected } = findImpossibility(name, value) ?? {}
+    if (expected !== undefined)
+      return E.left(`has ${name} ${show(value)}, expected ${expected}; correct it in the header`)
+  }
   const [field] = missing(declared)
   if (field !== undefined)
     return E.left(`is missing ${field}, which cannot be inferred; add it to the header`)

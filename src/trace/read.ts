@@ -5,9 +5,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { checkArguments } from './Arguments.ts'
-import { type Codec, isObject } from './Codec.ts'
+import { isObject } from './Codec.ts'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
-import { decodeValue, show } from './explain.ts'
+import type { SkippedEvent } from './EtcdUnknown.ts'
+import { decodeReported, decodeValue, show } from './explain.ts'
 import { startOf } from './initial.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import { linesOf, type Lines, type NumberedText, type TraceProblem } from './lines.ts'
@@ -20,6 +21,8 @@ import { type ValueKind, variables } from './Variables.ts'
 export interface NumberedLine {
   readonly number: number
   readonly line: TraceLine
+  /** Set if the line's text may have a negative number, so that no other line is searched for one. */
+  readonly mayBeNegative?: true
 }
 
 export interface OpenTrace {
@@ -29,6 +32,8 @@ export interface OpenTrace {
    * leaving the loop closes the input.
    */
   readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
+  /** The unknown events of an etcd log, in the order of the file. */
+  readonly skipped?: readonly SkippedEvent[]
   /** Closes the input. Needed only if `batches` is never iterated. */
   readonly close: () => Promise<void>
 }
@@ -43,14 +48,13 @@ const PER_PEER = Object.keys(kinds).filter(
 export const MAX_LINE_LENGTH = 1 << 24
 
 const decode = <A>(
-  codec: Codec<A>,
-  subject: string,
+  decodeJson: (value: unknown) => E.Either<string, A>,
   { text, number }: NumberedText,
 ): E.Either<TraceProblem, A> => {
   const value = parseJson(text, 'one JSON object per line')
   if (E.isLeft(value))
     return E.left({ line: number, message: `${value.left}; correct or remove the line` })
-  const decoded = decodeValue(codec, subject, value.right)
+  const decoded = decodeJson(value.right)
   return E.isLeft(decoded) ? E.left({ line: number, message: decoded.left }) : decoded
 }
 
@@ -131,12 +135,15 @@ const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): str
   return state === undefined ? null : unknownServerInState(servers, state)
 }
 
+const NEGATIVE_NUMBER = /:\s*-\d/
+
 /**
  * Returns a decoder for the lines after the header, which also validates server IDs and arguments.
  */
 const lineDecoder = (header: TraceHeader) => {
   const servers = new Set(header.servers)
-  const decodeLine = withLogCache((numbered) => decode(TraceLine, 'the line', numbered))
+  const decodeJson = (value: unknown) => decodeReported(TraceLine, 'the line', value)
+  const decodeLine = withLogCache((numbered) => decode(decodeJson, numbered))
   return (numbered: NumberedText): E.Either<TraceProblem, NumberedLine> => {
     const decoded = decodeLine(numbered)
     if (E.isLeft(decoded)) return decoded
@@ -145,9 +152,11 @@ const lineDecoder = (header: TraceHeader) => {
       unknown === null
         ? checkArguments(decoded.right)
         : `${unknown}, expected a server listed in the header (${header.servers.join(', ')}); correct the ID or add it to the header`
-    return message === null
-      ? E.right({ number: numbered.number, line: withoutSelfEntries(decoded.right) })
-      : E.left({ line: numbered.number, message })
+    const { number, text } = numbered
+    if (message !== null) return E.left({ line: number, message })
+    const line = withoutSelfEntries(decoded.right)
+    const mayBeNegative = text.includes('-') && NEGATIVE_NUMBER.test(text)
+    return E.right(mayBeNegative ? { number, line, mayBeNegative } : { number, line })
   }
 }
 
@@ -177,7 +186,7 @@ const missingHeader = (line: number): TraceProblem => {
 
 const decodeHeader = (first: NumberedText): E.Either<TraceProblem, TraceHeader> => {
   if (looksLikeEvent(jsonValue(first.text))) return E.left(missingHeader(first.number))
-  const header = decode(TraceHeader, 'the header', first)
+  const header = decode((value) => decodeValue(TraceHeader, 'the header', value), first)
   if (E.isLeft(header))
     return E.left({
       ...header.left,

@@ -10,7 +10,6 @@ import {
   message,
   restart,
   traceOf,
-  translated,
 } from './etcdEvents.ts'
 
 const actionsOf = (...events: readonly EtcdEvent[]) =>
@@ -328,11 +327,4 @@ test('a state change without an etcd event produces a line with no action', (t) 
     ...{ server: '2', sent: [] },
     state: { ...settled, role: 'Leader', votedFor: '3' },
   })
-})
-
-test('the etcd translation rejects an unknown event and reports the line number', (t) => {
-  const trace = translated([...bootstrapped, event('toString')])
-  if (trace._tag === 'Right') return t.fail('expected the translation to fail')
-  t.is(trace.left.line, 6)
-  t.regex(trace.left.message, /^event\.name is "toString", expected one of InitState, /)
 })

@@ -1,4 +1,5 @@
 /** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
+import { withoutNegatives } from '../../trace/ImpossibleValues.ts'
 import * as E from 'fp-ts/lib/Either.js'
 import { type CheckPolicy, verdictOf } from '../../check/Verdict.ts'
 import { createMonitor } from '../../safety/Monitor.ts'
@@ -113,7 +114,7 @@ export const monitorTest = (
   const header = { ...run.header, ...(waive.length > 0 && { waive }), note: { gallery: name } }
   const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
   const monitor = createMonitor(header, 'real-time', () => locate(1))
-  run.lines.forEach((line, k) => monitor.add(line, locate(k + 2)))
+  run.lines.forEach((line, k) => monitor.add(withoutNegatives(line), locate(k + 2)))
   const safety = monitor.finish()
   const isUnsafe = run.failure === undefined && verdictOf(safety, undefined, header) === 'failed'
   return { ...run, header, ...(isUnsafe && { failure: { kind: 'checked' }, results: { safety } }) }

@@ -7,6 +7,7 @@ import type { Lines } from '../../trace/lines.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/read.ts'
 import type { RunFile, RunFiles } from './perServerRun.ts'
+import type { SkippedLine } from './skippedEvents.ts'
 import { type InputProblem, openSource } from './TraceSources.ts'
 
 export interface FileReader extends RunFile {
@@ -20,6 +21,7 @@ export interface RunReader {
   readonly problem: () => InputProblem | undefined
   /** The incomplete last lines, which are ignored. */
   readonly tornLines: readonly TraceLocation[]
+  readonly skipped: readonly SkippedLine[]
   readonly close: () => Promise<void>
 }
 
@@ -106,7 +108,10 @@ export const openRun = async (
     }
     files.push(readerOf(runFile, trace.right))
   }
-  return E.right({ files, problem: () => problem, tornLines, close })
+  const skipped = files.flatMap(({ source: { file } }, k) =>
+    (traces[k]?.skipped ?? []).map((event) => ({ file, ...event })),
+  )
+  return E.right({ files, problem: () => problem, tornLines, skipped, close })
 }
 
 /**

@@ -5,6 +5,7 @@ import type { TraceLocation } from '../../safety/Findings.ts'
 import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
+import { withoutNegatives } from '../../trace/ImpossibleValues.ts'
 import { createInferredOptions } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/read.ts'
@@ -21,6 +22,7 @@ import {
   type RunSearchOptions,
   type SearchDetails,
 } from './searchRun.ts'
+import { excuseSkippedEvents, type SkippedLine } from './skippedEvents.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
@@ -52,6 +54,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly reorderedAt?: LineLocation
   /** Incomplete last lines, which were ignored. */
   readonly tornLines: readonly TraceLocation[]
+  /** The unknown events of etcd logs. */
+  readonly skipped: readonly SkippedLine[]
 }
 
 /** Returns the compiled specification for a header. */
@@ -117,17 +121,18 @@ interface Checkers {
   readonly isDecided: () => boolean
 }
 
-/** Reads all files once. Returns the incomplete last lines, or the first problem. */
+/** Reads all files once. Returns the lines that were ignored, or the first problem. */
 const readRun = async (
   run: RunFiles,
   onLine: Parameters<typeof openRun>[1],
   consume: (reader: RunReader) => Promise<void>,
-): Promise<E.Either<InputProblem, readonly TraceLocation[]>> => {
+): Promise<E.Either<InputProblem, Pick<RunReader, 'tornLines' | 'skipped'>>> => {
   const reader = await openRun(run, onLine)
   if (E.isLeft(reader)) return reader
   await consume(reader.right).finally(reader.right.close)
   const problem = reader.right.problem()
-  return problem === undefined ? E.right(reader.right.tornLines) : E.left(problem)
+  const { tornLines, skipped } = reader.right
+  return problem === undefined ? E.right({ tornLines, skipped }) : E.left(problem)
 }
 
 /** Feeds the search, if there is one. Reading a line also feeds the monitor. */
@@ -154,9 +159,9 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
   const { upTo = Infinity } = options
   const tracker = createProgressTracker(run.header)
   let events = 0
-  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
+  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number, mayBeNegative }) => {
     const at = { file, line: number }
-    monitor.add(line, at)
+    monitor.add(mayBeNegative ? withoutNegatives(line) : line, at)
     if (number <= upTo) tracker.add(line, at)
     options.onProgress?.(++events)
   }
@@ -168,8 +173,8 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
     !options.waitForMore &&
     run.files.every(({ source }) => !source.peek)
   const first = readsTwice ? { ...checkers, search: undefined } : checkers
-  const tornLines = await readRun(run, feedMonitor, (reader) => consumeLines(reader, first))
-  if (E.isLeft(tornLines)) return tornLines
+  const ignored = await readRun(run, feedMonitor, (reader) => consumeLines(reader, first))
+  if (E.isLeft(ignored)) return ignored
   const safety = monitor.finish()
   const second = readsTwice
     ? await readRun(
@@ -177,8 +182,8 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
         () => undefined,
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
-    : tornLines
-  return E.as(second, { safety, progress: tracker.result(), tornLines: tornLines.right })
+    : ignored
+  return E.as(second, { safety, progress: tracker.result(), ...ignored.right })
 }
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
@@ -242,13 +247,16 @@ export const checkRun = async (
 
   const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
-  const { safety, progress, tornLines } = monitored.right
+  const { safety, progress, tornLines, skipped } = monitored.right
   const [{ source }, another] = run.files
   if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
+  const conformance =
+    searched && excuseSkippedEvents(searched.conformance, run, skipped, policy.strict)
   return E.right({
-    ...{ run: given, header, policy, safety, progress, tornLines, ...searched },
-    verdict: verdictOf(safety, searched?.conformance, policy),
+    ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...searched },
+    ...(conformance && { conformance }),
+    verdict: verdictOf(safety, conformance, policy),
     witness: await readWitness(run, safety, policy),
   })
 }

@@ -24,6 +24,21 @@ for (const [name, expected] of Object.entries(STUCK))
     t.is((await progressIn(`traces/progress/${name}-fixed.ndjson`)).progress, 'no stall found')
   })
 
+test('a stale response from before a server rejoined stalls replication, but is safe', async (t) => {
+  for (const [twin, expected] of [
+    ['stuck', ['follower-stuck']],
+    ['fixed', []],
+  ] as const) {
+    const trace = readFileSync(`test/check/progress/rejoin-${twin}.ndjson`, 'utf8')
+    const { safety, progress } = await checkedRunOf(trace, { safetyOnly: true })
+    t.is(safety.safety, 'no violation found')
+    t.deepEqual(
+      progress.warnings.map(({ kind }) => kind),
+      [...expected],
+    )
+  }
+})
+
 test('no saved trace of a library has a warning', async (t) => {
   for (const file of readdirSync('traces/libraries').filter((name) => name.endsWith('.ndjson')))
     t.deepEqual((await progressIn(`traces/libraries/${file}`)).warnings, [], file)

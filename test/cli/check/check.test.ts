@@ -68,7 +68,7 @@ test(
   'a field of the wrong type',
   rejects,
   [header, '{"server":"s1","state":{"currentTerm":"1"}}'],
-  'run.ndjson:2: state.currentTerm is "1", expected an integer from 0 to 1000000000; correct the value',
+  'run.ndjson:2: state.currentTerm is "1", expected an integer from -1000000000 to 1000000000; correct the value',
 )
 test(
   'an unknown key',

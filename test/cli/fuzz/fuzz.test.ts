@@ -330,6 +330,17 @@ test('a hang is a finding, and a run that does not replay is reported as nondete
   )
 })
 
+test('an impossible value in a response is a finding, not a broken adapter', async (t) => {
+  for (const value of ['-1', '18446744073709551615']) {
+    const core = basic()
+    const respond: Responder = (line) =>
+      core(line).replaceAll(/"prevLogIndex":0/g, `"prevLogIndex":${value}`)
+    const { code, stdout } = await fuzzOn(respond, searchOnly(5))
+    t.is(code, 1)
+    t.regex(stdout, /AppendEntriesRequest\.prevLogIndex-(lower|higher)/)
+  }
+})
+
 test('a benign deviation is a finding only with --strict, unless it is accepted', async (t) => {
   const understates = (...flags: readonly string[]) => {
     const core = basic()

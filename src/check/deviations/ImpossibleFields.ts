@@ -1,0 +1,65 @@
+/**
+ * Handles a line with a value that the specification cannot represent, such as a negative index. The
+ * value is a deviation. The search treats it as unlogged, and checks the rest of the line.
+ */
+import { findImpossibility, possibleLine } from '../../trace/ImpossibleValues.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { FieldDifference } from '../observed/Observation.ts'
+import type { Reason } from '../reasons/Divergence.ts'
+import { receivedBy } from '../search/Received.ts'
+import { mainAction, typeOf } from './DeviationNames.ts'
+
+const differencesIn = (fields: object = {}): readonly FieldDifference[] => {
+  const differences: FieldDifference[] = []
+  for (const field in fields) {
+    const value = (fields as Readonly<Record<string, unknown>>)[field]
+    const found = findImpossibility(field, value)
+    if (found !== undefined) differences.push({ field, observed: JSON.stringify(value), ...found })
+  }
+  return differences
+}
+
+const reasonsOf = (line: TraceLine): readonly Reason[] => {
+  const reasons: Reason[] = []
+  const inReceived = differencesIn(line.message)
+  if (inReceived.length > 0)
+    reasons.push({ _tag: 'NeverSent', message: receivedBy(line) ?? {}, differences: inReceived })
+  // The specification excludes an empty set in `Next`, so the action itself would be enabled.
+  if (line.args?.newVoters?.length === 0)
+    reasons.push({ _tag: 'NotEnabled', action: 'ChangeConfiguration', conjuncts: [] })
+  const inState = differencesIn(line.state)
+  if (inState.length > 0)
+    reasons.push({ _tag: 'OtherState', actions: namesOf(line), differences: inState })
+  for (const sent of line.sent ?? []) {
+    const differences = differencesIn(sent)
+    if (differences.length === 0) continue
+    const [action, type] = [mainAction(namesOf(line)) ?? 'the step', typeOf(sent)]
+    reasons.push({
+      _tag: 'SendsOther',
+      action,
+      type,
+      message: `any ${type}`,
+      differences,
+      because: [],
+    })
+  }
+  return reasons
+}
+
+interface SplitLine {
+  /** The line without its impossible values. It is the given line if there are none. */
+  readonly possible: TraceLine
+  readonly reasons: readonly Reason[]
+}
+
+/** The checker caches searches by the identity of a line, so each line must be split only once. */
+const splitLines = new WeakMap<TraceLine, SplitLine>()
+
+/** Separates a line's impossible values from the rest of the line. */
+export const splitImpossible = (line: TraceLine): SplitLine => {
+  const reasons = reasonsOf(line)
+  if (reasons.length === 0) return { possible: line, reasons }
+  const split = splitLines.get(line) ?? { possible: possibleLine(line), reasons }
+  splitLines.set(line, split)
+  return split
+}

@@ -1,0 +1,106 @@
+/** Recognizes values that have the right type, but that no correct server holds or sends. */
+import { isObject } from './Codec.ts'
+import { MAX_INTEGER } from './Observed.ts'
+import type { TraceLine } from './RaftTrace.ts'
+
+const minimumOf = (field: string): number => (field === 'nextIndex' ? 1 : 0)
+
+const isIdList = (value: object): value is readonly string[] =>
+  Array.isArray(value) && typeof value[0] === 'string'
+
+/** The first impossible part of a logged value. */
+interface Impossibility {
+  readonly direction: 'lower' | 'different'
+  /** Completes the phrase "expected ...". */
+  readonly expected: string
+}
+
+/**
+ * Looks for an integer below its minimum, or a list that repeats a server, anywhere in the value of a
+ * state variable or message field. Returns undefined if there is neither.
+ */
+export const findImpossibility = (field: string, value: unknown): Impossibility | undefined => {
+  if (typeof value === 'number' && value < minimumOf(field))
+    return { direction: 'lower', expected: `at least ${minimumOf(field)}` }
+  if (typeof value !== 'object' || value === null) return undefined
+  if (isIdList(value))
+    return new Set(value).size < value.length
+      ? { direction: 'different', expected: 'distinct servers' }
+      : undefined
+  for (const part of Array.isArray(value) ? value : Object.values(value)) {
+    const found = findImpossibility(field, part)
+    if (found !== undefined) return found
+  }
+  return undefined
+}
+
+/** Returns a field's value without the parts that `findImpossibility` finds. */
+const possiblePart = (field: string, value: unknown): unknown => {
+  if (typeof value === 'number') return value < minimumOf(field) ? undefined : value
+  if (typeof value !== 'object' || value === null) return value
+  if (isIdList(value)) return [...new Set(value)]
+  if (Array.isArray(value)) return value.map((item) => possiblePart(field, item))
+  return possibleFields(value, field)
+}
+
+/** Returns a state or message, or the value of the field `within`, without its impossible parts. */
+export const possibleFields = <A extends object>(fields: A, within?: string): A =>
+  Object.fromEntries(
+    Object.entries(fields)
+      .map(([key, value]) => [key, possiblePart(within ?? key, value)])
+      .filter(([, value]) => value !== undefined),
+  ) as A
+
+/** Returns a line in which every impossible value is unlogged. */
+export const possibleLine = (line: TraceLine): TraceLine => {
+  const { message, state, sent } = line
+  return {
+    ...line,
+    ...(message && { message: possibleFields(message) }),
+    ...(state && { state: possibleFields(state) }),
+    ...(sent && { sent: sent.map((each) => possibleFields(each)) }),
+  }
+}
+
+/**
+ * Returns a line without negative numbers, for the safety monitor. A negative state variable becomes
+ * 0, which also means "none yet". If it were unlogged, it could appear to have kept its previous value.
+ */
+export const withoutNegatives = (line: TraceLine): TraceLine => {
+  if (findImpossibility('', [line.message, line.state, line.sent]) === undefined) return line
+  const possible = possibleLine(line)
+  if (line.state === undefined) return possible
+  const zeros = Object.entries(line.state).flatMap(([name, value]) =>
+    typeof value === 'number' && value < 0 ? [[name, 0] as const] : [],
+  )
+  return { ...possible, state: { ...possible.state, ...Object.fromEntries(zeros) } }
+}
+
+/** The distance from 2^32 or 2^64 within which a value counts as a negative number that has wrapped. */
+const MAX_UNDERFLOW = 2 ** 16
+
+/** A line has no index deeper than `sent[0].data[0].sessions[0].lastIndex`. */
+const MAX_DEPTH = 7
+
+/** The keys of numbers that are not indexes. A term is never decremented, so it cannot underflow. */
+const OTHER_KEYS = /^note$|^term$|Term$/
+
+const hasWrapped = (value: number): boolean =>
+  [2 ** 32, 2 ** 64].some((modulus) => value <= modulus && modulus - value <= MAX_UNDERFLOW)
+
+/**
+ * Returns a parsed JSON value in which each index that has wrapped around is `MAX_INTEGER`. Like the
+ * server's own value, that is beyond the end of the log.
+ */
+export const saturateUnderflows = (value: unknown, depth = MAX_DEPTH): unknown => {
+  if (typeof value === 'number') return hasWrapped(value) ? MAX_INTEGER : value
+  if (depth === 0) return value
+  if (Array.isArray(value)) return value.map((item) => saturateUnderflows(item, depth - 1))
+  if (!isObject(value)) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [
+      key,
+      OTHER_KEYS.test(key) ? item : saturateUnderflows(item, depth - 1),
+    ]),
+  )
+}
