@@ -151,8 +151,11 @@ export const rootNode = ({ context, i, line }: LineSearch, state: State): Search
   mismatches: NONE,
 })
 
-/** Returns the node in the form that the conditions of the catalog take. */
+/**
+ * Returns the node in the form that the conditions of the catalog take. For a lost step, they get
+ * the Restart line, which is the only evidence of that step.
+ */
 export const situationOf = (
-  { context, line }: LineSearch,
+  { context, commandSource }: LineSearch,
   { server, state, view }: SearchNode,
-): Situation => ({ context, line, server, state, view })
+): Situation => ({ context, line: commandSource, server, state, view })

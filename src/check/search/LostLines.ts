@@ -10,7 +10,7 @@ import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { isLeader } from './Moves.ts'
-import type { SearchNode } from './Path.ts'
+import { type SearchNode, withBenign } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { CheckContext } from './CheckContext.ts'
@@ -54,6 +54,13 @@ const mayLeadTo = (before: ServerView, node: SearchNode, logged: ObservedState):
   return view.currentTerm === currentTerm && (vote === null || vote === votedFor) && !isTooLong
 }
 
+/** Returns true if a durable index, which no later step can lower, is above its logged value. */
+const isAhead = ({ options }: CheckContext, view: ServerView, logged: ObservedState): boolean =>
+  lastIncluded(view) > (logged.snapshot?.lastIncludedIndex ?? Infinity) ||
+  (options.ConfigurationAppliedLate &&
+    (view.commitIndex > (logged.commitIndex ?? Infinity) ||
+      view.lastApplied > (logged.lastApplied ?? Infinity)))
+
 /** Returns true if an AppendEntries request can change the receiver's log. */
 const canChangeLog = (view: ServerView, m: FunctionValue): boolean => {
   const entries = fieldOf(m, 'entries') as SequenceValue
@@ -66,7 +73,8 @@ const canChangeLog = (view: ServerView, m: FunctionValue): boolean => {
  * Returns true if a message can affect the receiver's persistent state or role. With Compaction or
  * ConfigurationAppliedLate, commitIndex affects persistent state, so every message from the current
  * term counts. With membership changes, AppendEntries responses count because a leader must commit
- * entries before it appends a new configuration.
+ * entries before it appends a new configuration. A response that acknowledges no uncommitted entry
+ * can only end a catch-up round.
  */
 const affectsRecovery = (
   { options }: CheckContext,
@@ -76,6 +84,9 @@ const affectsRecovery = (
   if (hasHigherTerm(m, { view })) return true
   if ((fieldOf(m, 'term') as number) < view.currentTerm) return false
   const type = typeOf(m)
+  const isStale =
+    type === 'AppendEntriesResponse' && (fieldOf(m, 'matchIndex') as number) <= view.commitIndex
+  if (isStale && !options.CatchUp) return false
   if (options.Compaction || options.ConfigurationAppliedLate) return true
   if (type === 'AppendEntriesRequest') return canChangeLog(view, m)
   return type !== 'AppendEntriesResponse' || options.JointConsensus || options.SingleServerChanges
@@ -87,7 +98,7 @@ const expandLostStep = (
   i: Value,
   state: State,
   restart: TraceLine,
-  limit: number,
+  { limit, tolerates }: Required<Pick<LineSearchOptions, 'limit' | 'tolerates'>>,
 ): LineSearchResult => {
   const view = context.viewOf(state, i)
   const messages = context.sent.snapshotsTo(i).filter((m) => affectsRecovery(context, view, m))
@@ -102,6 +113,7 @@ const expandLostStep = (
     { server: restart.server },
     {
       limit: left,
+      tolerates,
       unlogged: {
         messages: messages.map((message) => ({ message, unchecked: false })),
         commandSource: restart,
@@ -112,7 +124,7 @@ const expandLostStep = (
 
 /**
  * Searches for paths that match a Restart line, allowing lost steps before the restart. Returns the
- * matches found with the fewest lost steps.
+ * matches found with the fewest lost steps, which include the benign deviations of those steps.
  *
  * @param states The server's possible states after its last logged line.
  */
@@ -124,23 +136,25 @@ export const searchLostLines = (
 ): LineSearchResult => {
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}
-  const reached = [...states]
+  const reached = new Map<State, SearchNode['benign']>(states.map((state) => [state, []]))
   let found: LineSearchResult = searchLine(context, states, restart, { limit, tolerates })
   let left = found.left
   // `reached` grows during the loop and acts as the queue of a breadth-first search.
-  for (const state of reached) {
+  for (const [state, benign] of reached) {
     if (found.nodes.length > 0 || left <= 0) break
-    const step = expandLostStep(context, i, state, restart, left)
+    const step = expandLostStep(context, i, state, restart, { limit: left, tolerates })
     left = step.left
     const fresh = step.nodes
       .filter((node) => mayLeadTo(context.viewOf(state, i), node, logged))
-      .map((node) => node.state)
-      .filter((next) => !reached.some((known) => sameState(known, next)))
-    reached.push(...fresh)
+      .filter(({ view }) => !isAhead(context, view, logged))
+      .filter((node) => ![...reached.keys()].some((known) => sameState(known, node.state)))
+    for (const node of fresh) reached.set(node.state, withBenign(node, benign).benign)
     if (fresh.length === 0) continue
-    const tried = searchLine(context, fresh, restart, { limit: left, tolerates })
+    const starts = fresh.map((node) => node.state)
+    const tried = searchLine(context, starts, restart, { limit: left, tolerates })
     left = tried.left
     if (tried.nodes.length > 0) found = tried
   }
-  return { ...found, left, limitReached: found.nodes.length === 0 && left <= 0 }
+  const nodes = found.nodes.map((node) => withBenign(node, reached.get(node.start) ?? []))
+  return { ...found, nodes, left, limitReached: nodes.length === 0 && left <= 0 }
 }
