@@ -276,6 +276,8 @@ class Recorder:
         end = {"lastLogIndex": index_of(last), "lastLogTerm": log[-1][2]}
         tail = {"from": index_of(first), "entries": [entry_of(entry) for entry in entries]}
         state = self.state | end | ({"logTail": tail} if entries or last + 1 < self.next_index else {})
+        if line.get("action") == "Restart":
+            state["snapshot"] = snapshot_of(server)  # needed to reconstruct the steps that a kill lost
         # PySyncObj ignores some requests that the paper rejects. Omitting `sent` lets the checker
         # assume that the rejection was sent and lost.
         has_no_response = line.get("message", {}).get("type", "").endswith("Request") and not self.sent

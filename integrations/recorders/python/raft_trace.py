@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import re
+import threading
 
 _encode = json.JSONEncoder(separators=(",", ":")).encode
 
@@ -42,8 +43,8 @@ def start_run(name):
 class Recorder:
     """Writes one server's trace file.
 
-    Call the methods while holding the lock that guards the server's state, so that the lines are
-    in the same order as the steps.
+    Any thread may call the methods. Call `record` while holding the lock that guards the server's
+    state, so that the lines are in the same order as the steps.
 
     Attributes:
         on: True if recording is enabled. Check this before building an expensive line.
@@ -61,7 +62,7 @@ class Recorder:
         """
         directory = os.environ.get("RAFT_TRACE")
         self.on, self.restarted = bool(directory), False
-        self._server, self._lines = server, []
+        self._server, self._lines, self._lock = server, [], threading.Lock()
         if not directory:
             return
         directory = os.environ.get("RAFT_TRACE_RUN") or directory
@@ -84,16 +85,20 @@ class Recorder:
 
         Call this method after persisting the server's state and before sending any messages.
         """
-        if self.on and self._lines:
-            self._file.write("".join(self._lines).encode())
-            self._file.flush()
-            self._lines.clear()
+        with self._lock:
+            if self.on and self._lines:
+                self._file.write("".join(self._lines).encode())
+                self._file.flush()
+                self._lines.clear()
 
     def close(self):
         """Closes the trace file. Unflushed lines are discarded, as in a crash."""
-        if self.on:
-            self.on = False
-            self._file.close()
+        with self._lock:
+            if self.on:
+                self.on = False
+                self._file.close()
 
     def _buffer(self, line):
-        self._lines.append(_encode(line) + "\n")
+        text = _encode(line) + "\n"
+        with self._lock:
+            self._lines.append(text)

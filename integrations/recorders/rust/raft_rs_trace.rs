@@ -22,6 +22,10 @@ pub struct Recorder {
     last_state: Value,
     /// The index of the last entry that is known to be applied.
     applied: u64,
+    /// `lastApplied` in the last line before the restart.
+    applied_before_restart: u64,
+    /// The index of the last committed membership change that the server must replay after the restart.
+    replayed_change: u64,
     /// The server's configuration as of the last trace line, even if the server is not a member.
     configuration: Value,
     /// The last included index of the latest snapshot that the server has sent.
@@ -94,7 +98,7 @@ impl Recorder {
         new.last_state = new.state(node);
         let mut header = json!({
             "initialVoters": names(initial_voters), "implementation": {"name": "raft-rs", "version": "0.7.0"},
-            "complete": ["steps", "received"], "membership": "on-apply",
+            "complete": ["steps", "received"], "membership": "on-apply", "logMayLoseTail": true,
         });
         // A cluster can be bootstrapped from a snapshot, which then belongs to the initial state.
         if log.first_index() > 1 {
@@ -103,16 +107,37 @@ impl Recorder {
         }
         new.trace = raft_trace::Recorder::open(id, &names(&[initial_voters, joining].concat()), header);
         if new.trace.restarted() {
-            new.snapshot = recorded_snapshot(new.trace.last_line_before_restart());
-            new.record_step(node, json!({"action": "Restart"}), &[], None);
-            new.flush();
+            new.record_restart(node);
         }
         new.end = (log.last_index(), log.last_term());
         new
     }
 
-    /// Writes the buffered lines to the trace file. Call this before sending messages and after
-    /// compacting the log.
+    /// Records the state that the server has recovered. A kill may have lost the lines of its last
+    /// steps, so the line includes every entry that those steps could have written.
+    fn record_restart<T: Storage>(&mut self, node: &RawNode<T>) {
+        let log = &node.raft.raft_log;
+        let before: Value = serde_json::from_str(self.trace.last_line_before_restart()).expect("trace line should be JSON");
+        let recorded = |field: &str| before["state"].pointer(field).and_then(Value::as_u64).unwrap_or(0);
+        self.snapshot = recorded("/snapshot/lastIncludedIndex");
+        self.applied_before_restart = recorded("/lastApplied").min(log.committed);
+        self.update_applied(node);
+        let is_replayed_change = |entry: &&Entry| entry.index <= log.committed && entry.get_entry_type() != EntryType::EntryNormal;
+        self.replayed_change = log_from(node, self.applied + 1).iter().rfind(is_replayed_change).map_or(0, |entry| entry.index);
+        self.update_configurations(node);
+        self.last_state = self.state(node);
+        let mut state = self.last_state.clone();
+        let from = recorded("/commitIndex").min(log.last_index()).max(self.snapshot_index(node)) + 1;
+        state["logTail"] = self.tail(node, from);
+        state["lastLogIndex"] = log.last_index().into();
+        state["lastLogTerm"] = log.last_term().into();
+        state["lastApplied"] = self.last_applied(node).into();
+        self.trace.record(json!({"action": "Restart", "state": state, "sent": []}));
+        self.flush();
+    }
+
+    /// Writes the buffered lines to the trace file. Call this after persisting a `Ready`. If its
+    /// `messages` are not empty, also call this before sending them.
     pub fn flush(&mut self) {
         self.trace.flush();
     }
@@ -241,6 +266,24 @@ impl Recorder {
         all.iter().zip(terms).map(encode).collect()
     }
 
+    /// Returns the log from index `from` on.
+    fn tail<T: Storage>(&self, node: &RawNode<T>, from: u64) -> Value {
+        let prev_term = node.raft.raft_log.term(from - 1).unwrap_or(self.end.1);
+        json!({"from": from, "entries": self.entries(prev_term, &log_from(node, from))})
+    }
+
+    /// Returns the last index that a snapshot covers. A snapshot that the leader has sent counts as
+    /// taken, even if the log has not been compacted.
+    fn snapshot_index<T: Storage>(&self, node: &RawNode<T>) -> u64 {
+        self.snapshot.max(node.raft.raft_log.first_index() - 1)
+    }
+
+    /// Returns the highest index that the server has ever applied. The specification keeps that
+    /// index across a restart, so applying an entry again is not a step.
+    fn last_applied<T: Storage>(&self, node: &RawNode<T>) -> u64 {
+        self.applied.max(self.applied_before_restart).max(self.snapshot_index(node))
+    }
+
     fn state<T: Storage>(&self, node: &RawNode<T>) -> Value {
         let raft = &node.raft;
         let log = &raft.raft_log;
@@ -253,13 +296,12 @@ impl Recorder {
         let mut state = json!({
             "currentTerm": raft.term, "votedFor": name_or_nil(raft.vote), "role": role, "commitIndex": log.committed,
         });
-        // Omit the configuration of a server that has not joined yet or has been removed.
-        if raft.prs().get(raft.id).is_some() {
+        // Omit the configuration of a server that has not joined yet, has been removed, or is
+        // replaying membership changes.
+        if raft.prs().get(raft.id).is_some() && self.applied >= self.replayed_change {
             state["configuration"] = self.configuration.clone();
         }
-        // A snapshot that the leader has sent counts as taken, even if the log has not been
-        // compacted.
-        let covered = self.snapshot.max(log.first_index() - 1);
+        let covered = self.snapshot_index(node);
         state["snapshot"] = json!({"lastIncludedIndex": covered});
         // Storage is not required to know the term of a compacted entry.
         if let Ok(term @ 1..) = log.term(covered) {
@@ -370,14 +412,14 @@ impl Recorder {
         let is_current = |m: &Message| received.is_some_and(|request| request.term == m.term);
         for m in sent.iter().filter(|m| m.get_msg_type() == MessageType::MsgSnapshot) {
             let index = m.get_snapshot().get_metadata().index;
-            if index > self.snapshot.max(log.first_index() - 1) {
+            if index > self.snapshot_index(node) {
                 self.snapshot = index;
                 let taken = json!({"lastIncludedIndex": index, "lastIncludedTerm": m.get_snapshot().get_metadata().term});
                 self.last_state["snapshot"] = taken.clone();
                 let last = &self.last_state;
                 let state = json!({
                     "currentTerm": last["currentTerm"], "votedFor": last["votedFor"], "role": last["role"], "commitIndex": last["commitIndex"],
-                    "lastLogIndex": self.end.0, "lastLogTerm": self.end.1, "snapshot": taken,
+                    "lastLogIndex": self.end.0, "lastLogTerm": self.end.1, "lastApplied": self.last_applied(node), "snapshot": taken,
                 });
                 self.trace.record(json!({"action": "TakeSnapshot", "state": state}));
             }
@@ -386,7 +428,7 @@ impl Recorder {
         let mut state = self.state(node);
         let end = (log.last_index(), log.last_term());
         let is_response = line["message"]["type"].as_str().is_some_and(|kind| kind.ends_with("Response"));
-        if sent.is_empty() && !is_response && end == self.end && state == self.last_state && line["action"] != "Restart" {
+        if sent.is_empty() && !is_response && end == self.end && state == self.last_state {
             return;
         }
         if line.get("action").is_none() {
@@ -396,25 +438,16 @@ impl Recorder {
         self.last_state = state.clone();
         if end != self.end {
             // Only the unstable entries, which have not been persisted yet, can be new.
-            let from = log.unstable().offset.max(self.snapshot + 1);
-            let entries = self.entries(log.term(from - 1).unwrap_or(self.end.1), &log_from(node, from));
-            state["logTail"] = json!({"from": from, "entries": entries});
+            state["logTail"] = self.tail(node, log.unstable().offset.max(self.snapshot + 1));
             self.end = end;
         }
         state["lastLogIndex"] = end.0.into();
         state["lastLogTerm"] = end.1.into();
-        state["lastApplied"] = self.applied.max(self.snapshot).max(log.first_index() - 1).into();
+        state["lastApplied"] = self.last_applied(node).into();
         line["state"] = state;
         line["sent"] = sent.into();
         self.trace.record(line);
     }
-}
-
-/// Returns the last included index of the snapshot in a trace line, or 0 if it shows none. The
-/// server may not have compacted its log that far.
-fn recorded_snapshot(line: &str) -> u64 {
-    let line: Value = serde_json::from_str(line).expect("trace line should be JSON");
-    line["state"]["snapshot"]["lastIncludedIndex"].as_u64().unwrap_or(0)
 }
 
 /// Returns the node's outgoing messages from position `first` on. `RawNode::ready` drains them.

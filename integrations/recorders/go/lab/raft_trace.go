@@ -232,23 +232,25 @@ func start(raft reflect.Value) *server {
 	if commitIndex.IsValid() && intValue(commitIndex) < 0 && entries.Len() == 0 {
 		must(errors.New("commitIndex starts below 0; the recorder needs log indexes that start at 1, as in Figure 2"))
 	}
-	s.open()
-	for _, end := range s.peers {
-		callers.Store(end, s)
-	}
-	atomic.AddInt32(&started, 1)
 	s.entries = reflect.MakeSlice(entries.Type(), 0, 0)
 	s.last, entries = s.readState()
 	if s.last.role == "" {
 		s.last.role = "Follower"
 	}
-	if tail := s.logTail(s.last, entries, true); s.trace.Restarted() {
+	tail := s.logTail(s.last, entries, true)
+	if s.open(tail); s.trace.Restarted() {
 		s.write("Restart", nil, s.last, tail)
 	}
+	for _, end := range s.peers {
+		callers.Store(end, s)
+	}
+	atomic.AddInt32(&started, 1)
 	return s
 }
 
-func (s *server) open() {
+// open opens the trace file. On the first start, the header declares the server's state, because a
+// solution need not start in term 0. logTail must have all entries after the snapshot.
+func (s *server) open(logTail Object) {
 	// A server that runs in its own process can keep writing after its simulated crash. Truncate
 	// the file to the size that DeleteServer saved.
 	path := tracePath(s.run, serverID(s.me))
@@ -259,9 +261,11 @@ func (s *server) open() {
 	for i := range s.peers {
 		servers = append(servers, serverID(i))
 	}
+	initial := with(s.encodeState(s.last), Object{"log": logTail["entries"]})
 	// Tell the checker that a server's last steps before a crash may be missing from the trace.
 	s.trace = OpenIn(s.run, serverID(s.me), servers, Object{
 		"logMayLoseTail": true, "complete": []string{"changes"}, "membership": "fixed",
+		"initial": Object{serverID(s.me): with(initial, Object{"role": "Follower"})},
 	})
 }
 
@@ -271,18 +275,13 @@ func (s *server) hasCrashed() bool {
 	return !isOpen
 }
 
-// write appends a line to the trace. A line with a message is named after the message's handler.
-// The action may be empty, and m and logTail may be nil.
-func (s *server) write(action string, m *message, now state, logTail Object) {
+func (s *server) encodeState(now state) Object {
 	fields := Object{
 		"currentTerm": now.term, "votedFor": now.votedFor, "role": now.role,
 		"lastLogIndex": now.log.lastIndex, "lastLogTerm": now.log.lastTerm,
 	}
-	if now.log.snapshotIndex > 0 || action == "Restart" {
-		fields["snapshot"] = Object{"lastIncludedIndex": now.log.snapshotIndex, "lastIncludedTerm": now.log.snapshotTerm}
-	}
-	if logTail != nil {
-		fields["logTail"] = logTail
+	if now.log.snapshotIndex > 0 {
+		fields["snapshot"] = encodeSnapshot(now.log)
 	}
 	if now.commitIndex >= 0 {
 		fields["commitIndex"] = now.commitIndex
@@ -297,6 +296,23 @@ func (s *server) write(action string, m *message, now state, logTail Object) {
 		}
 		delete(matchIndex, serverID(s.me))
 		fields["matchIndex"] = matchIndex
+	}
+	return fields
+}
+
+func encodeSnapshot(bounds logBounds) Object {
+	return Object{"lastIncludedIndex": bounds.snapshotIndex, "lastIncludedTerm": bounds.snapshotTerm}
+}
+
+// write appends a line to the trace. A line with a message is named after the message's handler.
+// The action may be empty, and m and logTail may be nil.
+func (s *server) write(action string, m *message, now state, logTail Object) {
+	fields := s.encodeState(now)
+	if action == "Restart" {
+		fields["snapshot"] = encodeSnapshot(now.log)
+	}
+	if logTail != nil {
+		fields["logTail"] = logTail
 	}
 	line := Object{"state": fields}
 	if m != nil {

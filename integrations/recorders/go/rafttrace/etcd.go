@@ -9,8 +9,8 @@ package rafttrace
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -132,6 +132,7 @@ type etcdState struct {
 	term, vote, commit, applied uint64
 	last, lastTerm, transferee  uint64
 	snapshotIndex               uint64 // last index included in a snapshot
+	appliedBeforeRestart        uint64
 	readRound, readIndex        uint64
 	members                     members
 	next, match                 Object
@@ -144,7 +145,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	s := &etcdServer{raft: raft, log: raft.at("raftLog"), terms: map[uint64]uint64{}}
 	s.storage = s.log.at("storage").Interface().(etcdStorage)
 	me := etcdName(raft.at("id").number())
-	s.recorded = etcdState{members: membersOf(s.tracker()), snapshotIndex: lastRecordedSnapshot(me)}
+	s.recorded = etcdState{members: membersOf(s.tracker())}
 	s.recorded.joining = len(s.recorded.members.voters) == 0
 	s.recorded = s.observe()
 	s.rememberTerms(s.firstIndex() - 1)
@@ -161,7 +162,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	header := Object{
 		"implementation": Object{"name": "etcd raft"}, "options": options,
 		"initialVoters": etcdNames(cluster.InitialVoters),
-		"complete":      []string{"steps", "received"}, "membership": "on-apply",
+		"complete":      []string{"steps", "received"}, "membership": "on-apply", "logMayLoseTail": true,
 	}
 	if s.recorded.last > 0 {
 		// Bootstrap appends configuration entries that only repeat initialVoters, so record just
@@ -174,23 +175,56 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	}
 	s.trace = Open(me, etcdNames(slices.Concat(cluster.InitialVoters, cluster.Joining)), header)
 	if s.trace.Restarted() {
-		s.restartCommit = s.recorded.commit
-		s.recorded = s.observe()
-		s.trace.Record(Object{"action": "Restart", "state": s.state(s.recorded), "sent": []Object{}})
-		s.trace.Flush()
+		s.recordRestart(me)
 	}
 	return s
 }
 
-// lastRecordedSnapshot returns the last included index of the latest snapshot in a server's trace
-// file, or 0 if there is none. The server may not have compacted its log that far.
-func lastRecordedSnapshot(server string) (index uint64) {
-	const field = `"snapshot":{"lastIncludedIndex":`
-	before, _ := os.ReadFile(tracePath(currentRun(), server)) // the file does not exist on the first start
-	if at := bytes.LastIndex(before, []byte(field)); at >= 0 {
-		_, _ = fmt.Sscanf(string(before[at:]), field+"%d", &index)
+// recordRestart records the state that the server has recovered. A kill may have lost the lines of
+// its last steps, so the line includes every entry that those steps could have written.
+func (s *etcdServer) recordRestart(me string) {
+	type progress struct {
+		CommitIndex, LastApplied uint64
+		Snapshot                 struct{ LastIncludedIndex uint64 }
 	}
-	return index
+	var line struct {
+		State   progress
+		Initial map[string]progress // set if the last line is the header
+	}
+	must(json.Unmarshal(s.trace.lastLine, &line))
+	before, isHeader := line.Initial[me]
+	if !isHeader {
+		before = line.State
+	}
+	s.restartCommit = s.recorded.commit
+	// A snapshot that the server has sent counts as taken, even if the log is not compacted that far.
+	s.recorded.snapshotIndex = max(s.recorded.snapshotIndex, before.Snapshot.LastIncludedIndex)
+	s.recorded.appliedBeforeRestart = min(before.LastApplied, s.recorded.commit)
+	s.recorded = s.observe()
+	state := s.state(s.recorded)
+	state["logTail"] = s.recoveredTail(max(min(before.CommitIndex, s.recorded.last), s.recorded.snapshotIndex) + 1)
+	s.trace.Record(Object{"action": "Restart", "state": state, "sent": []Object{}})
+	s.trace.Flush()
+}
+
+// recoveredTail returns the log from an index on. It includes the configuration that results from
+// each change that the server could have appended itself, because no other line may show it.
+func (s *etcdServer) recoveredTail(from uint64) Object {
+	entries, current := []Object{}, s.recorded.members
+	for index := min(from, s.recorded.applied+1); index <= s.recorded.last; index++ {
+		entry := s.entryAt(index)
+		encoded := etcdEntries([]view{entry})[0]
+		if isConfChange(entry) && index > s.recorded.applied {
+			isMember := slices.Contains(current.all(), s.raft.at("id").number())
+			if current = current.apply(entry); isMember {
+				encoded["configuration"] = current.encode()
+			}
+		}
+		if index >= from {
+			entries = append(entries, encoded)
+		}
+	}
+	return Object{"from": from, "entries": entries}
 }
 
 // sentBy runs call and returns the messages that the call queued for the next Ready.
@@ -269,7 +303,7 @@ func inferAction(prev, now etcdState, sent []Object) string {
 		return "Timeout"
 	case now.role == "Leader" && prev.role != now.role:
 		return "BecomeLeader"
-	case !reflect.DeepEqual(prev.members, now.members) && !now.replaying && !prev.joining && now.applied >= now.snapshotIndex:
+	case !reflect.DeepEqual(prev.members, now.members) && !prev.joining && now.applied > prev.lastApplied() && now.applied >= now.snapshotIndex:
 		return "ApplyEntry"
 	case prev.role == "Leader" && prev.role != now.role:
 		return "QuorumContactLapsed"
@@ -297,6 +331,7 @@ func (s *etcdServer) observe() etcdState {
 		commit: s.log.at("committed").number(), applied: max(prev.applied, s.log.at("applied").number()),
 		last: s.lastIndex(), snapshotIndex: max(prev.snapshotIndex, s.firstIndex()-1),
 		transferee: raft.at("leadTransferee").number(), members: membersOf(s.tracker()),
+		appliedBeforeRestart: prev.appliedBeforeRestart,
 	}
 	now.lastTerm = s.termAt(now.last)
 	// ApplyConfChange changes the configuration immediately, but the library does not update its
@@ -343,16 +378,19 @@ func (s *etcdServer) observeRead(now etcdState) {
 func (now etcdState) basics() Object {
 	return Object{
 		"currentTerm": now.term, "votedFor": etcdNameOrNil(now.vote), "role": now.role, "commitIndex": now.commit,
-		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm,
+		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm, "lastApplied": now.lastApplied(),
 	}
+}
+
+// lastApplied returns the highest index that the server has ever applied. The specification keeps
+// that index across a restart, so applying an entry again is not a step.
+func (now etcdState) lastApplied() uint64 {
+	return max(now.applied, now.snapshotIndex, now.appliedBeforeRestart)
 }
 
 func (s *etcdServer) state(now etcdState) Object {
 	state := now.basics()
 	state["snapshot"] = Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)}
-	if !now.replaying {
-		state["lastApplied"] = max(now.applied, now.snapshotIndex)
-	}
 	if now.applied >= now.snapshotIndex && !now.replaying && !now.joining {
 		state["configuration"] = now.members.encode()
 	}
@@ -425,14 +463,24 @@ func (s *etcdServer) newEntries(prev etcdState) (uint64, []view) {
 func (s *etcdServer) nextConfChange(index uint64) uint64 {
 	last, err := s.storage.LastIndex()
 	must(err)
-	read := reflect.ValueOf(s.storage).MethodByName("Entries")
 	for next := max(index+1, s.firstIndex()); next <= last; next++ {
-		one := read.Call([]reflect.Value{reflect.ValueOf(next), reflect.ValueOf(next + 1), reflect.ValueOf(uint64(0))})
-		if slices.ContainsFunc(view{one[0]}.from(0), isConfChange) {
+		if isConfChange(s.entryAt(next)) {
 			return next
 		}
 	}
 	return index
+}
+
+// entryAt returns the entry at index, which must be in the log.
+func (s *etcdServer) entryAt(index uint64) view {
+	if _, entries, first := s.unstable(); index >= first {
+		return view{entries.Index(int(index - first))}
+	}
+	read := reflect.ValueOf(s.storage).MethodByName("Entries")
+	result := read.Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(index + 1), reflect.ValueOf(uint64(0))})
+	err, _ := result[1].Interface().(error)
+	must(err)
+	return view{result[0].Index(0)}
 }
 
 func (s *etcdServer) rememberTerms(from uint64) {

@@ -8,6 +8,7 @@
 package rafttrace
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -103,7 +104,7 @@ type watcher struct {
 	role           string
 	term, commit   uint64
 	last, snapshot position // last entry of the log and of the snapshot
-	vote           Object   // the votedFor field, or empty if a restart has left the vote unknown
+	vote           Object   // the votedFor field, or empty if the vote is unknown or not stored yet
 
 	storedTerm uint64            // the term that was last written to the StableStore
 	handling   *step             // the request that the main goroutine is handling
@@ -217,7 +218,7 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore, network raft.Transp
 	servers := slices.Concat(c.InitialVoters, c.Joining)
 	w.trace = Open(w.me, servers, Object{
 		"implementation": Object{"name": "hashicorp/raft"}, "options": options,
-		"complete":      []string{"steps", "received"},
+		"complete": []string{"steps", "received"}, "logMayLoseTail": true,
 		"initialVoters": c.InitialVoters, "initial": Object{w.me: Object{
 			"currentTerm": bootstrapEntry.term, "votedFor": nil, "role": "Follower", "commitIndex": 0,
 			"log": []Object{{"term": bootstrapEntry.term, "value": nil}},
@@ -240,7 +241,7 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore, network raft.Transp
 }
 
 // voteFor returns the votedFor field for a stored vote, which has the candidate's address instead
-// of its ID. The result is empty if the address is unknown.
+// of its ID. The result is empty if neither the configuration nor the trace identifies the candidate.
 func (w *watcher) voteFor(address raft.ServerAddress, servers []string) Object {
 	for _, server := range w.configuration().Servers {
 		if server.Address == address {
@@ -249,6 +250,16 @@ func (w *watcher) voteFor(address raft.ServerAddress, servers []string) Object {
 	}
 	if slices.Contains(servers, string(address)) {
 		return Object{"votedFor": address}
+	}
+	var before struct {
+		State struct {
+			CurrentTerm uint64
+			VotedFor    string
+		}
+	}
+	must(json.Unmarshal(w.trace.lastLine, &before))
+	if before.State.CurrentTerm == w.term && before.State.VotedFor != "" {
+		return Object{"votedFor": before.State.VotedFor}
 	}
 	return Object{}
 }

@@ -59,6 +59,8 @@ func (w *watcher) onPreVote() {
 	w.write(Object{"action": "BecomePreCandidate"}, w.voteRequests(Object{"type": "PreVoteRequest", "term": w.term + 1})...)
 }
 
+// onElection handles the term of a new campaign. The library stores the candidate's own vote later,
+// and never counts it if it crashes first, so the lines omit votedFor until onVoteStored.
 func (w *watcher) onElection(term uint64) {
 	line := Object{"action": "Timeout"}
 	if w.timeoutNow != nil {
@@ -68,8 +70,16 @@ func (w *watcher) onElection(term uint64) {
 	}
 	w.recordCommit()
 	requests := w.voteRequests(Object{"type": "RequestVoteRequest", "term": term, "leadershipTransfer": w.timeoutNow != nil})
-	w.term, w.role, w.vote, w.timeoutNow = term, "Candidate", Object{"votedFor": w.me}, nil
+	w.term, w.role, w.vote, w.timeoutNow = term, "Candidate", Object{}, nil
 	w.write(line, requests...)
+}
+
+func (w *watcher) onVoteStored() {
+	if w.handling != nil {
+		w.handling.voted = true
+	} else if len(w.vote) == 0 { // otherwise, a heartbeat has ended the campaign's term
+		w.vote = Object{"votedFor": w.me}
+	}
 }
 
 // voteRequests returns the requests of a campaign. The library sends each one from a goroutine of

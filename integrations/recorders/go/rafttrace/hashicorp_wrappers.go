@@ -194,8 +194,8 @@ func (s stableStore) SetUint64(key []byte, value uint64) error {
 
 func (s stableStore) Set(key, value []byte) error {
 	return s.w.store(func() error { return s.StableStore.Set(key, value) }, func() {
-		if string(key) == voteKey && s.w.handling != nil {
-			s.w.handling.voted = true
+		if string(key) == voteKey {
+			s.w.onVoteStored()
 		}
 	})
 }

@@ -30,8 +30,8 @@ type Object = map[string]interface{}
 // Recorder writes one server's trace file, from the server's start until it stops or crashes. It is
 // safe for concurrent use. The methods of a nil Recorder do nothing.
 type Recorder struct {
-	server    string
-	restarted bool
+	server   string
+	lastLine []byte // the last line before the restart, which is empty on the first start
 
 	mu   sync.Mutex
 	file *os.File // nil after Close
@@ -74,9 +74,11 @@ func OpenIn(run, server string, servers []string, header Object) *Recorder {
 	must(err)
 	complete := bytes.LastIndexByte(existing, '\n') + 1
 	must(os.Truncate(path, int64(complete)))
-	r := &Recorder{server: server, restarted: complete > 0, file: file}
+	lines := bytes.TrimSuffix(existing[:complete], []byte("\n"))
+	r := &Recorder{server: server, file: file}
+	r.lastLine = append(r.lastLine, lines[bytes.LastIndexByte(lines, '\n')+1:]...)
 	recorders.Store(path, r)
-	if !r.restarted {
+	if !r.Restarted() {
 		r.buffer(with(Object{"format": "raft-trace", "version": 1, "servers": servers}, header))
 		r.Flush()
 	}
@@ -85,7 +87,7 @@ func OpenIn(run, server string, servers []string, header Object) *Recorder {
 
 // Restarted reports whether the server has already run in this trace. If so, the caller must record
 // a line with the Restart action first.
-func (r *Recorder) Restarted() bool { return r != nil && r.restarted }
+func (r *Recorder) Restarted() bool { return r != nil && len(r.lastLine) > 0 }
 
 // Record buffers the trace line for one step until Flush is called. Call Record while holding the
 // lock that guards the server's state, so that the lines are in the same order as the steps.

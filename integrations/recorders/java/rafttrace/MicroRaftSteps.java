@@ -43,14 +43,20 @@ final class MicroRaftSteps {
         encoder = new MicroRaftEncoder(node, formatOperation);
         trace = new Recorder(name(state.localEndpoint()), names(servers), fields(
                 "initialVoters", names(state.initialMembers().getVotingMembers()),
-                "complete", List.of("steps", "received"), "membership", "on-append", "accept", HARMLESS_DEVIATIONS,
+                "complete", List.of("steps", "received"), "membership", "on-append", "logMayLoseTail", true,
+                "accept", HARMLESS_DEVIATIONS,
                 "implementation", fields("name", "MicroRaft", "version", "0.9")));
         before = encoder.variables();
         lastSnapshotIndex = log.snapshotIndex();
         if (!trace.restarted()) return;
+        recordRestart();
+        trace.flush();
+    }
+
+    /** Records all persistent state, because a kill may have lost the lines of the last steps. */
+    private void recordRestart() {
         var restored = with(before, "snapshot", encoder.snapshot(), "logTail", encoder.tail(1));
         trace.record(fields("action", "Restart", "state", restored, "sent", List.of()));
-        trace.flush();
     }
 
     void close() {
@@ -129,7 +135,7 @@ final class MicroRaftSteps {
     /** Records the commitIndex that a starting server derives from the membership changes in its log. */
     private void recordRecoveredCommit(Map<String, Object> now) {
         before = with(now, "role", "Follower");
-        trace.record(fields("action", "Restart", "state", before, "sent", List.of()));
+        recordRestart();
     }
 
     /** Infers the action from the state change, for a task that did not handle a message. */

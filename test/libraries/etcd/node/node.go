@@ -5,6 +5,8 @@ package node
 import (
 	"io"
 	"log"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -66,13 +68,16 @@ func Start(id uint64, settings Settings, logger raft.TraceLogger) *Node {
 		last := &pb.SnapshotMetadata{Index: new(uint64(10)), Term: new(uint64(2)), ConfState: initial}
 		disk.write(&pb.HardState{Term: new(uint64(3)), Commit: last.Index}, &pb.Snapshot{Metadata: last}, nil)
 	}
-	n.Restart()
+	n.open()
 	if settings.Bootstrap && isVoter {
 		var peers []raft.Peer
 		for _, id := range settings.InitialVoters {
 			peers = append(peers, raft.Peer{ID: id})
 		}
 		adapter.Check(n.Bootstrap(peers))
+	}
+	n.Trace = rafttrace.Etcd(n.RawNode, settings.Cluster)
+	if settings.Bootstrap && isVoter {
 		n.Process(0)
 	}
 	return n
@@ -80,6 +85,11 @@ func Start(id uint64, settings Settings, logger raft.TraceLogger) *Node {
 
 // Restart simulates a crash and recovery, discarding all volatile state.
 func (n *Node) Restart() {
+	n.open()
+	n.Trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
+}
+
+func (n *Node) open() {
 	n.toApply, n.ReadStates = nil, nil
 	if n.settings.Reapply {
 		n.Disk.restore()
@@ -103,7 +113,6 @@ func (n *Node) Restart() {
 		config.MaxCommittedSizePerReady = 1 // one entry per MsgStorageApply
 	}
 	n.RawNode = adapter.Must(raft.NewRawNode(config))
-	n.Trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
 }
 
 // IsLeader reports whether the server believes that it is the leader.
@@ -117,9 +126,18 @@ func (n *Node) SkipElectionTimeout() {
 }
 
 // Compact takes a snapshot at the applied index and discards the entries that it covers.
-func (n *Node) Compact() {
-	n.Disk.compact()
+func (n *Node) Compact() { n.Disk.compact() }
+
+// KillDuringFlush persists the next Ready, and kills the server while it flushes the trace. Only the
+// given fraction of the buffered bytes reaches the file. Only Restart may follow.
+func (n *Node) KillDuringFlush(fraction float64) {
+	ready := n.Ready()
+	n.Disk.write(ready.HardState, ready.Snapshot, ready.Entries)
+	path := filepath.Join(os.Getenv("RAFT_TRACE"), adapter.Name(n.ID)+".ndjson")
+	before := adapter.Must(os.Stat(path)).Size()
 	n.Trace.Flush()
+	buffered := adapter.Must(os.Stat(path)).Size() - before
+	adapter.Check(os.Truncate(path, before+int64(fraction*float64(buffered))))
 }
 
 // Change is a membership change. If Joint is true, it goes through a joint configuration.
