@@ -1,5 +1,5 @@
 /**
- * Checks that the generic Java, Python, Rust, and TypeScript recorders write identical traces. The
+ * Checks that the generic Go, Java, Python, Rust, and TypeScript recorders write identical traces. The
  * test programs contain the code samples that appear in each recorder's documentation.
  */
 import { spawnSync } from 'node:child_process'
@@ -12,8 +12,21 @@ import { TEST_TIMEOUT_MS } from '../../timeout.ts'
 const PROGRAMS = resolve('test/integrations/recorders/own')
 const NOTE = 'a "quote", a \\ and\na new line'
 
+const PYTHON = [`PYTHONPATH=${resolve('integrations/recorders/python')}`, 'python3', '-B']
+
 /** For each language, the commands that build (if needed) and run its test program. */
 const programs: Readonly<Record<string, { build?: readonly string[]; run: readonly string[] }>> = {
+  Go: {
+    build: [
+      ...[
+        'sh',
+        '-c',
+        'mkdir rafttrace && cp "$0" rafttrace && cp "$1" . && go mod init voter && go build',
+      ],
+      ...[resolve('integrations/recorders/go/rafttrace/trace.go'), `${PROGRAMS}/voter.go`],
+    ],
+    run: ['./voter'],
+  },
   Java: {
     build: [
       'javac',
@@ -25,14 +38,7 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
     ],
     run: ['java', '-cp', '.', 'Voter'],
   },
-  Python: {
-    run: [
-      `PYTHONPATH=${resolve('integrations/recorders/python')}`,
-      'python3',
-      '-B',
-      `${PROGRAMS}/voter.py`,
-    ],
-  },
+  Python: { run: [...PYTHON, `${PROGRAMS}/voter.py`] },
   Rust: { build: ['rustc', '--edition=2021', `${PROGRAMS}/voter.rs`], run: ['./voter'] },
   TypeScript: {
     run: [process.execPath, resolve('build/test/integrations/recorders/own/voter.js')],
@@ -48,7 +54,7 @@ const linesIn = (directory: string) =>
     })
 
 for (const [language, { build, run }] of Object.entries(programs))
-  test(`the ${language} recorder writes only if RAFT_TRACE is set, keeps only flushed lines after a crash, and separates runs`, (t) => {
+  test(`the ${language} recorder writes only if RAFT_TRACE is set, keeps only flushed lines after a kill, and separates runs`, (t) => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
     t.teardown(() => rmSync(cwd, { recursive: true }))
     const start = (...args: readonly string[]) =>
@@ -62,15 +68,26 @@ for (const [language, { build, run }] of Object.entries(programs))
     succeeds('-u', 'RAFT_TRACE', ...run, 's1', NOTE)
     t.deepEqual(readdirSync(cwd), before)
 
-    succeeds('RAFT_TRACE=traces/1', ...run, 's1', NOTE)
+    t.is(start('RAFT_TRACE=traces/1', ...run, 's1', NOTE).signal, 'SIGKILL')
     appendFileSync(join(cwd, 'traces/1/s2.ndjson'), '{"server":"s2","act')
     succeeds('RAFT_TRACE=traces/1', ...run, 's3', NOTE)
     t.deepEqual(linesIn(join(cwd, 'traces/1')), linesIn(`${PROGRAMS}/run`))
     const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
-    for (const n of [1, 2, 3, 4])
+    for (const n of [1, 2])
       t.deepEqual(linesIn(join(cwd, `traces/1/a_test-${n}`)), [['s1.ndjson', [header]]])
 
     const { status, stderr } = start('RAFT_TRACE=traces/1/s1.ndjson', ...run, 's1', NOTE)
     t.not(status, 0)
     t.regex(stderr, /traces\/1\/s1\.ndjson/)
   })
+
+test('the Python recorder writes each line once and in order if several threads flush it', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const args = [`RAFT_TRACE=${directory}`, ...PYTHON, `${PROGRAMS}/threads.py`]
+  const { status, stderr } = spawnSync('env', args, { encoding: 'utf8', timeout: TEST_TIMEOUT_MS })
+  t.is(status, 0, stderr)
+  const header = { format: 'raft-trace', version: 1, servers: ['s1'] }
+  const lines = Array.from({ length: 8000 }, (_, note) => ({ server: 's1', note }))
+  t.deepEqual(linesIn(directory), [['s1.ndjson', [header, ...lines]]])
+})

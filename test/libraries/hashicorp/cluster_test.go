@@ -20,6 +20,8 @@ import (
 var (
 	seed      = flag.Uint64("seed", 1, "random seed for faults; does not control the library's timers or goroutine scheduling")
 	steps     = flag.Int("steps", 1500, "approximate number of trace lines that TestFaults records")
+	kills     = flag.Bool("kills", false, "make TestFaults kill servers between a write and its trace line")
+	forget    = flag.String("forget", "", "end TestKills with a restart that forgets a vote or an entry")
 	check     = flag.Bool("check", false, "run the checker at the end of the test")
 	forgetful = flag.Bool("forgetful", false, "erase the StableStore of s2 when it restarts")
 )
@@ -101,18 +103,23 @@ func (c *cluster) nextCommand() []byte {
 	return fmt.Appendf(nil, "x%d", c.commands)
 }
 
-// TestScript injects a fixed sequence of faults and lets the cluster stabilize after each one. Only
-// s1 can time out, so the verdict does not depend on the library's random timers.
+// startScripted starts three servers. Only s1 can time out, so the verdict does not depend on the
+// library's random timers.
+func startScripted(t *testing.T) *cluster {
+	return startCluster(t, rafttrace.Hashicorp{InitialVoters: []string{"s1", "s2", "s3"}}, func(config *raft.Config) {
+		if config.LocalID != "s1" {
+			config.HeartbeatTimeout, config.ElectionTimeout = time.Hour, time.Hour
+		}
+	})
+}
+
+// TestScript injects a fixed sequence of faults and lets the cluster stabilize after each one.
 func TestScript(t *testing.T) {
 	if *check {
 		rafttrace.Check(t)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		c := startCluster(t, rafttrace.Hashicorp{InitialVoters: []string{"s1", "s2", "s3"}}, func(config *raft.Config) {
-			if config.LocalID != "s1" {
-				config.HeartbeatTimeout, config.ElectionTimeout = time.Hour, time.Hour
-			}
-		})
+		c := startScripted(t)
 		s1, s2 := c.servers[0], c.servers[1]
 		for _, fault := range []func(){
 			func() {},

@@ -39,6 +39,7 @@ type mount struct {
 
 	crashed atomic.Bool
 	crashIn atomic.Int64 // if positive, the server crashes instead of making this many more writes
+	killIn  atomic.Int64 // if positive, it crashes after this many more, before the recorder sees the last
 }
 
 func (m *mount) blockIfCrashed() {
@@ -55,6 +56,13 @@ func (m *mount) beforeWrite() {
 	m.blockIfCrashed()
 }
 
+func (m *mount) afterWrite() {
+	if m.killIn.Add(-1) == 0 {
+		m.crashed.Store(true)
+		select {}
+	}
+}
+
 func (m *mount) GetLog(index uint64, entry *raft.Log) error {
 	m.blockIfCrashed()
 	return m.disk.logs.GetLog(index, entry)
@@ -62,6 +70,7 @@ func (m *mount) GetLog(index uint64, entry *raft.Log) error {
 
 func (m *mount) StoreLogs(entries []*raft.Log) error {
 	m.beforeWrite()
+	defer m.afterWrite()
 	if last, _ := m.LastIndex(); m.disk.monotonic && last > 0 && entries[0].Index != last+1 {
 		return errors.New("the entries do not continue the log")
 	}
@@ -71,6 +80,7 @@ func (m *mount) StoreLogs(entries []*raft.Log) error {
 
 func (m *mount) DeleteRange(first, last uint64) error {
 	m.beforeWrite()
+	defer m.afterWrite()
 	return m.disk.logs.DeleteRange(max(first, 1), last) // an InmemStore underflows at index 0
 }
 
@@ -89,11 +99,13 @@ func (m *mount) GetUint64(key []byte) (uint64, error) { return m.disk.stable.Get
 
 func (m *mount) Set(key, value []byte) error {
 	m.beforeWrite()
+	defer m.afterWrite()
 	return m.disk.stable.Set(key, value)
 }
 
 func (m *mount) SetUint64(key []byte, value uint64) error {
 	m.beforeWrite()
+	defer m.afterWrite()
 	return m.disk.stable.SetUint64(key, value)
 }
 
@@ -133,6 +145,7 @@ func (s *sink) Close() error {
 	}
 	s.closed = true
 	s.mount.beforeWrite()
+	defer s.mount.afterWrite()
 	metas, err := s.store.List()
 	d := s.mount.disk
 	d.mu.Lock()

@@ -50,6 +50,8 @@ func (c *cluster) injectFault(random *rand.Rand) {
 	switch chance := random.IntN(100); {
 	case chance < 2 || s.mount.crashed.Load() || s.State() == raft.Shutdown:
 		c.crashAndRestart(s)
+	case *kills && chance >= 80:
+		s.mount.killIn.Store(1 + random.Int64N(2))
 	case chance < 4 && *seed%2 == 0: // these crashes often hit a known bug, which would hide others
 		s.mount.crashIn.Store(1 + random.Int64N(4))
 	case chance < 7:

@@ -56,18 +56,21 @@ const compile = async (
   return [classes, ...jars].join(delimiter)
 }
 
-export const buildAdapter = async (): Promise<SteppedHarness> => {
+/** Compiles a program that uses the recorder. Returns the `env` arguments that run it. */
+export const buildRecorded = async (program: string): Promise<readonly string[]> => {
   const classPath = await compile(
-    'adapter',
+    program,
     [await jar('microRaft'), await jar('slf4j'), await jar('gson')],
     [HARNESS, REPRODUCERS, join('integrations', 'recorders', 'java')],
-    [join(HARNESS, 'Adapter.java')],
+    [join(HARNESS, `${program}.java`)],
   )
-  return {
-    adapter: commandLine(['java', ...JVM_FLAGS, '-cp', classPath, 'Adapter']),
-    hasRecorder: true,
-  }
+  return ['java', ...JVM_FLAGS, '-cp', classPath, program]
 }
+
+export const buildAdapter = async (): Promise<SteppedHarness> => ({
+  adapter: commandLine(await buildRecorded('Adapter')),
+  hasRecorder: true,
+})
 
 /** Applies a patch to the released sources. Returns the paths of the changed files. */
 const patchedSources = async (patch: string): Promise<readonly string[]> => {

@@ -10,7 +10,7 @@ from tempfile import TemporaryDirectory
 from pysyncobj.version import VERSION
 
 import pysyncobj_trace
-from cluster import ELECTION_TIMEOUT_SECS, Cluster, Id
+from cluster import ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS, Cluster, Id
 from pysyncobj_trace import entries_from, entry_of, private, save_changes, state_of, voters_after, voters_of
 
 OPTIONS = ["LeaderNoOp", "LeadershipTransfer", "SingleServerChanges", "ProgressReset", "Compaction"]
@@ -26,7 +26,6 @@ READY = {
     "network": "ordered",
     "can": ["crash", "meanwhile", "shorten"],
 }
-HEARTBEAT_SECS = 0.11  # slightly more than appendEntriesPeriod
 
 
 def with_plain_commands(entries):

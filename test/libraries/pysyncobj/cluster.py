@@ -12,6 +12,7 @@ from pysyncobj_trace import message_of
 
 # The election timeout is longer than all the heartbeat intervals of a run combined.
 ELECTION_TIMEOUT_SECS = 10_000
+HEARTBEAT_SECS = 0.11  # slightly more than appendEntriesPeriod
 NEVER = 1e12
 # Small limits make a leader split its entries into batches and its dump into chunks.
 BATCH_BYTES = 150

@@ -21,17 +21,27 @@ export interface GoTest {
   readonly expectedOutput: string
 }
 
+/** A fixed run. */
+export interface Scenario {
+  /** The `env` arguments that run the program. */
+  readonly args: readonly string[]
+  /** The safety rule that the run must violate. Without one, the run must pass. */
+  readonly violates?: string
+}
+
 export interface RecordedCluster {
   /** The cluster's name, which is also the name of its trace directory. */
   readonly name: string
   /** Runs the cluster and writes its trace to an empty directory, as one file or one per server. */
-  readonly log: (directory: string, seed: number, steps: number) => Promise<unknown>
+  readonly log?: (directory: string, seed: number, steps: number) => Promise<unknown>
   /** Without a bug, every trace must pass. */
   readonly bug?: ExpectedBug
   /** For each feature or fault that the runs must exercise, a pattern that some trace must match. */
   readonly features?: Readonly<Record<string, RegExp>>
   /** The number of seeds that run regardless of `--seeds`, so that all `features` occur. */
   readonly minSeeds?: number
+  /** Runs in addition to those of the seeds, keyed by the names of their trace directories. */
+  readonly scenarios?: Readonly<Record<string, Scenario>>
   readonly goTest?: GoTest
 }
 
@@ -41,12 +51,24 @@ export interface RecorderSuite {
   readonly prepare: () => Promise<readonly RecordedCluster[]>
 }
 
+/** Runs `env` with the given arguments, and records to a directory. Throws if the program fails. */
+export const runRecorded = (directory: string, args: readonly string[]): Promise<string> =>
+  runOrThrow('env', [`RAFT_TRACE=${resolve(directory)}`, ...args])
+
 /**
  * Returns a function that runs a program with its recorder enabled.
  *
  * @param args Returns the `env` arguments that run the program.
  */
 export const recorded =
-  (args: (seed: number, steps: number) => readonly string[]): RecordedCluster['log'] =>
-  (directory, seed, steps) =>
-    runOrThrow('env', [`RAFT_TRACE=${resolve(directory)}`, ...args(seed, steps)])
+  (args: (seed: number, steps: number) => readonly string[]) =>
+  (directory: string, seed: number, steps: number): Promise<string> =>
+    runRecorded(directory, args(seed, steps))
+
+/** Returns scenarios in which a server forgets persistent state. A recorder must not hide that. */
+export const forgetting = (
+  args: (what: 'vote' | 'entry') => readonly string[],
+): Readonly<Record<string, Scenario>> => ({
+  'forgotten-vote': { args: args('vote'), violates: 'VoteRetention' },
+  'forgotten-entry': { args: args('entry'), violates: 'AcknowledgedEntriesKept' },
+})

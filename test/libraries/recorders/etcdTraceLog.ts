@@ -46,7 +46,7 @@ export const etcdTraceLog: RecorderSuite = {
   name: 'etcd-trace-log',
   prepare: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd-trace-log', '--recorder=etcd')
-    const program = await compileGo(directory, 'program', 'tracelog', '-tags=with_tla')
+    const program = await compileGo(directory, 'program', 'simulation', '-tags=with_tla')
     return [
       {
         name: 'etcd-3.7.0-trace-log',

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { compileGo, withRecorder } from '../runner/go.ts'
 import { SOURCES } from '../runner/tools.ts'
-import { recorded, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting, recorded, type RecorderSuite } from './RecorderSuite.ts'
 
 export const hashicorpRecorder: RecorderSuite = {
   name: 'hashicorp',
@@ -11,13 +11,18 @@ export const hashicorpRecorder: RecorderSuite = {
     const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
     const program = await compileGo(directory, 'tests', '.')
     // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
-    const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
+    const args = (seed: number) => [program, '-test.skip=Faults|Kills', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),
       flags: ['-check', '-forgetful'],
       passes: false,
       expectedOutput: 'violates TermMonotonicity',
     }
-    return [{ name: 'hashicorp-recorder', log: recorded(args), goTest }]
+    const kills = [program, '-test.run=Kills']
+    const scenarios = {
+      kills: { args: kills },
+      ...forgetting((what) => [...kills, `-forget=${what}`]),
+    }
+    return [{ name: 'hashicorp-recorder', log: recorded(args), scenarios, goTest }]
   },
 }

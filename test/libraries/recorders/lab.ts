@@ -169,11 +169,20 @@ export const lab: RecorderSuite = {
   prepare: async () => {
     const right = await buildLab('right', [])
     await runOrThrow(await compileGo(join(right, '..', '..'), 'tests', 'labrpc'), [])
+    const inTerm1 = await buildLab('term-1', [['votedFor: -1,', 'currentTerm: 1, votedFor: -1,']])
+    const oneRun = ['-test.skip=Conformance', '-rounds=10']
     const clusters: RecordedCluster[] = [
-      clusterOf('right', [right], {
-        passes: true,
-        expectedOutput: 'warning: raft.AppendEntriesReply.Sender is unknown',
-      }),
+      {
+        ...clusterOf('right', [right], {
+          passes: true,
+          expectedOutput: 'warning: raft.AppendEntriesReply.Sender is unknown',
+        }),
+        scenarios: {
+          'starts-in-term-1': { args: [inTerm1, ...oneRun] },
+          kills: { args: [right, ...oneRun, '-kills'] },
+          'kills-with-snapshots': { args: [right, ...oneRun, ...FULL_DESIGN, '-kills'] },
+        },
+      },
       {
         ...clusterOf('right-full', [right, ...FULL_DESIGN]),
         features: {

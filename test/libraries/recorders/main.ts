@@ -12,40 +12,73 @@ import { run } from '../../../scripts/running/Process.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
 import { checkFiles, type CheckOutput, failuresOf, tracesIn } from '../runner/CheckOutput.ts'
 import { BUILD_ROOT, emptyDirectory, PROGRAM, report } from '../runner/tools.ts'
+import { etcdRecorder } from './etcd.ts'
 import { etcdTraceLog } from './etcdTraceLog.ts'
 import { hashicorpRecorder } from './hashicorp.ts'
 import { lab } from './lab.ts'
+import { microRaftRecorder } from './microraft.ts'
 import { pySyncObjRecorder } from './pysyncobj.ts'
-import type { GoTest, RecordedCluster, RecorderSuite } from './RecorderSuite.ts'
+import { raftRsRecorder } from './raftRs.ts'
+import {
+  type GoTest,
+  type RecordedCluster,
+  type RecorderSuite,
+  runRecorded,
+} from './RecorderSuite.ts'
 
-const SUITES = [etcdTraceLog, hashicorpRecorder, pySyncObjRecorder, lab]
+const SUITES = [
+  etcdTraceLog,
+  etcdRecorder,
+  hashicorpRecorder,
+  raftRsRecorder,
+  microRaftRecorder,
+  pySyncObjRecorder,
+  lab,
+]
 
 const directoryOf = ({ name }: RecordedCluster, run: number | string): string =>
   join(BUILD_ROOT, 'traces', name, String(run))
 
-/** Returns a message for each unexpected failure, and one if the bug's seed does not show the bug. */
+/** Returns a message for each unexpected failure, and for each expected one that is missing. */
 const findProblems = (cluster: RecordedCluster, outputs: readonly CheckOutput[]): string[] => {
-  const { bug } = cluster
+  const { bug, scenarios = {} } = cluster
+  const isIn = (run: number | string) => (output: CheckOutput) =>
+    output.file.includes(directoryOf(cluster, run) + sep)
+  const violating = Object.entries(scenarios).filter(([, { violates }]) => violates !== undefined)
+  const missed = violating
+    .filter(
+      ([name, { violates }]) =>
+        !outputs.find(isIn(name))?.violations.some(({ rule }) => rule === violates),
+    )
+    .map(
+      ([name, { violates = '' }]) => `${directoryOf(cluster, name)} does not violate ${violates}`,
+    )
   const showsBug = (output: CheckOutput) => bug?.pattern.test(failuresOf(output)[0] ?? '') === true
   const problems = outputs
     .filter((output) => output.verdict !== 'passed' && !showsBug(output))
+    .filter((output) => !violating.some(([name]) => isIn(name)(output)))
     .map((output) => `${output.file}: ${output.verdict} ${failuresOf(output).join()}`)
+    .concat(missed)
   if (bug === undefined) return problems
-  const directory = directoryOf(cluster, bug.seed)
-  return outputs.some((output) => output.file.includes(directory + sep) && showsBug(output))
+  return outputs.filter(isIn(bug.seed)).some(showsBug)
     ? problems
-    : [...problems, `${directory} does not show this bug: ${bug.what}`]
+    : [...problems, `${directoryOf(cluster, bug.seed)} does not show this bug: ${bug.what}`]
 }
 
 const testCluster = async (cluster: RecordedCluster, seeds: number, steps: number) => {
-  const { name, bug, features = {}, minSeeds = 0 } = cluster
+  const { name, log, bug, features = {}, scenarios = {}, minSeeds = 0 } = cluster
   const first = Array.from({ length: Math.max(seeds, minSeeds) }, (_, k) => k + 1)
   const runs: (readonly string[])[] = []
-  for (const seed of new Set([...first, ...(bug ? [bug.seed] : [])])) {
-    const directory = emptyDirectory(directoryOf(cluster, seed))
-    await cluster.log(directory, seed, steps)
+  const record = async (run: number | string, write: (directory: string) => Promise<unknown>) => {
+    const directory = emptyDirectory(directoryOf(cluster, run))
+    await write(directory)
     runs.push(tracesIn(directory))
   }
+  if (log !== undefined)
+    for (const seed of new Set([...first, ...(bug ? [bug.seed] : [])]))
+      await record(seed, (directory) => log(directory, seed, steps))
+  for (const [scenario, { args }] of Object.entries(scenarios))
+    await record(scenario, (directory) => runRecorded(directory, args))
   const outputs = await checkFiles(runs.flat())
   const passing = outputs.filter(({ verdict }) => verdict === 'passed')
   const texts = runs.flat().map((file) => readFileSync(file, 'utf8'))

@@ -5,7 +5,7 @@ import rafttrace.Recorder;
 
 /** The Java version of voter.py. */
 final class Voter {
-    public static void main(String[] args) {
+    public static void main(String[] args) throws Exception {
         String candidate = args[0];
         List<String> servers = List.of("s3", "s2", "s1");
 
@@ -24,6 +24,7 @@ final class Voter {
         trace.flush();
 
         trace.record(fields("note", "lost in the crash"));
+        if (trace.on() && !trace.restarted()) new ProcessBuilder("sh", "-c", "kill -9 $PPID").start().waitFor();
         trace.close();
 
         for (int k = 0; k < 2; k++) {

@@ -1,11 +1,13 @@
-"""Records server s2 voting for a candidate and then crashing.
+"""Records server s2 voting for a candidate, and then being killed before it flushes a line.
 
 Usage: voter.py CANDIDATE NOTE
 
-A second run records a restart in which s2 keeps its term but forgets its vote. The program
-ends with two tests of the same name, each of which gets its own directory.
+A second run records a restart in which s2 keeps its term but forgets its vote. That run is not
+killed, and ends with two tests of the same name, each of which gets its own directory.
 """
 
+import os
+import signal
 import sys
 
 from raft_trace import Recorder, start_run
@@ -27,6 +29,8 @@ trace.record(action="HandleRequestVoteRequest", message=message, state={"votedFo
 trace.flush()
 
 trace.record(note="lost in the crash")
+if trace.on and not trace.restarted:
+    os.kill(os.getpid(), signal.SIGKILL)
 trace.close()
 
 for _ in range(2):

@@ -23,6 +23,9 @@ fn main() {
     trace.flush();
 
     trace.record(r#"{"note":"lost in the crash"}"#);
+    if trace.on() && !trace.restarted() {
+        std::process::Command::new("sh").args(["-c", "kill -9 $PPID"]).status().unwrap();
+    }
 
     for _ in 0..2 {
         raft_trace::start_run("a test");

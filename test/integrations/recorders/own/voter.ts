@@ -1,5 +1,5 @@
 /** The TypeScript version of voter.py. */
-import { argv } from 'node:process'
+import { argv, kill, pid } from 'node:process'
 import { openRecorder, startRun } from '../../../../integrations/recorders/typescript/raftTrace.ts'
 
 const [candidate = '', note] = argv.slice(2)
@@ -18,6 +18,7 @@ trace.record({ action: 'HandleRequestVoteRequest', message, state: { votedFor: c
 trace.flush()
 
 trace.record({ note: 'lost in the crash' })
+if (trace.on && !trace.restarted) kill(pid, 'SIGKILL')
 trace.close()
 
 for (let k = 0; k < 2; k++) {

@@ -33,6 +33,10 @@ final class Group {
         boolean deliver(Id from, Id to, RaftMessage message);
     }
 
+    interface NodeFactory {
+        RaftNode build(RaftNode.RaftNodeBuilder builder, RaftNodeExecutor executor, Transport transport);
+    }
+
     private record Task(long time, long sequence, Runnable action) {}
 
     static final Id A = new Id("A"), B = new Id("B"), C = new Id("C"), D = new Id("D");
@@ -40,10 +44,11 @@ final class Group {
     /** Decides which messages arrive. All others are lost. */
     Links links = (from, to, message) -> true;
     RaftConfig config = RaftConfig.DEFAULT_RAFT_CONFIG;
+    NodeFactory factory = (builder, executor, transport) -> builder.setExecutor(executor).setTransport(transport).build();
+    final Map<Id, Disk> disks = new HashMap<>();
 
     private final List<Id> members;
     private final Map<Id, Member> running = new HashMap<>();
-    private final Map<Id, Disk> disks = new HashMap<>();
     private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::time).thenComparingLong(Task::sequence));
     private long nowMillis = 1_000_000, sequence;
 
@@ -59,12 +64,12 @@ final class Group {
     void start(Id id) {
         var member = new Member(id);
         InstantSource clock = () -> Instant.ofEpochMilli(nowMillis);
-        var builder = RaftNode.newBuilder().setGroupId("group").setConfig(config).setExecutor(member).setTransport(member)
+        var builder = RaftNode.newBuilder().setGroupId("group").setConfig(config)
                 .setStateMachine(member).setStore(disk(id)).setRandom(new Random(id.hashCode())).setClock(clock.withZone(ZoneOffset.UTC));
         var restored = disk(id).recover();
         if (restored == null) builder.setLocalEndpoint(id).setInitialGroupMembers(List.<RaftEndpoint>copyOf(members));
         else builder.setRestoredState(restored);
-        member.node = builder.build();
+        member.node = factory.build(builder, member, member);
         running.put(id, member);
         member.node.start();
     }

@@ -6,12 +6,18 @@ import "sync"
 type Persister struct {
 	mu    sync.Mutex
 	state []byte
+	// afterSave, if set, runs once at the end of the next Save.
+	afterSave func()
 }
 
 func (ps *Persister) Save(state []byte) {
 	ps.mu.Lock()
-	defer ps.mu.Unlock()
-	ps.state = state
+	afterSave := ps.afterSave
+	ps.state, ps.afterSave = state, nil
+	ps.mu.Unlock()
+	if afterSave != nil {
+		afterSave()
+	}
 }
 
 func (ps *Persister) ReadRaftState() []byte {

@@ -17,6 +17,7 @@ var (
 	rounds = flag.Int("rounds", 20, "number of rounds of faults and client requests")
 
 	snapshotEvery = flag.Int("snapshot-every", 0, "number of entries between snapshots, or 0 for none")
+	kills         = flag.Bool("kills", false, "crash servers between persisting a step and recording it")
 )
 
 func init() {
@@ -71,6 +72,17 @@ func (c *cluster) crash(i int) {
 	c.persisters[i] = c.persisters[i].Copy()
 	c.servers[i].Kill()
 	c.servers[i] = nil
+}
+
+// crashAfterSave crashes a server in its next step that persists state, before that step is recorded.
+func (c *cluster) crashAfterSave(i int) {
+	server := c.servers[i]
+	c.persisters[i].afterSave = func() {
+		c.connect(i, false)
+		c.network.DeleteServer(i)
+		c.persisters[i], c.servers[i] = c.persisters[i].Copy(), nil
+		go server.Kill() // the server still holds its mutex
+	}
 }
 
 func (c *cluster) connect(i int, connected bool) {
@@ -170,7 +182,9 @@ func TestRaft(t *testing.T) {
 			c.network.Reliable(rand.Intn(2) == 0)
 			failing := rand.Perm(len(c.servers))[:rand.Intn(len(c.servers)/2+1)]
 			for _, i := range failing {
-				if rand.Intn(2) == 0 {
+				if *kills {
+					c.crashAfterSave(i)
+				} else if rand.Intn(2) == 0 {
 					c.crash(i)
 				} else {
 					c.connect(i, false)

@@ -32,6 +32,15 @@ func (c *cluster) has(option string) bool { return slices.Contains(c.options, op
 // Occasionally, the server crashes first or in between.
 func (c *cluster) finishStep(s *node.Node) {
 	c.steps++
+	if c.has("Kills") {
+		switch chance := c.random.IntN(100); {
+		case chance < 15:
+			return // The next Ready combines several steps.
+		case chance < 19 && s.HasReady():
+			s.KillDuringFlush(c.random.Float64())
+			s.Restart()
+		}
+	}
 	switch c.random.IntN(200) {
 	case 0:
 		c.log.fault(s.ID, "crash before Ready")
@@ -88,15 +97,15 @@ func (c *cluster) randomChange(current *pb.ConfState) node.Change {
 func (c *cluster) lead(s *node.Node) {
 	switch chance := c.random.IntN(160); {
 	case chance < 90:
-		_ = s.Propose(fmt.Append(nil, "x", c.steps))
+		s.Trace.Act(func() { _ = s.Propose(fmt.Append(nil, "x", c.steps)) })
 	case chance < 105 && (c.has("JointConsensus") || c.has("SingleServerChanges")):
 		if change := c.randomChange(s.Disk.Configuration); len(change.Add)+len(change.AddLearner)+len(change.Remove) > 0 {
 			_ = s.ProposeChange(change)
 		}
 	case chance < 112 && c.has("LeadershipTransfer"):
-		s.TransferLeader(c.randomServer().ID)
+		s.Trace.Act(func() { s.TransferLeader(c.randomServer().ID) })
 	default:
-		s.Tick()
+		s.Trace.Act(s.Tick)
 	}
 	c.finishStep(s)
 }
@@ -135,10 +144,10 @@ func (c *cluster) deliver() {
 		if isLost {
 			status = raft.SnapshotFailure
 		}
-		c.servers[from-1].ReportSnapshot(to, status)
+		c.servers[from-1].Trace.Act(func() { c.servers[from-1].ReportSnapshot(to, status) })
 	}
 	if !isLost {
-		_ = c.servers[to-1].Step(proto.CloneOf(msg))
+		_ = c.servers[to-1].Trace.Step(proto.CloneOf(msg))
 		c.finishStep(c.servers[to-1])
 	}
 }
@@ -147,7 +156,7 @@ func (c *cluster) deliver() {
 func (c *cluster) step() {
 	switch chance, s, leader := c.random.IntN(1000), c.randomServer(), c.leader(); {
 	case chance < 10:
-		_ = s.Campaign()
+		s.Trace.Act(func() { _ = s.Campaign() })
 		c.finishStep(s)
 	case chance < 15:
 		s.Restart()

@@ -37,6 +37,9 @@ func (l *traceLog) fault(id uint64, fault string) {
 }
 
 func (l *traceLog) write(id uint64, line object) {
+	if l.dir == "" {
+		return
+	}
 	base := "run"
 	if l.perServer {
 		base = fmt.Sprint("s", id)

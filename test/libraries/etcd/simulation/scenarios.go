@@ -1,0 +1,74 @@
+package main
+
+import (
+	"slices"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"raft-conformance/libraries/adapter"
+	"raft-conformance/libraries/etcd/node"
+)
+
+// scenarios are fixed schedules for testing the recorder. Each one needs five servers.
+var scenarios = map[string]func(*cluster){
+	// A new leader replaces an entry that s2 has acknowledged, and a kill loses the line of that step.
+	"overwritten-entry": func(c *cluster) {
+		s2 := c.replicateOnlyToS2()
+		c.campaign(c.servers[2], func(m *pb.Message) bool { return m.GetTo() > 2 })
+		_ = s2.Trace.Step(c.network[slices.IndexFunc(c.network, func(m *pb.Message) bool {
+			return m.GetTo() == 2 && m.GetType() == pb.MsgApp && m.GetFrom() == 3
+		})])
+		s2.KillDuringFlush(0)
+		s2.Restart()
+	},
+	// A server replays a log that ends with a membership change. This needs the Reapply option.
+	"replayed-change": func(c *cluster) {
+		s1 := c.servers[0]
+		c.campaign(s1, toAll)
+		adapter.Check(s1.ProposeChange(node.Change{AddLearner: []uint64{5}}))
+		c.settle(s1, toAll)
+		s1.Restart()
+		s1.Process(0)
+	},
+	"forgotten-vote": func(c *cluster) {
+		s2 := c.replicateOnlyToS2()
+		state := s2.BasicStatus()
+		adapter.Check(s2.Disk.SetHardState(&pb.HardState{Term: state.Term, Commit: state.Commit}))
+		s2.Restart()
+	},
+	"forgotten-entry": func(c *cluster) {
+		s2 := c.replicateOnlyToS2()
+		last := adapter.Must(s2.Disk.LastIndex())
+		// Writing an entry again discards the entries after it.
+		adapter.Check(s2.Disk.Append(adapter.Must(s2.Disk.Entries(last-1, last, 0))))
+		s2.Restart()
+	},
+}
+
+func toAll(*pb.Message) bool { return true }
+
+// settle processes the pending work of s, and delivers messages until none of them is allowed.
+func (c *cluster) settle(s *node.Node, allows func(*pb.Message) bool) {
+	c.network = append(c.network, s.Process(0)...)
+	if at := slices.IndexFunc(c.network, allows); at >= 0 {
+		m := c.network[at]
+		c.network = slices.Delete(c.network, at, at+1)
+		_ = c.servers[m.GetTo()-1].Trace.Step(m)
+		c.settle(c.servers[m.GetTo()-1], allows)
+	}
+}
+
+func (c *cluster) campaign(s *node.Node, allows func(*pb.Message) bool) {
+	s.Trace.Act(func() { adapter.Check(s.Campaign()) })
+	c.settle(s, allows)
+}
+
+// replicateOnlyToS2 elects s1 and makes it append an entry that only s2 receives. It returns s2.
+func (c *cluster) replicateOnlyToS2() *node.Node {
+	s1 := c.servers[0]
+	c.campaign(s1, toAll)
+	s1.Trace.Act(func() { adapter.Check(s1.Propose([]byte("x"))) })
+	c.settle(s1, func(m *pb.Message) bool { return m.GetTo() == 2 })
+	c.network = nil
+	return c.servers[1]
+}
