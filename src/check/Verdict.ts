@@ -11,24 +11,36 @@ import { isDeviationName } from './deviations/DeviationNames.ts'
 /** The overall result of a run, which determines the exit code. */
 export type Verdict = 'passed' | 'failed' | 'inconclusive'
 
-/** The findings that do not fail a run, and whether benign deviations do. */
+/** The user's choices about which results pass. */
 export interface CheckPolicy extends Pick<TraceHeader, 'accept' | 'waive'> {
   readonly strict?: boolean
+  /** The safety rules that must be fully checked for the run to pass. */
+  readonly require?: readonly string[]
 }
 
 export const isWaived = ({ rule }: SafetyViolation, { waive = [] }: CheckPolicy): boolean =>
   waive.includes(rule)
 
+/** Returns the required rules that were not fully checked. */
+export const unmetRequirements = (
+  { rules }: Pick<SafetyResult, 'rules'>,
+  { require = [] }: CheckPolicy,
+): readonly SafetyRule[] =>
+  SAFETY_RULE_NAMES.filter((rule) => require.includes(rule) && rules[rule].status !== 'checked')
+
 /** Returns the overall result. `conformance` is absent if only the safety monitor ran. */
 export const verdictOf = (
-  { safety, violations }: Pick<SafetyResult, 'safety' | 'violations'>,
+  result: Pick<SafetyResult, 'safety' | 'violations' | 'rules'>,
   conformance: Pick<ConformanceResult, 'conformance' | 'deviations'> | undefined,
   policy: CheckPolicy,
 ): Verdict => {
+  const { safety, violations } = result
   if (violations.some((violation) => !isWaived(violation, policy))) return 'failed'
   if (conformance?.deviations.some((deviation) => failsRun(deviation, policy.strict)))
     return 'failed'
-  return safety === 'inconclusive' || conformance?.conformance === 'inconclusive'
+  return safety === 'inconclusive' ||
+    conformance?.conformance === 'inconclusive' ||
+    unmetRequirements(result, policy).length > 0
     ? 'inconclusive'
     : 'passed'
 }
@@ -55,6 +67,17 @@ const waiveError = (name: string): string | undefined => {
     : `waive names ${name}, a safety property whose violation means that damage was done, expected only precautions; remove it`
 }
 
-/** Returns an error message for the first invalid name in `accept` or `waive`, if there is one. */
-export const findPolicyError = ({ accept = [], waive = [] }: CheckPolicy): string | undefined =>
-  [...accept.map(acceptError), ...waive.map(waiveError)].find((error) => error !== undefined)
+const requireError = (name: string): string | undefined =>
+  isRule(name)
+    ? undefined
+    : `require has the unknown name ${JSON.stringify(name)}, expected one of ${SAFETY_RULE_NAMES.join(', ')}; correct or remove it`
+
+/** Returns an error message for the first invalid name in the policy, if there is one. */
+export const findPolicyError = ({
+  accept = [],
+  waive = [],
+  require = [],
+}: CheckPolicy): string | undefined =>
+  [...accept.map(acceptError), ...waive.map(waiveError), ...require.map(requireError)].find(
+    (error) => error !== undefined,
+  )

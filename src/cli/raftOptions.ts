@@ -31,7 +31,7 @@ export const itfOptionsOption = (): Option =>
 
 /** Returns an option that takes comma-separated names and can be repeated. */
 const namesOption = (
-  list: 'accept' | 'waive',
+  list: 'accept' | 'waive' | 'require',
   description: string,
   isAlsoValid?: (name: string) => boolean,
 ): Option =>
@@ -58,4 +58,10 @@ export const waiveOption = (): Option =>
   namesOption(
     'waive',
     'comma-separated safety rules whose violation is a known bug and does not fail a run; only precautions can be waived, not properties',
+  )
+
+export const requireOption = (): Option =>
+  namesOption(
+    'require',
+    'comma-separated safety rules that must be fully checked, or the result is inconclusive',
   )

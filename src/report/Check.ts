@@ -115,7 +115,7 @@ const showStatistics = ({
   return [
     ...showNames('options', options),
     ...showCoverage(conformance.coverage),
-    ...uncheckedAspects(options, conformance.coverage).flatMap((aspect) =>
+    ...uncheckedAspects(options, conformance.coverage, safety).flatMap((aspect) =>
       showNames('not checked', [aspect]),
     ),
     ...(order === undefined

@@ -5,7 +5,7 @@ import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
 import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
 import { SKIP_REASONS } from '../adapter/Vectors.ts'
-import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../safety/Rules.ts'
+import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import { OPTIONS } from '../trace/RaftTrace.ts'
 import { count, plural } from './Format.ts'
 import { type FindingContext, showFinding } from './FuzzFinding.ts'
@@ -149,7 +149,7 @@ const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readon
   )
 }
 
-const showNotReached = (results: FuzzResults, verbose: boolean): readonly string[] => {
+const showNotReached = (results: FuzzResults): readonly string[] => {
   const { totals, gallery = [], vectors, search, replay } = results
   const never = (counts: Counts): string =>
     totals.runs === 0 ? '' : namesWith(counts, (n) => n === 0).join(', ')
@@ -173,12 +173,7 @@ const showNotReached = (results: FuzzResults, verbose: boolean): readonly string
     ),
     ...labeled('steps', never(totals.milestones)),
     ...labeled('actions', never(totals.actions)),
-    ...labeled(
-      'safety rules',
-      ...(verbose
-        ? rules.map((rule) => `${rule} needs ${SAFETY_RULES[rule].needs}`)
-        : [rules.join(', ')]),
-    ),
+    ...labeled('safety rules', rules.join(', ')),
     ...showOffers(results),
   ]
 }
@@ -206,7 +201,7 @@ export const showFuzzResults = (
     return [...showFinding(finding, context), ...more, ...table]
   }
   const why = findInconclusiveness(results)
-  const missed = showNotReached(results, context.verbose)
+  const missed = showNotReached(results)
   return [
     `${nameOf(results)}: ${why === undefined ? 'no bug found' : `inconclusive: ${why}`}`,
     'Reached:',

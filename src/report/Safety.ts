@@ -1,11 +1,11 @@
 /** Formats the safety result of a run. */
 import type { CheckedRun } from '../check/runs/checkRun.ts'
-import { isWaived } from '../check/Verdict.ts'
+import { isWaived, unmetRequirements } from '../check/Verdict.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
-import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../safety/Rules.ts'
-import type { SafetyResult, SafetyViolation, TraceAssumption } from '../safety/SafetyResult.ts'
+import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
+import type { SafetyViolation, TraceAssumption } from '../safety/SafetyResult.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
-import { abbreviate, plural } from './Format.ts'
+import { abbreviate, count, plural } from './Format.ts'
 import type { ReportSection } from './ReportSection.ts'
 
 const ASSUMPTIONS: Readonly<Record<TraceAssumption, string>> = {
@@ -56,8 +56,11 @@ const showLine = (line: TraceLine): string => {
 /** Without `--verbose`, a report shows only this many witness lines, the last ones. */
 const MAX_WITNESS_LINES = 5
 
+const showPlace = ({ run }: SafetyOfRun, at: TraceLocation): string =>
+  run !== undefined && run.files.length > 1 ? showLocation(at) : `line ${at.line}`
+
 const showWitness = (
-  { run, witness }: SafetyOfRun,
+  checked: SafetyOfRun,
   { witness: places }: SafetyViolation,
   verbose: boolean,
 ) => {
@@ -69,11 +72,10 @@ const showWitness = (
     ...shown
       .toSorted((a, b) => a.file.localeCompare(b.file) || a.line - b.line)
       .map((at) => {
-        const found = witness.find(({ file, line }) => file === at.file && line === at.line)
+        const found = checked.witness.find(({ file, line }) => file === at.file && line === at.line)
         const content =
           at.line === 1 ? 'the initial state in the header' : found && showLine(found.content)
-        const place =
-          run !== undefined && run.files.length > 1 ? showLocation(at) : `line ${at.line}`
+        const place = showPlace(checked, at)
         return content === undefined ? `  ${place}` : `  ${place}: ${content}`
       }),
   ]
@@ -98,21 +100,29 @@ const showOthers = (title: string, violations: readonly SafetyViolation[], verbo
   ]
 }
 
-/** Lists the rules that were not fully checked and, if `verbose`, the fields that they need. */
-const showUncheckedRules = (rules: SafetyResult['rules'], verbose: boolean): readonly string[] => {
-  const open = SAFETY_RULE_NAMES.filter(
-    (rule) => !['checked', 'violated'].includes(rules[rule].status),
+/** Describes a rule's status, with its counts and the reason that it was not fully checked. */
+const showRule = (checked: SafetyOfRun, rule: SafetyRule): string => {
+  const { status, held, unknown, violated, unsettled } = checked.safety.rules[rule]
+  if (status === 'not exercised') return `  ${rule}: not exercised. No logged step concerns it.`
+  const counts = Object.entries({ held, unsettled: unknown, violated })
+    .filter(([, n]) => n > 0)
+    .map(([name, n]) => `${count(n)} ${name}`)
+  const place = unsettled?.at === undefined ? '' : ` (${showPlace(checked, unsettled.at)})`
+  const reason = unsettled === undefined ? '' : `. ${unsettled.reason}${place}.`
+  return `  ${rule}: ${status} (${counts.join(', ')})${reason}`
+}
+
+/** Lists the status of every rule that the run exercises, and then names the others. */
+const showRules = (checked: SafetyOfRun): readonly string[] => {
+  const unused = SAFETY_RULE_NAMES.filter(
+    (rule) => checked.safety.rules[rule].status === 'not exercised',
   )
-  if (open.length === 0) return []
-  const title = `Not fully checked (${open.length} of ${SAFETY_RULE_NAMES.length} rules`
-  if (!verbose) return [`${title}; --verbose says why): ${open.join(', ')}`]
   return [
-    `${title}):`,
-    ...open.map((rule) =>
-      rules[rule].unknown > 0
-        ? `  ${rule}: log ${SAFETY_RULES[rule].needs}`
-        : `  ${rule}: no logged step exercises it; it needs ${SAFETY_RULES[rule].needs}`,
+    'Rules:',
+    ...SAFETY_RULE_NAMES.filter((rule) => !unused.includes(rule)).map((rule) =>
+      showRule(checked, rule),
     ),
+    ...(unused.length === 0 ? [] : [`Not exercised by this run: ${unused.join(', ')}`]),
   ]
 }
 
@@ -125,7 +135,8 @@ type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy'> &
 
 /** Returns the safety section of a run's report. */
 export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSection => {
-  const { safety, violations, events, rules, outOfOrderAt, missing } = checked.safety
+  const { safety, violations, events, gaps, outOfOrderAt, missing } = checked.safety
+  const unmet = unmetRequirements(checked.safety, checked.policy)
   const waived = violations.filter((each) => isWaived(each, checked.policy))
   const [first, ...others] = violations.filter((each) => !waived.includes(each))
   const waivers = waived.length === 0 ? '' : `${waived.map(({ rule }) => rule).join(', ')} (waived)`
@@ -136,14 +147,18 @@ export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSec
       : [
           `${showLocation(outOfOrderAt)} receives a response before it can have been sent, so the order of later lines was not relied on.`,
         ]),
-    ...(verbose || (first ?? missing) === undefined ? showUncheckedRules(rules, verbose) : []),
+    ...(verbose || (first ?? missing) === undefined ? gaps : []),
+    ...(verbose ? showRules(checked) : []),
   ]
   if (first === undefined)
     return {
-      verdict: safety === 'inconclusive' ? safety : 'passed',
-      headline: `safety: ${waivers === '' ? safety : `violates ${waivers}`} in ${plural(events, 'event')}`,
+      verdict: safety === 'inconclusive' || unmet.length > 0 ? 'inconclusive' : 'passed',
+      headline: `safety: ${waivers === '' ? safety : `violates ${waivers}`} in ${plural(events, 'event')}${unmet.length === 0 ? '' : `, but ${plural(unmet.length, 'required rule')} ${unmet.length === 1 ? 'was' : 'were'} not fully checked`}`,
       body: [
         ...(missing === undefined ? [] : [`The trace shows too little. Log ${missing}.`]),
+        ...(unmet.length === 0
+          ? []
+          : ['Required:', ...unmet.map((rule) => showRule(checked, rule))]),
         ...notes,
       ],
     }

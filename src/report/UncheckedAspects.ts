@@ -1,5 +1,6 @@
 /** Describes the aspects of a run that a `conforms` verdict does not cover. */
 import type { CoverageReport } from '../check/observed/Coverage.ts'
+import type { SafetyResult } from '../safety/SafetyResult.ts'
 
 /**
  * Returns one description for each aspect of the run that the checker could not verify, based on
@@ -8,6 +9,7 @@ import type { CoverageReport } from '../check/observed/Coverage.ts'
 export const uncheckedAspects = (
   options: readonly string[],
   { actions, fields }: CoverageReport,
+  { rules }: SafetyResult,
 ): readonly string[] => {
   const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
   return [
@@ -19,7 +21,9 @@ export const uncheckedAspects = (
           'the values that reads returned (this requires a client history; see docs/internals/conformance.md)',
         ]
       : []),
-    ...(options.includes('Compaction') && Restart > 0
+    ...(options.includes('Compaction') &&
+    Restart > 0 &&
+    rules.StateMachineDigest.status !== 'checked'
       ? ['whether the state machine is restored from its snapshot after a restart']
       : []),
   ]

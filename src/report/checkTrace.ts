@@ -13,6 +13,7 @@ import { outcomeOf } from './TraceOutcome.ts'
 export interface CheckTraceOptions {
   readonly accept?: readonly string[]
   readonly waive?: readonly string[]
+  readonly require?: readonly string[]
   readonly strict?: boolean
   readonly safetyOnly?: boolean
   readonly verbose?: boolean
@@ -26,7 +27,8 @@ export interface CheckTraceResult {
    * - `passed` (0): no violation was found, and every deviation is benign or accepted.
    * - `failed` (1): the run violates a safety rule or has an unexplained deviation.
    * - `unusable` (2): the input is not a valid trace.
-   * - `inconclusive` (3): the trace shows too little, or the search reached a limit.
+   * - `inconclusive` (3): the trace shows too little, a required rule was not fully checked, or
+   *   the search reached a limit.
    */
   readonly verdict: 'passed' | 'failed' | 'unusable' | 'inconclusive'
   /** Absent if the input is unusable. */

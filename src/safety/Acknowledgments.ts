@@ -1,5 +1,6 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
-import { assuming, check, count, countUnknown, type Witness } from './Findings.ts'
+import { assuming, check, count, type Evaluation, unsettle, type Witness } from './Findings.ts'
+import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
@@ -11,7 +12,8 @@ import {
 import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
 import { termClosure } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
-import { atLeast, type Truth } from './Unknown.ts'
+import { logGapOf, snapshotOf } from './ServerLog.ts'
+import { atLeast } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
 const ACKNOWLEDGMENT_RULES: readonly SafetyRule[] = [
@@ -34,15 +36,23 @@ export const requireKept = (server: ServerFacts, entries: LogPrefix): void => {
   if ((server.acknowledged?.index ?? 0) < entries.index) server.acknowledged = entries
 }
 
-const checkCounted = (monitor: MonitorState, follower: ServerFacts, entries: LogPrefix): Truth => {
+/** Returns whether `server` stored these entries at some time during the term of their leader. */
+const hasStored = (monitor: MonitorState, server: ServerFacts, entries: LogPrefix): Evaluation =>
+  mayHaveAcknowledged(monitor, server, entries) &&
+  (boundOf(server.may.stored, entries.term) < Infinity || 'replica')
+
+const checkCounted = (monitor: MonitorState, follower: ServerFacts, entries: LogPrefix) => {
   const { term, index, at } = entries
-  const isBounded = boundOf(follower.may.stored, term) < Infinity
-  const holds = mayHaveAcknowledged(monitor, follower, entries) && (isBounded || undefined)
-  return check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
-    `The leader of term ${term} counts ${follower.id} as storing its log through index ${index}, but ${follower.id} cannot have stored those entries in that term.`,
-    follower.at,
-    at,
-  ])
+  return check(
+    monitor.findings,
+    'AcknowledgedEntriesHeld',
+    hasStored(monitor, follower, entries),
+    () => [
+      `The leader of term ${term} counts ${follower.id} as storing its log through index ${index}, but ${follower.id} cannot have stored those entries in that term.`,
+      follower.at,
+      at,
+    ],
+  )
 }
 
 /**
@@ -72,8 +82,15 @@ export const checkCountedReplicas = (monitor: MonitorState): void => {
       const follower = monitor.servers.get(id)
       if (checked || follower === undefined) continue
       const closure = termClosure(monitor, follower, term, true)
-      if (closure === undefined) count(monitor.findings, 'AcknowledgedEntriesHeld', false)
-      else checkCounted(monitor, follower, { term, index, at: assuming(at, closure) })
+      const entries = { term, index, at: assuming(at, closure ?? []) }
+      monitor.findings.at = at
+      if (closure !== undefined) checkCounted(monitor, follower, entries)
+      else
+        count(
+          monitor.findings,
+          'AcknowledgedEntriesHeld',
+          hasStored(monitor, follower, entries) || 'replica',
+        )
     }
 }
 
@@ -82,11 +99,14 @@ export const contains = (
   { logs }: MonitorState,
   server: ServerFacts,
   { term, index }: LogPrefix,
-): { holds: Truth; witness: readonly (Witness | undefined)[] } => {
+): { holds: Evaluation; witness: readonly (Witness | undefined)[] } => {
   const { least, most, witness } = commonPrefix(logs, server.logOwner, term)
   if (most < index) return { holds: false, witness: [server.logOwnerAt, ...witness] }
   if (server.maxLogLength < index) return { holds: false, witness: [] }
-  return { holds: (least >= index && server.logLength !== undefined) || undefined, witness: [] }
+  return {
+    holds: (least >= index && server.logLength !== undefined) || logGapOf(server),
+    witness: [],
+  }
 }
 
 /** Releases the acknowledged entries that a later leader may have replaced. */
@@ -104,7 +124,8 @@ const releaseReplaced = ({ logs, findings }: MonitorState, step: MonitoredStep):
     term,
   )
   const index = Math.min(acknowledged.index, least)
-  if (index < Math.min(acknowledged.index, most)) count(findings, 'AcknowledgedEntriesKept', false)
+  if (index < Math.min(acknowledged.index, most))
+    count(findings, 'AcknowledgedEntriesKept', 'ancestry')
   // A server that has not saved the term may still follow the leader of any term in between.
   const owner = unsavedTerm > 0 ? acknowledged.term : term
   server.acknowledged = index > 0 ? { term: owner, index, at: acknowledged.at } : undefined
@@ -134,15 +155,21 @@ const acknowledgedBy = (
     : undefined
 }
 
+/** Returns the reason that a response cannot be tied to the entries that it may acknowledge. */
+const gapIn = (m: LoggedMessage): CoverageGap => {
+  if (m.type === undefined || m.dest === undefined || m.term === undefined) return 'envelope'
+  return acknowledgedIndex(m) === 0 ? 'matchIndex' : 'ancestry'
+}
+
 const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
   const entries = acknowledgedBy(monitor, step, m)
-  if (entries === undefined) return countUnknown(monitor.findings, ACKNOWLEDGMENT_RULES)
+  if (entries === undefined) return unsettle(monitor.findings, ACKNOWLEDGMENT_RULES, gapIn(m))
   const { server, at } = step
   const { term, index } = entries
   // A response that is sent after the term has ended is only late, if it was true in its term.
   const isLate = term < server.minTerm
   const { holds, witness } = isLate
-    ? { holds: mayHaveAcknowledged(monitor, server, entries), witness: [server.minTermAt] }
+    ? { holds: hasStored(monitor, server, entries), witness: [server.minTermAt] }
     : contains(monitor, server, entries)
   check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
     `${server.id} acknowledged the log of the leader of term ${term} through index ${index}, but it did not have those entries.`,
@@ -151,12 +178,21 @@ const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMess
   ])
   if (isLate || holds === false) return
   // A server may confirm a snapshot without storing it if it knows the entries to be committed.
-  if (m.type === 'InstallSnapshotResponse' && server.snapshot?.lastIncludedIndex !== index) return
+  if (
+    m.type === 'InstallSnapshotResponse' &&
+    snapshotOf(monitor, server)?.lastIncludedIndex !== index
+  )
+    return
   const { durableIndex } = step.state
-  check(monitor.findings, 'AcknowledgedEntriesDurable', atLeast(durableIndex, index), () => [
-    `${server.id} acknowledged entries through index ${index}, but its durableIndex is ${String(durableIndex)}.`,
-    at,
-  ])
+  check(
+    monitor.findings,
+    'AcknowledgedEntriesDurable',
+    atLeast(durableIndex, index) ?? 'durableIndex',
+    () => [
+      `${server.id} acknowledged entries through index ${index}, but its durableIndex is ${String(durableIndex)}.`,
+      at,
+    ],
+  )
   if (server.logOwner === undefined && server.logLength === index && step.term === term) {
     server.logOwner = term
     server.logOwnerAt = at
@@ -170,7 +206,7 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
   const { server, at } = step
   releaseReplaced(monitor, step)
   if (!step.showsSent && mayReceiveEntries(step))
-    countUnknown(monitor.findings, ACKNOWLEDGMENT_RULES)
+    unsettle(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
   for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
   const { acknowledged } = server
   if (acknowledged === undefined) return

@@ -2,36 +2,53 @@
 import type { ObservedSnapshot } from '../trace/Observed.ts'
 import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
-import { check, count, countUnknown, type Witness } from './Findings.ts'
+import { check, count, unsettle, type Witness } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
-import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
+import { isStaleRequest, mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
 import {
+  type CommittedEntries,
   type LogPrefix,
   type MonitorState,
+  type QuorumClaim,
   type ServerFacts,
   type TermFacts,
   termFacts,
 } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
-import { knownEqual, knownLess, reaches } from './Unknown.ts'
+import { recordCommitForReads } from './Reads.ts'
+import { logGapOf, snapshotOf } from './ServerLog.ts'
+import { knownLess, reaches } from './Unknown.ts'
 import { boundOf, mayReachSince } from './UpperBounds.ts'
 import { sameVoters, showVoters } from './Voters.ts'
 
 /** The rules that apply to any entry that a server treats as committed. */
-const COMMIT_RULES: readonly SafetyRule[] = ['StateMachineSafety', 'CommitQuorum']
+const COMMIT_RULES: readonly SafetyRule[] = [
+  'StateMachineSafety',
+  'LeaderCompleteness',
+  'CommitQuorum',
+]
 const SNAPSHOT_RULES: readonly SafetyRule[] = [...COMMIT_RULES, 'SnapshotConfiguration']
 
-/** Checks that the leader of `term` has the entries that an earlier leader committed (§5.4.3). */
+/**
+ * Checks that the leader of `term` has the entries that an earlier leader committed (§5.4.3). Later
+ * lines may still settle the question, so it counts as unsettled only `atEnd`.
+ */
 export const checkLeaderCompleteness = (
   monitor: MonitorState,
   committed: LogPrefix | undefined,
   term: number,
+  atEnd = false,
 ): void => {
   const leader = monitor.terms.get(term)?.leader
   if (committed === undefined || committed.term >= term || leader === undefined) return
   const common = commonPrefix(monitor.logs, committed.term, term)
-  check(monitor.findings, 'LeaderCompleteness', reaches(common, committed.index), () => [
+  const holds = reaches(common, committed.index)
+  if (holds === undefined) {
+    if (atEnd) unsettle(monitor.findings, ['LeaderCompleteness'], 'ancestry', leader.at)
+    return
+  }
+  check(monitor.findings, 'LeaderCompleteness', holds, () => [
     `${leader.id} is the leader in term ${term}, but it lacks entry ${common.most + 1}, which was committed in term ${committed.term}.`,
     committed.at,
     ...common.witness,
@@ -43,31 +60,28 @@ export const checkLeaderCompleteness = (
 export const checkAllLeaders = (monitor: MonitorState): void => {
   let longest: LogPrefix | undefined
   for (const [term, { committed }] of [...monitor.terms].sort(([a], [b]) => a - b)) {
-    checkLeaderCompleteness(monitor, longest, term)
+    checkLeaderCompleteness(monitor, longest, term, true)
     if ((committed?.index ?? 0) > (longest?.index ?? 0)) longest = committed
   }
-  // Without the term in which an entry was committed, the leaders that must have it are unknown.
-  if ((monitor.committed?.index ?? 0) > (longest?.index ?? 0))
-    count(monitor.findings, 'LeaderCompleteness', false)
 }
 
 /**
  * Checks that these entries agree with all other committed entries. Returns true if they do and
  * include an entry that no line has treated as committed before.
  */
-const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: Witness) => {
+const recordCommitted = (monitor: MonitorState, entries: CommittedEntries, link?: Witness) => {
   const known = monitor.committed
   if (known !== undefined) {
     const common = commonPrefix(monitor.logs, known.term, entries.term)
     const agree = reaches(common, Math.min(entries.index, known.index))
-    check(monitor.findings, 'StateMachineSafety', agree, () => [
-      `Two different entries are committed at index ${common.most + 1}.`,
+    check(monitor.findings, 'StateMachineSafety', agree ?? 'ancestry', () => [
+      `Two different entries are committed at index ${Math.max(common.most, known.after ?? 0, entries.after ?? 0) + 1}.`,
       known.at,
       ...common.witness,
       link,
       entries.at,
     ])
-    if (agree === undefined) count(monitor.findings, 'CommitQuorum', false)
+    if (agree === undefined) count(monitor.findings, 'CommitQuorum', 'ancestry')
     if (agree === false || entries.index <= known.index) return false
   }
   monitor.committed = entries
@@ -75,10 +89,12 @@ const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: Witne
 }
 
 /** Records a commit that no leader is seen to make. A quorum must have stored it in some term. */
-const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: Witness) => {
+const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, link?: Witness) => {
   if (!recordCommitted(monitor, entries, link) || monitor.initializing) return
   const { logs } = monitor
   const { term, index, at } = entries
+  // Both rules depend on the term in which the entries were committed, which is unknown.
+  unsettle(monitor.findings, ['LeaderCompleteness', 'CommitOwnTerm'], 'unseenCommit')
   const since = termAt(logs, term, index) ?? 0
   checkQuorum(monitor, {
     rule: 'CommitQuorum',
@@ -95,28 +111,40 @@ const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: W
       ),
     // Storing an entry does not commit it (Figure 8), so the claim can be refuted but not confirmed.
     hasActed: () => false,
-    describe: (servers) =>
-      `Entry ${index} is treated as committed, but only ${servers} can have stored it, which is not a quorum.`,
+    describe: (voters) =>
+      `Entry ${index} is treated as committed, but only ${voters} can have stored it, which is not a quorum.`,
   })
 }
 
-/** Records a snapshot. Its entries must be committed, and its configuration must match them. */
+/**
+ * Records a snapshot. Its entries must be committed, and its configuration must match them.
+ *
+ * @param isStored false for a snapshot in a message, which does no harm until it is installed
+ */
 export const recordSnapshot = (
   monitor: MonitorState,
   { lastIncludedIndex: index, lastIncludedTerm: term, configuration }: ObservedSnapshot,
   at: Witness,
+  isStored: boolean,
 ): void => {
   const { logs, findings } = monitor
   if (index === 0) return
-  if (index === undefined || term === undefined) return countUnknown(findings, SNAPSHOT_RULES)
+  if (index === undefined || term === undefined) {
+    if (isStored) unsettle(findings, SNAPSHOT_RULES, 'snapshotEnd')
+    return
+  }
   const voters = votersOf(logs, configuration)
   if (voters !== undefined && !sameVoters(voters, logs.initialConfiguration))
     logs.votersMayChange = true
   recordEntry(logs, term, { index, term, at })
   recordLearnedCommit(monitor, { term, index, at })
-  const expected = voters && configurationsIn(logs, term, index)?.at(-1)
-  if (voters === undefined || expected === undefined)
-    return count(findings, 'SnapshotConfiguration', false)
+  const expected = logs.votersMayChange
+    ? voters && configurationsIn(logs, term, index)?.at(-1)
+    : logs.initialConfiguration
+  if (voters === undefined || expected === undefined) {
+    if (isStored) count(findings, 'SnapshotConfiguration', voters ? 'voters' : 'snapshotVoters')
+    return
+  }
   check(findings, 'SnapshotConfiguration', sameVoters(expected, voters), () => [
     `A snapshot through index ${index} has the voters ${showVoters(voters)}, but the log has the voters ${showVoters(expected)} at that index.`,
     expected.at,
@@ -136,59 +164,81 @@ export interface LeaderCommit extends LogPrefix {
 const advancesCommit = (facts: TermFacts, { term, index, step }: LeaderCommit): boolean => {
   if (step === undefined) return false
   const { role, currentTerm, commitIndex } = step.before
-  const wasLeader = role === 'Leader' && currentTerm === term
-  return knownLess(wasLeader ? commitIndex : facts.shownCommitIndex, index)
+  // The vote that elects a candidate says nothing about committed entries.
+  const wins = role === 'Candidate' && !step.opaque && step.message?.type === 'RequestVoteResponse'
+  const isOwn = (role === 'Leader' || wins) && currentTerm === term
+  return knownLess(isOwn ? commitIndex : facts.shownCommitIndex, index)
 }
 
-/** Checks that enough servers can have acknowledged the entries that a leader commits (§5.4.2). */
-const checkCommitQuorum = (monitor: MonitorState, leaderId: string, commit: LeaderCommit): void => {
+/** Returns the parts of a claim that tell which servers acknowledged the entries that `leader` commits. */
+export const acknowledgmentsOf = (
+  monitor: MonitorState,
+  leader: ServerFacts,
+  commit: LeaderCommit,
+): Pick<QuorumClaim, 'term' | 'at' | 'mayHaveActed' | 'hasActed' | 'leader'> => {
   const { term, index, at, logged, step } = commit
-  const leader = monitor.servers.get(leaderId)
-  if (leader === undefined) return
+  const { receivedAcks } = termFacts(monitor, term)
+  return {
+    term,
+    at,
+    mayHaveActed: (server) => mayHaveAcknowledged(monitor, server, commit),
+    // Without an order between the servers' lines, a follower may have stored the entries later.
+    hasActed: (server) =>
+      (receivedAcks.get(server.id) ?? 0) >= index ||
+      (monitor.order !== 'per-server' && contains(monitor, server, commit).holds === true),
+    leader: {
+      id: leader.id,
+      logged,
+      countsItself: !knownLess(step?.state.durableIndex, index),
+      mayHaveHeard: (id) => boundOf(leader.may.acksReceived, term, id) >= index,
+    },
+  }
+}
+
+/** Names the servers whose response does not count because they had already left the leader's term. */
+const explainLate = (monitor: MonitorState, commit: LeaderCommit, leader: ServerFacts): string =>
+  [...monitor.servers.values()]
+    .filter((server) => {
+      const bound = boundOf(leader.may.acksReceived, commit.term, server.id)
+      const hasResponded = bound >= commit.index && bound < Infinity
+      return (
+        server.minTerm > commit.term &&
+        hasResponded &&
+        !mayHaveAcknowledged(monitor, server, commit)
+      )
+    })
+    .map(
+      ({ id, minTerm }) =>
+        ` The response from ${id} does not count, because ${id} reached term ${minTerm} before it stored that entry.`,
+    )
+    .join('')
+
+/** Checks that enough servers can have acknowledged the entries that a leader commits (§5.4.2). */
+const checkCommitQuorum = (
+  monitor: MonitorState,
+  leader: ServerFacts,
+  commit: LeaderCommit,
+): void => {
+  const { term, index, step } = commit
   const { firstOwn, inherited } = logOf(monitor.logs, term)
   const isInherited = index <= (inherited?.index ?? 0)
-  if (!isInherited) count(monitor.findings, 'CommitOwnTerm', index >= firstOwn)
+  if (!isInherited) count(monitor.findings, 'CommitOwnTerm', index >= firstOwn || 'ancestry')
   const rule = isInherited ? 'CommitOwnTerm' : 'CommitQuorum'
   const length = step?.server.logLength
   const log = length === undefined ? undefined : { index, length }
-  const entries = { term, index, at }
-  const { acks } = termFacts(monitor, term)
-  const hasResponded = ({ id }: ServerFacts): boolean => {
-    const bound = boundOf(leader.may.acksReceived, term, id)
-    return bound >= index && bound < Infinity
-  }
-  const explainLate = (): string =>
-    [...monitor.servers.values()]
-      .filter(
-        (s) => s.minTerm > term && hasResponded(s) && !mayHaveAcknowledged(monitor, s, entries),
-      )
-      .map(
-        ({ id, minTerm }) =>
-          ` The response from ${id} does not count, because ${id} reached term ${minTerm} before it stored that entry.`,
-      )
-      .join('')
   // A later step may show voters that the leader adopted after the commit.
   const commits = knownLess(step?.before.commitIndex, index)
   const reliesOnLeader = checkQuorum(monitor, {
     rule,
     key: `${rule} in ${term}`,
-    term,
-    at,
     configurations: possibleConfigurations(monitor, term, log, commits ? step : undefined),
-    mayHaveActed: (server) => mayHaveAcknowledged(monitor, server, entries),
-    hasActed: (server) =>
-      (hasResponded(server) && (acks.get(server.id)?.index ?? 0) >= index) ||
-      contains(monitor, server, entries).holds === true,
-    leader: {
-      id: leaderId,
-      logged,
-      countsItself: !knownLess(step?.state.durableIndex, index),
-      mayHaveHeard: (id) => boundOf(leader.may.acksReceived, term, id) >= index,
-    },
-    describe: (servers) =>
-      isInherited
-        ? `Leader ${leaderId} committed entry ${index} in term ${term}, but that entry is from an earlier term, so the replicas on ${servers} do not commit it (§5.4.2, Figure 8).${explainLate()}`
-        : `Leader ${leaderId} committed entry ${index} in term ${term}, but only ${servers} can have stored and acknowledged it, which is not a quorum.${explainLate()}`,
+    ...acknowledgmentsOf(monitor, leader, commit),
+    describe: (voters) =>
+      `Leader ${leader.id} committed entry ${index} in term ${term}, but ` +
+      (isInherited
+        ? `that entry is from an earlier term, so the replicas on ${voters} do not commit it (§5.4.2, Figure 8).`
+        : `only ${voters} can have stored and acknowledged it, which is not a quorum.`) +
+      explainLate(monitor, commit, leader),
   })
   if (reliesOnLeader !== undefined && step !== undefined && index >= firstOwn)
     requireKept(leader, { term, index, at: reliesOnLeader })
@@ -201,21 +251,28 @@ const recordOwnCommit = (monitor: MonitorState, facts: TermFacts, commit: Leader
   if (index > (facts.committed?.index ?? 0)) facts.committed = entries
   if (index > (monitor.committedByLeader?.index ?? 0)) monitor.committedByLeader = entries
   checkLeaderCompleteness(monitor, facts.committed, monitor.latestLeaderTerm)
-  if (!monitor.initializing && facts.leader !== undefined)
-    checkCommitQuorum(monitor, facts.leader.id, commit)
+  monitor.latestCommitTerm = Math.max(monitor.latestCommitTerm, term)
+  const leader = facts.leader && monitor.servers.get(facts.leader.id)
+  if (leader === undefined) count(monitor.findings, 'CommitQuorum', 'quorum')
+  else if (!monitor.initializing) checkCommitQuorum(monitor, leader, commit)
 }
 
 /** Records a leader's commitIndex, from its state or from the leaderCommit of its request. */
 export const recordLeaderCommit = (monitor: MonitorState, commit: LeaderCommit): void => {
-  const { term, index, at, step } = commit
+  const { term, index, at, logged, step } = commit
   if (index === 0) return
   const facts = termFacts(monitor, term)
   const advances = advancesCommit(facts, commit)
   const isNewInState = step !== undefined && index > (facts.shownCommitIndex ?? 0)
   if (step !== undefined) facts.shownCommitIndex = index
-  const leader = facts.leader?.id
-  if (leader !== undefined && index > (monitor.leaderCommits.get(leader)?.index ?? 0))
-    monitor.leaderCommits.set(leader, { index, at })
+  const leader = facts.leader && monitor.servers.get(facts.leader.id)
+  // Another server's line is not ordered relative to the leader's reads, except in real time.
+  if (
+    leader !== undefined &&
+    index > (leader.leaderCommit?.index ?? 0) &&
+    (logged || monitor.order === 'real-time')
+  )
+    recordCommitForReads(leader, { term, index, at })
   if (index <= facts.commitIndex && !isNewInState) return
   facts.commitIndex = Math.max(facts.commitIndex, index)
   // A new leader may have learned its commitIndex before it was elected.
@@ -225,11 +282,7 @@ export const recordLeaderCommit = (monitor: MonitorState, commit: LeaderCommit):
 }
 
 const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { at, before, opaque, restarts } = step
-  // A leader that removes itself commits and steps down in a single step.
-  const wasLeader =
-    before.role === 'Leader' && knownEqual(before.currentTerm, step.term) && !opaque && !restarts
-  const term = wasLeader ? step.term : step.leaderTerm
+  const { at, ledTerm: term } = step
   if (term !== undefined)
     recordLeaderCommit(monitor, {
       term,
@@ -245,14 +298,18 @@ const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void =
 
 const recordOwnSnapshot = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, state, actions, at } = step
-  if (state.snapshot === undefined && actions.includes('TakeSnapshot'))
-    countUnknown(monitor.findings, SNAPSHOT_RULES)
-  if (state.snapshot === undefined) return
+  if (state.snapshot === undefined) {
+    const mayChange =
+      actions.includes('TakeSnapshot') || (monitor.mayCompact && mayInstallSnapshot(step))
+    if (mayChange && snapshotOf(monitor, server) === undefined)
+      unsettle(monitor.findings, SNAPSHOT_RULES, 'snapshot')
+    return
+  }
   const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = state.snapshot
   const { logOwner, logLength = 0 } = server
   if (term !== undefined && logOwner !== undefined && logLength >= index)
     recordEntry(monitor.logs, logOwner, { index, term, at })
-  recordSnapshot(monitor, state.snapshot, at)
+  recordSnapshot(monitor, state.snapshot, at, true)
 }
 
 /** Checks that a follower commits only entries that the leader of its term has. */
@@ -262,8 +319,10 @@ const checkFollowerCommit = (monitor: MonitorState, step: MonitoredStep, index: 
     return
   if (index !== step.state.commitIndex || !knownLess(step.before.commitIndex, index)) return
   const common = commonPrefix(monitor.logs, server.logOwner, term)
-  check(monitor.findings, 'StateMachineSafety', reaches(common, index), () => [
-    `${server.id} set commitIndex to ${index}, but its entry ${common.most + 1} is not in the log of the leader of term ${term}.`,
+  const differing = Math.max(common.most, server.mismatchedPrefix?.index ?? 0) + 1
+  if (differing > index && server.mismatchedPrefix !== undefined) return
+  check(monitor.findings, 'StateMachineSafety', reaches(common, index) ?? logGapOf(server), () => [
+    `${server.id} set commitIndex to ${index}, but its entry ${differing} is not in the log of the leader of term ${term}.`,
     server.logOwnerAt,
     ...common.witness,
     at,
@@ -303,6 +362,24 @@ const countCommit = (monitor: MonitorState, step: MonitoredStep, knownLength: nu
     monitor.commits[commitIndex <= knownLength || inSnapshot ? 'identified' : 'unidentified']++
 }
 
+/**
+ * Counts a commit that the server's own lines do not justify. Without an order between the servers'
+ * lines, it may have preceded the leader's commit even if that has already been read.
+ */
+const countUnjustified = (monitor: MonitorState, step: MonitoredStep, index: number): void => {
+  const { server, message, ledTerm } = step
+  const told = message?.leaderCommit ?? message?.lastIncludedIndex ?? 0
+  const justified = Math.max(
+    server.justifiedCommit,
+    told,
+    ledTerm === undefined ? 0 : (step.state.commitIndex ?? 0),
+  )
+  const shown = Math.max(index, step.state.snapshot?.lastIncludedIndex ?? 0)
+  server.justifiedCommit = Math.max(justified, shown)
+  if (shown > justified && monitor.order === 'per-server')
+    count(monitor.findings, 'CommitQuorum', monitor.logged.message ? 'unseenCommit' : 'message')
+}
+
 /** Checks every entry that a step commits, applies or includes in a snapshot. */
 export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): void => {
   recordLeaderCommits(monitor, step)
@@ -316,8 +393,21 @@ export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): voi
     commitIndex <= length ? commitIndex : 0,
     lastApplied <= length ? lastApplied : 0,
   )
-  if (index < Math.max(commitIndex, lastApplied)) countUnknown(monitor.findings, COMMIT_RULES)
+  if (index < Math.max(commitIndex, lastApplied)) {
+    const gap = logGapOf(step.server)
+    unsettle(monitor.findings, COMMIT_RULES, gap === 'ancestry' ? 'pastLog' : gap)
+  }
+  countUnjustified(monitor, step, index)
   if (known === undefined || index === 0) return
-  recordLearnedCommit(monitor, { term: known.term, index, at: step.at }, known.at)
+  const { at } = step
+  const prefix = step.server.mismatchedPrefix
+  if (prefix !== undefined)
+    recordLearnedCommit(
+      monitor,
+      { term: prefix.term, index: Math.min(index, prefix.index), at },
+      prefix.at,
+    )
+  if (index > (prefix?.index ?? 0))
+    recordLearnedCommit(monitor, { term: known.term, index, at, after: prefix?.index }, known.at)
   checkFollowerCommit(monitor, step, index)
 }

@@ -1,5 +1,6 @@
 /** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
-import { assuming, check, count, countUnknown, type Witness } from './Findings.ts'
+import { assuming, check, count, unsettle, type Witness } from './Findings.ts'
+import type { CoverageGap } from './Gaps.ts'
 import {
   type EntryFact,
   inheritedLength,
@@ -13,6 +14,7 @@ import {
   grantsVote,
   type LoggedMessage,
   mayHandle,
+  mayReceiveEntries,
   type MonitoredStep,
 } from './MonitoredStep.ts'
 import {
@@ -23,7 +25,9 @@ import {
   type VoteFact,
 } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
-import { knownEqual, knownLess } from './Unknown.ts'
+import { logGapOf } from './ServerLog.ts'
+import type { SafetyRule } from './Rules.ts'
+import { knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
 /** Returns true if a log that ends with `a` is less up to date than one that ends with `b`. */
@@ -52,9 +56,7 @@ const checkLogClaim = (monitor: MonitorState, term: number, winner: string): voi
   const { claimedLogEnds, candidateLogEnds } = termFacts(monitor, term)
   const claimed = claimedLogEnds.get(winner)
   const actual = candidateLogEnd(monitor, term, winner)
-  if (claimed === undefined || actual === undefined)
-    count(monitor.findings, 'CandidateLogClaim', false)
-  else {
+  if (claimed !== undefined && actual !== undefined) {
     const holds = check(monitor.findings, 'CandidateLogClaim', !isBehind(actual, claimed), () => [
       `${winner} won term ${term} by claiming ${showLogEnd(claimed)}, but its log had ${showLogEnd(actual)}.`,
       actual.at,
@@ -66,6 +68,15 @@ const checkLogClaim = (monitor: MonitorState, term: number, winner: string): voi
   if (end === undefined) return
   if (end.term !== undefined) recordEntry(monitor.logs, term, { ...end, term: end.term })
   recordOwnFrom(monitor.logs, { index: end.index + 1, term, at: end.at })
+}
+
+/** Counts the winners whose claim could not be compared with their log, after the last line. */
+export const countUncomparedClaims = (monitor: MonitorState): void => {
+  for (const [term, { leader, claimedLogEnds }] of monitor.terms) {
+    const claimed = leader && claimedLogEnds.get(leader.id)
+    if (leader && claimed && candidateLogEnd(monitor, term, leader.id) === undefined)
+      unsettle(monitor.findings, ['CandidateLogClaim'], 'candidateLog', claimed.at)
+  }
 }
 
 /** Records the last entry that `candidate` claimed in a RequestVote request for `term`. */
@@ -142,15 +153,18 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
       facts.votes.has(voter.id)
         ? hasVoted(facts, voter.id, id)
         : boundOf(voter.may.votedFor, term, id) > 0,
-    hasActed: (voter) => hasVoted(facts, voter.id, id),
+    // Without an order between the servers' lines, a vote may have been cast after the election.
+    hasActed: (voter) =>
+      hasVoted(facts, voter.id, id) &&
+      (monitor.order !== 'per-server' || facts.receivedVotes.has(voter.id)),
     leader: {
       id,
       logged,
       countsItself: true,
       mayHaveHeard: (voter) => boundOf(leader.may.votesReceived, term, voter) > 0,
     },
-    describe: (servers) =>
-      `${id} is the leader in term ${term}, but only ${servers} can have voted for it, which is not a quorum.`,
+    describe: (voters) =>
+      `${id} is the leader in term ${term}, but only ${voters} can have voted for it, which is not a quorum.`,
   })
 }
 
@@ -215,47 +229,83 @@ const logEndOfVoter = ({ logs }: MonitorState, { server, at }: MonitoredStep) =>
   return prefix && knownEntry(prefix.index, termAt(logs, prefix.term, prefix.index), prefix.at)
 }
 
-const checkElectionRestriction = (monitor: MonitorState, step: MonitoredStep, vote: VoteFact) => {
+/**
+ * @param isNew false if the vote may repeat one that preceded the leader of its term. That leader may
+ *   have extended the voter's log since.
+ */
+const checkElectionRestriction = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  vote: VoteFact,
+  isNew: boolean,
+): void => {
+  const { findings } = monitor
+  const { server } = step
   const theirs = logEndOfCandidate(monitor, step, vote)
   const ours = logEndOfVoter(monitor, step)
-  if (theirs === undefined || ours === undefined) {
-    count(monitor.findings, 'ElectionRestriction', false)
-    return
-  }
-  check(monitor.findings, 'ElectionRestriction', !isBehind(theirs, ours), () => [
-    `${step.server.id} has entry ${ours.index} from term ${ours.term}, but it voted for ${vote.candidate}, which has only ${showLogEnd(theirs)}.`,
+  if (theirs === undefined)
+    return count(findings, 'ElectionRestriction', step.line.message ? 'claimedLog' : 'message')
+  if (ours === undefined) return count(findings, 'ElectionRestriction', logGapOf(server))
+  // Acknowledged entries give only a lower bound on the voter's log.
+  const isExact = server.logLength !== undefined && server.logOwner !== undefined
+  const holds = isBehind(theirs, ours) ? !isNew && 'lateVote' : isExact || logGapOf(server)
+  check(findings, 'ElectionRestriction', holds, () => [
+    `${server.id} has entry ${ours.index} from term ${ours.term}, but it voted for ${vote.candidate}, which has only ${showLogEnd(theirs)}.`,
     ours.at,
     theirs.at,
     step.at,
   ])
 }
 
-const mayGrantVote = ({ type = 'RequestVoteResponse', voteGranted }: LoggedMessage): boolean =>
-  type === 'RequestVoteResponse' && voteGranted !== false
+/** Returns the reason that `m` may be a vote that cannot be identified, if there is one. */
+const hiddenVoteIn = ({
+  type,
+  voteGranted,
+  dest,
+  term,
+}: LoggedMessage): CoverageGap | undefined => {
+  if ((type ?? 'RequestVoteResponse') !== 'RequestVoteResponse' || voteGranted === false)
+    return undefined
+  if (type === undefined || dest === undefined || term === undefined) return 'envelope'
+  return voteGranted === undefined ? 'voteGranted' : undefined
+}
 
-/** Returns false if the line shows that its step casts no new vote. */
-const mayVote = (step: MonitoredStep): boolean => {
-  const { before, state, term } = step
-  if (!mayHandle(step, 'RequestVoteRequest') || state.votedFor === null) return false
-  if (step.showsSent) return step.sent.some(mayGrantVote)
-  return !(knownEqual(before.currentTerm, term) && knownEqual(before.votedFor, state.votedFor))
+/** Returns the reason that `m` may be a vote request whose claim is unknown, if there is one. */
+const hiddenClaimIn = (m: LoggedMessage): CoverageGap | undefined => {
+  if (m.type === undefined) return 'envelope'
+  if (m.type !== 'RequestVoteRequest') return undefined
+  if (m.term === undefined) return 'envelope'
+  return m.lastLogIndex === undefined || m.lastLogTerm === undefined ? 'claimedLog' : undefined
+}
+
+/** Counts `rules` as unsettled if the step's sends are unlogged, or `gapIn` finds a gap in one. */
+const countHiddenSends = (
+  { findings }: MonitorState,
+  { showsSent, sent }: MonitoredStep,
+  rules: readonly SafetyRule[],
+  gapIn: (m: LoggedMessage) => CoverageGap | undefined,
+): void => {
+  const gap = showsSent ? sent.map(gapIn).find((each) => each !== undefined) : 'sent'
+  if (gap !== undefined) unsettle(findings, rules, gap)
 }
 
 const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server } = step
+  const { server, message } = step
+  // A faulty server can grant a vote without recording it, so votedFor cannot rule a vote out.
+  if (mayHandle(step, 'RequestVoteRequest'))
+    countHiddenSends(monitor, step, ['SingleVote', 'ElectionRestriction'], hiddenVoteIn)
   const vote = voteIn(step)
-  if (vote === undefined) {
-    if (mayVote(step)) countUnknown(monitor.findings, ['SingleVote', 'ElectionRestriction'])
-    return
-  }
+  if (vote === undefined) return
   recordVote(monitor, server.id, vote)
   const isFirst = server.vote?.term !== vote.term
   if (isFirst) server.vote = vote
   if (vote.candidate === server.id) return
-  const wasAsked = step.message?.type === 'RequestVoteRequest' || step.sent.some(grantsVote)
-  // A vote may be repeated after the term's leader has extended the voter's log.
-  if (wasAsked && server.maxLeaderTerm < vote.term) checkElectionRestriction(monitor, step, vote)
-  else if (isFirst) count(monitor.findings, 'ElectionRestriction', false)
+  const wasAsked =
+    step.sent.some(grantsVote) ||
+    (message?.type === 'RequestVoteRequest' && (isFirst || message.source === vote.candidate))
+  const isNew = server.maxLeaderTerm < vote.term
+  if (wasAsked && (isNew || isFirst)) checkElectionRestriction(monitor, step, vote, isNew)
+  else if (isFirst) count(monitor.findings, 'ElectionRestriction', 'message')
 }
 
 const checkVoteRetention = ({ findings }: MonitorState, step: MonitoredStep): void => {
@@ -276,20 +326,37 @@ const mayLeadUnseen = ({ sent, showsSent, actions, opaque, leaderTerm }: Monitor
     ? sent.some(({ type, term }) => type === 'AppendEntriesRequest' && term === undefined)
     : opaque || actions.includes('AppendEntries'))
 
+/** Returns true if the server is a candidate in `term` after the step, and has met no leader of it. */
+export const isCandidateIn = (step: MonitoredStep, term: number): boolean =>
+  step.state.role === 'Candidate' && step.term === term && step.server.maxLeaderTerm < term
+
+/** Records the log with which a server campaigns, if the step shows a campaign. */
+const recordCandidateLog = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server, term, leaderTerm, at } = step
+  if (term === undefined) return
+  // A sole voter starts and wins its election in one step.
+  const winsAtOnce =
+    knownLess(step.before.currentTerm, leaderTerm) && !step.restarts && !mayReceiveEntries(step)
+  if (!winsAtOnce && !isCandidateIn(step, term)) return
+  const index = winsAtOnce ? step.lengthBefore : server.logLength
+  const owner = winsAtOnce ? step.ownerBefore : server.logOwner
+  if (index === undefined || owner === undefined) return
+  const end = { index, term: termAt(monitor.logs, owner, index), at }
+  termFacts(monitor, term).candidateLogEnds.set(server.id, end)
+}
+
 /** Checks the term and the vote of a step, and records candidates and senders of AppendEntries. */
 export const checkElections = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, term, at } = step
+  const { server, at } = step
   checkTerm(monitor, step)
   checkVote(monitor, step)
   checkVoteRetention(monitor, step)
-  const { logLength: index, logOwner } = server
-  const isCandidate = step.state.role === 'Candidate' && knownLess(server.maxLeaderTerm, term)
-  if (isCandidate && term !== undefined && index !== undefined && logOwner !== undefined) {
-    const end = { index, term: termAt(monitor.logs, logOwner, index), at }
-    termFacts(monitor, term).candidateLogEnds.set(server.id, end)
-  }
+  if ((step.state.role ?? 'Candidate') === 'Candidate')
+    countHiddenSends(monitor, step, ['CandidateLogClaim'], hiddenClaimIn)
+  recordCandidateLog(monitor, step)
   for (const m of step.sent)
     if (m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term !== step.leaderTerm)
       recordLeader(monitor, { leader: server, term: m.term, at, logged: true })
-  if (mayLeadUnseen(step)) count(monitor.findings, 'ElectionSafety', false)
+  if (mayLeadUnseen(step))
+    count(monitor.findings, 'ElectionSafety', step.showsSent ? 'envelope' : 'sent')
 }

@@ -1,7 +1,7 @@
 /** Collects the outcome of every evaluation of a safety rule. */
 import type { Completeness, TraceLine } from '../trace/RaftTrace.ts'
-import { SAFETY_RULE_NAMES, type SafetyRule } from './Rules.ts'
-import type { Truth } from './Unknown.ts'
+import type { CoverageGap } from './Gaps.ts'
+import { PREMISES, SAFETY_RULE_NAMES, type SafetyRule } from './Rules.ts'
 
 export interface TraceLocation {
   readonly file: string
@@ -43,43 +43,76 @@ export interface RuleCounts {
   /** The number of evaluations that the logged facts did not settle. */
   unknown: number
   violated: number
+  /** The reasons for the unsettled evaluations, each with its first line. */
+  readonly gaps: Map<CoverageGap, TraceLocation>
+  /** The other rules that the evaluations assumed. */
+  readonly premises: Set<SafetyRule>
 }
 
 export interface Findings {
   readonly counts: Readonly<Record<SafetyRule, RuleCounts>>
   /** The first violation of each rule. A single fault usually shows again on many later lines. */
   readonly violations: Map<SafetyRule, Evidence>
+  /**
+   * The line that is being checked. It is undefined while the monitor reads the header or accounts
+   * for lost lines. Only violations count then, because no logged step is being evaluated.
+   */
+  at: TraceLocation | undefined
 }
 
 export const createFindings = (): Findings => ({
   counts: Object.fromEntries(
-    SAFETY_RULE_NAMES.map((rule) => [rule, { held: 0, unknown: 0, violated: 0 }]),
+    SAFETY_RULE_NAMES.map((rule) => [
+      rule,
+      { held: 0, unknown: 0, violated: 0, gaps: new Map(), premises: new Set(PREMISES[rule]) },
+    ]),
   ) as Findings['counts'],
   violations: new Map(),
+  at: undefined,
 })
 
-/** Records an evaluation that cannot be a violation: the rule held, or the result is unknown. */
-export const count = ({ counts }: Findings, rule: SafetyRule, held: boolean): void => {
-  if (held) counts[rule].held++
-  else counts[rule].unknown++
+/** The result of evaluating a rule: whether it holds, or the reason that the lines do not settle it. */
+export type Evaluation = boolean | CoverageGap
+
+const addGap = (counts: RuleCounts, gap: CoverageGap, at: TraceLocation, steps: number): void => {
+  counts.unknown += steps
+  if (!counts.gaps.has(gap)) counts.gaps.set(gap, at)
 }
 
-/** Records that a step could have violated these rules without its line showing it. */
-export const countUnknown = ({ counts }: Findings, rules: readonly SafetyRule[]): void => {
-  for (const rule of rules) counts[rule].unknown++
+/** Records an evaluation that cannot be a violation: the rule held, or the result is unknown. */
+export const count = ({ counts, at }: Findings, rule: SafetyRule, result: true | CoverageGap) => {
+  if (at === undefined) return
+  if (result === true) counts[rule].held++
+  else addGap(counts[rule], result, at, 1)
+}
+
+/** Records that steps could have violated these rules without their lines showing it. */
+export const unsettle = (
+  findings: Findings,
+  rules: readonly SafetyRule[],
+  gap: CoverageGap,
+  at = findings.at,
+  steps = 1,
+): void => {
+  if (at !== undefined) for (const rule of rules) addGap(findings.counts[rule], gap, at, steps)
+}
+
+/** Records that `rule` is no better checked than these other rules. */
+export const relyOn = ({ counts }: Findings, rule: SafetyRule, others: readonly SafetyRule[]) => {
+  for (const other of others) counts[rule].premises.add(other)
 }
 
 /**
- * Records an evaluation of `rule` and returns `holds`. Calls `evidence` only for the rule's first
+ * Records an evaluation of `rule` and returns `result`. Calls `evidence` only for the rule's first
  * violation.
  */
 export const check = (
   findings: Findings,
   rule: SafetyRule,
-  holds: Truth,
+  result: Evaluation,
   evidence: () => Evidence,
-): Truth => {
-  if (holds !== false) count(findings, rule, holds === true)
+): Evaluation => {
+  if (result !== false) count(findings, rule, result)
   else if (findings.counts[rule].violated++ === 0) findings.violations.set(rule, evidence())
-  return holds
+  return result
 }

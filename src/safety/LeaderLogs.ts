@@ -56,7 +56,7 @@ interface Content {
 export interface LeaderLogs {
   readonly findings: Findings
   readonly byTerm: Map<number, LeaderLog>
-  readonly contents: SlidingWindow<number, Content>
+  readonly contents: SlidingWindow<Content>
   readonly initialConfiguration: ConfigurationFact
   /** True if the implementation has no joint consensus, so an absent `newVoters` is empty. */
   readonly neverJoint: boolean
@@ -232,34 +232,43 @@ const contentKey = (entry: ObservedEntry, voters: VoterSets | undefined): string
   return entry.value === null ? 'no-op' : entry.value
 }
 
-const showContent = ({ configuration, registration, value }: ObservedEntry): string => {
-  if (configuration === undefined) return registration ? 'a new session' : JSON.stringify(value)
-  return `the configuration ${showVoters({ voters: [], newVoters: [], ...configuration })}`
+const showContent = (entry: ObservedEntry): string => {
+  const { configuration, registration, value, clientId, sequenceNum = '?' } = entry
+  if (configuration !== undefined)
+    return `the configuration ${showVoters({ voters: [], newVoters: [], ...configuration })}`
+  const request = clientId === undefined ? '' : ` (request ${sequenceNum} of client ${clientId})`
+  return registration ? 'a new session' : JSON.stringify(value) + request
 }
 
+/** Returns false if two entries with the same key differ in another field that both of them log. */
+const mayBeSame = (a: ObservedEntry, b: ObservedEntry): boolean =>
+  typeof a.value === typeof b.value &&
+  (a.clientId ?? b.clientId) === (b.clientId ?? a.clientId) &&
+  (a.sequenceNum ?? b.sequenceNum) === (b.sequenceNum ?? a.sequenceNum)
+
+/** Records the content of an entry, and compares it with any earlier copy. Returns false if it is unlogged. */
 const recordContent = (logs: LeaderLogs, { index, term, at }: EntryFact, entry: ObservedEntry) => {
   const voters = votersOf(logs, entry.configuration)
   const key = contentKey(entry, voters)
-  if (key === undefined) return
-  const known = contentOf(logs, term, index)
-  if (known !== undefined) {
-    check(
-      logs.findings,
-      'LogMatching',
-      known.key === key && typeof known.entry.value === typeof entry.value,
-      () => [
-        `Entry ${index} of term ${term} contains both ${showContent(known.entry)} and ${showContent(entry)}.`,
-        known.at,
-        at,
-      ],
-    )
-    return
+  if (key === undefined) return false
+  const id = contentId(term, index)
+  const known = logs.contents.get(id)
+  if (known?.term === term) {
+    check(logs.findings, 'LogMatching', known.key === key && mayBeSame(known.entry, entry), () => [
+      `Entry ${index} of term ${term} contains both ${showContent(known.entry)} and ${showContent(entry)}.`,
+      known.at,
+      at,
+    ])
+    return true
   }
+  if (id <= logs.contents.forgottenThrough() || term < (known?.term ?? 0))
+    count(logs.findings, 'LogMatching', 'limit')
   const configuration = voters && { index, ...voters, at }
-  logs.contents.set(contentId(term, index), { term, key, entry, configuration, at: locationOf(at) })
-  if (configuration === undefined) return
+  logs.contents.set(id, { term, key, entry, configuration, at: locationOf(at) })
+  if (configuration === undefined) return true
   const unchecked = logOf(logs, term).uncheckedConfigurations
   unchecked.splice(unchecked.findLastIndex((each) => each.index < index) + 1, 0, configuration)
+  return true
 }
 
 /** Consecutive entries of one log. */
@@ -271,27 +280,29 @@ export interface EntryRun {
   readonly previousTerm: number | undefined
   /** The term of a leader whose log is known to contain the entries. */
   readonly leaderTerm: number | undefined
+  /** True if the entries are in a server's log. Entries in a message may never be stored. */
+  readonly isStored: boolean
   readonly at: Witness
 }
 
 /** Records consecutive entries. Returns the term of the log's last entry, if it is known. */
 export const recordEntries = (logs: LeaderLogs, run: EntryRun): number | undefined => {
-  const { from, entries, leaderTerm, at } = run
+  const { from, entries, leaderTerm, isStored, at } = run
   let { previousTerm } = run
   entries.forEach((entry, offset) => {
     const index = from + offset
     if (entry.configuration !== undefined) logs.votersMayChange = true
     const term =
       entry.term ?? (leaderTerm === undefined ? undefined : termAt(logs, leaderTerm, index))
-    if (term === undefined) count(logs.findings, 'LogMatching', false)
-    else {
+    if (term !== undefined) {
       const fact = { index, term, at }
       if (term !== previousTerm) recordOwnFrom(logs, fact)
       if (term !== previousTerm && previousTerm !== undefined)
         recordEntry(logs, term, { index: index - 1, term: previousTerm, at })
       if (leaderTerm !== undefined && term !== leaderTerm) recordEntry(logs, leaderTerm, fact)
-      recordContent(logs, fact, entry)
-    }
+      if (!recordContent(logs, fact, entry) && isStored)
+        count(logs.findings, 'LogMatching', 'value')
+    } else if (isStored) count(logs.findings, 'LogMatching', 'entryTerm')
     previousTerm = term
   })
   return previousTerm

@@ -1,15 +1,16 @@
 /** The safety rules for a leader's log and its membership changes (§5.3, §6, dissertation §4). */
 import { recordCountedReplica } from './Acknowledgments.ts'
-import { checkLeaderCompleteness } from './Commitment.ts'
+import { acknowledgmentsOf, checkLeaderCompleteness } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
-import { check, count, countUnknown } from './Findings.ts'
+import { check, count, type Evidence, unsettle } from './Findings.ts'
 import { type ConfigurationFact, contentOf, logOf, recordOwnFrom } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
-import { MEMBERSHIP_RULES } from './Rules.ts'
-import { atLeast } from './Unknown.ts'
-import { addsQuorum, quorumsOverlap, showVoters } from './Voters.ts'
+import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import { MEMBERSHIP_RULES, type SafetyRule } from './Rules.ts'
+import { knownLess } from './Unknown.ts'
+import { addsQuorum, quorumsOverlap, sameVoters, showVoters } from './Voters.ts'
 
 const checkAppendOnly = (
   monitor: MonitorState,
@@ -17,7 +18,7 @@ const checkAppendOnly = (
   term: number,
 ): void => {
   const length = server.logLength
-  if (length === undefined) return count(monitor.findings, 'LeaderAppendOnly', false)
+  if (length === undefined) return count(monitor.findings, 'LeaderAppendOnly', 'lastLogIndex')
   recordOwnFrom(monitor.logs, { index: length + 1, term, at })
   const facts = termFacts(monitor, term)
   const longest = facts.logLength ?? { index: length, at }
@@ -31,33 +32,92 @@ const checkAppendOnly = (
   facts.logLength = length > longest.index ? { index: length, at } : longest
 }
 
+/** A requirement that the leader of `term` has committed entry `index` before it appends `change`. */
+interface PriorCommit {
+  readonly rule: SafetyRule
+  readonly term: number
+  readonly index: number
+  readonly change: ConfigurationFact
+}
+
+const checkPriorCommit = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  { rule, term, index, change }: PriorCommit,
+  evidence: () => Evidence,
+): void => {
+  const { server, before, state, at } = step
+  const { findings, logs } = monitor
+  const { commitIndex } = state
+  if (commitIndex === undefined) return count(findings, rule, index === 0 || 'commitIndex')
+  if (commitIndex < index || !knownLess(before.commitIndex, index)) {
+    check(findings, rule, commitIndex >= index, evidence)
+    return
+  }
+  // The step both appends and commits. The commit came first only if it did not need the new voters.
+  const commit = {
+    term,
+    index: Math.max(index, logOf(logs, term).firstOwn),
+    at,
+    logged: true,
+    step,
+  }
+  const length = change.index - 1
+  if (commit.index > length) return count(findings, rule, 'quorum')
+  checkQuorum(monitor, {
+    rule,
+    key: `${rule} in ${term}`,
+    configurations: possibleConfigurations(
+      monitor,
+      term,
+      { index: commit.index, length },
+      undefined,
+    ),
+    ...acknowledgmentsOf(monitor, server, commit),
+    describe: (voters) => `${evidence()[0]} Only ${voters} can have stored entry ${commit.index}.`,
+  })
+}
+
 const checkMembershipChange = (
   monitor: MonitorState,
-  { server, state: { commitIndex }, at }: MonitoredStep,
+  step: MonitoredStep,
   term: number,
-  [previous, next]: readonly [ConfigurationFact, ConfigurationFact],
+  [previous, change]: readonly [ConfigurationFact, ConfigurationFact],
 ): void => {
   const { logs, findings } = monitor
-  check(findings, 'QuorumOverlap', quorumsOverlap(previous, next), () => [
-    `Entry ${next.index} changes the voters from ${showVoters(previous)} to ${showVoters(next)}, and the two configurations have disjoint quorums.`,
+  const { server, at } = step
+  const describe = () =>
+    `Leader ${server.id} changed the voters from ${showVoters(previous)} to ${showVoters(change)} in entry ${change.index}`
+  check(findings, 'QuorumOverlap', quorumsOverlap(previous, change) ?? 'limit', () => [
+    `${describe()}, and the two configurations have disjoint quorums.`,
     previous.at,
     at,
   ])
-  check(findings, 'OneChangeAtATime', atLeast(commitIndex, previous.index), () => [
-    `Leader ${server.id} changed the voters in entry ${next.index} before the previous change, in entry ${previous.index}, was committed.`,
-    previous.at,
-    at,
-  ])
-  // Leaving a joint configuration is always allowed, and so is a change that adds no quorum.
-  if (previous.newVoters.length > 0) return
+  checkPriorCommit(
+    monitor,
+    step,
+    { rule: 'OneChangeAtATime', term, index: previous.index, change },
+    () => [
+      `${describe()}, before the previous change, in entry ${previous.index}, was committed.`,
+      previous.at,
+      at,
+    ],
+  )
+  // Any leader may complete a joint change (§6), or make a change that adds no quorum.
+  if (sameVoters(change, { voters: previous.newVoters, newVoters: [] })) return
+  const adds = addsQuorum(previous, change)
+  if (adds !== true) return count(findings, 'ChangeAfterOwnCommit', adds === false || 'limit')
   const { firstOwn, firstOwnAt } = logOf(logs, term)
-  const adds = addsQuorum(previous, next)
-  const holds = adds === false || (adds && atLeast(commitIndex, firstOwn))
-  check(findings, 'ChangeAfterOwnCommit', holds, () => [
-    `Leader ${server.id} changed the voters in entry ${next.index} before it had committed an entry from its own term, ${term}.`,
-    firstOwnAt,
-    at,
-  ])
+  checkPriorCommit(
+    monitor,
+    step,
+    { rule: 'ChangeAfterOwnCommit', term, index: firstOwn, change },
+    () => [
+      `${describe()}, before it had committed an entry from its own term, ${term}.`,
+      firstOwnAt,
+      at,
+    ],
+  )
 }
 
 /** Returns true if the leader may have appended an entry whose content is not known yet. */
@@ -78,7 +138,7 @@ const checkMembershipChanges = (monitor: MonitorState, step: MonitoredStep, term
   for (let next; (next = unchecked[0]) !== undefined; unchecked.shift()) {
     if (next.index > (step.server.logLength ?? 0)) return
     const list = configurationsIn(logs, term, next.index)
-    if (list === undefined) return countUnknown(findings, MEMBERSHIP_RULES)
+    if (list === undefined) return unsettle(findings, MEMBERSHIP_RULES, 'voters')
     const previous = list.at(-2)
     // An entry that only repeats the voters is not in the list.
     if (list.at(-1) === next && previous !== undefined)
@@ -86,23 +146,39 @@ const checkMembershipChanges = (monitor: MonitorState, step: MonitoredStep, term
   }
 }
 
-/** Checks a step after which its server is the leader of `term`. */
-export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
+/** Counts the configurations that no line of their leader was seen to append, after the last line. */
+export const countUncheckedChanges = ({ logs, findings }: MonitorState): void => {
+  for (const { uncheckedConfigurations } of logs.byTerm.values())
+    for (const { at } of uncheckedConfigurations) unsettle(findings, MEMBERSHIP_RULES, 'voters', at)
+}
+
+/** Checks that the followers have the entries that the leader's matchIndex counts them for. */
+const checkMatchIndexes = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, at } = step
-  if (monitor.logs.votersMayChange && mayHideEntry(monitor, step, term))
-    countUnknown(monitor.findings, MEMBERSHIP_RULES)
-  checkAppendOnly(monitor, step, term)
-  recordLeader(monitor, { leader: server, term, at, logged: true, step })
-  checkLeaderCompleteness(monitor, monitor.committedByLeader, term)
-  if (monitor.initializing) return
   const { firstOwn } = logOf(monitor.logs, term)
   const { matchIndex } = step.state
   for (const id in matchIndex) {
     const index = matchIndex[id] ?? 0
     const follower = monitor.servers.get(id)
+    if (follower === undefined || follower === server) continue
     // Only a matchIndex that covers an entry of this term can commit anything.
-    if (follower !== undefined && follower !== server && index >= firstOwn)
-      recordCountedReplica(monitor, follower, { term, index, at })
+    if (index >= firstOwn) recordCountedReplica(monitor, follower, { term, index, at })
+    else if (index > (termFacts(monitor, term).receivedAcks.get(id) ?? 0))
+      count(monitor.findings, 'AcknowledgedEntriesHeld', 'replica')
   }
+}
+
+/** Checks a step in which its server leads `term`. */
+export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
+  const { server, at } = step
+  if (monitor.logs.votersMayChange && mayHideEntry(monitor, step, term))
+    unsettle(monitor.findings, MEMBERSHIP_RULES, 'voters')
+  if (step.leaderTerm !== undefined) {
+    checkAppendOnly(monitor, step, term)
+    recordLeader(monitor, { leader: server, term, at, logged: true, step })
+    checkLeaderCompleteness(monitor, monitor.committedByLeader, term)
+  }
+  if (monitor.initializing) return
+  checkMatchIndexes(monitor, step, term)
   checkMembershipChanges(monitor, step, term)
 }

@@ -2,9 +2,9 @@
 import type { ObservedEntry } from '../trace/Observed.ts'
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
-import { recordLeader, recordLogClaim, recordVote } from './Elections.ts'
-import { assuming, count, type Witness } from './Findings.ts'
-import { recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
+import { isCandidateIn, recordLeader, recordLogClaim, recordVote } from './Elections.ts'
+import { assuming, check, count, type Witness } from './Findings.ts'
+import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
   grantsVote,
@@ -13,6 +13,7 @@ import {
   type MonitoredStep,
 } from './MonitoredStep.ts'
 import { type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
+import { snapshotIndexOf } from './ServerLog.ts'
 import { knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
@@ -26,22 +27,66 @@ interface MessageFact {
 
 const isConfiguration = ({ configuration }: ObservedEntry): boolean => configuration !== undefined
 
+const gainsEntries = (
+  { server, lengthBefore, ownerBefore }: MonitoredStep,
+  term?: number,
+): boolean =>
+  knownLess(lengthBefore, server.logLength) ||
+  (server.logOwner === term && knownLess(ownerBefore, term))
+
 /** Returns true if the step is known to have acknowledged or stored the request that it received. */
 const accepts = (step: MonitoredStep, m: LoggedMessage): boolean => {
-  const { server, sent, opaque, lengthBefore, ownerBefore } = step
-  if (m !== step.message || opaque) return false
-  const responses = sent.filter(({ type }) => type === 'AppendEntriesResponse')
+  if (m !== step.message || step.opaque) return false
+  const responses = step.sent.filter(({ type }) => type === 'AppendEntriesResponse')
   if (responses.some(({ success }) => success === false)) return false
-  const gainsEntries =
-    knownLess(lengthBefore, server.logLength) ||
-    (server.logOwner === m.term && knownLess(ownerBefore, m.term))
-  return gainsEntries || responses.some(({ success }) => success === true)
+  return gainsEntries(step, m.term) || responses.some(({ success }) => success === true)
 }
 
 /** Returns true unless a follower may skip the consistency check because `index` is committed. */
-const mustCheck = ({ mayCompact }: MonitorState, step: MonitoredStep, index: number): boolean =>
+const mustCheck = (monitor: MonitorState, step: MonitoredStep, index: number): boolean =>
   knownLess(step.before.commitIndex, index) &&
-  knownLess(step.server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0), index)
+  knownLess(snapshotIndexOf(monitor, step.server), index)
+
+/** Returns true if `m` reports success without an index, so that it covers the whole request. */
+const acknowledgesRequest = ({ type, success, matchIndex }: LoggedMessage): boolean =>
+  type === 'AppendEntriesResponse' && success === true && matchIndex === undefined
+
+/**
+ * Checks that a follower accepts a request only if its log matches the leader's through `index`, the
+ * request's prevLogIndex (§5.3). An acknowledgment with a matchIndex is checked against that instead.
+ */
+const checkConsistency = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  term: number,
+  index: number,
+) => {
+  const { logs, findings } = monitor
+  const { server, lengthBefore, ownerBefore, at } = step
+  if (step.opaque || step.restarts || step.previousAt === undefined) return
+  const stores = gainsEntries(step, term)
+  if (!stores && !step.sent.some(acknowledgesRequest)) return
+  if (index <= (snapshotIndexOf(monitor, server) ?? step.before.commitIndex ?? 0)) return
+  const { most, witness } = commonPrefix(logs, ownerBefore, term)
+  const matching = Math.min(most, lengthBefore ?? Infinity)
+  if (
+    stores &&
+    ownerBefore !== undefined &&
+    commonPrefix(logs, server.logOwner, ownerBefore).most < index
+  )
+    server.mismatchedPrefix = { term: ownerBefore, index, at: step.previousAt }
+  if (matching >= index) return
+  const fault =
+    matching === lengthBefore
+      ? `ended at index ${matching}`
+      : `conflicts with the leader's at index ${matching + 1}`
+  check(findings, stores ? 'LogMatching' : 'AcknowledgedEntriesHeld', false, () => [
+    `${server.id} accepted a request with prevLogIndex ${index} from the leader of term ${term}, although its log ${fault} (§5.3).`,
+    step.previousAt,
+    ...witness,
+    at,
+  ])
+}
 
 /**
  * Records the entries of an AppendEntries request. A request whose prevLogIndex and prevLogTerm are
@@ -56,25 +101,39 @@ const recordRequestEntries = (
   const { logs, findings } = monitor
   const { m, term, at } = fact
   const { prevLogIndex: index, prevLogTerm, entries = [] } = m
-  if (index === undefined) return count(findings, 'LogMatching', false)
+  if (index === undefined) return
   const agrees = prevLogTerm !== undefined && termAt(logs, term, index) === prevLogTerm
   // A leader may send a prevLogTerm of 0 for an index that it has compacted. It identifies no entry.
   const isAccepted = !agrees && prevLogTerm !== 0 && accepts(step, m)
   const previousTerm =
     agrees || (isAccepted && mustCheck(monitor, step, index)) ? prevLogTerm : undefined
-  count(findings, 'LogMatching', previousTerm !== undefined)
-  if (previousTerm !== undefined) recordEntry(logs, term, { index, term: previousTerm, at })
+  if (previousTerm !== undefined) {
+    count(findings, 'LogMatching', true)
+    recordEntry(logs, term, { index, term: previousTerm, at })
+  }
+  if (m === step.message) checkConsistency(monitor, step, term, index)
   if (agrees || isAccepted || prevLogTerm === undefined)
-    recordEntries(logs, { from: index + 1, entries, previousTerm, leaderTerm: term, at })
+    recordEntries(logs, {
+      from: index + 1,
+      entries,
+      previousTerm,
+      leaderTerm: term,
+      isStored: false,
+      at,
+    })
 }
 
 const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: MessageFact): void => {
   const { m, term, sender, at } = fact
   if (m.type === 'AppendEntriesRequest') recordRequestEntries(monitor, step, fact)
   if (sender === undefined) return
-  const { lastLogIndex, lastLogTerm = term, dest } = m
-  if (m.type === 'RequestVoteRequest' && lastLogIndex !== undefined && lastLogTerm < term)
-    recordLogClaim(monitor, term, sender.id, { index: lastLogIndex, term: lastLogTerm, at })
+  const { lastLogIndex: index, lastLogTerm, dest } = m
+  // A request that its sender builds after it has won may end with an entry from the new term.
+  const isClaim =
+    m.type === 'RequestVoteRequest' &&
+    (knownLess(lastLogTerm, term) || (sender === step.server && isCandidateIn(step, term)))
+  if (isClaim && index !== undefined && lastLogTerm !== undefined)
+    recordLogClaim(monitor, term, sender.id, { index, term: lastLogTerm, at })
   if (grantsVote(m) && dest !== undefined)
     recordVote(monitor, sender.id, { term, candidate: dest, at })
 }
@@ -88,7 +147,10 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
     monitor.order = 'per-server'
     monitor.outOfOrderAt = at
   }
-  if (index === 0 || m.dest === undefined || termFacts(monitor, term).leader?.id !== m.dest) return
+  const { leader, receivedVotes, receivedAcks } = termFacts(monitor, term)
+  if (index === 0) receivedVotes.add(sender.id)
+  if (index === 0 || m.dest === undefined || leader?.id !== m.dest) return
+  if (index > (receivedAcks.get(sender.id) ?? 0)) receivedAcks.set(sender.id, index)
   const confirmed = recordCountedReplica(monitor, sender, { term, index, at })
   const leaderTerm = Math.max(sender.maxLeaderTerm, sender.unsavedLeaderTerm)
   const isCurrent =
@@ -122,7 +184,7 @@ const recordMessage = (
 ): MessageFact | undefined => {
   const { at } = step
   const m = evidenceIn(step, logged)
-  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)
+  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at, false)
   monitor.logs.votersMayChange ||= m.entries?.some(isConfiguration) === true
   if (m.term === undefined) return undefined
   const fact = { m, term: m.term, sender, at }

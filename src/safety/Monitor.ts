@@ -12,16 +12,19 @@ import type { ObservedState } from '../trace/Observed.ts'
 import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { checkAcknowledgments, checkCountedReplicas } from './Acknowledgments.ts'
 import { checkAllLeaders, checkCommitment } from './Commitment.ts'
-import { checkElections } from './Elections.ts'
+import { noteGapsOfRun, noteOmissions } from './Coverage.ts'
+import { checkElections, countUncomparedClaims } from './Elections.ts'
 import type { TraceLocation, Witness } from './Findings.ts'
 import { logOf, votersOf } from './LeaderLogs.ts'
-import { checkLeader } from './Leaders.ts'
+import { checkLeader, countUncheckedChanges } from './Leaders.ts'
+import { createLoggedFields, type LoggedFields, noteFields } from './LoggedFields.ts'
 import { type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
-import { countOmissions, countVariables } from './Omissions.ts'
 import { trackPossibilities } from './Possibilities.ts'
 import { checkOpenClaims } from './Quorums.ts'
+import { pickLine } from './ReadingOrder.ts'
+import { checkReads, countUnconfirmedReads } from './Reads.ts'
 import {
   resultOf,
   type SafetyResult,
@@ -29,27 +32,32 @@ import {
   type WitnessReplay,
 } from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
-import { checkApplied, checkReads } from './StateMachine.ts'
+import { checkApplied, countUncomparedDigests } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
 import { sameVoters } from './Voters.ts'
 
 export interface SafetyMonitor {
   /** Reads the next line. Throws if its server is not in the header; the trace reader rejects that. */
   readonly add: (line: TraceLine, at: TraceLocation) => void
-  /** Returns a rough measure of how far a server has progressed, for interleaving several files. */
-  readonly progressOf: (server: string) => readonly [term: number, index: number]
+  /** Given the next line of each per-server file, returns the position of the one to add first. */
+  readonly pick: (lines: readonly TraceLine[]) => number
   /** Returns the violations found so far, most serious first. */
   readonly violations: () => readonly SafetyViolation[]
   /** Runs the checks that had to wait for the end of the trace. Call it once, after the last line. */
   readonly finish: () => SafetyResult
 }
 
+const concernsReads = (action: string): boolean =>
+  action === 'BeginReadRound' || action === 'ServeRead' || action === 'ServeLeaseRead'
+
 const changesMembership = (action: string): boolean =>
   action === 'AddServer' || action === 'RemoveServer' || action === 'ChangeConfiguration'
 
-/** Notes whether a step shows that logs can be compacted or that the voters can change. */
-const noteFeatures = (monitor: MonitorState, { state, message, actions }: MonitoredStep): void => {
+/** Notes whether a step shows that servers serve reads, compact their logs or change the voters. */
+const noteFeatures = (monitor: MonitorState, step: MonitoredStep): void => {
   const { logs } = monitor
+  const { line, state, message, actions } = step
+  monitor.servesReads ||= line.reads !== undefined || actions.some(concernsReads)
   monitor.mayCompact ||=
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
     message?.type === 'InstallSnapshotRequest' ||
@@ -95,10 +103,10 @@ const advance = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at
 
 const checkLine = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
   const step = advance(monitor, server, line, at)
-  if (!monitor.initializing) countVariables(monitor.knownVariables, step.state)
+  if (!monitor.initializing) noteOmissions(monitor, step)
   recordMessages(monitor, step)
   checkElections(monitor, step)
-  if (step.leaderTerm !== undefined) checkLeader(monitor, step, step.leaderTerm)
+  if (step.ledTerm !== undefined) checkLeader(monitor, step, step.ledTerm)
   checkAcknowledgments(monitor, step)
   checkCommitment(monitor, step)
   checkApplied(monitor, step)
@@ -145,14 +153,16 @@ const initializeAll = (monitor: MonitorState, headerAt: HeaderOf): void => {
   monitor.initializing = false
   // The steps that appended these configurations are not in the trace.
   for (const log of monitor.logs.byTerm.values()) log.uncheckedConfigurations.length = 0
-  // Only logged steps count as checked. Violations in the initial states remain.
-  for (const counts of Object.values(monitor.findings.counts))
-    Object.assign(counts, { held: 0, unknown: 0 })
   Object.assign(monitor.commits, { identified: 0, unidentified: 0 })
 }
 
-const start = (header: TraceHeader, order: LineOrder, headerAt: HeaderOf): MonitorState => {
-  const monitor = createMonitorState(header, order)
+const start = (
+  header: TraceHeader,
+  order: LineOrder,
+  headerAt: HeaderOf,
+  logged = createLoggedFields(),
+): MonitorState => {
+  const monitor = createMonitorState(header, order, logged)
   initializeAll(monitor, headerAt)
   return monitor
 }
@@ -162,13 +172,16 @@ const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation
   if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
   const at = { file: location.file, line: location.line, content: line }
   const sender = monitor.servers.get(line.message?.source ?? line.server)
-  if (sender !== undefined && sender !== server) sender.wasHeard = true
+  if (sender !== undefined && sender !== server) sender.heardAt ??= at
+  noteFields(monitor.logged, line)
   if (line.diskLost === true) loseDisk(server)
   if (monitor.header.mayLoseLines === true) {
     // Missing lines are equivalent to an opaque line that shows nothing.
+    monitor.findings.at = undefined
     checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
     server.lastApplied = undefined
   }
+  monitor.findings.at = at
   checkLine(monitor, server, line, at)
 }
 
@@ -201,13 +214,15 @@ const replayIn =
  *
  * @param order the order in which the lines of different servers will be added
  * @param headerAt locates the witness for a server's initial state
+ * @param logged fields that later lines are known to show. The monitor adds to them as it reads.
  */
 export const createMonitor = (
   header: TraceHeader,
   order: LineOrder,
   headerAt: HeaderOf,
+  logged?: LoggedFields,
 ): SafetyMonitor => {
-  const monitor = start(header, order, headerAt)
+  const monitor = start(header, order, headerAt, logged)
   let events = 0
   let violations: readonly SafetyViolation[] = []
   return {
@@ -215,11 +230,7 @@ export const createMonitor = (
       addLine(monitor, line, at)
       events++
     },
-    progressOf: (id) => {
-      const { minTerm = 0, logLength = 0, state } = monitor.servers.get(id) ?? {}
-      // A leader goes first, because its lines explain its followers' entries.
-      return [minTerm, state?.role === 'Leader' ? logLength - 0.5 : logLength]
-    },
+    pick: (lines) => pickLine(monitor, lines),
     violations: () => {
       if (violations.length < monitor.findings.violations.size)
         violations = resultOf(monitor, events, replayIn(monitor, headerAt)).violations
@@ -227,12 +238,11 @@ export const createMonitor = (
     },
     finish: () => {
       checkAfterLastLine(monitor)
-      countOmissions(monitor.findings, {
-        events,
-        known: monitor.knownVariables,
-        logsChanges: monitor.logsChanges,
-        mayLoseLines: header.mayLoseLines === true,
-      })
+      countUncomparedClaims(monitor)
+      countUncheckedChanges(monitor)
+      countUncomparedDigests(monitor)
+      countUnconfirmedReads(monitor)
+      noteGapsOfRun(monitor, headerAt(header.servers[0] ?? ''))
       return resultOf(monitor, events, replayIn(monitor, headerAt))
     },
   }

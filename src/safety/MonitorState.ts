@@ -1,10 +1,12 @@
 /** The facts that the safety monitor keeps between lines. Their size grows with terms × servers. */
-import type { ObservedSnapshot } from '../trace/Observed.ts'
+import type { ObservedSnapshot, ObservedState } from '../trace/Observed.ts'
 import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
-import { createFindings, type Findings, type Witness } from './Findings.ts'
+import type { Omissions } from './Coverage.ts'
+import { createFindings, type Findings, type TraceLocation, type Witness } from './Findings.ts'
 import { createLeaderLogs, type EntryFact, type LeaderLogs } from './LeaderLogs.ts'
+import type { LoggedFields } from './LoggedFields.ts'
 import { type KnownState, knownStateOf } from './MonitoredStep.ts'
-import { createVariableCounts, type VariableCounts } from './Omissions.ts'
+import type { SafetyRule } from './Rules.ts'
 import { createBounds, type UpperBounds } from './UpperBounds.ts'
 import type { VoterSets } from './Voters.ts'
 import { createWindow, type SlidingWindow } from './Window.ts'
@@ -20,16 +22,46 @@ export interface LogPrefix extends IndexFact {
   readonly term: number
 }
 
+/** Entries that a server treats as committed. */
+export interface CommittedEntries extends LogPrefix {
+  /** Set if the server's log violates Log Matching, and its entries through this index are others. */
+  readonly after?: number | undefined
+}
+
 export interface VoteFact {
   readonly term: number
   readonly candidate: string
   readonly at: Witness
 }
 
+/** The facts that held when a read began. */
 export interface PendingRead {
-  /** The highest index that another server had committed as leader when the read began. */
-  readonly committed: IndexFact | undefined
+  /** The highest index that the read must reflect, according to its own server's lines. */
+  readonly own: IndexFact | undefined
+  /** The highest index that the read must reflect if the lines are in real-time order. */
+  readonly required: IndexFact | undefined
+  /** The leader's progress, if the server is known to have been a leader. */
+  readonly progress: LeaderProgress | undefined
   readonly at: Witness
+}
+
+/** Upper bounds on how far the leader of `term` had gotten at the line `at`. */
+export interface LeaderProgress {
+  readonly term: number
+  readonly commitIndex: number
+  readonly logLength: number
+  /** The highest `readRound` that it had sent. */
+  readonly round: number
+  readonly at: Witness
+}
+
+/** The first digest that a line showed for some lastApplied. */
+interface DigestFact {
+  readonly digest: string
+  readonly server: string
+  /** True once a second state machine has shown its digest at the same index. */
+  compared: boolean
+  readonly at: TraceLocation
 }
 
 /** Upper bounds on the things that a server may have done in each term. */
@@ -61,8 +93,8 @@ export interface ServerFacts {
   /** The server's latest line. Undefined until it logs one or the header gives its state. */
   at: Witness | undefined
   hasLogged: boolean
-  /** True if another server has logged a message from this server. */
-  wasHeard: boolean
+  /** The first line on which another server receives a message from this server. */
+  heardAt: Witness | undefined
   /** The variables known after the latest line. */
   state: KnownState
   /** A lower bound on currentTerm. */
@@ -80,16 +112,20 @@ export interface ServerFacts {
   logLength: number | undefined
   /** An upper bound on the log's length, which is useful when the length is unknown. */
   maxLogLength: number
-  /** True once a line has shown the log's length. */
-  showsLogLength: boolean
-  /** True once a line has shown the term of an entry. */
-  showsLogTerms: boolean
+  /** The entries that the server kept in front of new entries that cannot follow them. */
+  mismatchedPrefix: LogPrefix | undefined
   /** True if the server may be a pre-candidate, which can start an election without an input. */
   mayBePreCandidate: boolean
   /** The server has lost its disk since this term, so older acknowledgments no longer bind it. */
   diskLostInTerm: number
   /** The latest commitIndex that the server has shown. */
   commitIndex: number
+  /** The highest index that the server has committed as leader, or been told is committed. */
+  justifiedCommit: number
+  /** The highest commitIndex that the server has had as a leader. */
+  leaderCommit: LogPrefix | undefined
+  /** The highest index that it has applied as leader, served a read at, or committed in a past term. */
+  exposed: IndexFact | undefined
   snapshot: ObservedSnapshot | undefined
   /** Entries that the server has acknowledged and must keep. */
   acknowledged: LogPrefix | undefined
@@ -113,6 +149,16 @@ export interface TermFacts {
   readonly candidateLogEnds: Map<string, IndexFact & { readonly term: number | undefined }>
   /** The highest index for which the leader counted each follower, and whether it was checked. */
   readonly acks: Map<string, IndexFact & { readonly checked: boolean }>
+  /** The servers whose vote a candidate has logged receiving. */
+  readonly receivedVotes: Set<string>
+  /** The highest index that the leader has logged receiving an acknowledgment for, by follower. */
+  readonly receivedAcks: Map<string, number>
+  /** An upper bound on the `readRound` of the requests that the leader has sent. */
+  roundSent: number
+  /** The highest `readRound` in each follower's responses. */
+  readonly roundsConfirmed: Map<string, number>
+  /** The beginning of the leader's latest read, until a quorum has responded to a later request. */
+  unconfirmedRead: LeaderProgress | undefined
   /** The longest log that the leader has shown. */
   logLength?: IndexFact
   /** The highest commitIndex of the leader, in its state or in its requests. */
@@ -125,7 +171,7 @@ export interface TermFacts {
 
 /** A claim that a quorum voted for a leader or stored an entry. See Quorums.ts. */
 export interface QuorumClaim {
-  readonly rule: 'ElectionQuorum' | 'CommitQuorum' | 'CommitOwnTerm'
+  readonly rule: SafetyRule
   /** Identifies claims that supersede one another. */
   readonly key: string
   /** The term in which the quorum must have acted, or Infinity for any term. */
@@ -135,7 +181,7 @@ export interface QuorumClaim {
   readonly configurations: readonly VoterSets[] | undefined
   /** Returns false if a server's own lines so far show that it did not take part. */
   readonly mayHaveActed: (server: ServerFacts) => boolean
-  /** Returns true if a line shows that a server did take part. */
+  /** Returns true if a line shows that a server took part before the claim was made. */
   readonly hasActed: (server: ServerFacts) => boolean
   readonly leader?: {
     readonly id: string
@@ -145,8 +191,8 @@ export interface QuorumClaim {
     /** Returns false if the leader's lines show no response from a server. */
     readonly mayHaveHeard: (id: string) => boolean
   }
-  /** Describes the violation, given the only servers that can have taken part. */
-  readonly describe: (servers: string) => string
+  /** Describes the violation, given a phrase for the only voters that can have taken part. */
+  readonly describe: (voters: string) => string
 }
 
 /** A quorum claim, together with the conclusions drawn about it so far. */
@@ -165,13 +211,18 @@ export interface MonitorState {
   readonly complete: ReadonlySet<Completeness>
   /** True if `complete` has `changes`. */
   readonly logsChanges: boolean
+  readonly logged: LoggedFields
   order: LineOrder
   /** The line that contradicted the assumed order, after which the order is not relied on. */
   outOfOrderAt?: Witness
   /** True once the header or a line shows that logs can be compacted. */
   mayCompact: boolean
-  /** True if the header does not say that the voters can change. */
-  readonly fixedByDefault: boolean
+  /** True once the header or a line shows that servers serve read-only queries. */
+  servesReads: boolean
+  /** True once the freshness of a read has been argued from read rounds. */
+  reliesOnRounds: boolean
+  /** The first line that confirms a read round without having received it. */
+  unfoundedRoundAt?: Witness
   /** True while the header's initial states are read. Unlogged steps led to those states. */
   initializing: boolean
   readonly findings: Findings
@@ -179,27 +230,35 @@ export interface MonitorState {
   readonly servers: ReadonlyMap<string, ServerFacts>
   readonly terms: Map<number, TermFacts>
   latestLeaderTerm: number
+  /** The latest term whose leader has committed an entry itself. */
+  latestCommitTerm: number
   /** Claims that later lines may still refute, by key. */
   readonly openClaims: Map<string, OpenClaim>
   /** The longest prefix that any server has treated as committed. */
-  committed?: LogPrefix
+  committed?: CommittedEntries
   /** The longest prefix that a leader has committed itself. */
   committedByLeader?: LogPrefix
-  /** The highest commitIndex that each server has had as a leader. */
-  readonly leaderCommits: Map<string, IndexFact>
-  readonly knownVariables: VariableCounts
+  readonly omissions: Omissions
   /** How many changes of a commitIndex could and could not be tied to a log entry. */
   readonly commits: { identified: number; unidentified: number }
   /** State machine digests by lastApplied. */
-  readonly digests: SlidingWindow<number, { readonly digest: string; readonly at: Witness }>
+  readonly digests: SlidingWindow<DigestFact>
+  /** A range that includes every index that a state machine has passed without logging a digest. */
+  readonly undigested: { from: number; to: number }
 }
 
-const createServer = (id: string): ServerFacts => ({
+/** The state of a server for which the header gives none. */
+const INITIAL_STATE: ObservedState = {
+  ...{ currentTerm: 0, votedFor: null, role: 'Follower' },
+  ...{ commitIndex: 0, lastApplied: 0, durableIndex: 0 },
+}
+
+const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
   id,
   at: undefined,
   hasLogged: false,
-  wasHeard: false,
-  state: knownStateOf(undefined),
+  heardAt: undefined,
+  state: knownStateOf(logsChanges ? INITIAL_STATE : undefined),
   minTerm: 0,
   minTermAt: undefined,
   leadableTerm: undefined,
@@ -209,12 +268,14 @@ const createServer = (id: string): ServerFacts => ({
   logOwnerAt: undefined,
   logLength: 0,
   maxLogLength: 0,
-  showsLogLength: false,
-  showsLogTerms: false,
+  mismatchedPrefix: undefined,
   mayBePreCandidate: false,
   diskLostInTerm: -1,
   commitIndex: 0,
-  snapshot: undefined,
+  justifiedCommit: 0,
+  leaderCommit: undefined,
+  exposed: undefined,
+  snapshot: logsChanges ? { lastIncludedIndex: 0, lastIncludedTerm: 0 } : undefined,
   acknowledged: undefined,
   vote: undefined,
   lastApplied: undefined,
@@ -230,34 +291,41 @@ const createServer = (id: string): ServerFacts => ({
   },
 })
 
-export const createMonitorState = (header: TraceHeader, order: LineOrder): MonitorState => {
+export const createMonitorState = (
+  header: TraceHeader,
+  order: LineOrder,
+  logged: LoggedFields,
+): MonitorState => {
   const { options = [], membership = 'fixed', mayLoseLines = false, complete = [] } = header
   const joint = options.includes('JointConsensus')
   const single = options.includes('SingleServerChanges')
-  const fixedByDefault = membership === 'fixed' && !joint && !single
+  const logsChanges = !mayLoseLines && complete.includes('changes')
   const findings = createFindings()
   return {
     header,
     complete: new Set(mayLoseLines ? [] : complete),
-    logsChanges: !mayLoseLines && complete.includes('changes'),
+    logsChanges,
+    logged,
     order,
     // A lost line could be the only one that shows a snapshot.
     mayCompact: options.includes('Compaction') || (mayLoseLines && header.options === undefined),
-    fixedByDefault,
+    servesReads: options.includes('ReadIndex'),
+    reliesOnRounds: false,
     initializing: false,
     findings,
     logs: createLeaderLogs(findings, header.initialVoters ?? header.servers, {
       neverJoint: single && !joint,
-      votersMayChange: !fixedByDefault,
+      votersMayChange: membership !== 'fixed' || joint || single,
     }),
-    servers: new Map(header.servers.map((id) => [id, createServer(id)])),
+    servers: new Map(header.servers.map((id) => [id, createServer(id, logsChanges)])),
     terms: new Map(),
     latestLeaderTerm: 0,
+    latestCommitTerm: 0,
     openClaims: new Map(),
-    leaderCommits: new Map(),
-    knownVariables: createVariableCounts(),
+    omissions: {},
     commits: { identified: 0, unidentified: 0 },
     digests: createWindow(),
+    undigested: { from: Infinity, to: 0 },
   }
 }
 
@@ -265,12 +333,17 @@ export const createMonitorState = (header: TraceHeader, order: LineOrder): Monit
 export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {
   const known = terms.get(term)
   if (known !== undefined) return known
-  const facts = {
+  const facts: TermFacts = {
     votes: new Map(),
     extraVotes: [],
     claimedLogEnds: new Map(),
     candidateLogEnds: new Map(),
     acks: new Map(),
+    receivedVotes: new Set(),
+    receivedAcks: new Map(),
+    roundSent: 0,
+    roundsConfirmed: new Map(),
+    unconfirmedRead: undefined,
     commitIndex: 0,
   }
   terms.set(term, facts)

@@ -3,7 +3,9 @@ import type { ObservedState, UntypedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
 import type { Witness } from './Findings.ts'
+import type { LoggedFields } from './LoggedFields.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
+import { knownEqual, knownLess } from './Unknown.ts'
 
 export interface LoggedMessage extends UntypedMessage {
   readonly type?: MessageType | undefined
@@ -45,6 +47,8 @@ export interface MonitoredStep {
   /** True unless the line names exactly one input. An opaque line may stand for any sequence of steps. */
   readonly opaque: boolean
   readonly before: KnownState
+  /** The server's previous line, or the header if that gives its state. */
+  readonly previousAt: Witness | undefined
   /** The server's `logLength` and `logOwner` before the step. */
   readonly lengthBefore: number | undefined
   readonly ownerBefore: number | undefined
@@ -57,6 +61,8 @@ export interface MonitoredStep {
   readonly leadableTerm: number | undefined
   /** The term that the server is known to lead after the step. */
   readonly leaderTerm: number | undefined
+  /** The term that the server is known to lead during the step, even if it then steps down. */
+  readonly ledTerm: number | undefined
 }
 
 /** Actions that follow from other steps. A line with only these does not name its input. */
@@ -99,6 +105,15 @@ export const mayHandle = ({ opaque, message }: MonitoredStep, type: MessageType)
 /** Returns true if the step may have handled a request from a leader. */
 export const mayReceiveEntries = (step: MonitoredStep): boolean =>
   mayHandle(step, 'AppendEntriesRequest') || mayHandle(step, 'InstallSnapshotRequest')
+
+/** Returns false if the step handles no snapshot, or is known to leave the server's snapshot as it is. */
+export const mayInstallSnapshot = (step: MonitoredStep): boolean => {
+  const { opaque, message: m, state, minTerm } = step
+  if (opaque || m?.type !== 'InstallSnapshotRequest') return opaque
+  const isRejected = step.sent.some((r) => r.type === 'InstallSnapshotResponse' && r.done === false)
+  const index = state.snapshot?.lastIncludedIndex
+  return !isRejected && !knownLess(m.term, minTerm) && !knownLess(index, m.lastIncludedIndex)
+}
 
 /** Returns an upper bound on the last index that a request delivers, which is 0 for a heartbeat. */
 export const lastIndexDelivered = (m: LoggedMessage | undefined): number => {
@@ -150,16 +165,12 @@ const receivedMessage = (
 export const endsInCrash = (line: TraceLine): boolean =>
   line.interrupted === true && !namesOf(line).includes('Restart')
 
-/** Returns true if the line logs every change. A step that ends in a crash has no state to log. */
-export const logsChangesOn = ({ logsChanges }: MonitorState, line: TraceLine): boolean =>
-  logsChanges && !endsInCrash(line)
-
 /**
- * Returns true if the variables on a server's previous line keep their values unless they are logged
- * again. A variable in the header's initial state does not, because it may never be logged.
+ * Returns true if a variable that the line omits is unchanged, provided that the run logs it at all. A
+ * step that ends in a crash has no state to log.
  */
-export const carriesOver = (monitor: MonitorState, server: ServerFacts, line: TraceLine): boolean =>
-  logsChangesOn(monitor, line) && server.hasLogged
+export const logsChangesOn = (monitor: MonitorState, line: TraceLine): boolean =>
+  monitor.logsChanges && !monitor.initializing && !endsInCrash(line)
 
 /**
  * Returns an upper bound on the term of a leader's request during which the server crashed, or 0. A
@@ -191,17 +202,13 @@ export const knownStateOf = (shown: ObservedState | undefined): MutableState => 
 })
 
 /** Fills in the variables that a line omits because they have not changed. */
-const addUnchanged = (
-  state: MutableState,
-  before: KnownState,
-  keepsDurableIndex: boolean,
-): void => {
-  state.currentTerm ??= before.currentTerm
-  if (state.votedFor === undefined) state.votedFor = before.votedFor
-  state.role ??= before.role
-  state.commitIndex ??= before.commitIndex
-  state.lastApplied ??= before.lastApplied
-  if (keepsDurableIndex) state.durableIndex ??= before.durableIndex
+const addUnchanged = (state: MutableState, before: KnownState, logged: LoggedFields): void => {
+  if (logged.currentTerm) state.currentTerm ??= before.currentTerm
+  if (logged.votedFor && state.votedFor === undefined) state.votedFor = before.votedFor
+  if (logged.role) state.role ??= before.role
+  if (logged.commitIndex) state.commitIndex ??= before.commitIndex
+  if (logged.lastApplied) state.lastApplied ??= before.lastApplied
+  if (logged.durableIndex) state.durableIndex ??= before.durableIndex
 }
 
 const namesCampaign = (actions: readonly string[], message: LoggedMessage | undefined): boolean =>
@@ -231,7 +238,7 @@ export const readStep = (
   const { state: before, minTerm } = server
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
-  if (carriesOver(monitor, server, line)) addUnchanged(state, before, !restarts && !opaque)
+  if (logsChangesOn(monitor, line)) addUnchanged(state, before, monitor.logged)
   const actsAsLeader = state.role === undefined && onlyLeads(line, actions)
   // A role that the server has never logged must stay out of its state, or it would carry over.
   if (actsAsLeader && before.role === 'Leader') state.role = 'Leader'
@@ -239,6 +246,9 @@ export const readStep = (
   if (state.role === 'Leader') state.currentTerm ??= leadableTerm
   const term = state.currentTerm
   const leaderTerm = state.role === 'Leader' || actsAsLeader ? term : undefined
+  // A leader that removes itself commits and steps down in a single step.
+  const wasLeader =
+    before.role === 'Leader' && knownEqual(before.currentTerm, term) && !opaque && !restarts
   return {
     line,
     at,
@@ -250,6 +260,7 @@ export const readStep = (
     restarts,
     opaque,
     before,
+    previousAt: server.at,
     lengthBefore: server.logLength,
     ownerBefore: server.logOwner,
     state,
@@ -257,5 +268,6 @@ export const readStep = (
     minTerm,
     leadableTerm,
     leaderTerm,
+    ledTerm: wasLeader ? term : leaderTerm,
   }
 }

@@ -6,11 +6,11 @@
  * from the leader's lines only if the header declares that all received responses are logged.
  */
 import { configurationsIn } from './Configurations.ts'
-import { assuming, check, count, type FactAssumption, type Witness } from './Findings.ts'
+import { assuming, check, count, unsettle, type FactAssumption, type Witness } from './Findings.ts'
 import { votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState, OpenClaim, QuorumClaim, ServerFacts } from './MonitorState.ts'
-import { isQuorum, sameVoters, showServers, type VoterSets } from './Voters.ts'
+import { isQuorum, sameVoters, showServers, showVoters, type VoterSets } from './Voters.ts'
 
 /** The declarations that a conclusion depends on, or undefined if it cannot be drawn. */
 type Premises = readonly FactAssumption[] | undefined
@@ -19,9 +19,9 @@ type Premises = readonly FactAssumption[] | undefined
  * Returns true if the header declares that every server is logged. A message from a server without
  * any line disproves that, as when `check` is given only one server's file.
  */
-const logsAllServers = ({ complete, servers }: MonitorState): boolean =>
+export const logsAllServers = ({ complete, servers }: MonitorState): boolean =>
   complete.has('steps') &&
-  ![...servers.values()].some(({ wasHeard, hasLogged }) => wasHeard && !hasLogged)
+  ![...servers.values()].some(({ heardAt, hasLogged }) => heardAt !== undefined && !hasLogged)
 
 /** Returns the premises for concluding that all of a server's lines in `term` have been read. */
 export const termClosure = (
@@ -153,37 +153,57 @@ const claimWitness = (
 }
 
 /** Keeps a claim until the end of the trace. At most one claim per key is kept, to bound memory. */
-const postpone = ({ openClaims, order, findings }: MonitorState, open: OpenClaim): void => {
-  const { key, rule } = open.claim
-  const hasEarlier = openClaims.has(key)
-  if (hasEarlier) count(findings, rule, false)
-  if (!hasEarlier || order === 'per-server') openClaims.set(key, open)
+const postpone = ({ openClaims, order }: MonitorState, open: OpenClaim): void => {
+  const { key } = open.claim
+  if (order === 'per-server' || !openClaims.has(key)) openClaims.set(key, open)
 }
 
-/** Evaluates or postpones a claim. Returns false if it is refuted, and otherwise true. */
+/** Describes a refuted claim. Names the voters, and any other server that the leader may have counted. */
+const describe = ({ servers }: MonitorState, { claim, excluded }: OpenClaim): string => {
+  const { configurations = [], leader } = claim
+  const isVoter = (id: string): boolean =>
+    configurations.some(({ voters, newVoters }) => voters.includes(id) || newVoters.includes(id))
+  const possible = [...servers.values()].filter(({ id }) => !excluded.has(id))
+  const voters = showServers(possible.map(({ id }) => id).filter(isVoter))
+  return [
+    claim.describe(`${voters} of the voters ${configurations.map(showVoters).join(' or ')}`),
+    ...possible
+      .filter(
+        (server) => !isVoter(server.id) && (server.id === leader?.id || claim.hasActed(server)),
+      )
+      .map(({ id }) => `${id} does not count, because it is not a voter.`),
+  ].join(' ')
+}
+
+/** Tries to refute a claim, and postpones it if later lines could. Returns false if it is refuted. */
 const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boolean => {
   const { claim, excluded, silent } = open
-  const { leader } = claim
   const isOpen = exclude(monitor, open, atEnd)
   const mayCount = (id: string): boolean => !excluded.has(id)
-  const possible = suffice(monitor, claim, mayCount)
+  if (!suffice(monitor, claim, mayCount)) {
+    check(monitor.findings, claim.rule, false, () => [
+      describe(monitor, open),
+      ...excluded.values(),
+      claimWitness(monitor, open),
+    ])
+    return false
+  }
   const staysCounted = (id: string): boolean =>
-    mayCount(id) && !silent.has(id) && (id === leader?.id || monitor.order !== 'per-server')
-  if (possible && isOpen && !atEnd && !suffice(monitor, claim, staysCounted)) {
-    postpone(monitor, open)
-    return true
-  }
-  const hasEvidence = (id: string): boolean => {
+    mayCount(id) && !silent.has(id) && (id === claim.leader?.id || monitor.order !== 'per-server')
+  if (isOpen && !atEnd && !suffice(monitor, claim, staysCounted)) postpone(monitor, open)
+  return true
+}
+
+/** Counts a claim as holding if the lines before it show a quorum that took part. */
+const countSupport = (monitor: MonitorState, { claim, excluded }: OpenClaim): void => {
+  const hasActed = (id: string): boolean => {
     const server = monitor.servers.get(id)
-    return id === leader?.id || (server !== undefined && claim.hasActed(server))
+    if (server === undefined || excluded.has(id)) return false
+    return id === claim.leader?.id || claim.hasActed(server)
   }
-  const supported = suffice(monitor, claim, (id) => mayCount(id) && hasEvidence(id))
-  check(monitor.findings, claim.rule, possible && (supported || undefined), () => [
-    claim.describe(showServers([...monitor.servers.keys()].filter(mayCount))),
-    ...excluded.values(),
-    claimWitness(monitor, open),
-  ])
-  return possible
+  const gap = monitor.logged.message ? 'quorum' : 'message'
+  const result = suffice(monitor, claim, hasActed) || (claim.leader ? gap : 'unseenCommit')
+  count(monitor.findings, claim.rule, result)
 }
 
 /**
@@ -192,7 +212,7 @@ const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boole
  */
 export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness | undefined => {
   if (claim.configurations === undefined) {
-    count(monitor.findings, claim.rule, false)
+    count(monitor.findings, claim.rule, claim.leader === undefined ? 'unseenCommit' : 'voters')
     return undefined
   }
   const { leader } = claim
@@ -204,7 +224,9 @@ export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness 
   }
   if (leader?.countsItself === false) open.excluded.set(leader.id, claim.at)
   const isOther = (id: string): boolean => id !== leader?.id && !open.excluded.has(id)
-  if (!evaluate(monitor, open, false) || suffice(monitor, claim, isOther)) return undefined
+  if (!evaluate(monitor, open, false)) return undefined
+  countSupport(monitor, open)
+  if (suffice(monitor, claim, isOther)) return undefined
   const premises = new Set<FactAssumption>()
   for (const { assumes = [] } of open.excluded.values())
     for (const each of assumes) premises.add(each)
@@ -215,6 +237,6 @@ export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness 
 export const checkOpenClaims = (monitor: MonitorState): void => {
   for (const open of monitor.openClaims.values())
     if (open.assumesFixedVoters && monitor.logs.votersMayChange)
-      count(monitor.findings, open.claim.rule, false)
+      unsettle(monitor.findings, [open.claim.rule], 'voters', open.claim.at)
     else evaluate(monitor, open, true)
 }

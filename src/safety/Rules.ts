@@ -5,46 +5,44 @@
  * server has ignored a rule that prevents damage, whether or not any followed in this run.
  */
 
+/** A part of Raft that a run may not use at all. */
+export type RaftFeature = 'reads' | 'asynchronousStorage' | 'membership' | 'snapshotsOfMembership'
+
 export interface SafetyRuleInfo {
   readonly kind: 'property' | 'precaution'
-  /** The fields that a trace must log for the rule to be checked. */
-  readonly needs: string
+  /** The rule applies only to runs that use this feature. */
+  readonly feature?: RaftFeature | undefined
 }
 
-const property = (needs: string): SafetyRuleInfo => ({ kind: 'property', needs })
-const precaution = (needs: string): SafetyRuleInfo => ({ kind: 'precaution', needs })
-
-const LOG_END = 'state.lastLogIndex and state.lastLogTerm'
-const ENTRIES = 'the value or configuration of every entry'
+const property = (feature?: RaftFeature): SafetyRuleInfo => ({ kind: 'property', feature })
+const precaution = (feature?: RaftFeature): SafetyRuleInfo => ({ kind: 'precaution', feature })
 
 /** The rules, most serious first. */
 export const SAFETY_RULES = {
-  StateMachineSafety: property(`state.commitIndex, ${LOG_END}`),
-  LeaderCompleteness: property(`state.commitIndex, ${LOG_END}`),
-  ElectionSafety: property('state.role and state.currentTerm'),
-  LogMatching: property(
-    'state.log or state.logTail, and prevLogIndex and prevLogTerm in AppendEntries requests',
-  ),
-  LeaderAppendOnly: property('state.lastLogIndex'),
-  StateMachineDigest: property('digest and state.lastApplied'),
-  ReadFreshness: property('reads, with "order":"real-time" in the header'),
-  TermMonotonicity: precaution('state.currentTerm'),
-  SingleVote: precaution('state.votedFor or sent'),
-  VoteRetention: precaution('state.votedFor'),
-  ElectionRestriction: precaution(`message, ${LOG_END}`),
-  CandidateLogClaim: precaution(`RequestVote requests, ${LOG_END}`),
-  ElectionQuorum: precaution(`state.votedFor on every server, and ${ENTRIES} if voters change`),
-  AcknowledgedEntriesHeld: precaution(`sent, ${LOG_END}`),
-  AcknowledgedEntriesDurable: precaution('sent and state.durableIndex'),
-  AcknowledgedEntriesKept: precaution(`sent, ${LOG_END}`),
-  CommitQuorum: precaution(`state.lastLogIndex on every server, and ${ENTRIES} if voters change`),
-  CommitOwnTerm: precaution(`state.commitIndex, ${LOG_END}`),
-  ApplyOrder: precaution('action and state.lastApplied'),
-  ReadAfterOwnCommit: precaution('state.commitIndex and state.role when a read is served'),
-  QuorumOverlap: precaution(ENTRIES),
-  OneChangeAtATime: precaution(`state.commitIndex and ${ENTRIES}`),
-  ChangeAfterOwnCommit: precaution(`state.commitIndex and ${ENTRIES}`),
-  SnapshotConfiguration: precaution(`snapshot.configuration and ${ENTRIES}`),
+  StateMachineSafety: property(),
+  LeaderCompleteness: property(),
+  ElectionSafety: property(),
+  LogMatching: property(),
+  LeaderAppendOnly: property(),
+  StateMachineDigest: property(),
+  ReadFreshness: property('reads'),
+  TermMonotonicity: precaution(),
+  SingleVote: precaution(),
+  VoteRetention: precaution(),
+  ElectionRestriction: precaution(),
+  CandidateLogClaim: precaution(),
+  ElectionQuorum: precaution(),
+  AcknowledgedEntriesHeld: precaution(),
+  AcknowledgedEntriesDurable: precaution('asynchronousStorage'),
+  AcknowledgedEntriesKept: precaution(),
+  CommitQuorum: precaution(),
+  CommitOwnTerm: precaution(),
+  ApplyOrder: precaution(),
+  ReadAfterOwnCommit: precaution('reads'),
+  QuorumOverlap: precaution('membership'),
+  OneChangeAtATime: precaution('membership'),
+  ChangeAfterOwnCommit: precaution('membership'),
+  SnapshotConfiguration: precaution('snapshotsOfMembership'),
 } as const
 
 export type SafetyRule = keyof typeof SAFETY_RULES
@@ -56,4 +54,26 @@ export const MEMBERSHIP_RULES: readonly SafetyRule[] = [
   'ChangeAfterOwnCommit',
 ]
 
+export const READ_RULES: readonly SafetyRule[] = ['ReadFreshness', 'ReadAfterOwnCommit']
+
 export const SAFETY_RULE_NAMES = Object.keys(SAFETY_RULES) as readonly SafetyRule[]
+
+/**
+ * The rules that the monitor assumes when it concludes that another rule holds. Most of them compare
+ * logs by their last index and term, which identify a log only if Log Matching holds.
+ */
+export const PREMISES: Readonly<Partial<Record<SafetyRule, readonly SafetyRule[]>>> = {
+  StateMachineSafety: ['LogMatching'],
+  LeaderCompleteness: ['LogMatching'],
+  LeaderAppendOnly: ['LogMatching'],
+  ReadFreshness: ['StateMachineSafety'],
+  VoteRetention: ['SingleVote'],
+  AcknowledgedEntriesHeld: ['LogMatching'],
+  AcknowledgedEntriesKept: ['LogMatching'],
+  CommitQuorum: ['AcknowledgedEntriesHeld', 'AcknowledgedEntriesDurable', 'CommitOwnTerm'],
+  CommitOwnTerm: ['LogMatching'],
+  QuorumOverlap: ['LogMatching'],
+  OneChangeAtATime: ['LogMatching'],
+  ChangeAfterOwnCommit: ['LogMatching'],
+  SnapshotConfiguration: ['LogMatching'],
+}

@@ -1,9 +1,9 @@
 /** The result of monitoring one run. */
+import { describeGaps, outcomeOf, type RuleOutcome } from './Coverage.ts'
 import {
   type Evidence,
   type FactAssumption,
   locationOf,
-  type RuleCounts,
   type TraceLocation,
   type Witness,
 } from './Findings.ts'
@@ -23,11 +23,6 @@ export interface SafetyViolation {
   readonly assumptions: readonly TraceAssumption[]
 }
 
-export interface RuleOutcome extends Readonly<RuleCounts> {
-  /** `checked` means that the rule held in at least one evaluation, and that none was unsettled. */
-  readonly status: 'violated' | 'checked' | 'partly checked' | 'not checked'
-}
-
 export interface SafetyResult {
   /** `inconclusive` means that the trace shows no term, or does not tie most commits to an entry. */
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
@@ -37,6 +32,8 @@ export interface SafetyResult {
   /** The first violation of each rule, most serious first. */
   readonly violations: readonly SafetyViolation[]
   readonly rules: Readonly<Record<SafetyRule, RuleOutcome>>
+  /** One sentence for each reason that a rule was not fully checked, with its consequence. */
+  readonly gaps: readonly string[]
   /** The line that disproved the assumed order of lines, if any. */
   readonly outOfOrderAt?: TraceLocation
 }
@@ -92,16 +89,10 @@ const violationOf = (
   }
 }
 
-const statusOf = ({ held, unknown, violated }: RuleCounts): RuleOutcome['status'] => {
-  if (violated > 0) return 'violated'
-  if (held === 0) return 'not checked'
-  return unknown > 0 ? 'partly checked' : 'checked'
-}
-
 /** Returns the fields that a trace must add for a verdict, or undefined if it shows enough. */
-const missingFields = ({ knownVariables, commits }: MonitorState): string | undefined => {
+const missingFields = ({ logged, commits }: MonitorState): string | undefined => {
   const logEnd = 'state.lastLogIndex and state.lastLogTerm'
-  if (knownVariables.currentTerm === 0)
+  if (!logged.currentTerm)
     return `state.currentTerm, preferably with state.votedFor, state.role, state.commitIndex, ${logEnd}`
   return commits.unidentified > commits.identified
     ? `${logEnd} on every line that has state.commitIndex`
@@ -115,7 +106,6 @@ export const resultOf = (
   replay: WitnessReplay,
 ): SafetyResult => {
   const { findings, outOfOrderAt } = monitor
-  const { counts } = findings
   const violations = SAFETY_RULE_NAMES.flatMap((rule) => {
     const evidence = findings.violations.get(rule)
     return evidence === undefined ? [] : [violationOf(monitor, rule, evidence, replay)]
@@ -128,8 +118,9 @@ export const resultOf = (
     events,
     violations,
     rules: Object.fromEntries(
-      SAFETY_RULE_NAMES.map((rule) => [rule, { status: statusOf(counts[rule]), ...counts[rule] }]),
+      SAFETY_RULE_NAMES.map((rule) => [rule, outcomeOf(monitor, rule)]),
     ) as SafetyResult['rules'],
+    gaps: describeGaps(monitor),
     ...(outOfOrderAt && { outOfOrderAt }),
   }
 }

@@ -1,17 +1,18 @@
 /** Tracks each server's log as a length and the term of the leader whose log it is a prefix of. */
 import type { LogTail } from '../trace/Observed.ts'
 import { count } from './Findings.ts'
+import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
 import {
-  carriesOver,
   type KnownState,
   lastIndexDelivered,
   logsChangesOn,
   type MonitoredStep,
   mayHandle,
+  mayInstallSnapshot,
   mayReceiveEntries,
 } from './MonitoredStep.ts'
-import type { MonitorState } from './MonitorState.ts'
+import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 
 /** The facts that one line gives about its server's log, from whichever fields it uses. */
@@ -23,6 +24,20 @@ interface ShownLog {
   /** True if the header implies that the log has not changed, because the line omits it. */
   readonly unchanged: boolean
 }
+
+/** Returns the reason that a server's log cannot be compared with another log. */
+export const logGapOf = ({ logLength, logOwner }: ServerFacts): CoverageGap => {
+  if (logLength === undefined) return 'lastLogIndex'
+  return logOwner === undefined ? 'lastLogTerm' : 'ancestry'
+}
+
+/** Returns the server's snapshot after its latest line, if it is known. */
+export const snapshotOf = ({ logged, initializing }: MonitorState, server: ServerFacts) =>
+  logged.snapshot || initializing ? server.snapshot : undefined
+
+/** Returns the last index of the server's snapshot, which is 0 if it has none, if it is known. */
+export const snapshotIndexOf = (monitor: MonitorState, server: ServerFacts): number | undefined =>
+  snapshotOf(monitor, server)?.lastIncludedIndex ?? (monitor.mayCompact ? undefined : 0)
 
 /** `log` starts after the snapshot, so its indexes are known only if one of its ends is. */
 const tailOf = (
@@ -36,11 +51,11 @@ const tailOf = (
 
 const shownLog = (monitor: MonitorState, step: MonitoredStep): ShownLog => {
   const { server, state: shown } = step
-  const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (monitor.mayCompact ? undefined : 0)
+  const snapshotIndex = snapshotIndexOf(monitor, server)
   const tail = tailOf(shown, snapshotIndex)
   const length = tail === undefined ? shown.lastLogIndex : tail.from - 1 + tail.entries.length
   const omitsLog = (length ?? shown.log ?? shown.lastLogTerm) === undefined
-  if (!omitsLog || !logsChangesOn(monitor, step.line) || !server.showsLogLength)
+  if (!omitsLog || !logsChangesOn(monitor, step.line) || !monitor.logged.lastLogIndex)
     return { length, tail, snapshotIndex, unchanged: false }
   const previous = server.logLength
   return {
@@ -65,14 +80,14 @@ const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: Shown
   const { server, message } = step
   const owner = server.logOwner
   if (owner === undefined) return 0
-  if (mayHandle(step, 'InstallSnapshotRequest') && log.snapshotIndex === undefined) return 0
+  if (log.snapshotIndex === undefined && mayInstallSnapshot(step)) return 0
   const delivered = deliveredBy(step)
   if (step.leadableTerm === owner && delivered === 0) return Infinity
   const existing = mayAppendAsLeader(step) ? (server.logLength ?? 0) : server.maxLogLength
   // An unchanged length alone does not rule out that entries were replaced.
   const showsAllChanges =
     monitor.logsChanges &&
-    (step.state.logTail !== undefined || (log.unchanged && server.showsLogTerms))
+    (step.state.logTail !== undefined || (log.unchanged && monitor.logged.lastLogTerm))
   if (!mayHandle(step, 'AppendEntriesRequest') || delivered === 0 || showsAllChanges)
     return existing
   if (step.opaque || message === undefined) return 0
@@ -110,11 +125,16 @@ const readEntries = (
       entries: tail.entries,
       previousTerm,
       leaderTerm,
+      isStored: true,
       at: step.at,
     })
     lastTerm ??= derived
     if (tail.entries.length > 0)
-      count(monitor.findings, 'LogMatching', tail.from === 1 || previousTerm !== undefined)
+      count(
+        monitor.findings,
+        'LogMatching',
+        tail.from === 1 || previousTerm !== undefined || 'predecessor',
+      )
   }
   if (length === 0) return 0
   const endsWithSnapshot =
@@ -123,24 +143,24 @@ const readEntries = (
 }
 
 /** Returns true if the step may have replaced the whole log with a snapshot. */
-const mayDiscardLog = (step: MonitoredStep, { snapshotIndex, length }: ShownLog): boolean =>
-  mayHandle(step, 'InstallSnapshotRequest') &&
+const mayDiscardLog = (
+  step: MonitoredStep,
+  { snapshotIndex, length, unchanged }: ShownLog,
+): boolean =>
+  mayInstallSnapshot(step) &&
+  !(unchanged && step.state.snapshot === undefined) &&
   knownLess(0, snapshotIndex) &&
   !knownLess(snapshotIndex, length)
 
-/**
- * Counts Log Matching as unsettled if a follower's line omits entries after `untouched`, because
- * then nothing shows which of its old entries the new ones follow.
- */
+/** Counts Log Matching as unsettled if a line omits entries after `known`, which may be new. */
 const countHiddenEntries = (
   { findings }: MonitorState,
-  { leaderTerm }: MonitoredStep,
-  { tail, length = Infinity, snapshotIndex = 0 }: ShownLog,
-  untouched: number,
+  { tail, length, snapshotIndex = 0 }: ShownLog,
+  known: number,
 ): void => {
-  const lastHidden = tail === undefined ? length : tail.from - 1
-  if (leaderTerm === undefined && lastHidden > Math.max(untouched, snapshotIndex))
-    count(findings, 'LogMatching', false)
+  const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
+  if (lastHidden > Math.max(known, snapshotIndex))
+    count(findings, 'LogMatching', tail === undefined ? 'logTail' : 'predecessor')
 }
 
 /**
@@ -163,16 +183,11 @@ const ownerOf = (
   return undefined
 }
 
-const noteShownFields = ({ server, state }: MonitoredStep, { length, tail }: ShownLog): void => {
-  server.showsLogLength ||= length !== undefined
-  server.showsLogTerms ||= (tail ?? state.lastLogTerm) !== undefined
-}
-
 /** Updates the facts about the server's log and snapshot, and records the entries that it shows. */
 export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at, leaderTerm } = step
   const { snapshot } = step.state
-  if (snapshot !== undefined || !carriesOver(monitor, server, step.line)) server.snapshot = snapshot
+  if (snapshot !== undefined || !logsChangesOn(monitor, step.line)) server.snapshot = snapshot
   const log = shownLog(monitor, step)
   const { length, tail } = log
   const maxLength =
@@ -186,9 +201,11 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   if (owner !== undefined) server.logOwnerAt = at
   const keepsOwner =
     maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
-  if (!keepsOwner && maxLength > 0) countHiddenEntries(monitor, step, log, untouched)
+  if (leaderTerm !== undefined) countHiddenEntries(monitor, log, step.lengthBefore ?? Infinity)
+  else if (!keepsOwner && maxLength > 0) countHiddenEntries(monitor, log, untouched)
+  if (Math.min(untouched, maxLength) < (server.mismatchedPrefix?.index ?? 0))
+    server.mismatchedPrefix = undefined
   server.logOwner = owner ?? (keepsOwner ? server.logOwner : undefined)
   server.logLength = length
   server.maxLogLength = maxLength
-  if (!monitor.initializing) noteShownFields(step, log)
 }

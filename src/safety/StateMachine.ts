@@ -1,33 +1,47 @@
-/** The safety rules for applying entries and serving reads (§5.3, §8). */
-import { assuming, check, count, locationOf } from './Findings.ts'
-import { logOf } from './LeaderLogs.ts'
-import { type MonitoredStep, mayHandle } from './MonitoredStep.ts'
-import type { IndexFact, MonitorState, PendingRead } from './MonitorState.ts'
-import { atLeast } from './Unknown.ts'
+/** The safety rules for applying entries (§5.3). */
+import { check, count, locationOf, unsettle } from './Findings.ts'
+import { mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
+import type { IndexFact, MonitorState } from './MonitorState.ts'
+import { knownLess } from './Unknown.ts'
 
-/** Checks that lastApplied does not decrease, and that digests agree at each lastApplied. */
-export const checkApplied = ({ findings, digests }: MonitorState, step: MonitoredStep): void => {
+/** Returns true if the step's input can replace the state machine, rather than advance it. */
+const mayReload = (step: MonitoredStep): boolean =>
+  step.restarts ||
+  (!step.opaque &&
+    mayInstallSnapshot(step) &&
+    !knownLess(step.state.lastApplied, step.message?.lastIncludedIndex))
+
+const checkOrder = (
+  { findings }: MonitorState,
+  step: MonitoredStep,
+  [previous, index]: readonly [IndexFact, number],
+): void => {
   const { server, at } = step
-  const { lastApplied: index } = step.state
-  const previous = server.lastApplied
-  const mayReset = step.restarts || mayHandle(step, 'InstallSnapshotRequest')
-  if (mayReset) server.lastApplied = undefined
-  if (index === undefined) return
-  server.lastApplied = { index, at }
-  if (previous !== undefined && !mayReset)
-    check(findings, 'ApplyOrder', index >= previous.index, () => [
-      `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart.`,
-      previous.at,
-      at,
-    ])
-  else if (step.opaque) count(findings, 'ApplyOrder', false)
-  const { digest } = step.line
-  if (digest === undefined || step.line.state?.lastApplied === undefined) {
-    if (index !== (previous?.index ?? 0)) count(findings, 'StateMachineDigest', false)
-    return
-  }
+  const advances = index >= previous.index
+  if (!advances && mayReload(step)) return
+  check(findings, 'ApplyOrder', advances || (step.opaque && 'unnamedReset'), () => [
+    `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart or a new snapshot.`,
+    previous.at,
+    at,
+  ])
+}
+
+const compareDigest = (
+  { findings, digests }: MonitorState,
+  { server, restarts, at }: MonitoredStep,
+  index: number,
+  digest: string,
+): void => {
   const known = digests.get(index)
-  if (known === undefined) return digests.set(index, { digest, at: locationOf(at) })
+  if (known === undefined) {
+    if (index <= digests.forgottenThrough()) count(findings, 'StateMachineDigest', 'limit')
+    return digests.set(index, { digest, server: server.id, compared: false, at: locationOf(at) })
+  }
+  // A digest that a server merely repeats confirms nothing, and neither does the initial state.
+  const isSecondMachine =
+    known.server !== server.id || restarts || knownLess(server.lastApplied?.index, index)
+  if (known.digest === digest && !(isSecondMachine && index > 0)) return
+  known.compared = true
   check(findings, 'StateMachineDigest', known.digest === digest, () => [
     `Two state machines have different digests after applying entry ${index}.`,
     known.at,
@@ -35,57 +49,45 @@ export const checkApplied = ({ findings, digests }: MonitorState, step: Monitore
   ])
 }
 
-const beginRead = (
-  { leaderCommits }: MonitorState,
-  { server, state, at }: MonitoredStep,
-): PendingRead => {
-  // A leader may serve a read before it has applied entries that it has just committed.
-  const exempt = (state.role ?? 'Leader') === 'Leader' ? server.id : undefined
-  let committed: IndexFact | undefined
-  for (const [id, commit] of leaderCommits)
-    if (id !== exempt && commit.index > (committed?.index ?? 0)) committed = commit
-  return { committed, at }
+const checkDigests = (monitor: MonitorState, step: MonitoredStep, index: number): void => {
+  const { digest, earlierDigests = [], state } = step.line
+  const previous = step.server.lastApplied?.index ?? 0
+  const shown =
+    digest === undefined || state?.lastApplied === undefined ? [] : [...earlierDigests, digest]
+  const first = index - shown.length + 1
+  shown.forEach((each, offset) => compareDigest(monitor, step, first + offset, each))
+  if (shown.length === 0 && index !== previous && index > 0)
+    count(monitor.findings, 'StateMachineDigest', 'digest')
+  if (first <= previous + 1 || mayReload(step) || monitor.initializing) return
+  const { undigested } = monitor
+  undigested.from = Math.min(undigested.from, previous + 1)
+  undigested.to = Math.max(undigested.to, first - 1)
 }
 
-/** Returns the reads that a step serves. A read whose start is not logged is undefined. */
-const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
-  const { server, actions } = step
-  const { reads: marks } = step.line
-  if (step.restarts) server.reads.clear()
-  for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
-  if (marks?.served !== undefined) {
-    const reads = marks.served.map((id) => server.reads.get(id))
-    for (const id of marks.served) server.reads.delete(id)
-    return reads
+/** Checks that lastApplied does not decrease, and that digests agree at each lastApplied. */
+export const checkApplied = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server, at } = step
+  const { lastApplied: index } = step.state
+  if (index === undefined) {
+    if (step.opaque || mayReload(step)) server.lastApplied = undefined
+    return
   }
-  // A lease read begins and ends in a single step.
-  if (actions.includes('ServeLeaseRead')) return [beginRead(monitor, step)]
-  return actions.includes('ServeRead') ? [undefined] : []
+  if (server.lastApplied !== undefined) checkOrder(monitor, step, [server.lastApplied, index])
+  checkDigests(monitor, step, index)
+  server.lastApplied = { index, at }
 }
 
-/** Checks that each read served by a step reflects the entries committed before the read began. */
-export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, leaderTerm, at } = step
-  const { commitIndex, lastApplied: index = commitIndex } = step.state
-  for (const read of servedReads(monitor, step)) {
-    const required =
-      read !== undefined && monitor.order === 'real-time' ? (read.committed?.index ?? 0) : undefined
-    check(monitor.findings, 'ReadFreshness', atLeast(index, required), () => [
-      `${server.id} served a stale read at index ${String(index)}, although entry ${String(required)} was committed before the read began.`,
-      read?.committed?.at,
-      read?.at,
-      assuming(at, ['real-time']),
-    ])
-    if (leaderTerm === undefined) continue
-    const { inherited, firstOwn } = logOf(monitor.logs, leaderTerm)
-    // The rule is known to hold only if commitIndex covers every entry that may be inherited.
-    const holds =
-      atLeast(commitIndex, inherited?.index ?? 0) &&
-      (atLeast(commitIndex, firstOwn - 1) === true || undefined)
-    check(monitor.findings, 'ReadAfterOwnCommit', holds, () => [
-      `Leader ${server.id} served a read with commitIndex ${String(commitIndex)}, before it knew whether its inherited entries through index ${String(inherited?.index)} were committed (§8).`,
-      inherited?.at,
-      at,
-    ])
-  }
+/**
+ * Counts the digests that were compared with nothing, after the last line. If other digests were
+ * compared, a state that only one state machine has been in does not count, because it cannot differ
+ * from another. The latest state of a running cluster is usually such a state.
+ */
+export const countUncomparedDigests = ({ findings, digests, undigested }: MonitorState): void => {
+  const { from, to } =
+    findings.counts.StateMachineDigest.held > 0 ? undigested : { from: 1, to: Infinity }
+  if (from > to) return
+  for (const [index, { compared, at }] of digests.entries())
+    if (!compared && from <= index && index <= to)
+      unsettle(findings, ['StateMachineDigest'], 'uncomparedDigest', at)
+  if (from <= digests.forgottenThrough()) count(findings, 'StateMachineDigest', 'limit')
 }

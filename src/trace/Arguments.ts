@@ -7,12 +7,18 @@ import { ACTIONS, namesOf, type ObservedArguments, type TraceLine } from './Raft
 
 /**
  * Returns an error message if the line has an argument that none of its actions takes, an argument
- * `N` that several of them take, or a state machine digest without lastApplied. Returns null
+ * `N` that several of them take, or a state machine digest without its index. Returns null
  * otherwise.
  */
 export const checkArguments = (line: TraceLine): string | null => {
   if (line.digest !== undefined && line.state?.lastApplied === undefined)
     return 'the line has a digest but no state.lastApplied; add lastApplied to show which entries the digest covers'
+  const { earlierDigests } = line
+  if (
+    earlierDigests &&
+    (line.digest === undefined || earlierDigests.length > (line.state?.lastApplied ?? 0))
+  )
+    return 'earlierDigests does not fit the line, expected at most one digest for each index before state.lastApplied, together with digest; correct or omit it'
   const names = namesOf(line)
   for (const argument in line.args) {
     const has = (name: ActionName): boolean =>

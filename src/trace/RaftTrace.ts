@@ -62,6 +62,8 @@ export interface TraceLine {
   readonly sent?: readonly ObservedMessage[]
   /** A digest of the state machine after applying all entries through `state.lastApplied`. */
   readonly digest?: string
+  /** The digests at the indexes just before `state.lastApplied`, in order, if the step applied several. */
+  readonly earlierDigests?: readonly string[]
   /** The reads that begin and are served in this step. */
   readonly reads?: ReadMarks
   /** True on a Restart after which the server has lost its persistent state. */
@@ -208,6 +210,7 @@ export const TraceLine = closed<TraceLine>(
     state: optional(ObservedState),
     sent: optional(list(ObservedMessage)),
     digest: optional(text('a digest (a string)')),
+    earlierDigests: optional(list(text('a digest (a string)'))),
     reads: optional(ReadMarks),
     diskLost: optional(flag),
     interrupted: optional(flag),

@@ -6,6 +6,7 @@ import { sameConfiguration } from '../raft/Configuration.ts'
 import { slice, termAt } from '../raft/Log.ts'
 import type { Constants, Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
+import { applied } from '../raft/StateMachine.ts'
 import { digestOf } from './Digest.ts'
 import { type LoggedStep, restartLine, snapshotOf, stepLines } from './observe.ts'
 import type { ObservedState } from './Observed.ts'
@@ -27,8 +28,39 @@ export const declarationsOf = (
 })
 
 /**
+ * Returns a digest for each entry that a step applied. Servers apply entries in different batches, so
+ * digests at the ends of steps alone would often have nothing to be compared with. The step keeps only
+ * its final state machine, so this function applies the earlier entries again.
+ */
+const digestsOf = (
+  constants: Constants,
+  { before, after, effects }: LoggedStep,
+): Pick<TraceLine, 'digest' | 'earlierDigests'> => {
+  let { machine } = before
+  const earlierDigests = effects
+    .flatMap((effect) => (effect._tag === 'Apply' ? [effect] : []))
+    .slice(0, -1)
+    .map(({ entry, index }) => {
+      const previous = machine
+      machine = applied(constants, previous, entry, index).machine
+      return digestOf(machine, previous)
+    })
+  return {
+    ...(earlierDigests.length > 0 && { earlierDigests }),
+    digest: digestOf(after.machine, before.machine),
+  }
+}
+
+/** Returns the variables that `"complete":["changes"]` could otherwise leave out of a whole run. */
+const initialValues = (constants: Constants, server: Server): ObservedState => ({
+  ...restartLine(constants, server, server).state,
+  ...(constants.options.Compaction && { snapshot: snapshotOf(server) }),
+})
+
+/**
  * Returns the lines for a step. The last one has the reads, and the configuration if it changed. If the
- * step applied entries or served a read, that line also has lastApplied and a digest.
+ * step applied entries or served a read, that line also has lastApplied and digests. A step from term 0
+ * logs its unchanged variables too, which tells the monitor that they are logged at all.
  */
 export const completeStepLines = (
   constants: Constants,
@@ -38,17 +70,21 @@ export const completeStepLines = (
   const { before, after } = step
   const configuration = configurationOf(constants, after)
   const reconfigures = !sameConfiguration(configurationOf(constants, before), configuration)
-  const showsMachine = before.lastApplied !== after.lastApplied || reads.served !== undefined
+  const isFirst = before.currentTerm === 0
+  const showsMachine =
+    before.lastApplied !== after.lastApplied || reads.served !== undefined || isFirst
   const completed = (line: TraceLine): TraceLine => ({
     ...line,
     ...((reconfigures || showsMachine) && {
       state: {
+        ...(isFirst && initialValues(constants, after)),
         ...line.state,
         ...(reconfigures && { configuration }),
         ...(showsMachine && { lastApplied: after.lastApplied }),
       },
     }),
-    ...(showsMachine && { digest: digestOf(after.machine, before.machine) }),
+    ...(showsMachine && digestsOf(constants, step)),
+    ...(isFirst && constants.options.ReadIndex && { reads: { served: [] } }),
     ...((reads.begun ?? reads.served) && { reads }),
   })
   const lines = stepLines(constants, step)

@@ -25,10 +25,10 @@ const conformance = {
 const shown = (given: Partial<ReportedRun>, verbose = true): string =>
   sanitizeLines(showCheckedRun({ ...conforming, conformance, ...given }, verbose))
 
-test('the default report of a conforming run has two verdicts and the unchecked rules', (t) => {
+test('the default report of a conforming run has two verdicts and the missing fields', (t) => {
   t.regex(
     shown({}, false),
-    /^run\.ndjson: safety: no violation found in 3 events\n {2}Not fully checked .*\nrun\.ndjson: conformance: conforms\n$/,
+    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n)+run\.ndjson: conformance: conforms\n$/,
   )
 })
 

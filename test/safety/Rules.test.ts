@@ -250,16 +250,6 @@ test('a leader can count a fetching follower only up to its lastLogIndex', (t) =
   t.deepEqual(violated(fetching(2), { complete: ['received'] }), [])
 })
 
-test('a rule is checked only if no step could have violated it unseen', (t) => {
-  const statusAfter = (line: TraceLine, header?: Partial<TraceHeader>) =>
-    monitorLines([follower('s1', 1, []), follower('s1', 1, []), line], header).rules
-      .TermMonotonicity.status
-  t.is(statusAfter(follower('s1', 2, [])), 'checked')
-  t.is(statusAfter({ server: 's1' }), 'partly checked')
-  t.is(statusAfter({ server: 's1' }, { complete: ['changes'] }), 'checked')
-  t.is(statusAfter(follower('s1', 2, []), { mayLoseLines: true }), 'partly checked')
-})
-
 test('a server that lost its disk need not keep its term or its entries', (t) => {
   const restart = { ...follower('s2', 0, []), action: 'Restart', diskLost: true } as const
   t.deepEqual(violated([acknowledge(follower('s2', 1, [1]), [1]), restart]), [])
@@ -282,4 +272,55 @@ test('a repeated vote counts only for the candidates that received it', (t) => {
     leader('s1', 1, []),
   ]
   t.deepEqual(violated(lines), ['SingleVote', 'ElectionQuorum'])
+})
+
+test('a follower violates a rule if it accepts a request whose previous entry it lacks', (t) => {
+  const message = {
+    ...{ type: 'AppendEntriesRequest', source: 's1', term: 2 },
+    ...{ prevLogIndex: 2, prevLogTerm: 2 },
+  } as const
+  const sent = [{ type: 'AppendEntriesResponse', dest: 's1', term: 2, success: true }] as const
+  const endingWith = (lastLogIndex: number, lastLogTerm: number): TraceLine => ({
+    server: 's2',
+    state: { currentTerm: 2, commitIndex: 0, lastLogIndex, lastLogTerm },
+  })
+  for (const [before, stores, acknowledges] of [
+    [endingWith(2, 2), [], []],
+    [endingWith(2, 1), ['LogMatching'], ['AcknowledgedEntriesHeld']],
+    [endingWith(1, 1), ['LogMatching'], ['AcknowledgedEntriesHeld']],
+  ] as const) {
+    t.deepEqual(violated([before, { ...endingWith(3, 2), message }]), stores)
+    t.deepEqual(violated([before, { ...before, message, sent }]), acknowledges)
+    t.deepEqual(violated([before, { ...before, message }]), [])
+  }
+})
+
+test('a candidate violates CandidateLogClaim if it wins by sending its own term as lastLogTerm', (t) => {
+  const sent = [{ type: 'RequestVoteRequest', term: 2, lastLogIndex: 1, lastLogTerm: 2 }] as const
+  const [campaigns, leads] = [
+    { ...candidate('s1', 2, [1]), action: 'Timeout' } as const,
+    leader('s1', 2, [1]),
+  ]
+  t.deepEqual(violated([follower('s1', 1, [1]), { ...campaigns, sent }, leads]), [
+    'CandidateLogClaim',
+  ])
+  t.deepEqual(violated([follower('s1', 1, [1]), campaigns, { ...leads, sent }]), [])
+})
+
+test('a new leader may complete a joint change before its first commit, but not abandon it', (t) => {
+  const joint = { term: 1, configuration: { voters: ['s1', 's2'], newVoters: ['s2', 's3'] } }
+  const leaving = (...voters: readonly string[]) =>
+    violated([leader('s2', 2, [1, joint, { ...change(...voters), term: 2 }], { commitIndex: 2 })], {
+      initialVoters: ['s1', 's2'],
+    })
+  t.deepEqual(leaving('s2', 's3'), [])
+  t.deepEqual(leaving('s1', 's2'), ['ChangeAfterOwnCommit'])
+})
+
+test('entries with the same command differ if they are from different requests', (t) => {
+  const request = (sequenceNum: number) => [{ term: 1, value: 'x', clientId: 1, sequenceNum }]
+  t.deepEqual(violated([follower('s1', 1, request(1)), follower('s2', 1, [1])]), [])
+  t.deepEqual(violated([follower('s1', 1, request(1)), follower('s2', 1, request(2))]), [
+    'LogMatching',
+  ])
 })

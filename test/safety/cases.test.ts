@@ -147,6 +147,36 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'ReadFreshness',
     'A partitioned leader serves a read from its own state (etcd-io/etcd#741)',
   ],
+  [
+    'no-consistency-check',
+    'LogMatching',
+    'A follower accepts a request whose previous entry it lacks',
+  ],
+  [
+    'stale-read-after-reelection',
+    'ReadFreshness',
+    'A reelected leader misses an entry that it applied before its restart',
+  ],
+  [
+    'nats-removed-voter',
+    'ElectionQuorum',
+    'A candidate counts the vote of a removed server (nats-io/nats-server@f618bca80)',
+  ],
+  [
+    'dotnext-lease-too-long',
+    'ReadFreshness',
+    'A lease outlasts the minimum election timeout (dotnet/dotNext@b2a8dba5f)',
+  ],
+  [
+    'cockroach-stale-entry-cache',
+    'LogMatching',
+    'A leader sends a truncated entry from its cache (cockroachdb/cockroach#36353)',
+  ],
+  [
+    'ccf-vote-erased',
+    'SingleVote',
+    'A candidate erases its vote when it steps down (microsoft/CCF#5891)',
+  ],
 ]
 
 const SAFE: readonly Case[] = [
@@ -233,6 +263,22 @@ const SAFE: readonly Case[] = [
   ],
   ['responses-not-logged', 'A correct leader does not log the responses that it receives'],
   ['idle-servers', 'Two of three files have only a header'],
+  ['no-consistency-check-state-only', 'Lines without messages or entries do not prove the damage'],
+  ['digest-never-compared', 'No two servers show a digest for the same entry'],
+  ['stale-request-rejected', 'A candidate rejects a request from an earlier term'],
+  [
+    'nats-removed-voter-not-counted',
+    'A candidate ignores the vote of a removed server (nats-io/nats-server@f618bca80)',
+  ],
+  [
+    'dotnext-lease-expires',
+    'A lease ends before a new leader is elected (dotnet/dotNext@b2a8dba5f)',
+  ],
+  [
+    'cockroach-entry-cache-cleared',
+    'A leader sends the entry in its log (cockroachdb/cockroach#36353)',
+  ],
+  ['ccf-vote-kept', 'A candidate keeps its vote when it steps down (microsoft/CCF#8094)'],
 ]
 
 /** Runs that show too little for either of the other verdicts. */
@@ -280,13 +326,34 @@ test('a late leader of an old term is reported before the committed entry is los
   t.like(lines, { LogMatching: 17, LeaderCompleteness: 26 })
 })
 
-test('the report says that a response does not count because of its term', async (t) => {
-  const { violations } = await check('unsafe/tarantool-acknowledgment-from-later-term')
-  t.regex(
-    violations.find(({ rule }) => rule === 'CommitQuorum')?.message ?? '',
+for (const [name, rule, message] of [
+  [
+    'tarantool-acknowledgment-from-later-term',
+    'CommitQuorum',
     /The response from s2 does not count, because s2 reached term 2 before it stored that entry/,
-  )
-})
+  ],
+  [
+    'nats-removed-voter',
+    'ElectionQuorum',
+    /only \{s3\} of the voters \{s1, s2, s3\} .* s4 does not count, because it is not a voter/,
+  ],
+  ['cockroach-stale-entry-cache', 'StateMachineSafety', /committed at index 3\./],
+  ['no-consistency-check', 'StateMachineSafety', /committed at index 1\./],
+  ['no-consistency-check', 'LogMatching', /its log conflicts with the leader's at index 1 /],
+] as const)
+  test(`the violation of ${rule} in unsafe/${name} names its cause`, async (t) => {
+    const { violations } = await check(`unsafe/${name}`)
+    t.regex(violations.find((each) => each.rule === rule)?.message ?? '', message)
+  })
+
+for (const [name, rule, status] of [
+  ['no-consistency-check-state-only', 'StateMachineSafety', 'partly checked'],
+  ['digest-never-compared', 'StateMachineDigest', 'not checked'],
+  ['stale-request-rejected', 'LogMatching', 'checked'],
+] as const)
+  test(`${rule} is ${status} in safe/${name}`, async (t) => {
+    t.is((await check(`safe/${name}`)).results[0]?.rules[rule].status, status)
+  })
 
 test('only an inconclusive result names missing fields', async (t) => {
   const missing = async (name: string) => (await check(name)).results[0]?.missing

@@ -1,4 +1,5 @@
 /** Builds short traces of three servers and runs the safety monitor on them. */
+import { createLoggedFields, noteFields } from '../../src/safety/LoggedFields.ts'
 import { createMonitor } from '../../src/safety/Monitor.ts'
 import type { SafetyResult } from '../../src/safety/SafetyResult.ts'
 import type { ObservedEntry, ObservedState } from '../../src/trace/Observed.ts'
@@ -63,10 +64,13 @@ export const monitorLines = (
   lines: readonly TraceLine[],
   header: Partial<TraceHeader> = {},
 ): SafetyResult => {
+  const logged = createLoggedFields()
+  for (const line of lines) noteFields(logged, line)
   const monitor = createMonitor(
     { format: FORMAT, version: VERSION, servers: ['s1', 's2', 's3'], ...header },
     header.order ?? 'causal',
     () => ({ file: 'run', line: 1 }),
+    logged,
   )
   for (const [k, line] of lines.entries()) monitor.add(line, { file: 'run', line: k + 2 })
   return monitor.finish()

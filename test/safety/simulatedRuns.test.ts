@@ -1,8 +1,9 @@
 /** Runs of the Raft core have no violation, under any option and however little of them is logged. */
 import test, { type ExecutionContext } from 'ava'
+import { checkTrace } from '../../src/report/checkTrace.ts'
 import { optionsNamed, type OptionName } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
-import { headerOf, simulate } from '../../src/sim/Simulation.ts'
+import { completeHeaderOf, headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
 import { monitorLines } from './handWritten.ts'
@@ -63,6 +64,9 @@ const assertNoViolation = (
   t.is(results.declared.safety, 'no violation found')
 }
 
+const textOf = (header: TraceHeader, lines: readonly TraceLine[]): string =>
+  [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')
+
 test('the option sets include every option', (t) => {
   t.deepEqual([...new Set(OPTION_SETS.flat())].sort(), OPTIONS.toSorted())
 })
@@ -72,19 +76,44 @@ for (const [seed, options] of OPTION_SETS.entries()) {
   const changesVoters =
     options.includes('JointConsensus') || options.includes('SingleServerChanges')
 
-  test(`a simulated run with ${name} has no violation`, (t) => {
-    const config = {
-      ...defaultConfig,
-      ...(changesVoters && { voters: 3, changes: 5 }),
-      options: optionsNamed(options),
-      clients: options.includes('ClientSessions') ? 2 : 0,
-      seed,
-      steps: 600,
-      loss: 0.05,
-      crash: 0.01,
-      partition: 0.005,
-      snapshotEvery: 3,
+  const config = {
+    ...defaultConfig,
+    ...(changesVoters && { voters: 3, changes: 5 }),
+    options: optionsNamed(options),
+    clients: options.includes('ClientSessions') ? 2 : 0,
+    seed,
+    steps: 600,
+    loss: 0.05,
+    crash: 0.01,
+    partition: 0.005,
+    snapshotEvery: 3,
+  }
+
+  test(`a simulated run with ${name} has every exercised rule fully checked`, async (t) => {
+    const lines = Array.from(simulate(config), ({ line }) => line)
+    const header = completeHeaderOf(config, { name: 'simulator' })
+    const files = header.servers.map(
+      (id) =>
+        [
+          id,
+          textOf(
+            header,
+            lines.filter(({ server }) => server === id),
+          ),
+        ] as const,
+    )
+    // Only real-time order can show that the last lease reads of a deposed leader were fresh.
+    const traces = [
+      textOf(header, lines),
+      ...(options.includes('LeaseRead') ? [] : [Object.fromEntries(files)]),
+    ]
+    for (const trace of traces) {
+      const { explanation } = await checkTrace(trace, { safetyOnly: true })
+      t.regex(explanation, /^[^\n]*: safety: no violation found in 600 events\n$/)
     }
+  })
+
+  test(`a simulated run with ${name} has no violation`, (t) => {
     assertNoViolation(
       t,
       headerOf(config, { name: 'simulator' }),

@@ -13,6 +13,12 @@ import { type InputProblem, openSource } from './TraceSources.ts'
 export interface FileReader extends RunFile {
   /** Returns the next line, or undefined at the current end of the file or after any problem. */
   readonly next: () => Promise<NumberedLine | undefined>
+  /** Returns the next line without consuming it, or undefined if `fill` has to be called first. */
+  readonly peek: () => TraceLine | undefined
+  /** Consumes the line that `peek` returned. Returns undefined after any problem. */
+  readonly take: () => NumberedLine | undefined
+  /** Reads on until a line is available. Returns false at the current end of the file. */
+  readonly fill: () => Promise<boolean>
 }
 
 export interface RunReader {
@@ -80,8 +86,11 @@ export const openRun = async (
       position = 0
       return true
     }
-    const next = async (): Promise<NumberedLine | undefined> => {
-      while (position === lines.length) if (!(await readBatch())) return undefined
+    const fill = async (): Promise<boolean> => {
+      while (position === lines.length) if (!(await readBatch())) return false
+      return true
+    }
+    const take = (): NumberedLine | undefined => {
       const numbered = lines[position++] as NumberedLine
       const message = errorIn(numbered.line, runFile.server)
       if (message !== undefined) problem ??= { file, line: numbered.number, message }
@@ -89,7 +98,8 @@ export const openRun = async (
       onLine(file, numbered)
       return numbered
     }
-    return { ...runFile, next }
+    const next = async () => (position < lines.length || (await fill()) ? take() : undefined)
+    return { ...runFile, next, peek: () => lines[position]?.line, take, fill }
   }
 
   const files: FileReader[] = []
@@ -115,22 +125,20 @@ export const openRun = async (
 }
 
 /**
- * Reads all files to their current ends, always from the server that is furthest behind. Any
- * interleaving is sound for the safety monitor, but this one keeps related facts within its windows.
+ * Reads all files to their current ends.
+ *
+ * @param pick chooses among the next lines of the unfinished files, and returns a position
  */
 export const readInStep = async (
   { files }: RunReader,
-  progressOf: (server: string) => readonly [term: number, index: number],
+  pick: (lines: readonly TraceLine[]) => number,
 ): Promise<void> => {
-  const open = files.map((reader) => ({ reader, progress: [0, 0] as readonly [number, number] }))
+  const open: FileReader[] = []
+  for (const file of files) if (await file.fill()) open.push(file)
   while (open.length > 0) {
-    const behind = open.reduce((best, file) =>
-      (file.progress[0] - best.progress[0] || file.progress[1] - best.progress[1]) < 0
-        ? file
-        : best,
-    )
-    const numbered = await behind.reader.next()
-    if (numbered === undefined) open.splice(open.indexOf(behind), 1)
-    else if (open.length > 1) behind.progress = progressOf(numbered.line.server)
+    const position = open.length === 1 ? 0 : pick(open.map((file) => file.peek() as TraceLine))
+    const file = open[position] as FileReader
+    if (file.take() === undefined) return
+    if (file.peek() === undefined && !(await file.fill())) open.splice(position, 1)
   }
 }

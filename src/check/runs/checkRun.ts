@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
+import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'
 import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
@@ -80,13 +81,32 @@ const resolveHeader = async (
   }
 }
 
-const monitorFor = (run: RunFiles, { waitForMore }: RunOptions): SafetyMonitor => {
+/** The number of lines of each file that `previewFields` reads at most. */
+const PREVIEW_LINES = 2000
+
+/**
+ * Returns the fields that the first lines log. If lines show only changes, the monitor needs to know in
+ * advance that a variable is logged, or it cannot assume that the variable has its initial value.
+ */
+const previewFields = async ({ header, files }: RunFiles) => {
+  const logged = createLoggedFields()
+  if (header.complete?.includes('changes'))
+    for (const { source } of files)
+      for await (const { line, number } of scanLines(source)) {
+        noteFields(logged, line)
+        if (number > PREVIEW_LINES || hasBasicVariables(logged)) break
+      }
+  return logged
+}
+
+const monitorFor = async (run: RunFiles, { waitForMore }: RunOptions): Promise<SafetyMonitor> => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
-  if (files.length === 1) return createMonitor(header, header.order ?? 'causal', headerAt)
+  const logged = await previewFields(run)
+  if (files.length === 1) return createMonitor(header, header.order ?? 'causal', headerAt, logged)
   // Files that are still growing do not yet show every server's last steps.
   const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)
-  return createMonitor({ ...header, complete }, 'per-server', headerAt)
+  return createMonitor({ ...header, complete }, 'per-server', headerAt, logged)
 }
 
 /** Rereads the lines that prove the most serious violation. */
@@ -149,7 +169,7 @@ const consumeLines = async (reader: RunReader, checkers: Checkers): Promise<void
     do for (let line; (line = await only.next()) !== undefined;) search.add(line)
     while (await waitForMore())
   // The monitor reads every line, even if the search has stopped.
-  do if (!isDecided()) await readInStep(reader, monitor.progressOf)
+  do if (!isDecided()) await readInStep(reader, monitor.pick)
   while (search === undefined && (await waitForMore()))
 }
 
@@ -191,6 +211,8 @@ const findSetupProblem = (
   { header, files }: RunFiles,
   options: RunOptions,
 ): InputProblem | undefined => {
+  const policyError = findPolicyError({ require: options.require ?? [] })
+  if (policyError !== undefined) return { message: policyError }
   const message =
     findPolicyError(header) ?? checkInitialStates(header) ?? findHeaderContradiction(header)
   if (message !== undefined) return { file: files[0].source.file, line: 1, message }
@@ -230,9 +252,9 @@ export const checkRun = async (
   const problem = findSetupProblem(run, options)
   if (problem !== undefined) return E.left(problem)
   const { accept = [], waive = [] } = header
-  const policy = { accept, waive, strict: options.strict === true }
+  const policy = { accept, waive, strict: options.strict === true, require: options.require ?? [] }
 
-  const monitor = monitorFor(run, options)
+  const monitor = await monitorFor(run, options)
   const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
   const isViolationAt = (at: LineLocation): boolean => {
     const last = violation()?.witness.at(-1)

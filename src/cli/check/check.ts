@@ -19,7 +19,7 @@ import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { processTraces, type TraceHandler } from '../processTraces.ts'
 import { statusLine } from '../statusLine.ts'
-import { acceptOption, itfOptionsOption, waiveOption } from '../raftOptions.ts'
+import { acceptOption, itfOptionsOption, requireOption, waiveOption } from '../raftOptions.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import {
@@ -165,7 +165,7 @@ const checkWithModel = async (
 
 const modelOption = (): Option =>
   new Option('--model <cfg>', 'check the traces against this TLA+ model instead of Raft').conflicts(
-    'itfOptions oneRun follow perLine accept waive strict verbose explain prefix cause junit html'.split(
+    'itfOptions oneRun follow perLine accept waive require strict verbose explain prefix cause junit html'.split(
       ' ',
     ),
   )
@@ -209,7 +209,8 @@ The report options can be combined.`,
   exits: {
     ok: 'no violation was found, and every deviation is benign or accepted',
     failed: 'a run violates a safety rule or has an unexplained deviation',
-    inconclusive: 'a trace shows too little, or the search reached a limit',
+    inconclusive:
+      'a trace shows too little, a required rule was not fully checked, or the search reached a limit',
   },
   examples: [
     ['raft-conformance check run.ndjson', 'check one trace'],
@@ -243,6 +244,7 @@ export const checkCommand: Subcommand = (io, finish) =>
     .option('--strict', 'fail on known benign deviations too, unless they are accepted')
     .addOption(acceptOption())
     .addOption(waiveOption())
+    .addOption(requireOption())
     .optionsGroup('Input options:')
     .addOption(itfOptionsOption())
     .addOption(
@@ -269,7 +271,7 @@ export const checkCommand: Subcommand = (io, finish) =>
         .default(defaultLimits.states),
     )
     .optionsGroup('Report options:')
-    .option('--verbose', 'show every finding in full, the fields to log, and coverage')
+    .option('--verbose', 'show every finding in full, the status of each safety rule, and coverage')
     .addOption(
       new Option(
         '--explain <line>',

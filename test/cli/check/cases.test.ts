@@ -46,7 +46,7 @@ test('lines that show nothing are inconclusive, and the report names the fields 
     stdout,
     /: conformance: inconclusive\n.*\n {2}Next: log "action" and "state" on each line/,
   )
-  t.notRegex(stdout, /Not fully checked/)
+  t.notRegex(stdout, /cannot be detected/)
   t.is(code, 3)
 })
 

@@ -59,16 +59,40 @@ test('further violated rules are named, and --verbose explains them', async (t) 
   )
 })
 
-test('a run without a violation exits with 0 and lists the unchecked rules', async (t) => {
+test('a run without a violation exits with 0 and names each missing field', async (t) => {
   const { code, stdout } = await check(traceOf([leader('s1', 1)]))
   t.is(code, 0)
   t.regex(
     stdout,
-    /^run\.ndjson: safety: no violation found in 1 event\n {2}Not fully checked \(\d+ of 24 rules; .*LeaderAppendOnly.*\n$/,
+    /^run\.ndjson: safety: no violation found in 1 event\n( {2}\S+ .* not logged, so .*\n)+$/,
   )
-  const verbose = await check(traceOf([leader('s1', 1)]), '--verbose')
-  t.regex(verbose.stdout, /^ {4}LeaderAppendOnly: log state\.lastLogIndex$/m)
-  t.regex(verbose.stdout, /^ {4}ReadFreshness: no logged step exercises it/m)
+  t.regex(stdout, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
+  t.notRegex(stdout, /Reads|currentTerm/)
+})
+
+test('--verbose gives the counts of each rule, and the first line that leaves it unsettled', async (t) => {
+  const { stdout } = await check(traceOf([leader('s1', 1), { server: 's1' }]), '--verbose')
+  t.true(
+    stdout.includes(
+      '\n    TermMonotonicity: partly checked (1 held, 1 unsettled). state.currentTerm is not always logged (line 3).\n',
+    ),
+  )
+  t.regex(stdout, /^ {2}Not exercised by this run: .*ReadFreshness/m)
+})
+
+test('--require exits with 3 unless every named rule is fully checked', async (t) => {
+  const requiring = (names: string, lines = [leader('s1', 1)]) =>
+    check(traceOf(lines), '--require', names)
+  t.is((await requiring('ElectionSafety,TermMonotonicity')).code, 0)
+  const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
+  t.is(code, 3)
+  t.regex(stdout, /in 1 event, but 2 required rules were not fully checked\n/)
+  t.regex(
+    stdout,
+    /^ {4}LeaderAppendOnly: not checked .* state\.lastLogIndex is not logged \(line 2\)\.\n {4}ReadFreshness: not exercised/m,
+  )
+  t.is((await requiring('ReadFreshness', TWO_LEADERS)).code, 1)
+  t.is((await requiring('Freshness')).code, 2)
 })
 
 test('a run that shows no term exits with 3 and names the field to log', async (t) => {

@@ -1,0 +1,157 @@
+/**
+ * Determines how thoroughly each rule was checked. A rule is `checked` only if no step could have
+ * violated it, or a rule that it relies on, without the trace showing that.
+ */
+import { locationOf, relyOn, type RuleCounts, type TraceLocation, unsettle } from './Findings.ts'
+import { causeOf, COVERAGE_GAPS, type CoverageGap, describeGap, isSecondary } from './Gaps.ts'
+import { endsInCrash, type MonitoredStep } from './MonitoredStep.ts'
+import type { MonitorState } from './MonitorState.ts'
+import {
+  MEMBERSHIP_RULES,
+  type RaftFeature,
+  READ_RULES,
+  SAFETY_RULE_NAMES,
+  SAFETY_RULES,
+  type SafetyRule,
+} from './Rules.ts'
+
+/** The rules that are evaluated on the lines of a leader. */
+const LEADER_RULES: readonly SafetyRule[] = [
+  'ElectionSafety',
+  'ElectionQuorum',
+  'CandidateLogClaim',
+  'LeaderCompleteness',
+  'LeaderAppendOnly',
+  'CommitQuorum',
+  'CommitOwnTerm',
+  ...READ_RULES,
+  ...MEMBERSHIP_RULES,
+]
+
+/** The rules that a step could violate unseen if its line omits each variable. */
+const RULES_BY_VARIABLE = {
+  currentTerm: ['TermMonotonicity', 'VoteRetention', ...LEADER_RULES],
+  votedFor: ['SingleVote', 'VoteRetention'],
+  role: LEADER_RULES,
+  commitIndex: [
+    'StateMachineSafety',
+    'LeaderCompleteness',
+    'CommitQuorum',
+    'CommitOwnTerm',
+    'ReadFreshness',
+  ],
+  lastApplied: ['ApplyOrder', 'StateMachineDigest', 'ReadFreshness'],
+} as const satisfies Partial<Record<CoverageGap, readonly SafetyRule[]>>
+
+type TrackedVariable = keyof typeof RULES_BY_VARIABLE
+
+/** For each variable, the number of steps after which it was unknown, and the first of them. */
+export type Omissions = Partial<Record<TrackedVariable, { steps: number; at: TraceLocation }>>
+
+const omit = (omissions: Omissions, variable: TrackedVariable, at: TraceLocation): void => {
+  const omission = (omissions[variable] ??= { steps: 0, at })
+  omission.steps++
+}
+
+/** Counts the variables that are unknown after a step. A step that ends in a crash has no state. */
+export const noteOmissions = ({ omissions }: MonitorState, step: MonitoredStep): void => {
+  const { state, line, at } = step
+  if (endsInCrash(line)) return
+  if (state.currentTerm === undefined) omit(omissions, 'currentTerm', at)
+  if (state.votedFor === undefined) omit(omissions, 'votedFor', at)
+  if (state.role === undefined) omit(omissions, 'role', at)
+  if (state.commitIndex === undefined) omit(omissions, 'commitIndex', at)
+  if (state.lastApplied === undefined) omit(omissions, 'lastApplied', at)
+}
+
+/** Records the gaps that concern the whole run. Call it once, after the last line. */
+export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): void => {
+  const { findings, omissions, servers, header, logs } = monitor
+  for (const [name, { steps, at }] of Object.entries(omissions)) {
+    const variable = name as TrackedVariable
+    unsettle(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
+  }
+  if (header.mayLoseLines === true) unsettle(findings, SAFETY_RULE_NAMES, 'lostLines', headerAt)
+  for (const { heardAt, hasLogged } of servers.values())
+    if (heardAt !== undefined && !hasLogged)
+      unsettle(findings, SAFETY_RULE_NAMES, 'silentServer', heardAt)
+  if (!monitor.logged.reads) unsettle(findings, READ_RULES, 'reads', headerAt)
+  // The voters of an election come from the winner's log.
+  if (logs.votersMayChange) relyOn(findings, 'ElectionQuorum', ['LogMatching'])
+}
+
+export interface RuleOutcome extends Readonly<Pick<RuleCounts, 'held' | 'unknown' | 'violated'>> {
+  /** docs/reference/verdicts.md defines each status. */
+  readonly status: 'violated' | 'checked' | 'partly checked' | 'not checked' | 'not exercised'
+  /**
+   * Explains the status `partly checked` or `not checked`. The location is that of the first line
+   * that left the rule unsettled, and is absent if the reason is another rule.
+   */
+  readonly unsettled?: { readonly reason: string; readonly at?: TraceLocation }
+}
+
+const usesFeature = (monitor: MonitorState, feature: RaftFeature): boolean => {
+  const { header, logs, logged } = monitor
+  const uses: Record<RaftFeature, boolean> = {
+    reads: monitor.servesReads,
+    asynchronousStorage:
+      logged.durableIndex || header.options?.includes('AsynchronousStorage') === true,
+    membership: logs.votersMayChange,
+    snapshotsOfMembership: logs.votersMayChange && monitor.mayCompact,
+  }
+  return uses[feature]
+}
+
+/** Returns false if no step can have violated the rule, because none concerns it. */
+const isExercised = (monitor: MonitorState, rule: SafetyRule): boolean => {
+  const { held, unknown, violated } = monitor.findings.counts[rule]
+  const { feature } = SAFETY_RULES[rule]
+  return held + violated > 0 || (unknown > 0 && (!feature || usesFeature(monitor, feature)))
+}
+
+/** Returns the gaps of a rule and of the rules that it relies on. */
+const allGapsOf = (monitor: MonitorState, rule: SafetyRule): readonly CoverageGap[] => {
+  const { gaps, premises } = monitor.findings.counts[rule]
+  return isExercised(monitor, rule)
+    ? [...gaps.keys(), ...[...premises].flatMap((premise) => allGapsOf(monitor, premise))]
+    : []
+}
+
+/** Returns a rule's own gaps, except those that a missing field may explain. */
+const reportedGapsOf = (monitor: MonitorState, rule: SafetyRule) => {
+  const hasPrimary = !allGapsOf(monitor, rule).every(isSecondary)
+  return [...monitor.findings.counts[rule].gaps].filter(([gap]) => !hasPrimary || !isSecondary(gap))
+}
+
+const whyUnsettled = (monitor: MonitorState, rule: SafetyRule): RuleOutcome['unsettled'] => {
+  const [first] = reportedGapsOf(monitor, rule).sort(([, a], [, b]) => a.line - b.line)
+  if (first !== undefined)
+    return { reason: causeOf(first[0], monitor.logged), at: locationOf(first[1]) }
+  for (const premise of monitor.findings.counts[rule].premises) {
+    const { status } = outcomeOf(monitor, premise)
+    if (status !== 'checked' && status !== 'not exercised')
+      return { reason: `It relies on ${premise}, which is ${status}` }
+  }
+  return undefined
+}
+
+/** Returns the status and the counts of a rule. */
+export const outcomeOf = (monitor: MonitorState, rule: SafetyRule): RuleOutcome => {
+  const { held, unknown, violated } = monitor.findings.counts[rule]
+  if (!isExercised(monitor, rule)) return { status: 'not exercised', held, unknown: 0, violated }
+  const counts = { held, unknown, violated }
+  if (violated > 0) return { status: 'violated', ...counts }
+  const unsettled = whyUnsettled(monitor, rule)
+  if (unsettled === undefined) return { status: 'checked', ...counts }
+  return { status: held > 0 ? 'partly checked' : 'not checked', ...counts, unsettled }
+}
+
+/** Returns one sentence for each gap that kept a rule from being checked. */
+export const describeGaps = (monitor: MonitorState): readonly string[] => {
+  const gaps = new Set(
+    SAFETY_RULE_NAMES.filter((rule) => outcomeOf(monitor, rule).unsettled).flatMap((rule) =>
+      reportedGapsOf(monitor, rule).map(([gap]) => gap),
+    ),
+  )
+  return COVERAGE_GAPS.filter((gap) => gaps.has(gap)).map((gap) => describeGap(gap, monitor.logged))
+}

@@ -1,0 +1,87 @@
+/** The reasons that a trace can leave a safety rule unsettled, and how a report describes them. */
+import type { LoggedFields } from './LoggedFields.ts'
+
+/** For each field, the subject of a sentence about it, and the faults that only this field shows. */
+const MISSING_FIELDS: Readonly<Record<keyof LoggedFields, readonly [string, string]>> = {
+  currentTerm: ['state.currentTerm is', 'decreasing terms and two leaders in one term'],
+  votedFor: ['state.votedFor is', 'forgotten and repeated votes'],
+  role: ['state.role is', 'unsafe elections and commits'],
+  commitIndex: ['state.commitIndex is', 'unsafe commits'],
+  lastApplied: ['state.lastApplied is', 'entries that are applied twice or too late'],
+  durableIndex: ['state.durableIndex is', 'acknowledgments before fsync'],
+  lastLogIndex: ['state.lastLogIndex is', 'lost entries'],
+  lastLogTerm: ['state.lastLogTerm is', 'overwritten entries'],
+  logTail: ['Log entries (state.logTail) are', 'wrongly stored entries'],
+  snapshot: ['state.snapshot is', 'snapshots of uncommitted entries'],
+  digest: ['Digests are', 'state machines that diverge'],
+  reads: ['Reads are', 'stale reads'],
+  message: ['Received messages are', 'unjustified votes and commits'],
+  sent: ['Sent messages are', 'false votes and acknowledgments'],
+}
+
+/** For each other shortcoming of the logging, a statement of it and the faults that it can hide. */
+const MISSING_DETAILS = {
+  value: ['Some entries have no value or configuration', 'different entries with the same term'],
+  entryTerm: ['Some entries have no term', 'wrongly stored entries'],
+  envelope: ['Some sent messages lack a type, dest or term', 'false votes and acknowledgments'],
+  voteGranted: ['Some vote responses lack voteGranted', 'double votes'],
+  matchIndex: [
+    'Some responses do not show the index that they acknowledge',
+    'false acknowledgments',
+  ],
+  claimedLog: ['Some vote requests lack lastLogIndex or lastLogTerm', 'votes for an outdated log'],
+  snapshotEnd: ['Some snapshots lack a last index or term', 'snapshots of uncommitted entries'],
+  snapshotVoters: ['Some snapshots lack voters or newVoters', 'snapshots with the wrong voters'],
+  readStart: ['Some reads have no logged beginning', 'stale reads'],
+  order: ['The order of lines is not real time ("order")', 'stale reads'],
+  uncomparedDigest: ['Some digests have no counterpart at their index', 'diverging state machines'],
+  lostLines: ['Lines may be missing ("mayLoseLines")', 'violations of any rule'],
+  silentServer: ['A server sends messages but has no lines', 'its own violations'],
+} as const
+
+/** Facts that the monitor could not establish. A missing field is usually the underlying cause. */
+const MISSING_FACTS = {
+  predecessor: [
+    'Entries before state.logTail may have changed ("complete")',
+    'wrongly stored entries',
+  ],
+  ancestry: ['The lines do not show which entries a leader inherited', 'lost entries'],
+  candidateLog: ["The lines do not show a winner's log during its campaign", 'overstated logs'],
+  voters: ['The lines do not show the voters at some index', 'unsafe membership changes'],
+  quorum: ['The lines do not show the quorum for an election or a commit', 'false quorums'],
+  replica: ["A follower's lines do not show what a leader counts it for", 'false acknowledgments'],
+  unseenCommit: ['An entry is committed before a leader is seen to commit it', 'unsafe commits'],
+  pastLog: ['A server commits or applies past the end of its log', 'unsafe commits'],
+  lateVote: ["A server may have voted after it heard from that term's leader", 'unsafe votes'],
+  unnamedReset: ['lastApplied decreases on a line without an action', 'entries applied twice'],
+  limit: ["The run exceeds one of the monitor's limits", 'some violations'],
+} as const
+
+export type CoverageGap =
+  keyof typeof MISSING_FIELDS | keyof typeof MISSING_DETAILS | keyof typeof MISSING_FACTS
+
+const OTHER_GAPS = { ...MISSING_DETAILS, ...MISSING_FACTS }
+
+/** Every gap, in the order in which a report lists them. */
+export const COVERAGE_GAPS = Object.keys({
+  ...MISSING_FIELDS,
+  ...OTHER_GAPS,
+}) as readonly CoverageGap[]
+
+const isField = (gap: CoverageGap): gap is keyof LoggedFields => gap in MISSING_FIELDS
+
+/** Returns true if the gap may be only a consequence of something that the trace does not log. */
+export const isSecondary = (gap: CoverageGap): boolean => gap in MISSING_FACTS
+
+/** Returns the cause of a gap, as a sentence without its period. */
+export const causeOf = (gap: CoverageGap, logged: LoggedFields): string =>
+  isField(gap)
+    ? `${MISSING_FIELDS[gap][0]} not ${logged[gap] ? 'always ' : ''}logged`
+    : OTHER_GAPS[gap][0]
+
+/** Returns a sentence that gives the cause of a gap and its consequence. */
+export const describeGap = (gap: CoverageGap, logged: LoggedFields): string => {
+  const [, faults] = isField(gap) ? MISSING_FIELDS[gap] : OTHER_GAPS[gap]
+  const effect = isField(gap) && !logged[gap] ? 'cannot be detected' : 'can be missed'
+  return `${causeOf(gap, logged)}, so ${faults} ${effect}.`
+}

@@ -1,0 +1,49 @@
+/**
+ * Interleaves the lines of per-server files. Any order is sound, but the monitor settles the most
+ * rules if it reads a leader's request before the request's receipt, and keeps related lines close.
+ */
+import type { TraceLine } from '../trace/RaftTrace.ts'
+import type { MonitorState, ServerFacts } from './MonitorState.ts'
+import { knownLess } from './Unknown.ts'
+
+/** Returns a server's progress within its term. A leader goes first, as it explains its followers. */
+const positionOf = ({ logLength = 0, state }: ServerFacts): number =>
+  state.role === 'Leader' ? logLength - 0.5 : logLength
+
+const isBehind = (a: ServerFacts | undefined, b: ServerFacts | undefined): boolean =>
+  a !== undefined && b !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
+
+/** Returns the sender of the line's request, if the sender's lines so far cannot have sent it. */
+const awaitedServer = ({ servers }: MonitorState, { message }: TraceLine): string | undefined => {
+  if (message === undefined || !('type' in message)) return undefined
+  const { type, source = '', term, prevLogIndex = 0, entries = [] } = message
+  const { lastIncludedIndex, leaderCommit = lastIncludedIndex } = message
+  if (type !== 'AppendEntriesRequest' && type !== 'InstallSnapshotRequest') return undefined
+  const sender = servers.get(source)
+  const { currentTerm, role, commitIndex } = sender?.state ?? {}
+  const isEarly =
+    knownLess(currentTerm, term) ||
+    sender?.hasLogged === false ||
+    (currentTerm === term &&
+      (role === 'Candidate' ||
+        (role === 'Leader' &&
+          (knownLess(commitIndex, leaderCommit) ||
+            knownLess(sender?.logLength, prevLogIndex + entries.length)))))
+  return isEarly ? source : undefined
+}
+
+/** Returns the position of the line to read next, among the next lines of the unfinished files. */
+export const pickLine = (monitor: MonitorState, lines: readonly TraceLine[]): number => {
+  const serverAt = (k: number) => monitor.servers.get(lines[k]?.server ?? '')
+  let first = 0
+  for (let k = 1; k < lines.length; k++) if (isBehind(serverAt(k), serverAt(first))) first = k
+  let picked = first
+  // A chain that is longer than the number of files is a cycle, which only a false line can cause.
+  for (let hops = 0; hops < lines.length; hops++) {
+    const awaited = awaitedServer(monitor, lines[picked] as TraceLine)
+    const next = awaited === undefined ? -1 : lines.findIndex(({ server }) => server === awaited)
+    if (next < 0) return picked
+    picked = next
+  }
+  return first
+}

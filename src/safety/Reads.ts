@@ -1,0 +1,206 @@
+/**
+ * The safety rules for read-only queries (§8, dissertation §6.4).
+ *
+ * A read is stale if it misses something that happened before it began. Lines in real-time order show
+ * all of that. In any other order, only the reading server's own past is known, so a stale read is
+ * rarely provable. The monitor can still confirm that a read is fresh, by the argument of ReadIndex.
+ */
+import { assuming, check, count, relyOn, unsettle } from './Findings.ts'
+import { logOf } from './LeaderLogs.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
+import {
+  type IndexFact,
+  type LeaderProgress,
+  type LogPrefix,
+  type MonitorState,
+  type PendingRead,
+  type ServerFacts,
+  termFacts,
+} from './MonitorState.ts'
+import { logsAllServers, possibleConfigurations } from './Quorums.ts'
+import { READ_RULES, type SafetyRule } from './Rules.ts'
+import { atLeast } from './Unknown.ts'
+import { isQuorum } from './Voters.ts'
+
+/** If these rules hold, a leader that a quorum still follows has every committed entry. */
+const READ_INDEX_PREMISES: readonly SafetyRule[] = [
+  'LeaderCompleteness',
+  'TermMonotonicity',
+  'ElectionQuorum',
+  'CommitQuorum',
+  'QuorumOverlap',
+  'OneChangeAtATime',
+]
+
+const higher = <A extends IndexFact>(a: A | undefined, b: A | undefined): A | undefined =>
+  (b?.index ?? 0) > (a?.index ?? 0) ? b : a
+
+/** Records that clients may have seen the entries through `index` on this server. */
+const expose = (server: ServerFacts, fact: IndexFact | undefined): void => {
+  server.exposed = higher(server.exposed, fact)
+}
+
+/** Records a commitIndex that `leader` has had while it led `commit.term`. */
+export const recordCommitForReads = (leader: ServerFacts, commit: LogPrefix): void => {
+  const { leaderCommit } = leader
+  if (leaderCommit !== undefined && leaderCommit.term < commit.term) expose(leader, leaderCommit)
+  leader.leaderCommit = higher(leaderCommit, commit)
+}
+
+const progressOf = (monitor: MonitorState, step: MonitoredStep): LeaderProgress | undefined => {
+  const { server, ledTerm: term, at } = step
+  if (term === undefined) return undefined
+  const { commitIndex, roundSent: round } = termFacts(monitor, term)
+  return { term, commitIndex, logLength: server.maxLogLength, round, at }
+}
+
+const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
+  const { server, state, ledTerm, at } = step
+  const isRealTime = monitor.order === 'real-time'
+  // A leader may serve a read before it has applied the entries that it has committed in its term.
+  const mayLead = ledTerm !== undefined || (state.role ?? 'Leader') === 'Leader'
+  const isExempt = mayLead && (server.leaderCommit?.term ?? 0) >= server.minTerm
+  let required = higher(server.exposed, isExempt ? undefined : server.leaderCommit)
+  const own = required
+  if (isRealTime)
+    for (const other of monitor.servers.values())
+      if (other !== server) required = higher(required, higher(other.exposed, other.leaderCommit))
+  return { own, required, progress: progressOf(monitor, step), at }
+}
+
+/** Returns true if a line without an action may be a lease read, which needs no ID. */
+const mayHideLeaseRead = (
+  { header }: MonitorState,
+  { actions, message, state }: MonitoredStep,
+): boolean =>
+  actions.length === 0 &&
+  message === undefined &&
+  state.role === 'Leader' &&
+  header.options?.includes('LeaseRead') === true
+
+/** Returns the reads that a step serves. A read whose beginning is not logged is undefined. */
+const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
+  const { server, actions } = step
+  const { reads: marks } = step.line
+  if (step.restarts) server.reads.clear()
+  for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
+  if (marks?.served !== undefined) {
+    const reads = marks.served.map((id) => server.reads.get(id))
+    for (const id of marks.served) server.reads.delete(id)
+    return reads
+  }
+  if (actions.includes('ServeRead') || mayHideLeaseRead(monitor, step))
+    unsettle(monitor.findings, READ_RULES, 'reads')
+  if (!actions.includes('ServeLeaseRead')) return []
+  // A lease read begins and ends in a single step.
+  monitor.logged.reads = true
+  return [beginRead(monitor, step)]
+}
+
+/**
+ * Returns true if the read reflects every entry that was committed through its leader's term. It is
+ * then fresh unless a later leader existed when it began, which `checkLeadership` has to rule out.
+ */
+const isFreshInTerm = (monitor: MonitorState, step: MonitoredStep, read: PendingRead): boolean => {
+  const begun = read.progress?.term === step.ledTerm ? read.progress : progressOf(monitor, step)
+  if (begun === undefined) return false
+  const committed = Math.max(begun.commitIndex, logOf(monitor.logs, begun.term).firstOwn - 1)
+  if (atLeast(step.state.lastApplied, committed) !== true) return false
+  const facts = termFacts(monitor, begun.term)
+  if (begun.at.line >= (facts.unconfirmedRead?.at.line ?? 0)) facts.unconfirmedRead = begun
+  relyOn(monitor.findings, 'ReadFreshness', READ_INDEX_PREMISES)
+  monitor.reliesOnRounds = true
+  return true
+}
+
+const checkFreshness = (monitor: MonitorState, step: MonitoredStep, read: PendingRead): void => {
+  const { server, at } = step
+  const { commitIndex, lastApplied: index = commitIndex } = step.state
+  const isRealTime = monitor.order === 'real-time'
+  const required = isRealTime ? read.required : read.own
+  const isFresh = atLeast(index, required?.index ?? 0) ?? 'lastApplied'
+  const holds =
+    isFresh === true ? isRealTime || isFreshInTerm(monitor, step, read) || 'order' : isFresh
+  check(monitor.findings, 'ReadFreshness', holds, () => [
+    `${server.id} served a stale read at index ${String(index)}, although entry ${String(required?.index)} was committed before the read began.`,
+    required?.at,
+    read.at,
+    required === read.own ? at : assuming(at, ['real-time']),
+  ])
+}
+
+const checkOwnCommit = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
+  const { server, state, at } = step
+  const { commitIndex } = state
+  if (commitIndex === undefined) return count(monitor.findings, 'ReadAfterOwnCommit', 'commitIndex')
+  const { inherited, firstOwn } = logOf(monitor.logs, term)
+  // The rule is known to hold only if commitIndex covers every entry that may be inherited.
+  const holds =
+    commitIndex >= (inherited?.index ?? 0) && (commitIndex >= firstOwn - 1 || 'ancestry')
+  check(monitor.findings, 'ReadAfterOwnCommit', holds, () => [
+    `Leader ${server.id} served a read with commitIndex ${commitIndex}, before it knew whether its inherited entries through index ${String(inherited?.index)} were committed (§8).`,
+    inherited?.at,
+    at,
+  ])
+}
+
+/** Records the read rounds that a step starts and confirms. */
+const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { message, sent, ledTerm, at } = step
+  for (const { type, term, readRound = 0 } of sent) {
+    if (type !== 'AppendEntriesResponse' || readRound === 0) continue
+    const isEcho = term === message?.term && readRound <= (message?.readRound ?? 0)
+    if (!isEcho) monitor.unfoundedRoundAt ??= at
+  }
+  if (ledTerm === undefined) return
+  const facts = termFacts(monitor, ledTerm)
+  if (!step.showsSent) facts.roundSent = Infinity
+  for (const { type = 'AppendEntriesRequest', readRound = Infinity } of sent)
+    if (type === 'AppendEntriesRequest') facts.roundSent = Math.max(facts.roundSent, readRound)
+  const { type, term, source, readRound = 0 } = message ?? {}
+  if (type === 'AppendEntriesResponse' && term === ledTerm && source !== undefined)
+    facts.roundsConfirmed.set(source, Math.max(facts.roundsConfirmed.get(source) ?? 0, readRound))
+}
+
+/** Confirms a leader's reads once a quorum has acknowledged a round or an entry that came after them. */
+const checkLeadership = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
+  const { id, logLength: length } = step.server
+  const facts = termFacts(monitor, term)
+  const { unconfirmedRead, roundsConfirmed, receivedAcks } = facts
+  if (unconfirmedRead === undefined) return
+  const log = length === undefined ? undefined : { index: length, length }
+  const follows = (peer: string): boolean =>
+    peer === id ||
+    (roundsConfirmed.get(peer) ?? 0) > unconfirmedRead.round ||
+    (receivedAcks.get(peer) ?? 0) > unconfirmedRead.logLength
+  if (possibleConfigurations(monitor, term, log, step)?.some((each) => isQuorum(each, follows)))
+    facts.unconfirmedRead = undefined
+}
+
+/** Checks the reads that a step serves, and records what later reads must reflect. */
+export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server, ledTerm, at } = step
+  const { lastApplied: index = 0 } = step.state
+  const served = servedReads(monitor, step)
+  for (const read of served) {
+    if (read === undefined) count(monitor.findings, 'ReadFreshness', 'readStart')
+    else checkFreshness(monitor, step, read)
+    if (ledTerm !== undefined) checkOwnCommit(monitor, step, ledTerm)
+  }
+  const isVisible = ledTerm !== undefined || served.length > 0
+  if (isVisible && index > (server.exposed?.index ?? 0)) server.exposed = { index, at }
+  if (monitor.order === 'real-time') return
+  trackRounds(monitor, step)
+  if (ledTerm !== undefined) checkLeadership(monitor, step, ledTerm)
+}
+
+/** Counts the reads that a later leader may have made stale, after the last line. */
+export const countUnconfirmedReads = (monitor: MonitorState): void => {
+  const { findings, terms, unfoundedRoundAt } = monitor
+  const lastCommitTerm = logsAllServers(monitor) ? monitor.latestCommitTerm : Infinity
+  for (const [term, { unconfirmedRead }] of terms)
+    if (unconfirmedRead !== undefined && term < lastCommitTerm)
+      unsettle(findings, ['ReadFreshness'], 'order', unconfirmedRead.at)
+  if (monitor.reliesOnRounds && unfoundedRoundAt !== undefined)
+    unsettle(findings, ['ReadFreshness'], 'order', unfoundedRoundAt)
+}

@@ -1,0 +1,61 @@
+import test from 'ava'
+import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import { follower, leader, monitorLines } from './handWritten.ts'
+
+const at = (commitIndex: number, lastApplied: number) => ({ commitIndex, lastApplied })
+const reading = (line: TraceLine): TraceLine => ({
+  ...line,
+  reads: { begun: ['r'], served: ['r'] },
+})
+const freshness = (order: NonNullable<TraceHeader['order']>, ...lines: readonly TraceLine[]) =>
+  monitorLines(lines, { order }).rules.ReadFreshness
+
+test('a leader may serve a read before it applies its own commits, but only in their term', (t) => {
+  const committed = leader('s1', 1, [1], at(1, 0))
+  t.is(freshness('real-time', committed, reading(committed)).violated, 0)
+  for (const order of ['real-time', 'per-server'] as const) {
+    const reelected = leader('s1', 2, [1, 2], at(2, 0))
+    t.is(freshness(order, committed, reelected, reading(reelected)).violated, 1, order)
+  }
+})
+
+test('a read reflects the entries that its leader applied before a restart in the same term', (t) => {
+  const restarted = { ...leader('s1', 1, [1], at(1, 0)), action: 'Restart' } as const
+  t.is(freshness('per-server', leader('s1', 1, [1], at(1, 1)), reading(restarted)).violated, 1)
+})
+
+test('a read reflects every earlier read, even one on a follower', (t) => {
+  const lagging = leader('s1', 1, [1], at(1, 0))
+  const ahead = follower('s2', 1, [1], at(1, 1))
+  t.is(freshness('real-time', lagging, ahead, reading(lagging)).violated, 0)
+  t.is(freshness('real-time', lagging, reading(ahead), reading(lagging)).violated, 1)
+  t.is(freshness('causal', lagging, reading(ahead), reading(lagging)).violated, 0)
+})
+
+test('a read need not reflect an entry that is applied after it begins', (t) => {
+  const begins = { ...follower('s2', 1, []), reads: { begun: ['r'] } }
+  const serves = { ...follower('s2', 1, [], at(0, 0)), reads: { served: ['r'] } }
+  t.is(freshness('real-time', begins, leader('s1', 1, [1], at(1, 1)), serves).violated, 0)
+})
+
+test('without real-time order, a read is fresh only if a quorum confirms a later round', (t) => {
+  const state = leader('s1', 1, [1], at(1, 1))
+  const sends = (readRound: number): TraceLine => ({
+    ...state,
+    sent: [{ type: 'AppendEntriesRequest', dest: 's2', term: 1, readRound }],
+  })
+  const response = (readRound: number) =>
+    ({ type: 'AppendEntriesResponse', source: 's2', term: 1, readRound }) as const
+  const echoes = (received: number): TraceLine => ({
+    ...follower('s2', 1, [1], at(1, 1)),
+    message: { type: 'AppendEntriesRequest', source: 's1', term: 1, readRound: received },
+    sent: [response(2)],
+  })
+  const unsettledWith = (confirmed: number, echo: TraceLine) =>
+    freshness('per-server', sends(1), { ...sends(2), reads: { begun: ['r'] } }, echo, {
+      ...{ ...state, message: response(confirmed), sent: [], reads: { served: ['r'] } },
+    }).unknown
+  t.is(unsettledWith(2, echoes(2)), 0)
+  t.is(unsettledWith(1, echoes(2)), 1, 'the round began before the read')
+  t.is(unsettledWith(2, echoes(1)), 1, 'the follower confirms a round that it has not received')
+})
