@@ -102,7 +102,7 @@ export const variants: readonly Variant[] = [
   },
   {
     name: 'state: term, role, commitIndex',
-    lines: mapLines(({ state = {}, digest: _, ...line }) => ({
+    lines: mapLines(({ state = {}, digest: _, earlierDigests: _earlier, ...line }) => ({
       ...line,
       state: pickFields(['currentTerm', 'role', 'commitIndex'], state),
     })),
