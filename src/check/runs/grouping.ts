@@ -4,6 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import {
   combineIntoRun,
+  isWholeRun,
   previewOf,
   type RunFiles,
   showPartsOfRun,
@@ -17,7 +18,7 @@ export interface GroupingOptions {
   readonly separateRuns?: boolean
 }
 
-/** A run, or the problem with its header. An unreadable file must not block the other runs. */
+/** A run, or the problem with its files, which must not block the other runs. */
 export interface NamedRun {
   readonly name: string
   readonly run: E.Either<InputProblem, RunFiles>
@@ -64,48 +65,83 @@ const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
     ),
   }))
 
-const asOneRun = (files: readonly Previewed[]): Grouped =>
+const combine = (files: readonly Previewed[]): E.Either<InputProblem, RunFiles> =>
   pipe(
     files,
     E.traverseArray(({ preview }) => preview),
     E.flatMap(combineIntoRun),
+  )
+
+const previewsOf = (files: readonly Previewed[]): readonly TracePreview[] =>
+  files.flatMap(({ preview }) => (E.isRight(preview) ? [preview.right] : []))
+
+const belongTogether = (files: readonly Previewed[]): boolean =>
+  files.length > 1 && showPartsOfRun(previewsOf(files))
+
+/** The files of each run. */
+type Groups = readonly (readonly Previewed[])[]
+
+/** Groups files by the first directory in which their paths differ. */
+const byDirectory = (files: readonly Previewed[]): Groups => {
+  const paths = files.map(({ file }) =>
+    file
+      .replace(/^(\.\/)+/, '')
+      .split(/[\\/]/)
+      .slice(0, -1),
+  )
+  const [first = []] = paths
+  const differing = first.findIndex((name, k) => paths.some((path) => path[k] !== name))
+  const names = paths.map((path) => path[differing < 0 ? first.length : differing])
+  return [...new Set(names)].map((name) => files.filter((_, k) => names[k] === name))
+}
+
+/** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */
+const split = (files: readonly Previewed[]): Groups => {
+  if (!belongTogether(files)) return files.map((file) => [file])
+  if (E.isRight(combine(files))) return [files]
+  const previews = previewsOf(files)
+  const whole = files.filter(
+    ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),
+  )
+  const parts = files.filter((file) => !whole.includes(file))
+  if (whole.length > 0 && belongTogether(parts))
+    return [...whole.map((file) => [file]), ...split(parts)]
+  const directories = byDirectory(files)
+  const runs = directories.filter(belongTogether)
+  if (directories.length === 1 || runs.length === 0) return [files]
+  // If each server has its own directory, no directory shows that its files are parts of a run.
+  const others = directories.filter((directory) => !runs.includes(directory))
+  return [...runs, others.flat()].flatMap(split)
+}
+
+const asOneRun = (files: readonly Previewed[]): Grouped =>
+  pipe(
+    combine(files),
     E.map((run) => [{ name: run.name, run: E.right(run) }]),
   )
 
-const belongTogether = (files: readonly Previewed[]): boolean =>
-  files.length > 1 &&
-  showPartsOfRun(files.flatMap(({ preview }) => (E.isRight(preview) ? [preview.right] : [])))
-
-const groupByDirectory = (files: readonly Previewed[]): readonly (readonly Previewed[])[] => {
-  const directories = new Map<string, Previewed[]>()
-  for (const each of files) {
-    const directory = each.file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
-    directories.set(directory, [...(directories.get(directory) ?? []), each])
+/** Returns the runs in the order of their first files. A problem names the files of its run. */
+const detectRuns = (files: readonly Previewed[]): Grouped => {
+  const groups = split(files)
+  if (groups.length === 1) return asOneRun(files)
+  const runsOf = (group: readonly Previewed[]): readonly NamedRun[] => {
+    if (group.length === 1) return asSeparateRuns(group)
+    const name = group.map(({ file }) => file).join(' + ')
+    return [
+      {
+        name,
+        run: E.mapLeft((problem: InputProblem) => ({ file: name, ...problem }))(combine(group)),
+      },
+    ]
   }
-  return [...directories.values()]
-}
-
-/** Returns one run if all files belong together, and otherwise groups them per directory. */
-const runsByDirectory = (files: readonly Previewed[]): Grouped => {
-  const all = belongTogether(files) ? asOneRun(files) : undefined
-  if (all !== undefined && E.isRight(all)) return all
-  const directories = groupByDirectory(files)
-  const runs = directories.filter(belongTogether)
-  // If each server has its own directory, no directory shows that its files are parts of a run.
-  const others = directories.filter((directory) => !runs.includes(directory))
-  const groups = belongTogether(others.flat()) ? [...runs, others.flat()] : directories
-  return pipe(
-    groups,
-    E.traverseArray((group) =>
-      belongTogether(group) ? asOneRun(group) : E.right(asSeparateRuns(group)),
-    ),
-    E.map((found) => found.flat()),
+  return E.right(
+    files.flatMap((file) => groups.filter(([first]) => first === file).flatMap(runsOf)),
   )
 }
 
 /**
- * Groups trace files into runs. Returns a problem if files that appear to belong to one run are
- * inconsistent with each other, or if one of the run's files is missing or unreadable.
+ * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
+ * inconsistent with each other, or one of the run's files is missing or unreadable.
  */
 export const groupIntoRuns = async (
   sources: readonly TraceSource[],
@@ -116,5 +152,5 @@ export const groupIntoRuns = async (
   for (const source of sources)
     files.push(await previewSource(source, isSeparate ? 0 : PREVIEW_LINES))
   if (isSeparate) return E.right(asSeparateRuns(files))
-  return oneRun ? asOneRun(files) : runsByDirectory(files)
+  return oneRun ? asOneRun(files) : detectRuns(files)
 }

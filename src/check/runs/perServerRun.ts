@@ -171,6 +171,12 @@ const withAllServers = (files: readonly TracePreview[]): readonly TracePreview[]
 const mayLackFiles = ({ initialVoters, complete = [] }: TraceHeader): boolean =>
   initialVoters !== undefined && complete.includes('received')
 
+/** Returns the servers whose file may be missing. An empty file is not that of a message's sender. */
+const missingAmong = (absent: readonly string[], files: readonly TracePreview[]) => {
+  const senders = absent.filter((id) => files.some(({ otherSenders }) => otherSenders.includes(id)))
+  return senders.length > 0 && files.some(({ servers }) => servers.length === 0) ? senders : absent
+}
+
 /**
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
@@ -212,7 +218,7 @@ export const combineIntoRun = (
     })
   if (absent.length !== idle.length && !(idle.length === 0 && mayLackFiles(first.header)))
     return E.left({
-      message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
+      message: `no trace file for ${missingAmong(absent, files).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
     })
   const idleServers = absent[Symbol.iterator]()
   const fileOf = ({ source, servers }: TracePreview): RunFile => ({
@@ -245,11 +251,20 @@ const haveSameHeader = (a: TracePreview, b: TracePreview): boolean => {
   return a.header.note === ETCD_NOTE || findHeaderConflict(first, second) === undefined
 }
 
-/** Returns true if file `a` receives messages whose sends can only be in file `b`. */
+/** Returns true if both files have lines, of different servers, under the same header. */
+const areParts = (a: TracePreview, b: TracePreview): boolean =>
+  a.servers.length > 0 && b.servers.length > 0 && areComplementary(a, b) && haveSameHeader(a, b)
+
+/** Returns true if file `a` has one server, and receives messages whose sends can be in file `b`. */
 const dependsOn = (a: TracePreview, b: TracePreview): boolean =>
+  a.servers.length === 1 &&
   a.header.inFlight !== 'unknown' &&
   shareServer(a.otherSenders, b.servers) &&
-  (a.servers.length === 1 || areComplementary(a, b))
+  haveSameHeader(a, b)
+
+/** Returns true if a file has the lines of several servers, and no other file adds to them. */
+export const isWholeRun = (file: TracePreview, files: readonly TracePreview[]): boolean =>
+  file.servers.length > 1 && !files.some((other) => areParts(file, other))
 
 /**
  * Returns true if some of the files appear to be parts of one run, whether or not the other parts are
@@ -263,9 +278,5 @@ export const showPartsOfRun = (files: readonly TracePreview[]): boolean => {
         (a.header.servers.length > 1 && files.some((b) => areComplementary(a, b))),
     )
   // Among traces of whole clusters, a short one can look like a part by chance, so headers must agree.
-  const areParts = (a: TracePreview, b: TracePreview): boolean =>
-    dependsOn(a, b) || (a.servers.length === 1 && b.servers.length === 1 && areComplementary(a, b))
-  return files
-    .filter(({ servers, otherSenders }) => servers.length === 1 || otherSenders.length > 0)
-    .some((a) => files.some((b) => areParts(a, b) && haveSameHeader(a, b)))
+  return files.some((a) => files.some((b) => areParts(a, b) || dependsOn(a, b)))
 }

@@ -32,6 +32,8 @@ const FIVE = { servers: ['a', 'b', 'c', 'd', 'e'] }
 
 type Files = Readonly<Record<string, string>>
 
+const sorted = (name: string): string => name.split(' + ').toSorted().join(' + ')
+
 /** Returns the names of the runs, or the error message, for the files in both orders. */
 const groupings = (files: Files) =>
   Promise.all(
@@ -40,7 +42,14 @@ const groupings = (files: Files) =>
         entries.map(([name, text]) => textSource(name, text)),
         {},
       )
-      return E.isLeft(runs) ? runs.left.message : runs.right.map(({ name }) => name).toSorted()
+      if (E.isLeft(runs)) return runs.left.message
+      return runs.right
+        .map(({ name, run }) =>
+          E.isLeft(run) && name.includes(' + ')
+            ? `${sorted(run.left.file ?? '')}: ${run.left.message.replace(/,.*/, '')}`
+            : sorted(name),
+        )
+        .toSorted()
     }),
   )
 
@@ -59,9 +68,12 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
     { 'a/1': a, 'a/2': a, 'b/1': b, 'b/2': b },
     /have lines from [ab],/,
   ],
-  'another run is in the same directory': [{ whole, a, b }, /^the file has lines from both/],
-  'other runs are in another directory': [
-    { 'runs/1': whole, 'runs/2': whole, 'a/log': a, 'b/log': b },
+  'a file with only a header is not that of a sender': [
+    { b: file([{ server: 'b', message: { source: 'a' } }]), idle: file([]) },
+    /^no trace file for a,/,
+  ],
+  'two servers share a file without messages': [
+    { ac: file([...wins('a'), { server: 'c' }]), b },
     /^the file has lines from both/,
   ],
   'two servers share a file': [
@@ -71,7 +83,7 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
     },
     /^the file has lines from both/,
   ],
-  'they are etcd logs': [{ 1: etcdLog('1'), 2: etcdLog('2') }, /^no trace file for 3,/],
+  'they are etcd logs': [{ 1: etcdLog('1'), 2: etcdLog('2') }, /^no trace file for .*3,/],
   'the lines name Raft groups': [
     { a: file(wins('a', { group: 'g' })), b: file(wins('b', { group: 'g' })) },
     /^no trace file for c,/,
@@ -107,4 +119,27 @@ const SEPARATE: Readonly<Record<string, Files>> = {
 for (const [title, files] of Object.entries(SEPARATE))
   test(`${title} are separate runs`, async (t) => {
     t.deepEqual(await groupings(files), [Object.keys(files), Object.keys(files)])
+  })
+
+const c = file([{ server: 'c' }])
+
+const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
+  'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
+  'a whole trace is next to an incomplete run': [
+    { a, b, whole },
+    ['a + b: no trace file for c', 'whole'],
+  ],
+  'each run has a directory for each server': [
+    { '1/a/t': a, '1/b/t': b, '1/c/t': c, '2/a/t': a, '2/b/t': b, '2/c/t': c },
+    ['1/a/t + 1/b/t + 1/c/t', '2/a/t + 2/b/t + 2/c/t'],
+  ],
+  'one directory lacks a file': [
+    { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
+    ['1/a + 1/b: no trace file for c', '2/a + 2/b + 2/c'],
+  ],
+}
+
+for (const [title, [files, runs]] of Object.entries(MIXED))
+  test(`each run is found if ${title}`, async (t) => {
+    t.deepEqual(await groupings(files), [runs, runs])
   })
