@@ -10,7 +10,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import { isVoter, membersOf } from '../raft/Configuration.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { ServerId } from '../raft/Server.ts'
-import { createMonitor } from '../safety/Monitor.ts'
+import { createTolerantMonitor } from '../check/runs/tolerantMonitor.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type {
@@ -20,7 +20,6 @@ import type {
   ReadyResponse,
   StepResponse,
 } from '../trace/Adapter.ts'
-import { withoutNegatives } from '../trace/ImpossibleValues.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
@@ -210,7 +209,7 @@ export const createCheckedSteps = (
     ...observed,
     ...declines,
   })
-  const monitor = createMonitor(header, header.order ?? 'causal', () => ({
+  const monitor = createTolerantMonitor(header, header.order ?? 'causal', () => ({
     file: ADAPTER_TRACE,
     line: 1,
   }))
@@ -225,8 +224,7 @@ export const createCheckedSteps = (
     if (why !== undefined) return { kind: 'invalid', why }
     const number = lines.push(line) + 1 // The header is line 1.
     // Made-up messages say nothing about the safety of the implementation.
-    if (header.inFlight !== 'unknown')
-      monitor.add(withoutNegatives(line), { file: ADAPTER_TRACE, line: number })
+    if (header.inFlight !== 'unknown') monitor.add(line, { file: ADAPTER_TRACE, line: number })
     tally.add(advance(line, number))
     const violates = monitor.violations().some((each) => !isWaived(each, header))
     if (violates || tally.firstFailure() !== undefined) return { kind: 'checked' }

@@ -7,10 +7,9 @@ import * as t from 'io-ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { Options } from '../raft/Server.ts'
 import { internalActions } from '../raft/step.ts'
-import { createMonitor } from '../safety/Monitor.ts'
+import { createTolerantMonitor } from '../check/runs/tolerantMonitor.ts'
 import type { AdapterInput, EventResponse, InitRequest } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
-import { withoutNegatives } from '../trace/ImpossibleValues.ts'
 import { OPTIONS, TraceLine } from '../trace/RaftTrace.ts'
 import { allMessageFields } from '../trace/Variables.ts'
 import type { RunPlan } from './AdapterRun.ts'
@@ -121,10 +120,10 @@ const withPreviousEntry = (message: ObservedMessage): ObservedMessage => {
 const isImpossible = (vector: AdapterVector): boolean => {
   const at = { file: vector.id, line: 1 }
   const header = { ...headerOf(clusterOf(vector)), complete: [], mayLoseLines: true }
-  const monitor = createMonitor(header, 'per-server', () => at)
+  const monitor = createTolerantMonitor(header, 'per-server', () => at)
   for (const line of linesOf(vector))
     if (line?.message !== undefined)
-      monitor.add(withoutNegatives({ ...line, message: withPreviousEntry(line.message) }), at)
+      monitor.add({ ...line, message: withPreviousEntry(line.message) }, at)
   return monitor.finish().violations.length > 0
 }
 

@@ -136,6 +136,13 @@ const showSkipped = (skipped: ReportedRun['skipped']): readonly string[] =>
         `Skipped ${plural(skipped.length, 'unknown event')}, starting with ${first.name} at ${showLocation(first)}. No safety rule is fully checked.`,
     )
 
+const showImpossible = (at: ReportedRun['impossibleAt']): readonly string[] =>
+  at === undefined
+    ? []
+    : [
+        `Ignored impossible values, starting at ${showLocation(at)}. Run without --safety-only to see them.`,
+      ]
+
 /** Formats the ways in which the input was adjusted, and the files that were written. */
 export const showNotes = ({
   run,
@@ -145,6 +152,7 @@ export const showNotes = ({
   reorderedAt,
   tornLines,
   skipped,
+  impossibleAt,
   written = [],
 }: ReportedRun): readonly string[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
@@ -173,6 +181,7 @@ export const showNotes = ({
       ? []
       : [`Checked only against the safety rules: ${plural(partialSteps, 'interrupted step')}`]),
     ...showSkipped(skipped),
+    ...(conformance === undefined ? showImpossible(impossibleAt) : []),
     ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
     ...written.map(
       ({ file, events, note }) =>

@@ -4,13 +4,15 @@ import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts
 import { handledTypes, type LoggedMessage } from './MonitoredStep.ts'
 import { sameVoters, showServers } from './Voters.ts'
 
+/** A negative index is a deviation, and says nothing about the log. */
+const ifPossible = (index = -1): number | undefined => (index < 0 ? undefined : index)
+
 const inLog = ({ lastLogIndex, logLength, logTail, log }: ObservedState): string | undefined => {
   const tailEnd = logTail && logTail.from - 1 + logTail.entries.length
-  const shown = lastLogIndex ?? logLength ?? tailEnd
-  if (shown === undefined) return undefined
-  // A negative index for an empty log is a deviation, not a contradiction.
-  const last = Math.max(0, shown)
-  if (Math.max(0, logLength ?? last) !== last || (tailEnd ?? last) !== last)
+  const length = ifPossible(logLength)
+  const last = ifPossible(lastLogIndex) ?? length ?? tailEnd
+  if (last === undefined) return undefined
+  if ((length ?? last) !== last || (tailEnd ?? last) !== last)
     return 'lastLogIndex, logLength and logTail disagree, expected the same last index in each; correct or omit one of them'
   return log !== undefined && log.length > last
     ? `state.log has ${log.length} entries, expected at most the last index, ${last}; correct or omit one of them`

@@ -14,9 +14,11 @@ export const checkArguments = (line: TraceLine): string | null => {
   if (line.digest !== undefined && line.state?.lastApplied === undefined)
     return 'the line has a digest but no state.lastApplied; add lastApplied to show which entries the digest covers'
   const { earlierDigests } = line
+  const applied = line.state?.lastApplied ?? 0
+  // A negative lastApplied is a deviation, and says nothing about the digests.
   if (
     earlierDigests &&
-    (line.digest === undefined || earlierDigests.length > (line.state?.lastApplied ?? 0))
+    (line.digest === undefined || (applied >= 0 && earlierDigests.length > applied))
   )
     return 'earlierDigests does not fit the line, expected at most one digest for each index before state.lastApplied, together with digest; correct or omit it'
   const names = namesOf(line)

@@ -5,14 +5,16 @@
  */
 import * as t from 'io-ts'
 import { list, text, type Codec } from './Codec.ts'
-import { Natural } from './Observed.ts'
+import { Integer, Natural } from './Observed.ts'
 import { MAX_SERVERS } from './RaftTrace.ts'
 
 /** Wraps a raft-trace codec as an io-ts type, so that etcd logs are subject to the same limits. */
 const asInTrace = <A>({ name, is, validate }: Codec<A>): t.Type<A> =>
   new t.Type<A>(name, is, validate, t.identity)
 
-const Index = asInTrace(Natural)
+const Term = asInTrace(Natural)
+/** An index that has wrapped around is negative. */
+const Index = asInTrace(Integer)
 const Servers = asInTrace(list(text('a server ID (a string)'), { max: MAX_SERVERS }))
 
 /**
@@ -22,12 +24,12 @@ const Servers = asInTrace(list(text('a server ID (a string)'), { max: MAX_SERVER
 const EtcdMessage = t.readonly(
   t.type({
     type: t.string,
-    term: Index,
+    term: Term,
     from: t.string,
     to: t.string,
     /** The number of entries. For a snapshot, the last index that it covers. */
-    entries: Index,
-    logTerm: Index,
+    entries: asInTrace(Natural),
+    logTerm: Term,
     index: Index,
     commit: Index,
     reject: t.boolean,
@@ -44,7 +46,7 @@ export const EtcdEvent = t.readonly(
       name: t.string,
       /** The ID of the server that logged the event. */
       nid: t.string,
-      state: t.readonly(t.type({ term: Index, vote: t.string, commit: Index })),
+      state: t.readonly(t.type({ term: Term, vote: t.string, commit: Index })),
       role: t.string,
       /** The index of the last log entry. */
       log: Index,

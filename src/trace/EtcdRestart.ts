@@ -52,17 +52,24 @@ export const survivingEvents = (logged: readonly NumberedEvent[]): SurvivingEven
   let startLine: number | undefined
   for (const now of logged) {
     const { event, number } = now
-    // An unknown event was a restart if the server has not loaded its term yet.
+    // An unknown event was InitState if the next one is from `newRaft`, which has not loaded the term.
     const isUnloaded = event.state.term === 0 && (events.at(-1)?.event.state.term ?? 0) > 0
-    const followsStart = isUnloaded && now.skipped !== undefined && startLine === undefined
-    if (event.name === 'InitState' || followsStart) startLine = number
-    else if (startLine === undefined) events.push(now)
-    else if (event.name === 'BecomeFollower') {
+    if (event.name === 'InitState') startLine = number
+    else if (
+      event.name === 'ApplyConfChange' &&
+      (startLine !== undefined || (isUnloaded && now.skipped))
+    )
+      startLine ??= number
+    else if (event.name === 'BecomeFollower' && startLine !== undefined) {
       const at = recoveredPosition(events, event)
       // If nothing has survived, the server starts for the first time and may bootstrap again.
       const undone = at === undefined ? [] : events.splice(at === 0 ? 0 : at + 1)
       mayOmitSends ||= undone.some((it) => isCheckpoint(it) && it.event.role === 'StateLeader')
       events.push({ number: startLine, event: { ...event, name: 'InitState' } })
+      startLine = undefined
+    } else {
+      // `newRaft` logs no other event, so the server is running.
+      events.push(now)
       startLine = undefined
     }
   }

@@ -1,6 +1,5 @@
 /** Recognizes values that have the right type, but that no correct server holds or sends. */
 import { isObject } from './Codec.ts'
-import { MAX_INTEGER } from './Observed.ts'
 import type { TraceLine } from './RaftTrace.ts'
 
 const minimumOf = (field: string): number => (field === 'nextIndex' ? 1 : 0)
@@ -34,6 +33,12 @@ export const findImpossibility = (field: string, value: unknown): Impossibility 
   return undefined
 }
 
+const hasImpossible = (fields: object | undefined): boolean => {
+  for (const field in fields)
+    if (findImpossibility(field, fields[field as keyof object]) !== undefined) return true
+  return false
+}
+
 /** Returns a field's value without the parts that `findImpossibility` finds. */
 const possiblePart = (field: string, value: unknown): unknown => {
   if (typeof value === 'number') return value < minimumOf(field) ? undefined : value
@@ -51,9 +56,10 @@ export const possibleFields = <A extends object>(fields: A, within?: string): A 
       .filter(([, value]) => value !== undefined),
   ) as A
 
-/** Returns a line in which every impossible value is unlogged. */
+/** Returns a line in which every impossible value is unlogged, or the line itself if it has none. */
 export const possibleLine = (line: TraceLine): TraceLine => {
   const { message, state, sent } = line
+  if (!hasImpossible(message) && !hasImpossible(state) && !sent?.some(hasImpossible)) return line
   return {
     ...line,
     ...(message && { message: possibleFields(message) }),
@@ -62,45 +68,33 @@ export const possibleLine = (line: TraceLine): TraceLine => {
   }
 }
 
-/**
- * Returns a line without negative numbers, for the safety monitor. A negative state variable becomes
- * 0, which also means "none yet". If it were unlogged, it could appear to have kept its previous value.
- */
-export const withoutNegatives = (line: TraceLine): TraceLine => {
-  if (findImpossibility('', [line.message, line.state, line.sent]) === undefined) return line
-  const possible = possibleLine(line)
-  if (line.state === undefined) return possible
-  const zeros = Object.entries(line.state).flatMap(([name, value]) =>
-    typeof value === 'number' && value < 0 ? [[name, 0] as const] : [],
-  )
-  return { ...possible, state: { ...possible.state, ...Object.fromEntries(zeros) } }
-}
-
 /** The distance from 2^32 or 2^64 within which a value counts as a negative number that has wrapped. */
 const MAX_UNDERFLOW = 2 ** 16
 
 /** A line has no index deeper than `sent[0].data[0].sessions[0].lastIndex`. */
 const MAX_DEPTH = 7
 
-/** The keys of numbers that are not indexes. A term is never decremented, so it cannot underflow. */
-const OTHER_KEYS = /^note$|^term$|Term$/
+/** The keys of numbers that cannot underflow: a term only grows, and the recorder chooses `from`. */
+const OTHER_KEYS = /^(note|from|term)$|Term$/
 
-const hasWrapped = (value: number): boolean =>
-  [2 ** 32, 2 ** 64].some((modulus) => value <= modulus && modulus - value <= MAX_UNDERFLOW)
+/** Returns the negative number that an unsigned integer stands for, or the integer itself. */
+const signed = (value: number): number => {
+  if (value < 2 ** 32 && value >= 2 ** 32 - MAX_UNDERFLOW) return value - 2 ** 32
+  // JSON.parse rounds 2^64 - 1 up to 2^64.
+  if (value <= 2 ** 64 && value >= 2 ** 64 - MAX_UNDERFLOW) return Math.min(-1, value - 2 ** 64)
+  return value
+}
 
-/**
- * Returns a parsed JSON value in which each index that has wrapped around is `MAX_INTEGER`. Like the
- * server's own value, that is beyond the end of the log.
- */
-export const saturateUnderflows = (value: unknown, depth = MAX_DEPTH): unknown => {
-  if (typeof value === 'number') return hasWrapped(value) ? MAX_INTEGER : value
+/** Returns a parsed JSON value in which each index that has wrapped around is negative. */
+export const withSignedIndexes = (value: unknown, depth = MAX_DEPTH): unknown => {
+  if (typeof value === 'number') return signed(value)
   if (depth === 0) return value
-  if (Array.isArray(value)) return value.map((item) => saturateUnderflows(item, depth - 1))
+  if (Array.isArray(value)) return value.map((item) => withSignedIndexes(item, depth - 1))
   if (!isObject(value)) return value
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [
       key,
-      OTHER_KEYS.test(key) ? item : saturateUnderflows(item, depth - 1),
+      OTHER_KEYS.test(key) ? item : withSignedIndexes(item, depth - 1),
     ]),
   )
 }

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import type { Codec, Form } from './Codec.ts'
-import { saturateUnderflows } from './ImpossibleValues.ts'
+import { withSignedIndexes } from './ImpossibleValues.ts'
 
 const MAX_SHOWN_LENGTH = 40
 
@@ -118,4 +118,4 @@ export const decodeValue = <A>(
 
 /** Like `decodeValue`, but for values that a server reports, whose indexes may have wrapped around. */
 export const decodeReported: typeof decodeValue = (codec, subject, value) =>
-  codec.is(value) ? E.right(value) : decodeValue(codec, subject, saturateUnderflows(value))
+  codec.is(value) ? E.right(value) : decodeValue(codec, subject, withSignedIndexes(value))

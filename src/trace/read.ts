@@ -21,8 +21,6 @@ import { type ValueKind, variables } from './Variables.ts'
 export interface NumberedLine {
   readonly number: number
   readonly line: TraceLine
-  /** Set if the line's text may have a negative number, so that no other line is searched for one. */
-  readonly mayBeNegative?: true
 }
 
 export interface OpenTrace {
@@ -135,8 +133,6 @@ const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): str
   return state === undefined ? null : unknownServerInState(servers, state)
 }
 
-const NEGATIVE_NUMBER = /:\s*-\d/
-
 /**
  * Returns a decoder for the lines after the header, which also validates server IDs and arguments.
  */
@@ -152,11 +148,10 @@ const lineDecoder = (header: TraceHeader) => {
       unknown === null
         ? checkArguments(decoded.right)
         : `${unknown}, expected a server listed in the header (${header.servers.join(', ')}); correct the ID or add it to the header`
-    const { number, text } = numbered
-    if (message !== null) return E.left({ line: number, message })
-    const line = withoutSelfEntries(decoded.right)
-    const mayBeNegative = text.includes('-') && NEGATIVE_NUMBER.test(text)
-    return E.right(mayBeNegative ? { number, line, mayBeNegative } : { number, line })
+    const { number } = numbered
+    return message === null
+      ? E.right({ number, line: withoutSelfEntries(decoded.right) })
+      : E.left({ line: number, message })
   }
 }
 

@@ -18,7 +18,7 @@ import {
 } from './EtcdUnknown.ts'
 import { traceOfEtcd } from './etcd.ts'
 import { show } from './explain.ts'
-import { saturateUnderflows } from './ImpossibleValues.ts'
+import { withSignedIndexes } from './ImpossibleValues.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import type { Lines, NumberedText, TraceProblem } from './lines.ts'
 import type { OpenTrace } from './read.ts'
@@ -59,7 +59,7 @@ const eventOf = (text: string): E.Either<string, ParsedEvent | undefined> => {
     if (isUnknownEvent(event)) return E.right({ unknown: event })
   }
   if (EtcdEvent.is(event)) return E.right({ known: event })
-  const known = saturateUnderflows(event)
+  const known = withSignedIndexes(event)
   return EtcdEvent.is(known)
     ? E.right({ known })
     : E.left(`event is ${show(event)}, expected ${KEYS}; correct or remove the line`)

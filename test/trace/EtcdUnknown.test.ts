@@ -114,3 +114,27 @@ for (const [title, [from, to]] of Object.entries(SNAPSHOT_DAMAGE))
     t.deepEqual([verdict, line], ['unusable', sendsSnapshot + 1])
     t.regex(explanation, /the snapshot message .* cannot be interpreted/)
   })
+
+for (const start of ['Fork', 'InitState'])
+  test(`the events after ${start} are checked if the server does not finish a restart`, async (t) => {
+    const on3 = (name: string, term: number, role: string): string => {
+      const state = { term, vote: '3', commit: 5 }
+      const event = { name, nid: '3', state, role, log: 6, conf: [['1', '2', '3'], []] }
+      return JSON.stringify({ tag: 'trace', event })
+    }
+    const usurper = [
+      ...[start, 'ApplyConfChange'].map((name) => on3(name, 0, 'StateFollower')),
+      ...['BecomeLeader', 'Replicate', 'Ready'].map((name) => on3(name, 2, 'StateLeader')),
+    ]
+    const { explanation } = await checkTrace([...log, ...usurper].join('\n'), { safetyOnly: true })
+    t.regex(explanation, /violates ElectionSafety/)
+  })
+
+test('an index that has wrapped around is a deviation', async (t) => {
+  const k = log.findIndex((line) => /"SendAppendEntriesRequest".*"MsgApp"/.test(line))
+  const wrapped = log.with(k, (log[k] ?? '').replace(/"index":\d+/, '"index":18446744073709551615'))
+  t.regex(
+    findingsOf(await checkedRunOf(wrapped.join('\n'))).unexplained.join(),
+    /prevLogIndex-lower/,
+  )
+})

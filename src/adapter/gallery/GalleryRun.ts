@@ -1,8 +1,7 @@
 /** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
-import { withoutNegatives } from '../../trace/ImpossibleValues.ts'
 import * as E from 'fp-ts/lib/Either.js'
 import { type CheckPolicy, verdictOf } from '../../check/Verdict.ts'
-import { createMonitor } from '../../safety/Monitor.ts'
+import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
 import { inputText } from '../../trace/Adapter.ts'
 import { asRunFailure, type RunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
@@ -113,8 +112,8 @@ export const monitorTest = (
 ): RunResult => {
   const header = { ...run.header, ...(waive.length > 0 && { waive }), note: { gallery: name } }
   const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
-  const monitor = createMonitor(header, 'real-time', () => locate(1))
-  run.lines.forEach((line, k) => monitor.add(withoutNegatives(line), locate(k + 2)))
+  const monitor = createTolerantMonitor(header, 'real-time', () => locate(1))
+  run.lines.forEach((line, k) => monitor.add(line, locate(k + 2)))
   const safety = monitor.finish()
   const isUnsafe = run.failure === undefined && verdictOf(safety, undefined, header) === 'failed'
   return { ...run, header, ...(isUnsafe && { failure: { kind: 'checked' }, results: { safety } }) }

@@ -3,10 +3,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'
-import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
+import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import { withoutNegatives } from '../../trace/ImpossibleValues.ts'
 import { createInferredOptions } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/read.ts'
@@ -24,6 +23,7 @@ import {
   type SearchDetails,
 } from './searchRun.ts'
 import { excuseSkippedEvents, type SkippedLine } from './skippedEvents.ts'
+import { createTolerantMonitor } from './tolerantMonitor.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
@@ -55,6 +55,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly reorderedAt?: LineLocation
   /** Incomplete last lines, which were ignored. */
   readonly tornLines: readonly TraceLocation[]
+  /** The first line with an impossible value, such as a negative index. */
+  readonly impossibleAt?: TraceLocation | undefined
   /** The unknown events of etcd logs. */
   readonly skipped: readonly SkippedLine[]
 }
@@ -99,14 +101,15 @@ const previewFields = async ({ header, files }: RunFiles) => {
   return logged
 }
 
-const monitorFor = async (run: RunFiles, { waitForMore }: RunOptions): Promise<SafetyMonitor> => {
+const monitorFor = async (run: RunFiles, { waitForMore }: RunOptions) => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
   const logged = await previewFields(run)
-  if (files.length === 1) return createMonitor(header, header.order ?? 'causal', headerAt, logged)
+  if (files.length === 1)
+    return createTolerantMonitor(header, header.order ?? 'causal', headerAt, logged)
   // Files that are still growing do not yet show every server's last steps.
   const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)
-  return createMonitor({ ...header, complete }, 'per-server', headerAt, logged)
+  return createTolerantMonitor({ ...header, complete }, 'per-server', headerAt, logged)
 }
 
 /** Rereads the lines that prove the most serious violation. */
@@ -179,9 +182,9 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
   const { upTo = Infinity } = options
   const tracker = createProgressTracker(run.header)
   let events = 0
-  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number, mayBeNegative }) => {
+  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
     const at = { file, line: number }
-    monitor.add(mayBeNegative ? withoutNegatives(line) : line, at)
+    monitor.add(line, at)
     if (number <= upTo) tracker.add(line, at)
     options.onProgress?.(++events)
   }
@@ -278,6 +281,7 @@ export const checkRun = async (
   return E.right({
     ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...searched },
     ...(conformance && { conformance }),
+    impossibleAt: monitor.firstImpossible(),
     verdict: verdictOf(safety, conformance, policy),
     witness: await readWitness(run, safety, policy),
   })

@@ -137,7 +137,7 @@ const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonl
   if (!search.context.options.ClientSessions)
     return attempt(search, search.context.assign(first, 'lastApplied', goal - 1), 'ApplyEntry')
   let reached: readonly SearchNode[] = [first]
-  for (let index = first.view.lastApplied; index < goal; index++)
+  for (let index = first.view.lastApplied; index < goal && reached.length > 0; index++)
     reached = chain(reached, (node) => attempt(search, node, 'ApplyEntry'))
   return reached
 }

@@ -42,8 +42,8 @@ const leaderWith = (state: object) => act('s1', 'ClientRequest', state)
 
 const LINES: Readonly<Record<string, TraceLine>> = {
   'ClientRequest.nextIndex-lower': leaderWith({ nextIndex: { s3: 0 } }),
-  'ClientRequest.nextIndex-higher': leaderWith({ nextIndex: { s3: 2 ** 64 } }),
-  'ClientRequest.matchIndex-higher': leaderWith({ matchIndex: { s3: 2 ** 32 - 1 } }),
+  'ClientRequest.lastApplied-lower': leaderWith({ lastApplied: 2 ** 64 }),
+  'ClientRequest.matchIndex-lower': leaderWith({ matchIndex: { s3: 2 ** 32 - 1 } }),
   'ClientRequest.commitIndex-lower': leaderWith({ commitIndex: -1 }),
   'ClientRequest.log-lower': leaderWith({ logTail: { from: 3, entries: [{ term: -1 }] } }),
   'ClientRequest.configuration-different': leaderWith({
@@ -125,4 +125,45 @@ test('an impossible value in an initial state is bad input', async (t) => {
   const { verdict, explanation } = await checkTrace(JSON.stringify({ ...HEADER, initial }))
   t.is(verdict, 'unusable')
   t.regex(explanation, /has currentTerm -1, expected at least 0; correct it in the header/)
+})
+
+test('a tail that starts at a wrapped index is bad input', async (t) => {
+  const line = leaderWith({ logTail: { from: 2 ** 32 - 1, entries: [] } })
+  const { explanation } = await checkTrace(
+    [HEADER, line].map((it) => JSON.stringify(it)).join('\n'),
+  )
+  t.regex(explanation, /from is 4294967295, expected an integer from 1/)
+})
+
+test('the search does not apply entries beyond the log one by one', async (t) => {
+  const line = act('s1', 'ApplyEntry', { lastApplied: 1e9 })
+  const { unexplained } = await findingsIn([...COMMITTED, line], { options: ['ClientSessions'] })
+  t.regex(unexplained.at(-1) ?? '', new RegExp(` at ${COMMITTED.length + 2}$`))
+})
+
+const simulated = readFileSync('test/check/deviations/changes.ndjson', 'utf8').trimEnd().split('\n')
+
+for (const field of ['currentTerm', 'commitIndex', 'lastApplied', 'logLength', 'lastLogTerm'])
+  test(`an impossible ${field} is unknown to the monitor, not 0 or unchanged`, async (t) => {
+    const pattern = new RegExp(
+      `("state":\\{[^}]*"${field}":|"${field}":(?=\\d+,"(commit|lastLogT)))\\d+`,
+    )
+    const positions = [...simulated.keys()].filter((k) => pattern.test(simulated[k] ?? ''))
+    t.not(positions.length, 0)
+    for (const k of positions) {
+      const lines = simulated.with(k, (simulated[k] ?? '').replace(pattern, '$1-1'))
+      const { verdict, explanation } = await checkTrace(lines.join('\n'), { safetyOnly: true })
+      t.is(verdict, 'passed', explanation)
+      t.true(explanation.includes(`Ignored impossible values, starting at trace:${k + 1}.`))
+    }
+  })
+
+test('the other variables of a line with an impossible value are unchanged', async (t) => {
+  const lines = ['s1', 's2'].flatMap((server) => [
+    { server, state: { currentTerm: 1, role: 'Candidate' } },
+    { server, state: { role: 'Leader', commitIndex: -1 } },
+  ])
+  const header = { ...HEADER, complete: ['changes'] }
+  const run = await checkedRunOf([header, ...lines], { safetyOnly: true })
+  t.is(findingsOf(run).violations[0], 'ElectionSafety at 5')
 })
