@@ -1,9 +1,10 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
-import { assuming, check, count, type Evaluation, unsettle, type Witness } from './Findings.ts'
+import { assuming, check, count, type RuleResult, unsettle, type Witness } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
+  endsInCrash,
   interruptedLeaderTerm,
   type LoggedMessage,
   mayReceiveEntries,
@@ -37,7 +38,7 @@ export const requireKept = (server: ServerFacts, entries: LogPrefix): void => {
 }
 
 /** Returns whether `server` stored these entries at some time during the term of their leader. */
-const hasStored = (monitor: MonitorState, server: ServerFacts, entries: LogPrefix): Evaluation =>
+const hasStored = (monitor: MonitorState, server: ServerFacts, entries: LogPrefix): RuleResult =>
   mayHaveAcknowledged(monitor, server, entries) &&
   (boundOf(server.may.stored, entries.term) < Infinity || 'replica')
 
@@ -99,7 +100,7 @@ export const contains = (
   { logs }: MonitorState,
   server: ServerFacts,
   { term, index }: LogPrefix,
-): { holds: Evaluation; witness: readonly (Witness | undefined)[] } => {
+): { holds: RuleResult; witness: readonly (Witness | undefined)[] } => {
   const { least, most, witness } = commonPrefix(logs, server.logOwner, term)
   if (most < index) return { holds: false, witness: [server.logOwnerAt, ...witness] }
   if (server.maxLogLength < index) return { holds: false, witness: [] }
@@ -110,7 +111,8 @@ export const contains = (
 }
 
 /** Releases the acknowledged entries that a later leader may have replaced. */
-const releaseReplaced = ({ logs, findings }: MonitorState, step: MonitoredStep): void => {
+const releaseReplaced = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { logs, findings } = monitor
   const { server, opaque, minTerm } = step
   const { acknowledged } = server
   const unsavedTerm = interruptedLeaderTerm(step)
@@ -124,8 +126,11 @@ const releaseReplaced = ({ logs, findings }: MonitorState, step: MonitoredStep):
     term,
   )
   const index = Math.min(acknowledged.index, least)
-  if (index < Math.min(acknowledged.index, most))
+  if (index < Math.min(acknowledged.index, most)) {
+    // The question can wait for as long as the server has the entries.
+    if (unsavedTerm === 0 && contains(monitor, server, acknowledged).holds === true) return
     count(findings, 'AcknowledgedEntriesKept', 'ancestry')
+  }
   // A server that has not saved the term may still follow the leader of any term in between.
   const owner = unsavedTerm > 0 ? acknowledged.term : term
   server.acknowledged = index > 0 ? { term: owner, index, at: acknowledged.at } : undefined
@@ -209,7 +214,7 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
     unsettle(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
   for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
   const { acknowledged } = server
-  if (acknowledged === undefined) return
+  if (acknowledged === undefined || endsInCrash(step.line)) return
   const { holds, witness } = contains(monitor, server, acknowledged)
   check(monitor.findings, 'AcknowledgedEntriesKept', holds, () => [
     `${server.id} no longer has entry ${acknowledged.index}, although it acknowledged that entry and no later leader has replaced it.`,

@@ -111,8 +111,8 @@ const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, l
       ),
     // Storing an entry does not commit it (Figure 8), so the claim can be refuted but not confirmed.
     hasActed: () => false,
-    describe: (voters) =>
-      `Entry ${index} is treated as committed, but only ${voters} can have stored it, which is not a quorum.`,
+    describe: (servers, voters) =>
+      `Entry ${index} is treated as committed, but only ${servers} can have stored it, which is not a quorum of the voters ${voters}.`,
   })
 }
 
@@ -233,11 +233,11 @@ const checkCommitQuorum = (
     key: `${rule} in ${term}`,
     configurations: possibleConfigurations(monitor, term, log, commits ? step : undefined),
     ...acknowledgmentsOf(monitor, leader, commit),
-    describe: (voters) =>
+    describe: (servers, voters) =>
       `Leader ${leader.id} committed entry ${index} in term ${term}, but ` +
       (isInherited
-        ? `that entry is from an earlier term, so the replicas on ${voters} do not commit it (§5.4.2, Figure 8).`
-        : `only ${voters} can have stored and acknowledged it, which is not a quorum.`) +
+        ? `that entry is from an earlier term, so the replicas on ${servers} do not commit it (§5.4.2, Figure 8).`
+        : `only ${servers} can have stored and acknowledged it, which is not a quorum of the voters ${voters}.`) +
       explainLate(monitor, commit, leader),
   })
   if (reliesOnLeader !== undefined && step !== undefined && index >= firstOwn)

@@ -5,7 +5,7 @@
 import { locationOf, relyOn, type RuleCounts, type TraceLocation, unsettle } from './Findings.ts'
 import { causeOf, COVERAGE_GAPS, type CoverageGap, describeGap, isSecondary } from './Gaps.ts'
 import { endsInCrash, type MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState } from './MonitorState.ts'
+import { type MonitorState, usesAsynchronousStorage } from './MonitorState.ts'
 import {
   MEMBERSHIP_RULES,
   type RaftFeature,
@@ -14,6 +14,7 @@ import {
   SAFETY_RULES,
   type SafetyRule,
 } from './Rules.ts'
+import { isQuorum } from './Voters.ts'
 
 /** The rules that are evaluated on the lines of a leader. */
 const LEADER_RULES: readonly SafetyRule[] = [
@@ -22,6 +23,7 @@ const LEADER_RULES: readonly SafetyRule[] = [
   'CandidateLogClaim',
   'LeaderCompleteness',
   'LeaderAppendOnly',
+  'AcknowledgedEntriesHeld',
   'CommitQuorum',
   'CommitOwnTerm',
   ...READ_RULES,
@@ -30,7 +32,7 @@ const LEADER_RULES: readonly SafetyRule[] = [
 
 /** The rules that a step could violate unseen if its line omits each variable. */
 const RULES_BY_VARIABLE = {
-  currentTerm: ['TermMonotonicity', 'VoteRetention', ...LEADER_RULES],
+  currentTerm: ['TermMonotonicity', 'SingleVote', 'VoteRetention', ...LEADER_RULES],
   votedFor: ['SingleVote', 'VoteRetention'],
   role: LEADER_RULES,
   commitIndex: [
@@ -75,6 +77,10 @@ export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): v
   for (const { heardAt, hasLogged } of servers.values())
     if (heardAt !== undefined && !hasLogged)
       unsettle(findings, SAFETY_RULE_NAMES, 'silentServer', heardAt)
+  // A leader without a quorum of logged servers has heard from an unlogged one.
+  const hasLogged = (id: string): boolean => servers.get(id)?.hasLogged === true
+  if (monitor.latestLeaderTerm > 0 && !isQuorum(logs.initialConfiguration, hasLogged))
+    unsettle(findings, SAFETY_RULE_NAMES, 'silentServer', headerAt)
   if (!monitor.logged.reads) unsettle(findings, READ_RULES, 'reads', headerAt)
   // The voters of an election come from the winner's log.
   if (logs.votersMayChange) relyOn(findings, 'ElectionQuorum', ['LogMatching'])
@@ -91,11 +97,10 @@ export interface RuleOutcome extends Readonly<Pick<RuleCounts, 'held' | 'unknown
 }
 
 const usesFeature = (monitor: MonitorState, feature: RaftFeature): boolean => {
-  const { header, logs, logged } = monitor
+  const { logs } = monitor
   const uses: Record<RaftFeature, boolean> = {
     reads: monitor.servesReads,
-    asynchronousStorage:
-      logged.durableIndex || header.options?.includes('AsynchronousStorage') === true,
+    asynchronousStorage: usesAsynchronousStorage(monitor),
     membership: logs.votersMayChange,
     snapshotsOfMembership: logs.votersMayChange && monitor.mayCompact,
   }

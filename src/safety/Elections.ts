@@ -163,8 +163,8 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
       countsItself: true,
       mayHaveHeard: (voter) => boundOf(leader.may.votesReceived, term, voter) > 0,
     },
-    describe: (voters) =>
-      `${id} is the leader in term ${term}, but only ${voters} can have voted for it, which is not a quorum.`,
+    describe: (servers, voters) =>
+      `${id} is the leader in term ${term}, but only ${servers} can have voted for it, which is not a quorum of the voters ${voters}.`,
   })
 }
 
@@ -302,7 +302,8 @@ const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
   if (vote.candidate === server.id) return
   const wasAsked =
     step.sent.some(grantsVote) ||
-    (message?.type === 'RequestVoteRequest' && (isFirst || message.source === vote.candidate))
+    (message?.type === 'RequestVoteRequest' &&
+      (isFirst || (message.source === vote.candidate && message.term === vote.term)))
   const isNew = server.maxLeaderTerm < vote.term
   if (wasAsked && (isNew || isFirst)) checkElectionRestriction(monitor, step, vote, isNew)
   else if (isFirst) count(monitor.findings, 'ElectionRestriction', 'message')

@@ -72,7 +72,7 @@ export const createFindings = (): Findings => ({
 })
 
 /** The result of evaluating a rule: whether it holds, or the reason that the lines do not settle it. */
-export type Evaluation = boolean | CoverageGap
+export type RuleResult = boolean | CoverageGap
 
 const addGap = (counts: RuleCounts, gap: CoverageGap, at: TraceLocation, steps: number): void => {
   counts.unknown += steps
@@ -109,9 +109,9 @@ export const relyOn = ({ counts }: Findings, rule: SafetyRule, others: readonly 
 export const check = (
   findings: Findings,
   rule: SafetyRule,
-  result: Evaluation,
+  result: RuleResult,
   evidence: () => Evidence,
-): Evaluation => {
+): RuleResult => {
   if (result !== false) count(findings, rule, result)
   else if (findings.counts[rule].violated++ === 0) findings.violations.set(rule, evidence())
   return result

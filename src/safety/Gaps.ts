@@ -35,8 +35,9 @@ const MISSING_DETAILS = {
   readStart: ['Some reads have no logged beginning', 'stale reads'],
   order: ['The order of lines is not real time ("order")', 'stale reads'],
   uncomparedDigest: ['Some digests have no counterpart at their index', 'diverging state machines'],
+  interrupted: ['A crash interrupts a step, whose state is unknown', 'false acknowledgments'],
   lostLines: ['Lines may be missing ("mayLoseLines")', 'violations of any rule'],
-  silentServer: ['A server sends messages but has no lines', 'its own violations'],
+  silentServer: ['A server takes part in the run but has no lines', 'its own violations'],
 } as const
 
 /** Facts that the monitor could not establish. A missing field is usually the underlying cause. */
@@ -53,7 +54,10 @@ const MISSING_FACTS = {
   unseenCommit: ['An entry is committed before a leader is seen to commit it', 'unsafe commits'],
   pastLog: ['A server commits or applies past the end of its log', 'unsafe commits'],
   lateVote: ["A server may have voted after it heard from that term's leader", 'unsafe votes'],
-  unnamedReset: ['lastApplied decreases on a line without an action', 'entries applied twice'],
+  unexplainedReset: [
+    'lastApplied decreases on a line that does not show why',
+    'entries applied twice',
+  ],
   limit: ["The run exceeds one of the monitor's limits", 'some violations'],
 } as const
 

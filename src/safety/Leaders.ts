@@ -9,7 +9,7 @@ import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { MEMBERSHIP_RULES, type SafetyRule } from './Rules.ts'
-import { knownLess } from './Unknown.ts'
+import { atLeast, knownLess } from './Unknown.ts'
 import { addsQuorum, quorumsOverlap, sameVoters, showVoters } from './Voters.ts'
 
 const checkAppendOnly = (
@@ -48,20 +48,15 @@ const checkPriorCommit = (
 ): void => {
   const { server, before, state, at } = step
   const { findings, logs } = monitor
-  const { commitIndex } = state
-  if (commitIndex === undefined) return count(findings, rule, index === 0 || 'commitIndex')
-  if (commitIndex < index || !knownLess(before.commitIndex, index)) {
-    check(findings, rule, commitIndex >= index, evidence)
+  const holds =
+    index < change.index && (index === 0 || (atLeast(state.commitIndex, index) ?? 'commitIndex'))
+  if (holds !== true || !knownLess(before.commitIndex, index)) {
+    check(findings, rule, holds, evidence)
     return
   }
   // The step both appends and commits. The commit came first only if it did not need the new voters.
-  const commit = {
-    term,
-    index: Math.max(index, logOf(logs, term).firstOwn),
-    at,
-    logged: true,
-    step,
-  }
+  const ownIndex = Math.min(logOf(logs, term).firstOwn, state.commitIndex ?? 0)
+  const commit = { term, index: Math.max(index, ownIndex), at, logged: true, step }
   const length = change.index - 1
   if (commit.index > length) return count(findings, rule, 'quorum')
   checkQuorum(monitor, {
@@ -74,7 +69,8 @@ const checkPriorCommit = (
       undefined,
     ),
     ...acknowledgmentsOf(monitor, server, commit),
-    describe: (voters) => `${evidence()[0]} Only ${voters} can have stored entry ${commit.index}.`,
+    describe: (servers, voters) =>
+      `${evidence()[0]} Only ${servers} can have stored entry ${commit.index}, which is not a quorum of the voters ${voters}.`,
   })
 }
 

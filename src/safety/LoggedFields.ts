@@ -30,7 +30,7 @@ export type LoggedFields = ReturnType<typeof createLoggedFields>
 /** Adds the fields of a line to `logged`. */
 export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
   logged.digest ||= line.digest !== undefined
-  logged.reads ||= line.reads?.served !== undefined
+  logged.reads ||= line.reads !== undefined
   logged.message ||= line.message !== undefined
   logged.sent ||= line.sent !== undefined
   const { state } = line

@@ -8,11 +8,17 @@ import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.t
 import {
   acknowledgedIndex,
   grantsVote,
+  isLeading,
   isStaleRequest,
   type LoggedMessage,
   type MonitoredStep,
 } from './MonitoredStep.ts'
-import { type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
+import {
+  type MonitorState,
+  type ServerFacts,
+  termFacts,
+  usesAsynchronousStorage,
+} from './MonitorState.ts'
 import { snapshotIndexOf } from './ServerLog.ts'
 import { knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
@@ -27,12 +33,14 @@ interface MessageFact {
 
 const isConfiguration = ({ configuration }: ObservedEntry): boolean => configuration !== undefined
 
-const gainsEntries = (
-  { server, lengthBefore, ownerBefore }: MonitoredStep,
-  term?: number,
-): boolean =>
-  knownLess(lengthBefore, server.logLength) ||
-  (server.logOwner === term && knownLess(ownerBefore, term))
+/** Returns true if the step stores entries from the leader of `term`, rather than its own. */
+const gainsEntries = (step: MonitoredStep, term: number | undefined): boolean => {
+  const { server, actions, lengthBefore, ownerBefore } = step
+  return (
+    (knownLess(lengthBefore, server.logLength) && !actions.some(isLeading)) ||
+    (server.logOwner === term && knownLess(ownerBefore, term))
+  )
+}
 
 /** Returns true if the step is known to have acknowledged or stored the request that it received. */
 const accepts = (step: MonitoredStep, m: LoggedMessage): boolean => {
@@ -47,42 +55,39 @@ const mustCheck = (monitor: MonitorState, step: MonitoredStep, index: number): b
   knownLess(step.before.commitIndex, index) &&
   knownLess(snapshotIndexOf(monitor, step.server), index)
 
-/** Returns true if `m` reports success without an index, so that it covers the whole request. */
-const acknowledgesRequest = ({ type, success, matchIndex }: LoggedMessage): boolean =>
-  type === 'AppendEntriesResponse' && success === true && matchIndex === undefined
-
 /**
  * Checks that a follower accepts a request only if its log matches the leader's through `index`, the
- * request's prevLogIndex (§5.3). An acknowledgment with a matchIndex is checked against that instead.
+ * request's prevLogIndex (§5.3).
  */
 const checkConsistency = (
   monitor: MonitorState,
   step: MonitoredStep,
-  term: number,
+  { m, term }: MessageFact,
   index: number,
-) => {
+): void => {
   const { logs, findings } = monitor
-  const { server, lengthBefore, ownerBefore, at } = step
-  if (step.opaque || step.restarts || step.previousAt === undefined) return
+  const { server, previousAt, ownerBefore, at } = step
+  if (step.restarts || index <= (snapshotIndexOf(monitor, server) ?? step.before.commitIndex ?? 0))
+    return
+  const { most, witness } = commonPrefix(logs, previousAt && ownerBefore, term)
+  // The log before a server's first line is only assumed to be empty.
+  const length = (previousAt === undefined ? server.logLength : step.lengthBefore) ?? Infinity
   const stores = gainsEntries(step, term)
-  if (!stores && !step.sent.some(acknowledgesRequest)) return
-  if (index <= (snapshotIndexOf(monitor, server) ?? step.before.commitIndex ?? 0)) return
-  const { most, witness } = commonPrefix(logs, ownerBefore, term)
-  const matching = Math.min(most, lengthBefore ?? Infinity)
   if (
     stores &&
+    previousAt &&
     ownerBefore !== undefined &&
     commonPrefix(logs, server.logOwner, ownerBefore).most < index
   )
-    server.mismatchedPrefix = { term: ownerBefore, index, at: step.previousAt }
-  if (matching >= index) return
+    server.mismatchedPrefix = { term: ownerBefore, index, at: previousAt }
+  if (Math.min(most, length) >= index || !accepts(step, m)) return
+  // With asynchronous storage, a response may belong to an earlier request.
+  if (!stores && usesAsynchronousStorage(monitor)) return
   const fault =
-    matching === lengthBefore
-      ? `ended at index ${matching}`
-      : `conflicts with the leader's at index ${matching + 1}`
+    length <= most ? `ended at index ${length}` : `conflicts with the leader's at index ${most + 1}`
   check(findings, stores ? 'LogMatching' : 'AcknowledgedEntriesHeld', false, () => [
     `${server.id} accepted a request with prevLogIndex ${index} from the leader of term ${term}, although its log ${fault} (§5.3).`,
-    step.previousAt,
+    previousAt,
     ...witness,
     at,
   ])
@@ -111,7 +116,7 @@ const recordRequestEntries = (
     count(findings, 'LogMatching', true)
     recordEntry(logs, term, { index, term: previousTerm, at })
   }
-  if (m === step.message) checkConsistency(monitor, step, term, index)
+  if (m === step.message) checkConsistency(monitor, step, fact, index)
   if (agrees || isAccepted || prevLogTerm === undefined)
     recordEntries(logs, {
       from: index + 1,
@@ -165,7 +170,12 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   // Followers may send snapshots, so only AppendEntries proves leadership.
   if (m.type !== 'AppendEntriesRequest') return recordReceivedResponse(monitor, fact)
   if (sender !== undefined) recordLeader(monitor, { leader: sender, term, at, logged: false })
-  recordLeaderCommit(monitor, { term, index: m.leaderCommit ?? 0, at, logged: false })
+  // A deposed leader may send its successor's commitIndex under its own term (see `isStaleRequest`).
+  // The sender's own lines are the better evidence, and a request commits only the entries it covers.
+  if (monitor.logged.commitIndex && knownLess(term, sender?.minTerm)) return
+  const { leaderCommit = 0, prevLogIndex = Infinity, entries } = m
+  const index = Math.min(leaderCommit, prevLogIndex + (entries?.length ?? Infinity))
+  recordLeaderCommit(monitor, { term, index, at, logged: false })
 }
 
 /** Returns the part of a message that is evidence. A stale request shows only who led its term. */

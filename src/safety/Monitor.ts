@@ -132,7 +132,15 @@ const initialize = (
   at: TraceLocation,
 ): void => {
   const { currentTerm = 0, snapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0 } } = initial
-  const state = { snapshot, ...(initial.logTail === undefined && { log: [] }), ...initial }
+  const isEmpty =
+    !initial.log?.length && initial.logTail === undefined && !snapshot.lastIncludedIndex
+  const state: ObservedState = {
+    ...(currentTerm === 0 && { currentTerm, role: 'Follower', votedFor: null }),
+    ...(isEmpty && { commitIndex: 0, lastApplied: 0 }),
+    ...(initial.logTail === undefined && { log: [] }),
+    snapshot,
+    ...initial,
+  }
   checkLine(monitor, server, { server: server.id, state }, at)
   for (const bounds of Object.values(server.may)) lift(bounds, 0, currentTerm - 1)
   server.hasLogged = false

@@ -40,6 +40,8 @@ export interface PendingRead {
   readonly own: IndexFact | undefined
   /** The highest index that the read must reflect if the lines are in real-time order. */
   readonly required: IndexFact | undefined
+  /** True if the server is known not to have been a leader. */
+  readonly onFollower: boolean
   /** The leader's progress, if the server is known to have been a leader. */
   readonly progress: LeaderProgress | undefined
   readonly at: Witness
@@ -191,8 +193,8 @@ export interface QuorumClaim {
     /** Returns false if the leader's lines show no response from a server. */
     readonly mayHaveHeard: (id: string) => boolean
   }
-  /** Describes the violation, given a phrase for the only voters that can have taken part. */
-  readonly describe: (voters: string) => string
+  /** Describes the violation, given the voters that can have taken part, and all of the voters. */
+  readonly describe: (servers: string, voters: string) => string
 }
 
 /** A quorum claim, together with the conclusions drawn about it so far. */
@@ -221,7 +223,7 @@ export interface MonitorState {
   servesReads: boolean
   /** True once the freshness of a read has been argued from read rounds. */
   reliesOnRounds: boolean
-  /** The first line that confirms a read round without having received it. */
+  /** The first line after which a response may confirm a read round falsely. */
   unfoundedRoundAt?: Witness
   /** True while the header's initial states are read. Unlogged steps led to those states. */
   initializing: boolean
@@ -328,6 +330,9 @@ export const createMonitorState = (
     undigested: { from: Infinity, to: 0 },
   }
 }
+
+export const usesAsynchronousStorage = ({ header, logged }: MonitorState): boolean =>
+  logged.durableIndex || header.options?.includes('AsynchronousStorage') === true
 
 /** Returns the facts about `term`, creating an empty record if needed. */
 export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {

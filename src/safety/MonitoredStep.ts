@@ -96,7 +96,7 @@ const RECEIVES: ReadonlyMap<string, MessageType> = new Map(
 
 const isInput = (name: string): boolean => !INTERNAL.has(name)
 const isCampaigning = (name: string): boolean => CAMPAIGNING.has(name)
-const isLeading = (name: string): boolean => LEADING.has(name)
+export const isLeading = (name: string): boolean => LEADING.has(name)
 
 /** Returns true if the step may have handled a message of this type. */
 export const mayHandle = ({ opaque, message }: MonitoredStep, type: MessageType): boolean =>

@@ -164,9 +164,9 @@ const describe = ({ servers }: MonitorState, { claim, excluded }: OpenClaim): st
   const isVoter = (id: string): boolean =>
     configurations.some(({ voters, newVoters }) => voters.includes(id) || newVoters.includes(id))
   const possible = [...servers.values()].filter(({ id }) => !excluded.has(id))
-  const voters = showServers(possible.map(({ id }) => id).filter(isVoter))
+  const counted = showServers(possible.map(({ id }) => id).filter(isVoter))
   return [
-    claim.describe(`${voters} of the voters ${configurations.map(showVoters).join(' or ')}`),
+    claim.describe(counted, configurations.map(showVoters).join(' or ')),
     ...possible
       .filter(
         (server) => !isVoter(server.id) && (server.id === leader?.id || claim.hasActed(server)),

@@ -14,21 +14,25 @@ const isBehind = (a: ServerFacts | undefined, b: ServerFacts | undefined): boole
   a !== undefined && b !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
 
 /** Returns the sender of the line's request, if the sender's lines so far cannot have sent it. */
-const awaitedServer = ({ servers }: MonitorState, { message }: TraceLine): string | undefined => {
+const awaitedServer = (
+  { servers, terms, logged }: MonitorState,
+  { message }: TraceLine,
+): string | undefined => {
   if (message === undefined || !('type' in message)) return undefined
-  const { type, source = '', term, prevLogIndex = 0, entries = [] } = message
+  const { type, source = '', term = 0, prevLogIndex = 0, entries = [] } = message
   const { lastIncludedIndex, leaderCommit = lastIncludedIndex } = message
   if (type !== 'AppendEntriesRequest' && type !== 'InstallSnapshotRequest') return undefined
   const sender = servers.get(source)
-  const { currentTerm, role, commitIndex } = sender?.state ?? {}
+  if (sender === undefined) return undefined
+  const { currentTerm, role } = sender.state
+  const { commitIndex = 0, logLength } = terms.get(term) ?? {}
+  const lacksContents =
+    (logged.commitIndex && knownLess(commitIndex, leaderCommit)) ||
+    knownLess(logLength?.index, prevLogIndex + entries.length)
   const isEarly =
+    !sender.hasLogged ||
     knownLess(currentTerm, term) ||
-    sender?.hasLogged === false ||
-    (currentTerm === term &&
-      (role === 'Candidate' ||
-        (role === 'Leader' &&
-          (knownLess(commitIndex, leaderCommit) ||
-            knownLess(sender?.logLength, prevLogIndex + entries.length)))))
+    (currentTerm === term && (role === 'Candidate' || lacksContents))
   return isEarly ? source : undefined
 }
 

@@ -19,7 +19,7 @@ import {
 } from './MonitorState.ts'
 import { logsAllServers, possibleConfigurations } from './Quorums.ts'
 import { READ_RULES, type SafetyRule } from './Rules.ts'
-import { atLeast } from './Unknown.ts'
+import { atLeast, knownEqual } from './Unknown.ts'
 import { isQuorum } from './Voters.ts'
 
 /** If these rules hold, a leader that a quorum still follows has every committed entry. */
@@ -65,7 +65,7 @@ const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
   if (isRealTime)
     for (const other of monitor.servers.values())
       if (other !== server) required = higher(required, higher(other.exposed, other.leaderCommit))
-  return { own, required, progress: progressOf(monitor, step), at }
+  return { own, required, onFollower: !mayLead, progress: progressOf(monitor, step), at }
 }
 
 /** Returns true if a line without an action may be a lease read, which needs no ID. */
@@ -84,14 +84,15 @@ const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead |
   const { reads: marks } = step.line
   if (step.restarts) server.reads.clear()
   for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
-  if (marks?.served !== undefined) {
+  const isLeaseRead = actions.includes('ServeLeaseRead')
+  if (marks?.served !== undefined && !(isLeaseRead && marks.served.length === 0)) {
     const reads = marks.served.map((id) => server.reads.get(id))
     for (const id of marks.served) server.reads.delete(id)
     return reads
   }
   if (actions.includes('ServeRead') || mayHideLeaseRead(monitor, step))
     unsettle(monitor.findings, READ_RULES, 'reads')
-  if (!actions.includes('ServeLeaseRead')) return []
+  if (!isLeaseRead) return []
   // A lease read begins and ends in a single step.
   monitor.logged.reads = true
   return [beginRead(monitor, step)]
@@ -149,9 +150,14 @@ const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
   const { message, sent, ledTerm, at } = step
   for (const { type, term, readRound = 0 } of sent) {
     if (type !== 'AppendEntriesResponse' || readRound === 0) continue
-    const isEcho = term === message?.term && readRound <= (message?.readRound ?? 0)
+    const isEcho =
+      knownEqual(term, step.term) &&
+      term === message?.term &&
+      readRound <= (message?.readRound ?? 0)
     if (!isEcho) monitor.unfoundedRoundAt ??= at
   }
+  // A server that has forgotten a later term can confirm a deposed leader.
+  if (step.line.diskLost === true) monitor.unfoundedRoundAt ??= at
   if (ledTerm === undefined) return
   const facts = termFacts(monitor, ledTerm)
   if (!step.showsSent) facts.roundSent = Infinity
@@ -185,7 +191,8 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
   for (const read of served) {
     if (read === undefined) count(monitor.findings, 'ReadFreshness', 'readStart')
     else checkFreshness(monitor, step, read)
-    if (ledTerm !== undefined) checkOwnCommit(monitor, step, ledTerm)
+    // A read that began on a follower may have gotten its read index from an earlier leader.
+    if (ledTerm !== undefined && read?.onFollower !== true) checkOwnCommit(monitor, step, ledTerm)
   }
   const isVisible = ledTerm !== undefined || served.length > 0
   if (isVisible && index > (server.exposed?.index ?? 0)) server.exposed = { index, at }

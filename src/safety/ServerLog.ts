@@ -4,6 +4,7 @@ import { count } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
 import {
+  endsInCrash,
   type KnownState,
   lastIndexDelivered,
   logsChangesOn,
@@ -26,7 +27,8 @@ interface ShownLog {
 }
 
 /** Returns the reason that a server's log cannot be compared with another log. */
-export const logGapOf = ({ logLength, logOwner }: ServerFacts): CoverageGap => {
+export const logGapOf = ({ at, logLength, logOwner }: ServerFacts): CoverageGap => {
+  if (at?.content !== undefined && endsInCrash(at.content)) return 'interrupted'
   if (logLength === undefined) return 'lastLogIndex'
   return logOwner === undefined ? 'lastLogTerm' : 'ancestry'
 }
@@ -49,11 +51,19 @@ const tailOf = (
   return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
 }
 
+/** Returns true if the run shows only the last index and term of a log, each of them when it changes. */
+const logsChangedEnd = (monitor: MonitorState, { line }: MonitoredStep): boolean => {
+  const { lastLogIndex, lastLogTerm, logTail } = monitor.logged
+  return lastLogIndex && lastLogTerm && !logTail && logsChangesOn(monitor, line)
+}
+
 const shownLog = (monitor: MonitorState, step: MonitoredStep): ShownLog => {
   const { server, state: shown } = step
   const snapshotIndex = snapshotIndexOf(monitor, server)
   const tail = tailOf(shown, snapshotIndex)
-  const length = tail === undefined ? shown.lastLogIndex : tail.from - 1 + tail.entries.length
+  const keepsLength = shown.lastLogTerm !== undefined && logsChangedEnd(monitor, step)
+  const lastIndex = shown.lastLogIndex ?? (keepsLength ? server.logLength : undefined)
+  const length = tail === undefined ? lastIndex : tail.from - 1 + tail.entries.length
   const omitsLog = (length ?? shown.log ?? shown.lastLogTerm) === undefined
   if (!omitsLog || !logsChangesOn(monitor, step.line) || !monitor.logged.lastLogIndex)
     return { length, tail, snapshotIndex, unchanged: false }
@@ -137,6 +147,9 @@ const readEntries = (
       )
   }
   if (length === 0) return 0
+  const { ownerBefore, lengthBefore = 0 } = step
+  if (!unchanged && ownerBefore !== undefined && lengthBefore > 0 && logsChangedEnd(monitor, step))
+    lastTerm ??= termAt(monitor.logs, ownerBefore, lengthBefore)
   const endsWithSnapshot =
     knownEqual(length, snapshotIndex) && (!unchanged || snapshot !== undefined)
   return lastTerm ?? (endsWithSnapshot ? step.server.snapshot?.lastIncludedTerm : undefined)
@@ -202,7 +215,8 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const keepsOwner =
     maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
   if (leaderTerm !== undefined) countHiddenEntries(monitor, log, step.lengthBefore ?? Infinity)
-  else if (!keepsOwner && maxLength > 0) countHiddenEntries(monitor, log, untouched)
+  else if (!keepsOwner && maxLength > 0 && !endsInCrash(step.line))
+    countHiddenEntries(monitor, log, untouched)
   if (Math.min(untouched, maxLength) < (server.mismatchedPrefix?.index ?? 0))
     server.mismatchedPrefix = undefined
   server.logOwner = owner ?? (keepsOwner ? server.logOwner : undefined)

@@ -2,6 +2,7 @@
 import { check, count, locationOf, unsettle } from './Findings.ts'
 import { mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState } from './MonitorState.ts'
+import { snapshotIndexOf } from './ServerLog.ts'
 import { knownLess } from './Unknown.ts'
 
 /** Returns true if the step's input can replace the state machine, rather than advance it. */
@@ -18,8 +19,10 @@ const checkOrder = (
 ): void => {
   const { server, at } = step
   const advances = index >= previous.index
-  if (!advances && mayReload(step)) return
-  check(findings, 'ApplyOrder', advances || (step.opaque && 'unnamedReset'), () => [
+  const snapshot = step.message?.lastIncludedIndex ?? step.state.snapshot?.lastIncludedIndex ?? 0
+  if (!advances && mayReload(step) && (step.restarts || snapshot > 0)) return
+  const holds = advances || ((step.opaque || mayReload(step)) && 'unexplainedReset')
+  check(findings, 'ApplyOrder', holds, () => [
     `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart or a new snapshot.`,
     previous.at,
     at,
@@ -58,9 +61,12 @@ const checkDigests = (monitor: MonitorState, step: MonitoredStep, index: number)
   shown.forEach((each, offset) => compareDigest(monitor, step, first + offset, each))
   if (shown.length === 0 && index !== previous && index > 0)
     count(monitor.findings, 'StateMachineDigest', 'digest')
-  if (first <= previous + 1 || mayReload(step) || monitor.initializing) return
+  // A state machine that loads a snapshot does not pass through the states before it.
+  const loaded = mayReload(step) ? (snapshotIndexOf(monitor, step.server) ?? index) : 0
+  const from = Math.max(previous, loaded) + 1
+  if (first <= from || monitor.initializing) return
   const { undigested } = monitor
-  undigested.from = Math.min(undigested.from, previous + 1)
+  undigested.from = Math.min(undigested.from, from)
   undigested.to = Math.max(undigested.to, first - 1)
 }
 
@@ -78,13 +84,12 @@ export const checkApplied = (monitor: MonitorState, step: MonitoredStep): void =
 }
 
 /**
- * Counts the digests that were compared with nothing, after the last line. If other digests were
- * compared, a state that only one state machine has been in does not count, because it cannot differ
- * from another. The latest state of a running cluster is usually such a state.
+ * Counts the digests that were compared with nothing, after the last line. A state that only one state
+ * machine has been in does not count, because it cannot differ from another. The latest state of a
+ * running cluster is usually such a state.
  */
 export const countUncomparedDigests = ({ findings, digests, undigested }: MonitorState): void => {
-  const { from, to } =
-    findings.counts.StateMachineDigest.held > 0 ? undigested : { from: 1, to: Infinity }
+  const { from, to } = undigested
   if (from > to) return
   for (const [index, { compared, at }] of digests.entries())
     if (!compared && from <= index && index <= to)

@@ -63,7 +63,7 @@ const simulated = (seed: number): InMemoryTrace => {
     // Conformance ignores digests, and a digest is invalid once a test has removed lastApplied.
     lines: [...simulate(config)]
       .map(withFullState(constantsOf(config)))
-      .map(({ digest: _, ...line }) => line),
+      .map(({ digest: _, earlierDigests: _earlier, ...line }) => line),
   }
 }
 

@@ -1,4 +1,4 @@
-/** The runtime's traces pass `check --strict`, whatever the batches, joins and crashes. */
+/** The runtime's traces pass `check --strict` with no coverage gap, whatever the batches, joins and crashes. */
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,6 +44,7 @@ const assertPasses = async (t: ExecutionContext, directory: string): Promise<voi
   const { code, output } = await check(directory)
   t.is(code, 0, output)
   t.regex(output, /: conformance: conforms\n/)
+  t.notRegex(output, /: (partly|not) checked \(/)
 }
 
 // Runs of the whole runtime.

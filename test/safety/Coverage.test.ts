@@ -90,11 +90,15 @@ test('a digest is checked only by comparison with a second state machine', (t) =
   const agreed = [applied('s1', 1), applied('s2', 1)]
   t.is(
     statusOf(applied('s1', 0), applied('s2', 0), applied('s1', 1), applied('s1', 1)),
-    'not checked',
+    'not exercised',
   )
   t.is(statusOf(...agreed), 'checked')
   t.is(statusOf(...agreed, applied('s1', 2)), 'checked', 'only s1 has reached index 2')
   t.is(statusOf(...agreed, applied('s1', 2), applied('s2', 3)), 'partly checked')
+  t.is(
+    statusOf(...agreed, applied('s1', 2), { ...applied('s2', 3), action: 'Restart' }),
+    'partly checked',
+  )
   t.is(statusOf(...agreed, applied('s1', 2), applied('s2', 3, 'd2')), 'checked')
   t.is(statusOf(...agreed, applied('s1', 2), applied('s2', 3, 'other')), 'violated')
 })
@@ -137,4 +141,34 @@ test("with one file per server, only the leader's own lines confirm its quorum",
     ).status
   t.is(election(), 'not checked')
   t.is(election({ ...vote.sent?.[0], source: 's2' }), 'checked')
+})
+
+test('a line that changes nothing leaves acknowledged entries checked', (t) => {
+  const campaigns = { ...candidate('s2', 2, [1]), sent: [] }
+  const lines = [
+    { ...leader('s1', 1, [1]), sent: [] },
+    acknowledge(follower('s2', 1, [1]), [1]),
+    { ...campaigns, action: 'Timeout' } as const,
+    campaigns,
+  ]
+  t.is(outcome('AcknowledgedEntriesKept', lines).status, 'checked')
+})
+
+test('if every change is logged, lastLogIndex and lastLogTerm each keep their value', (t) => {
+  const lines = [
+    { lastLogIndex: 1, lastLogTerm: 1 },
+    { lastLogIndex: 2, commitIndex: 2 },
+  ].map((state) => ({ server: 's1', state }))
+  const replaced = { server: 's1', state: { lastLogTerm: 2 } }
+  const statusOf = (header: Partial<TraceHeader>) =>
+    outcome('StateMachineSafety', [...lines, replaced], header).status
+  t.is(statusOf({ complete: ['changes'] }), 'violated')
+  t.is(statusOf({}), 'not checked')
+})
+
+test('no rule is checked if a leader is logged without the servers that elected it', (t) => {
+  t.like(outcome('ElectionSafety', [{ ...leader('s1', 1, []), sent: [] }]), {
+    status: 'partly checked',
+    unsettled: { reason: 'A server takes part in the run but has no lines' },
+  })
 })

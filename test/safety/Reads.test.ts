@@ -46,8 +46,8 @@ test('without real-time order, a read is fresh only if a quorum confirms a later
   })
   const response = (readRound: number) =>
     ({ type: 'AppendEntriesResponse', source: 's2', term: 1, readRound }) as const
-  const echoes = (received: number): TraceLine => ({
-    ...follower('s2', 1, [1], at(1, 1)),
+  const echoes = (received: number, term = 1): TraceLine => ({
+    ...follower('s2', term, [1], at(1, 1)),
     message: { type: 'AppendEntriesRequest', source: 's1', term: 1, readRound: received },
     sent: [response(2)],
   })
@@ -58,4 +58,14 @@ test('without real-time order, a read is fresh only if a quorum confirms a later
   t.is(unsettledWith(2, echoes(2)), 0)
   t.is(unsettledWith(1, echoes(2)), 1, 'the round began before the read')
   t.is(unsettledWith(2, echoes(1)), 1, 'the follower confirms a round that it has not received')
+  t.is(unsettledWith(2, echoes(2, 2)), 1, 'the follower is already in a later term')
+})
+
+test('a lease read counts even if its line has empty lists of read IDs', (t) => {
+  const deposed = {
+    ...leader('s1', 1, [], at(0, 0)),
+    action: 'ServeLeaseRead',
+    reads: { served: [] },
+  } as const
+  t.is(freshness('real-time', leader('s2', 2, [2], at(1, 1)), deposed).violated, 1)
 })

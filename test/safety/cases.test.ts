@@ -335,7 +335,7 @@ for (const [name, rule, message] of [
   [
     'nats-removed-voter',
     'ElectionQuorum',
-    /only \{s3\} of the voters \{s1, s2, s3\} .* s4 does not count, because it is not a voter/,
+    /only \{s3\} .* of the voters \{s1, s2, s3\}\. s4 does not count, because it is not a voter/,
   ],
   ['cockroach-stale-entry-cache', 'StateMachineSafety', /committed at index 3\./],
   ['no-consistency-check', 'StateMachineSafety', /committed at index 1\./],

@@ -1,5 +1,6 @@
 /** Correct runs that the monitor once reported as violations. */
 import test from 'ava'
+import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { acknowledge, follower, grantVote, leader, monitorLines } from './handWritten.ts'
 
@@ -172,4 +173,49 @@ test('an interrupted step has no state, but may change it even if all changes ar
     { ...follower('s2', 1, [1, 1]), action: 'Restart', interrupted: true } as const,
   ]
   t.deepEqual(rulesViolated(lines, { complete: ['changes'] }), [])
+})
+
+test("a deposed leader's request does not commit its successor's entries in the old term", (t) => {
+  const request = {
+    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's3', term: 1 },
+    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }], leaderCommit: 2 },
+  } as const
+  const sender = [
+    leader('s1', 1, [1]),
+    leader('s2', 2, [1, 2], { commitIndex: 2 }),
+    follower('s1', 2, [1, 2], { commitIndex: 2 }),
+    { ...follower('s1', 2, [1, 2], { commitIndex: 2 }), sent: [request] },
+  ]
+  const receives = { ...follower('s3', 1, [1], { commitIndex: 1 }), message: request }
+  t.deepEqual(rulesViolated([...sender, receives], { order: 'per-server' }), [])
+  t.deepEqual(rulesViolated([receives, ...sender], { order: 'per-server' }), [])
+})
+
+test('a read that began on a follower may be served just after its election', (t) => {
+  const applied = { commitIndex: 1, lastApplied: 1 }
+  const lines = [
+    { ...follower('s1', 1, [1, 1], applied), reads: { begun: ['r'] } },
+    { ...leader('s1', 2, [1, 1], applied), reads: { served: ['r'] } },
+  ]
+  t.deepEqual(rulesViolated(lines, { order: 'real-time' }), [])
+})
+
+test("neither an earlier request's response nor a leader's own entry shows that a request is accepted", (t) => {
+  const message = { ...requestIn(2), source: 's1', prevLogIndex: 5, prevLogTerm: 2 }
+  const [rejects, accepts] = [false, true].map(
+    (success) => ({ type: 'AppendEntriesResponse', success }) as const,
+  ) as [ObservedMessage, ObservedMessage]
+  const before = follower('s2', 2, [1])
+  t.deepEqual(rulesViolated([before, { ...before, message, sent: [accepts, rejects] }], {}), [])
+  t.deepEqual(
+    rulesViolated([before, { ...before, message, sent: [accepts] }], {
+      options: ['AsynchronousStorage'],
+    }),
+    [],
+  )
+  const actions = ['ClientRequest', 'UpdateTerm', 'HandleAppendEntriesRequest'] as const
+  t.deepEqual(
+    rulesViolated([leader('s2', 1, [1]), { ...follower('s2', 2, [1, 1]), actions, message }], {}),
+    [],
+  )
 })

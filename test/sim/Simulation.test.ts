@@ -143,7 +143,7 @@ test('a seed produces a fixed trace on every Node.js version', (t) => {
  * The expected hashes of the simulated traces. Update them only for an intended change to the core,
  * simulator, or trace format.
  */
-const FINGERPRINTS: readonly string[] = ['0e3f75eda03f881f', '3d59f5b22414408e', 'b1fd212bdefbfd2e']
+const FINGERPRINTS: readonly string[] = ['ab4e66ad00f4be5e', 'c9e4a18214b964be', '2b20dc6926f4b50f']
 
 test('a run with every fault enabled increments every statistic', (t) => {
   const { stats } = run({ ...changing, options: singleServer, loss: 0.1, steps: 10_000 })

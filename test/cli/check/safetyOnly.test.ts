@@ -14,6 +14,7 @@ const leader = (server: string, currentTerm: number, more: object = {}) => ({
 const traceOf = (lines: readonly object[], header: object = {}): string =>
   [{ ...HEADER, ...header }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')
 
+const TWO_TERMS = [leader('s1', 1), leader('s2', 2)]
 const TWO_LEADERS = [leader('s1', 1), leader('s2', 1)]
 
 const checkFiles = async (files: Readonly<Record<string, string>>, ...flags: readonly string[]) => {
@@ -60,18 +61,18 @@ test('further violated rules are named, and --verbose explains them', async (t) 
 })
 
 test('a run without a violation exits with 0 and names each missing field', async (t) => {
-  const { code, stdout } = await check(traceOf([leader('s1', 1)]))
+  const { code, stdout } = await check(traceOf(TWO_TERMS))
   t.is(code, 0)
   t.regex(
     stdout,
-    /^run\.ndjson: safety: no violation found in 1 event\n( {2}\S+ .* not logged, so .*\n)+$/,
+    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+$/,
   )
   t.regex(stdout, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
   t.notRegex(stdout, /Reads|currentTerm/)
 })
 
 test('--verbose gives the counts of each rule, and the first line that leaves it unsettled', async (t) => {
-  const { stdout } = await check(traceOf([leader('s1', 1), { server: 's1' }]), '--verbose')
+  const { stdout } = await check(traceOf([leader('s1', 1), { server: 's2' }]), '--verbose')
   t.true(
     stdout.includes(
       '\n    TermMonotonicity: partly checked (1 held, 1 unsettled). state.currentTerm is not always logged (line 3).\n',
@@ -81,12 +82,11 @@ test('--verbose gives the counts of each rule, and the first line that leaves it
 })
 
 test('--require exits with 3 unless every named rule is fully checked', async (t) => {
-  const requiring = (names: string, lines = [leader('s1', 1)]) =>
-    check(traceOf(lines), '--require', names)
+  const requiring = (names: string, lines = TWO_TERMS) => check(traceOf(lines), '--require', names)
   t.is((await requiring('ElectionSafety,TermMonotonicity')).code, 0)
   const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
   t.is(code, 3)
-  t.regex(stdout, /in 1 event, but 2 required rules were not fully checked\n/)
+  t.regex(stdout, /in 2 events, but 2 required rules were not fully checked\n/)
   t.regex(
     stdout,
     /^ {4}LeaderAppendOnly: not checked .* state\.lastLogIndex is not logged \(line 2\)\.\n {4}ReadFreshness: not exercised/m,

@@ -146,7 +146,9 @@ for (const [rule, steps] of Object.entries(INVISIBLE_STEPS))
     t.deepEqual(trace.lines.findLast(({ server }) => server === 's2')?.state, FOLLOWER)
     const reported = (faulty: boolean) => {
       const more = steps(faulty).map((step) => ({ server: 's2', ...step }))
-      return reportedRules({ ...trace, lines: [...trace.lines, ...more] })
+      // These steps show variables whose earlier changes are not logged.
+      const header = { ...trace.header, complete: ['steps', 'received'] } as const
+      return reportedRules({ header, lines: [...trace.lines, ...more] })
     }
     t.deepEqual(reported(false), [])
     t.deepEqual(reported(true), [rule])
