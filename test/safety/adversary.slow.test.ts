@@ -1,5 +1,6 @@
 import test from 'ava'
 import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/faults.ts'
+import { isDamage } from './adversary/oracle.ts'
 import { alarmsOf } from './adversary/verdicts.ts'
 
 test('the monitor reports no violation in 10,000 thinned traces of correct runs', (t) => {
@@ -7,16 +8,16 @@ test('the monitor reports no violation in 10,000 thinned traces of correct runs'
   t.deepEqual(alarms.flat(), [])
 })
 
-test('no thinned trace of a damaged run reports the broken rule as checked', (t) => {
-  const seeds = Array.from({ length: 40 }, (_, k) => 1000 + k)
-  const damaged = FAULTS.flatMap(([bug]) =>
-    seeds
-      .filter((seed) => faultyRun(bug, seed).damage !== undefined)
-      .map((seed) => ({ bug, seed })),
+test('no trace of a faulty run passes with a broken rule checked', (t) => {
+  const seeds = Array.from({ length: 16 }, (_, k) => 1000 + k)
+  const results = [...new Set(FAULTS.map(({ bug }) => bug))].flatMap((bug) =>
+    seeds.flatMap((seed) => {
+      // Half of the runs end at the first broken rule, and the others at the first damage.
+      const run = faultyRun(bug, seed, (rule) => seed % 4 < 2 || isDamage(rule))
+      if (run.broken.size === 0) return []
+      return [falseAssurancesOf(run, seed, 10).map((text) => `${bug}, ${text}`)]
+    }),
   )
-  t.true(damaged.length >= 100, `${damaged.length} damaged runs`)
-  t.deepEqual(
-    damaged.flatMap(({ bug, seed }) => falseAssurancesOf(bug, seed, 20)),
-    [],
-  )
+  t.true(results.length >= 400, `${results.length} runs break a rule`)
+  t.deepEqual(results.flat(), [])
 })

@@ -1,12 +1,14 @@
 import test from 'ava'
+import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/faults.ts'
+import { BUGS } from './adversary/Switches.ts'
 import { thin } from './adversary/thin.ts'
 import { alarmsOf, correctRun, monitorTrace } from './adversary/verdicts.ts'
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, k) => k)
 
-test('correct runs cause no damage and no violation, whether full or thinned', (t) => {
+test('correct runs break no rule and cause no violation, whether full or thinned', (t) => {
   t.deepEqual(
     seeds(100).flatMap((seed) => alarmsOf(seed, 5)),
     [],
@@ -30,11 +32,19 @@ test('full and thinned traces are valid raft-traces', (t) => {
   }
 })
 
-test('correct runs exercise every feature, and the monitor checks every applicable rule', (t) => {
+test('correct runs exercise every feature, and the monitor fully checks every exercised rule', (t) => {
   const runs = seeds(80).map(correctRun)
   const lines = runs.flatMap((run) => run.lines)
   const inputs = ACTIONS.filter((name) => name.startsWith('Handle') && !name.includes('TimeoutNow'))
-  const others = ['Restart', 'TakeSnapshot', 'AddServer', 'RemoveServer', 'ChangeConfiguration']
+  const others = [
+    'Restart',
+    'TakeSnapshot',
+    'AddServer',
+    'RemoveServer',
+    'ChangeConfiguration',
+    'CompleteWrite',
+    'ServeLeaseRead',
+  ]
   const situations: Record<string, (line: TraceLine) => boolean | undefined> = {
     ...Object.fromEntries(
       [...inputs, ...others].map((name) => [name, ({ action }: TraceLine) => action === name]),
@@ -45,34 +55,43 @@ test('correct runs exercise every feature, and the monitor checks every applicab
     'stale message': ({ message, state }) =>
       (message?.term ?? Infinity) < (state?.currentTerm ?? 0),
     'joint configuration': ({ state }) => (state?.configuration?.newVoters?.length ?? 0) > 0,
-    'served read': ({ reads }) => reads?.served !== undefined,
+    'second snapshot chunk': ({ message }) => message?.offset === 1,
+    'read on a follower': ({ reads, state }) => reads !== undefined && state?.role === 'Follower',
+    'served read': ({ reads }) => (reads?.served?.length ?? 0) > 0,
   }
   for (const [name, occurs] of Object.entries(situations))
     t.true(lines.filter(occurs).length >= 10, name)
 
   const results = runs.map(monitorTrace)
-  for (const { safety } of results) t.is(safety, 'no violation found')
+  for (const [seed, result] of results.entries())
+    t.deepEqual([result.safety, ...result.gaps], ['no violation found'], `seed ${seed}`)
   const checked = new Set(
     results.flatMap(({ rules }) =>
       Object.entries(rules).flatMap(([rule, { held }]) => (held > 0 ? [rule] : [])),
     ),
   )
-  // The adversary writes to disk synchronously, so it does not log durableIndex.
   t.deepEqual(
-    Object.keys(results[0]?.rules ?? {}).filter((rule) => !checked.has(rule)),
-    ['AcknowledgedEntriesDurable'],
+    SAFETY_RULE_NAMES.filter((rule) => !checked.has(rule)),
+    [],
   )
 })
 
-for (const [bug, { seed, reported }] of FAULTS)
-  test(`the bug ${bug} causes damage, and the monitor reports ${reported}`, (t) => {
-    const run = faultyRun(bug, seed)
-    t.not(run.damage, undefined)
-    const rules = monitorTrace(run).violations.map(({ rule }) => rule)
-    t.true(rules.includes(reported), `the monitor reported [${rules.join(', ')}]`)
-  })
+test('three bugs break each rule, including across a restart and across a reelection', (t) => {
+  for (const rule of SAFETY_RULE_NAMES) {
+    const ways = FAULTS.filter((fault) => fault.rule === rule)
+    t.true(new Set(ways.map(({ bug }) => bug)).size >= 3, rule)
+    t.is(new Set(ways.map(({ span }) => span)).size, 3, rule)
+  }
+  t.deepEqual(
+    Object.keys(BUGS).filter((name) => !FAULTS.some(({ bug }) => bug === name)),
+    [],
+  )
+})
 
-for (const [bug, { seed }] of FAULTS)
-  test(`no thinned trace of the bug ${bug} reports the broken rule as checked`, (t) => {
-    t.deepEqual(falseAssurancesOf(bug, seed, 30), [])
+for (const { rule, span, bug, seed } of FAULTS)
+  test(`the bug ${bug} breaks ${rule}, and no trace passes with that rule checked`, (t) => {
+    const run = faultyRun(bug, seed, (broken) => broken === rule)
+    t.true(span === 'other' ? run.broken.has(rule) : run.broken.get(rule)?.[span], 'the oracle')
+    t.is(monitorTrace(run).safety, 'violates')
+    t.deepEqual(falseAssurancesOf(run, seed, 10), [])
   })

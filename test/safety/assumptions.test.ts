@@ -21,12 +21,12 @@ const weaken = (header: TraceHeader, { assumptions }: SafetyViolation): TraceHea
   }
 }
 
-for (const [bug, { seed }] of FAULTS)
-  test(`each violation by the bug ${bug} remains without the unlisted declarations`, (t) => {
-    const run = faultyRun(bug, seed)
+for (const { rule, bug, seed } of FAULTS.filter(({ span }) => span !== 'other'))
+  test(`violations need only the listed declarations when ${bug} breaks ${rule}`, (t) => {
+    const run = faultyRun(bug, seed, (broken) => broken === rule)
     for (const [k, { header, lines }] of [
       run,
-      ...Array.from({ length: 10 }, (_, n) => thin(run, n)),
+      ...Array.from({ length: 4 }, (_, n) => thin(run, n)),
     ].entries())
       for (const violation of monitorTrace({ header, lines }).violations) {
         const { rules } = monitorTrace({ header: weaken(header, violation), lines })

@@ -9,8 +9,10 @@ export const FEATURES = [
   'SingleServerChanges',
   'JointConsensus',
   'ReadIndex',
+  'LeaseRead',
+  'AsynchronousStorage',
 ] as const
-export type AdversaryFeature = (typeof FEATURES)[number]
+type AdversaryFeature = (typeof FEATURES)[number]
 
 /** Deviations from the paper that are safe. */
 const HABITS = [
@@ -25,44 +27,110 @@ const HABITS = [
   'backtrackTooFar',
   'recordLeaderAsVote',
   'misstatePrevLogTerm',
+  'readOnFollowers',
 ] as const
 
-/** The features that each bug needs. */
+type SafeSwitch = AdversaryFeature | (typeof HABITS)[number]
+
+/** The features and habits that each bug needs. */
 export const BUGS = {
+  // Terms and elections
+  forgetTerm: [],
+  followStaleLeader: [],
+  revertTermWhenDenied: [],
   voteTwice: [],
   forgetVote: [],
+  clearVoteOnHeartbeat: [],
+  clearVoteOnDenial: [],
   voteForAnyLog: [],
   compareLogsByLength: [],
+  ignoreRecoveredLog: [],
+  claimNextIndex: [],
+  claimCurrentTerm: [],
+  claimLostEntries: ['AsynchronousStorage'],
   countStaleVotes: [],
   countPreVotesAsVotes: ['PreVote'],
-  loseLastEntry: [],
-  commitWithoutQuorum: [],
-  commitEarlierTerm: [],
+  leadAfterSelfVote: [],
+  stayLeader: ['AsynchronousStorage'],
+  // Logs and acknowledgments
   ignorePrevLogTerm: [],
+  acceptAnyHeartbeat: [],
   keepConflictingEntries: [],
+  corruptLastEntry: [],
   alwaysTruncate: [],
+  loseLastEntry: [],
+  truncateInNewTerm: [],
+  truncateWhenRejected: [],
+  withdrawSlowEntry: [],
   acknowledgeWholeLog: [],
+  acknowledgeLostEntries: ['AsynchronousStorage'],
+  acknowledgeBeforeWrite: ['AsynchronousStorage'],
+  keepSyncedAfterTruncation: ['AsynchronousStorage'],
+  keepSyncedAfterRestart: ['AsynchronousStorage'],
+  countRejections: [],
+  keepMatchIndex: [],
+  // Commitment
+  commitWithoutQuorum: [],
+  countOwnPendingWrites: ['AsynchronousStorage'],
+  commitEarlierTerm: [],
+  checkTermOfLastEntry: ['LeaderNoOp'],
+  adoptRecoveredEntries: [],
+  commitOnElection: [],
+  commitOnRestart: [],
   commitBeyondRequest: [],
+  // State machines and snapshots
+  skipBatchedEntries: [],
+  applyWithCurrentTerm: [],
+  replayOntoOldState: [],
+  replayOnElection: [],
+  rewindToLeaderCommit: [],
+  reloadSnapshotLate: [],
   snapshotUncommitted: ['Compaction'],
-  overlapChanges: ['SingleServerChanges'],
-  skipJointConfiguration: ['JointConsensus'],
-  ignoreOldVoters: ['JointConsensus'],
+  compactWholeLog: ['Compaction'],
+  clearStateOnChunk: ['Compaction'],
+  acknowledgeFirstChunk: ['Compaction'],
+  ignoreMissingChunk: ['Compaction'],
+  // Reads
   readWithoutQuorum: ['ReadIndex'],
   readBeforeOwnCommit: ['ReadIndex'],
-} as const satisfies Record<string, readonly AdversaryFeature[]>
+  readBeforeApply: ['ReadIndex', 'applyLate'],
+  readLocally: ['readOnFollowers'],
+  readDuringReplay: ['readOnFollowers'],
+  keepLease: ['LeaseRead'],
+  leaseFromElection: ['LeaseRead'],
+  // Membership changes
+  overlapChanges: ['SingleServerChanges'],
+  changeBeforeOwnCommit: ['SingleServerChanges'],
+  skipJointConfiguration: ['JointConsensus'],
+  leaveJointEarly: ['JointConsensus'],
+  ignoreOldVoters: ['JointConsensus'],
+  ignoreInheritedChanges: [],
+  ignoreRecoveredChanges: [],
+  snapshotLatestVoters: ['Compaction', 'SingleServerChanges'],
+  installWithoutVoters: ['Compaction', 'SingleServerChanges'],
+} as const satisfies Record<string, readonly SafeSwitch[]>
 export type AdversaryBug = keyof typeof BUGS
 
-export type AdversarySwitch = AdversaryFeature | (typeof HABITS)[number] | AdversaryBug
+export type AdversarySwitch = SafeSwitch | AdversaryBug
 
-/** Returns random features and habits, with at most one kind of membership change. */
-export const correctSwitches = (seed: number): readonly AdversarySwitch[] => {
+/** Returns `needed` and random features and habits, with at most one kind of membership change. */
+export const correctSwitches = (
+  seed: number,
+  needed: readonly SafeSwitch[] = [],
+): readonly AdversarySwitch[] => {
   const dice = createDice(~seed)
-  const excluded = dice.pick(['SingleServerChanges', 'JointConsensus'])
+  const kinds = ['SingleServerChanges', 'JointConsensus'] as const
+  const kind = kinds.find((each) => needed.includes(each)) ?? dice.pick(kinds)
+  const excluded = kinds.find((each) => each !== kind)
   return [
+    ...needed,
     ...FEATURES.filter((feature) => feature !== excluded && dice.chance(0.5)),
     ...HABITS.filter(() => dice.chance(0.3)),
   ]
 }
 
-/** Returns a bug and the features that it needs. */
-export const faultySwitches = (bug: AdversaryBug): readonly AdversarySwitch[] => [bug, ...BUGS[bug]]
+/** Returns a bug and the switches that it needs. An odd seed adds random features and habits. */
+export const faultySwitches = (bug: AdversaryBug, seed: number): readonly AdversarySwitch[] => [
+  bug,
+  ...(seed % 2 === 0 ? BUGS[bug] : correctSwitches(seed, BUGS[bug])),
+]

@@ -19,14 +19,25 @@ export const headerOf = (world: AdversaryWorld): TraceHeader => ({
   version: 1,
   servers: world.servers.map(({ id }) => id),
   initialVoters: world.initialVoters,
-  options: FEATURES.filter(world.has),
+  options: [
+    ...FEATURES.filter(
+      (name) => world.has(name) || (name === 'ReadIndex' && world.has('LeaseRead')),
+    ),
+    ...(world.has('LeaseRead') ? (['CheckQuorum'] as const) : []),
+  ],
   complete: ['changes', 'steps', 'received'],
   order: 'real-time',
   membership: changesVoters(world) ? 'on-append' : 'fixed',
 })
 
-export const digestOf = ({ applied }: TrueServer): string =>
-  applied.map(({ term, value }) => `${term}${value ?? ''}`).join()
+/** Returns the digest of the state machine, and of its earlier states within a step that applied entries. */
+export const digestsOf = ({ machine, applied }: TrueServer, before: TrueServer) => {
+  const batch = Math.min(applied.length - before.applied.length, machine.length)
+  const earlierDigests = Array.from({ length: batch - 1 }, (_, k) =>
+    machine.slice(0, k + 1 - batch).join(),
+  )
+  return { digest: machine.join(), ...(batch > 1 && { earlierDigests }) }
+}
 
 /** Returns the part of the log that differs from `before` and is not in the snapshot. */
 const tailOf = ({ log, snapshotIndex }: TrueServer, before: readonly TrueEntry[]) => {
@@ -43,7 +54,8 @@ export const stateOf = (
 ): ObservedState => {
   const matchIndex: Record<string, number> = {}
   for (const { id } of world.servers)
-    if (id !== server.id) matchIndex[id] = server.peers.get(id)?.match ?? 0
+    if (id !== server.id)
+      matchIndex[id] = server.role === 'Leader' ? (server.peers.get(id)?.match ?? 0) : 0
   return {
     currentTerm: server.term,
     votedFor: server.votedFor,
@@ -56,7 +68,8 @@ export const stateOf = (
     ...(before === undefined
       ? { log: server.log.slice(server.snapshotIndex) }
       : { logTail: tailOf(server, before) }),
-    ...(world.has('Compaction') && { snapshot: snapshotOf(world, server) }),
+    ...(world.has('Compaction') && { snapshot: snapshotOf(server) }),
+    ...(world.has('AsynchronousStorage') && { durableIndex: server.durableIndex }),
     ...(changesVoters(world) && { configuration: votersAt(world, server) }),
   }
 }

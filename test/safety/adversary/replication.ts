@@ -1,24 +1,23 @@
-/** The adversary's log replication and snapshots (§5.3, §5.4.2 and §7). */
+/** The adversary's log replication (§5.3 and §5.4.2). */
+import { sendSnapshot } from './snapshots.ts'
 import {
   type AdversaryWorld,
-  becomeFollower,
+  follow,
   hasQuorum,
+  isOwnEntry,
   send,
-  snapshotOf,
+  sync,
   termAt,
   type TrueMessage,
   type TrueServer,
+  truncate,
 } from './World.ts'
 
 /** Sends a few entries to a follower, or the snapshot if it covers the next entry. */
 export const replicate = (world: AdversaryWorld, server: TrueServer, dest: string): void => {
   const peer = server.peers.get(dest)
   if (peer === undefined) return
-  if (peer.next <= server.snapshotIndex) {
-    const body = { type: 'InstallSnapshotRequest', ...snapshotOf(world, server) } as const
-    send(world, server, dest, { ...body, done: true }, server.log.slice(0, server.snapshotIndex))
-    return
-  }
+  if (peer.next <= server.snapshotIndex) return sendSnapshot(world, server, dest)
   const prevLogIndex = Math.min(peer.next - 1, server.log.length)
   const entries = server.log.slice(prevLogIndex, prevLogIndex + world.dice.pick([0, 1, 1, 2, 8, 8]))
   const lag = world.has('understateLeaderCommit') ? world.dice.below(3) : 0
@@ -32,7 +31,7 @@ export const replicate = (world: AdversaryWorld, server: TrueServer, dest: strin
     leaderCommit: Math.max(0, server.commitIndex - lag),
     ...(world.has('ReadIndex') && { readRound: server.round }),
   } as const
-  send(world, server, dest, body, entries)
+  send(world, server, dest, body, { payload: entries })
   if (world.has('pipeline')) peer.next += entries.length
 }
 
@@ -40,88 +39,95 @@ export const broadcast = (world: AdversaryWorld, server: TrueServer): void => {
   for (const id of server.peers.keys()) replicate(world, server, id)
 }
 
-const follow = (world: AdversaryWorld, server: TrueServer, leader: string): void => {
-  becomeFollower(server)
-  if (world.has('recordLeaderAsVote')) server.votedFor ??= leader
-}
-
 const store = (world: AdversaryWorld, server: TrueServer, prev: number, m: TrueMessage): void => {
   for (const [k, entry] of m.payload.entries()) {
     const own = server.log[prev + k]
     if (prev + k < server.snapshotIndex || own?.term === entry.term) continue
-    if (own === undefined || !world.has('keepConflictingEntries'))
-      server.log = [...server.log.slice(0, prev + k), entry]
+    if (own !== undefined && world.has('keepConflictingEntries')) continue
+    truncate(world, server, prev + k)
+    server.log = [...server.log, entry]
   }
-  if (world.has('alwaysTruncate')) server.log = server.log.slice(0, prev + m.payload.length)
+  if (world.has('alwaysTruncate')) truncate(world, server, prev + m.payload.length)
+  if (!world.has('AsynchronousStorage')) sync(server)
+}
+
+/** Stores and commits the entries of a request. Returns the index to acknowledge. */
+const accept = (world: AdversaryWorld, server: TrueServer, m: TrueMessage): number => {
+  const { has } = world
+  const { prevLogIndex: prev = 0, leaderCommit = 0 } = m.fields
+  const end = prev + m.payload.length
+  const wasStored = m.payload.length > 0 && server.crash?.log[end - 1] === m.payload.at(-1)
+  if (wasStored && has('acknowledgeLostEntries')) return end
+  store(world, server, prev, m)
+  const limit = Math.min(server.log.length, has('commitBeyondRequest') ? Infinity : end)
+  server.commitIndex = Math.max(server.commitIndex, Math.min(leaderCommit, limit))
+  if (has('rewindToLeaderCommit') && leaderCommit < server.applied.length) {
+    server.applied = server.applied.slice(0, leaderCommit)
+    server.machine = server.machine.slice(0, leaderCommit)
+  }
+  const index = has('acknowledgeWholeLog') ? server.log.length : end
+  if (index <= server.synced || has('acknowledgeBeforeWrite')) return index
+  server.deferred = { dest: m.source, index }
+  return server.synced
 }
 
 export const onAppendRequest = (world: AdversaryWorld, server: TrueServer, m: TrueMessage) => {
-  const { prevLogIndex: prev = 0, prevLogTerm, leaderCommit = 0, readRound } = m.fields
+  const { prevLogIndex: prev = 0, prevLogTerm, readRound } = m.fields
+  if (world.has('followStaleLeader') && server.role === 'Follower') server.term = m.term
   const current = m.term === server.term
   if (current) follow(world, server, m.source)
+  const skipsCheck =
+    world.has('ignorePrevLogTerm') || (world.has('acceptAnyHeartbeat') && m.payload.length === 0)
   const matches =
     prev < server.snapshotIndex ||
     termAt(server, prev) === prevLogTerm ||
-    (world.has('ignorePrevLogTerm') && prev <= server.log.length)
+    (skipsCheck && prev <= server.log.length)
   const success = current && matches
-  const end = prev + m.payload.length
-  if (success) {
-    store(world, server, prev, m)
-    const limit = world.has('commitBeyondRequest') ? server.log.length : end
-    server.commitIndex = Math.max(server.commitIndex, Math.min(leaderCommit, limit))
-  }
-  const matchIndex = world.has('acknowledgeWholeLog') ? server.log.length : end
   send(world, server, m.source, {
     type: 'AppendEntriesResponse',
     success,
-    matchIndex: success ? matchIndex : 0,
+    matchIndex: success ? accept(world, server, m) : 0,
     // The response to a stale request must not confirm a read of the current term.
     ...(readRound !== undefined && { readRound: current ? readRound : 0 }),
   })
 }
 
-export const onSnapshotRequest = (world: AdversaryWorld, server: TrueServer, m: TrueMessage) => {
-  const lastIncludedIndex = m.payload.length
-  const done = m.term === server.term
-  if (done) follow(world, server, m.source)
-  if (done && lastIncludedIndex > server.commitIndex) {
-    const matches = termAt(server, lastIncludedIndex) === m.fields.lastIncludedTerm
-    server.log = [...m.payload, ...(matches ? server.log.slice(lastIncludedIndex) : [])]
-    server.snapshotIndex = lastIncludedIndex
-    server.commitIndex = lastIncludedIndex
-    server.applied = m.payload
-  }
-  send(world, server, m.source, { type: 'InstallSnapshotResponse', lastIncludedIndex, done })
+/** Completes some of the pending writes, and acknowledges the entries that waited for them. */
+export const completeWrite = (world: AdversaryWorld, server: TrueServer): void => {
+  sync(server, server.durableIndex + world.dice.pick([1, 8, 8]))
+  const { deferred } = server
+  if (deferred === undefined || deferred.index > server.durableIndex) return
+  server.deferred = undefined
+  const body = { type: 'AppendEntriesResponse', success: true, matchIndex: deferred.index } as const
+  send(world, server, deferred.dest, body)
 }
 
 /** Handles the response to AppendEntries or InstallSnapshot. */
 export const onAcknowledgment = (world: AdversaryWorld, server: TrueServer, m: TrueMessage) => {
   const peer = server.peers.get(m.source)
-  if (peer === undefined || m.term !== server.term) return
+  if (peer === undefined || server.role !== 'Leader' || m.term !== server.term) return
   const { success, done, matchIndex, lastIncludedIndex, readRound = 0 } = m.fields
   peer.round = Math.max(peer.round, readRound)
+  if (success === false && world.has('countRejections')) peer.match = peer.next - 1
+  if (success === false && world.has('truncateWhenRejected'))
+    truncate(world, server, Math.max(server.commitIndex, server.log.length - 1))
   if (success === true || done === true) {
     peer.match = Math.max(peer.match, matchIndex ?? lastIncludedIndex ?? 0)
     peer.next = Math.max(peer.next, peer.match + 1)
   } else peer.next = Math.max(peer.match + 1, peer.next - (world.has('backtrackTooFar') ? 5 : 1))
+  // Both chunks of a snapshot are sent together, so the response to the first one triggers nothing.
+  if (done === false) return
   if (peer.next <= server.log.length && world.dice.chance(0.7)) replicate(world, server, m.source)
 }
 
 /** Raises a leader's commitIndex to the highest entry of its term that a quorum has stored. */
 export const advanceCommitIndex = (world: AdversaryWorld, server: TrueServer): void => {
   const extra = world.has('commitWithoutQuorum') ? 1 : 0
+  const own = world.has('countOwnPendingWrites') ? server.log.length : server.synced
+  const matchOf = (id: string) => (id === server.id ? own : (server.peers.get(id)?.match ?? 0))
   for (let index = server.log.length; index > server.commitIndex; index--) {
-    if (termAt(server, index) !== server.term && !world.has('commitEarlierTerm')) return
-    const stores = (id: string) => id === server.id || (server.peers.get(id)?.match ?? 0) >= index
-    if (hasQuorum(world, server, stores, extra)) server.commitIndex = index
+    const mayCommit = isOwnEntry(world, server, index) || world.has('commitEarlierTerm')
+    if (mayCommit && hasQuorum(world, server, (id) => matchOf(id) >= index, extra))
+      server.commitIndex = index
   }
-}
-
-export const takeSnapshot = (world: AdversaryWorld, server: TrueServer): void => {
-  if (world.has('snapshotUncommitted')) {
-    server.commitIndex = server.log.length
-    server.applied = server.log
-  }
-  const lag = world.has('snapshotLate') ? world.dice.below(3) : 0
-  server.snapshotIndex = Math.max(server.snapshotIndex, server.applied.length - lag)
 }

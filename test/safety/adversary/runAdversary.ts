@@ -2,15 +2,17 @@
  * A seeded Raft simulator for testing the safety monitor. It imports only types from src, so a
  * misunderstanding of Raft in src cannot hide in both the monitor and its test.
  */
+import type { SafetyRule } from '../../../src/safety/Rules.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { createDice } from './Dice.ts'
-import { digestOf, headerOf, stateOf } from './logging.ts'
-import { type AdversaryDamage, createOracle } from './oracle.ts'
-import { broadcast, takeSnapshot } from './replication.ts'
+import { digestsOf, headerOf, stateOf } from './logging.ts'
+import { type BrokenRules, createOracle } from './oracle.ts'
+import { beginFollowerRead, beginRead, readUnderLease, serveReads } from './reads.ts'
+import { broadcast, completeWrite } from './replication.ts'
+import { takeSnapshot } from './snapshots.ts'
 import {
   type AdversaryInput,
   append,
-  beginRead,
   changeJointly,
   changeOneServer,
   receive,
@@ -25,6 +27,7 @@ import {
   isVoter,
   type TrueMessage,
   type TrueServer,
+  truncate,
 } from './World.ts'
 
 export interface AdversaryTrace {
@@ -32,17 +35,25 @@ export interface AdversaryTrace {
   readonly lines: readonly TraceLine[]
 }
 
+export interface AdversaryRun extends AdversaryTrace {
+  readonly switches: readonly AdversarySwitch[]
+  readonly broken: BrokenRules
+}
+
 const createWorld = (seed: number, switches: readonly AdversarySwitch[]): AdversaryWorld => {
   const dice = createDice(seed)
   const enabled = new Set(switches)
   const ids = ['s1', 's2', 's3', 's4', 's5'].slice(0, dice.pick([3, 3, 4, 5]))
   const mayJoin = enabled.has('SingleServerChanges') || enabled.has('JointConsensus')
+  const initialVoters = ids.slice(0, ids.length - (mayJoin ? dice.below(2) : 0))
   return {
     dice,
     has: (name) => enabled.has(name),
-    servers: ids.map(createServer),
-    initialVoters: ids.slice(0, ids.length - (mayJoin ? dice.below(2) : 0)),
+    servers: ids.map((id) => createServer(id, initialVoters)),
+    initialVoters,
     outbox: [],
+    leaderTerm: 0,
+    readIndex: 0,
   }
 }
 
@@ -80,10 +91,13 @@ const lead = (world: AdversaryWorld, server: TrueServer, step: number) => {
   if (has('SingleServerChanges') && dice.chance(0.25)) return changeOneServer(world, server)
   if (has('JointConsensus') && dice.chance(0.15)) return changeJointly(world, server)
   if (has('ReadIndex') && dice.chance(0.25)) return beginRead(world, server, `r${step}`)
+  if (has('LeaseRead') && dice.chance(0.2)) return readUnderLease(world, server)
   if (dice.chance(0.35)) {
     append(world, server, { value: `v${step}` })
     return { action: 'ClientRequest', args: { v: `v${step}` } } as const
   }
+  if (has('withdrawSlowEntry') && dice.chance(0.2))
+    truncate(world, server, Math.max(server.commitIndex, server.log.length - 1))
   broadcast(world, server)
   return { action: 'AppendEntries' } as const
 }
@@ -97,10 +111,12 @@ const tick = (
 ): AdversaryInput | undefined => {
   const { dice, has } = world
   if (!server.up) return restart(world, server)
-  if (has('Compaction') && server.log.length > server.snapshotIndex && dice.chance(0.1)) {
-    const before = server.snapshotIndex
-    takeSnapshot(world, server)
-    return server.snapshotIndex > before ? { action: 'TakeSnapshot' } : undefined
+  if (server.durableIndex < server.log.length && dice.chance(0.6)) {
+    completeWrite(world, server)
+    return { action: 'CompleteWrite' }
+  }
+  if (has('Compaction') && server.log.length > server.snapshotIndex && dice.chance(0.3)) {
+    return takeSnapshot(world, server) ? { action: 'TakeSnapshot' } : undefined
   }
   if (server.role === 'Leader') return lead(world, server, step)
   if (!isVoter(world, server) || !dice.chance(timeoutRate)) return undefined
@@ -108,15 +124,30 @@ const tick = (
   return { action: has('PreVote') ? 'BecomePreCandidate' : 'Timeout' }
 }
 
-/** Runs a cluster for up to `steps` steps, and stops after the first step that causes damage. */
+/** Completes the step that `input` began, and returns the reads that it begins and serves. */
+const finishStep = (
+  world: AdversaryWorld,
+  server: TrueServer,
+  before: TrueServer,
+  input: AdversaryInput,
+  step: number,
+) => {
+  if (input.action === 'Restart') return { begun: [], served: [] }
+  settle(world, server, before)
+  const begun = input.reads?.begun ?? beginFollowerRead(world, server, `r${step}`)
+  return { begun, served: serveReads(world, server) }
+}
+
+/** Runs a cluster for up to `steps` steps, or until it breaks a rule that satisfies `stopsAt`. */
 export const runAdversary = (
   seed: number,
   switches: readonly AdversarySwitch[],
   steps: number,
-): AdversaryTrace & { readonly damage?: AdversaryDamage } => {
+  stopsAt: (rule: SafetyRule) => boolean = () => true,
+): AdversaryRun => {
   const world = createWorld(seed, switches)
   const { dice, servers } = world
-  const [network, oracle, header] = [createNetwork(world), createOracle(), headerOf(world)]
+  const [network, oracle, header] = [createNetwork(world), createOracle(world), headerOf(world)]
   const crashRate = dice.pick([0.002, 0.01, 0.04])
   const partitionRate = dice.pick([0.005, 0.02, 0.05])
   const leaderlessRate = dice.pick([0.15, 0.3, 0.6])
@@ -126,28 +157,33 @@ export const runAdversary = (
     const m = dice.chance(0.8) ? network.take() : undefined
     const server = m === undefined ? dice.among(servers) : servers.find(({ id }) => id === m.dest)
     if (server === undefined || (m !== undefined && !server.up)) continue
-    const before = server.log
+    const before = { ...server }
     world.outbox = []
     const input =
       m === undefined
         ? tick(world, server, lines.length, network.hasLeader(server) ? 0.01 : leaderlessRate)
         : receive(world, server, m)
     if (input === undefined) continue
-    const served = input.action === 'Restart' ? [] : settle(world, server)
+    const { begun, served } = finishStep(world, server, before, input, lines.length)
+    // A lease read needs no IDs in the trace.
+    const lease = input.action === 'ServeLeaseRead' ? ['lease'] : []
+    const reads = { begun: [...begun, ...lease], served: [...served, ...lease] }
+    const shown = served.length > 0 ? reads : { begun, served }
     lines.push({
       server: server.id,
       ...input,
-      state: stateOf(world, server, logsTail ? before : undefined),
+      state: stateOf(world, server, logsTail ? before.log : undefined),
       sent: world.outbox.map(({ fields }) => fields),
-      digest: digestOf(server),
-      ...(served.length > 0 && { reads: { ...input.reads, served } }),
+      ...digestsOf(server, before),
+      ...((begun.length > 0 || served.length > 0 || lines.length === 0) && { reads: shown }),
     })
-    const damage = oracle(server, input.reads?.begun ?? [], served)
-    if (damage !== undefined) return { header, lines, damage }
+    const restarts = input.action === 'Restart'
+    const step = { at: lines.length, server, before, received: m, sent: world.outbox, restarts }
+    if (oracle.check({ ...step, ...reads }).some(stopsAt)) break
     network.post(world.outbox)
     if (dice.chance(crashRate)) server.up = false
     // A partition is most dangerous right after a log has changed.
-    if (dice.chance(partitionRate * (server.log === before ? 1 : 4))) network.repartition()
+    if (dice.chance(partitionRate * (server.log === before.log ? 1 : 4))) network.repartition()
   }
-  return { header, lines }
+  return { header, lines, switches, broken: oracle.broken }
 }

@@ -1,23 +1,29 @@
 /** The inputs of the adversary's servers, and the actions that follow each input. */
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { advanceCommitIndex, broadcast, onAcknowledgment, onAppendRequest } from './replication.ts'
+import { onSnapshotRequest } from './snapshots.ts'
 import {
-  advanceCommitIndex,
-  broadcast,
-  onAcknowledgment,
-  onAppendRequest,
-  onSnapshotRequest,
-} from './replication.ts'
-import { onPreVoteRequest, onPreVoteResponse, onVoteRequest, onVoteResponse } from './voting.ts'
+  assumeLeadership,
+  onPreVoteRequest,
+  onPreVoteResponse,
+  onVoteRequest,
+  onVoteResponse,
+} from './voting.ts'
 import {
   type AdversaryWorld,
   becomeFollower,
-  hasQuorum,
+  endOfLog,
+  isOwnEntry,
   isVoter,
-  termAt,
+  loadSnapshot,
+  noticedChanges,
+  sync,
   type TrueEntry,
   type TrueMessage,
   type TrueServer,
+  truncate,
   votersAt,
+  wasRecovered,
 } from './World.ts'
 
 /** The fields of a trace line that describe the input. */
@@ -48,6 +54,7 @@ export const receive = (
     server.term = m.term
     server.votedFor = null
     becomeFollower(server)
+    if (world.has('truncateInNewTerm')) truncate(world, server, server.commitIndex)
   }
   const ignored =
     m.term < server.term && type.endsWith('Request') && world.has('ignoreStaleRequests')
@@ -55,13 +62,40 @@ export const receive = (
   return { action: `Handle${type}`, message: fields }
 }
 
+/** Reads the log from disk. Any prefix of the pending writes may have completed. */
+const recoverLog = (world: AdversaryWorld, server: TrueServer): void => {
+  const { dice, has } = world
+  const { log, durableIndex } = server
+  truncate(
+    world,
+    server,
+    has('loseLastEntry') ? log.length - 1 : durableIndex + dice.pick([0, 0, 1]),
+  )
+  const last = server.log.at(-1)
+  if (has('corruptLastEntry') && last?.value && server.log.length > server.snapshotIndex)
+    server.log = [...server.log.slice(0, -1), { ...last, value: `${last.value}?` }]
+  sync(server)
+  if (has('keepSyncedAfterRestart')) server.synced = log.length
+  server.crash = { log, recovered: server.log.length }
+}
+
 export const restart = (world: AdversaryWorld, server: TrueServer): AdversaryInput => {
+  const { has } = world
+  const { role, machine } = server
   becomeFollower(server)
   server.up = true
-  if (world.has('forgetVote')) server.votedFor = null
-  if (world.has('loseLastEntry')) server.log = server.log.slice(0, -1)
-  if (!world.has('persistCommitIndex')) server.commitIndex = server.snapshotIndex
-  server.applied = server.log.slice(0, server.snapshotIndex)
+  server.reads = []
+  server.peers = new Map()
+  server.firstChunk = undefined
+  recoverLog(world, server)
+  if (has('forgetTerm')) server.term = endOfLog(server).lastLogTerm
+  if (has('forgetVote')) server.votedFor = null
+  const saved = has('persistCommitIndex') ? server.commitIndex : server.snapshotIndex
+  server.commitIndex = Math.min(has('commitOnRestart') ? Infinity : saved, server.log.length)
+  loadSnapshot(server)
+  if (has('replayOntoOldState')) server.machine = machine
+  if (has('stayLeader') && role === 'Leader') assumeLeadership(world, server)
+  if (has('leadAfterSelfVote') && server.votedFor === server.id) assumeLeadership(world, server)
   return { action: 'Restart' }
 }
 
@@ -74,20 +108,20 @@ export const append = (
   if (world.has('sendEagerly')) broadcast(world, server)
 }
 
-const committedInOwnTerm = (server: TrueServer): boolean =>
-  termAt(server, server.commitIndex) === server.term
-
-const isChanging = ({ log, commitIndex }: TrueServer): boolean =>
-  log.some((entry, k) => k >= commitIndex && entry.configuration !== undefined)
+const isChanging = (world: AdversaryWorld, server: TrueServer): boolean =>
+  noticedChanges(world, server).log.some(
+    (entry, k) => k >= server.commitIndex && entry.configuration !== undefined,
+  )
 
 /** Adds or removes one voter (dissertation §4.1), or returns undefined if the leader must wait. */
 export const changeOneServer = (
   world: AdversaryWorld,
   server: TrueServer,
 ): AdversaryInput | undefined => {
-  if (!committedInOwnTerm(server) || (isChanging(server) && !world.has('overlapChanges')))
-    return undefined
-  const old = votersAt(world, server).voters
+  const isReady =
+    isOwnEntry(world, server, server.commitIndex) || world.has('changeBeforeOwnCommit')
+  if (!isReady || (isChanging(world, server) && !world.has('overlapChanges'))) return undefined
+  const old = votersAt(world, noticedChanges(world, server)).voters
   const j = world.dice.among(world.servers)?.id ?? server.id
   const voters = old.includes(j) ? old.filter((id) => id !== j) : [...old, j]
   if (voters.length === 0) return undefined
@@ -100,9 +134,9 @@ export const changeJointly = (
   world: AdversaryWorld,
   server: TrueServer,
 ): AdversaryInput | undefined => {
-  const { voters } = votersAt(world, server)
+  const { voters } = votersAt(world, noticedChanges(world, server))
   const newVoters = world.servers.map(({ id }) => id).filter(() => world.dice.chance(0.6))
-  if (isChanging(server) || newVoters.length === 0) return undefined
+  if (isChanging(world, server) || newVoters.length === 0) return undefined
   const configuration = world.has('skipJointConfiguration')
     ? { voters: newVoters, newVoters: [] }
     : { voters, newVoters }
@@ -110,40 +144,31 @@ export const changeJointly = (
   return { action: 'ChangeConfiguration', args: { newVoters } }
 }
 
-/** Begins a read (dissertation §6.4), or returns undefined if the leader must wait. */
-export const beginRead = (
-  world: AdversaryWorld,
-  server: TrueServer,
-  id: string,
-): AdversaryInput | undefined => {
-  if (!committedInOwnTerm(server) && !world.has('readBeforeOwnCommit')) return undefined
-  server.round++
-  server.reads = [...server.reads, { id, index: server.commitIndex, round: server.round }]
-  broadcast(world, server)
-  return { action: 'BeginReadRound', reads: { begun: [id] } }
+const applyCommitted = ({ has }: AdversaryWorld, server: TrueServer): void => {
+  const entries = server.log.slice(server.applied.length, server.commitIndex)
+  const results = entries.map(
+    ({ term, value }) => `${has('applyWithCurrentTerm') ? server.term : term}${value ?? ''}`,
+  )
+  server.applied = [...server.applied, ...entries]
+  server.machine = [...server.machine, ...(has('skipBatchedEntries') ? results.slice(-1) : results)]
 }
 
-const serveReads = (world: AdversaryWorld, server: TrueServer): readonly string[] => {
-  const ready = server.reads.filter(({ index, round }) => {
-    const confirms = (id: string) => id === server.id || (server.peers.get(id)?.round ?? 0) >= round
-    const confirmed = world.has('readWithoutQuorum') || hasQuorum(world, server, confirms)
-    return confirmed && server.applied.length >= index
-  })
-  server.reads = server.reads.filter((read) => !ready.includes(read))
-  return ready.map(({ id }) => id)
-}
-
-/** Takes the internal actions that follow an input, and returns the IDs of the reads served. */
-export const settle = (world: AdversaryWorld, server: TrueServer): readonly string[] => {
+/** Takes the internal actions that follow an input. `before` is the state before the input. */
+export const settle = (world: AdversaryWorld, server: TrueServer, before: TrueServer): void => {
+  const { dice, has } = world
+  if (!has('AsynchronousStorage')) sync(server)
   if (server.role === 'Leader') {
     advanceCommitIndex(world, server)
     const { newVoters } = votersAt(world, server)
-    if (newVoters.length > 0 && !isChanging(server))
+    if (newVoters.length > 0 && (!isChanging(world, server) || has('leaveJointEarly')))
       append(world, server, { configuration: { voters: newVoters, newVoters: [] } })
-    if (!isVoter(world, server) && !isChanging(server)) becomeFollower(server)
+    if (!has('AsynchronousStorage')) sync(server)
+    if (!isVoter(world, server) && !isChanging(world, server)) becomeFollower(server)
   }
-  const { applied, log, commitIndex } = server
-  if (commitIndex > applied.length && (!world.has('applyLate') || world.dice.chance(0.4)))
-    server.applied = [...applied, ...log.slice(applied.length, commitIndex)]
-  return serveReads(world, server)
+  world.readIndex = Math.max(world.readIndex, server.commitIndex)
+  const { length } = server.applied
+  if (has('reloadSnapshotLate') && wasRecovered(server, length) && dice.chance(0.2))
+    return loadSnapshot(server)
+  const isDue = length >= before.applied.length && (!has('applyLate') || dice.chance(0.4))
+  if (server.commitIndex > length && isDue) applyCommitted(world, server)
 }

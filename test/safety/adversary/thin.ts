@@ -13,6 +13,10 @@ interface FieldPath {
 const isRequired = (parent: string, key: string): boolean =>
   key === 'server' || parent === 'logTail'
 
+/** The format allows arguments only with an action, and earlier digests only with a digest. */
+const lacksCompanion = (key: string, kept: object): boolean =>
+  (key === 'args' && !('action' in kept)) || (key === 'earlierDigests' && !('digest' in kept))
+
 /** Drops each path from all lines with one probability, and each remaining field with another. */
 const dropFields = (
   dice: Dice,
@@ -30,9 +34,7 @@ const dropFields = (
         child = { droppedEverywhere: dice.chance(everywhere), children: new Map() }
         path.children.set(key, child)
       }
-      // The format allows arguments only with an action.
-      const dropped =
-        child.droppedEverywhere || dice.chance(perLine) || (key === 'args' && !('action' in kept))
+      const dropped = child.droppedEverywhere || dice.chance(perLine) || lacksCompanion(key, kept)
       if (!dropped || isRequired(name, key)) kept[key] = visit(Reflect.get(value, key), key, child)
     }
     return kept
