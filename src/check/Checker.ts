@@ -87,6 +87,8 @@ export interface CheckedLine extends NumberedLine {
 interface Lookahead {
   /** True if an action sequence matches the line, or if the search stopped at its limit. */
   readonly explained: boolean
+  /** True if the search stopped at its limit. */
+  readonly limitReached: boolean
   /** The number of messages sent so far that could be the message that the line received. */
   readonly messages: number
   /** True if the received message would be treated as sent before the trace began. */
@@ -334,6 +336,7 @@ const lookAhead = (
   const { nodes, limitReached, messages, unchecked } = found
   return {
     explained: nodes.length > 0 || limitReached,
+    limitReached,
     messages,
     unchecked,
     reasons: () => reasonsFor(checkerState.spec, exact.mismatches, line),

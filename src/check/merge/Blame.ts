@@ -7,6 +7,8 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
+import type { Checker } from '../Checker.ts'
+import { textOf } from '../observed/Records.ts'
 import type { Reason, BlockedReceive } from '../reasons/Divergence.ts'
 
 /** A server whose next line does not match the specification, given the messages sent so far. */
@@ -166,4 +168,17 @@ export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
     server: cycle[0]?.server ?? '',
     cycle: cycle.flatMap((one) => waits.get(one) ?? []),
   }
+}
+
+/**
+ * Returns the reasons why the sender of an AppendEntries request cannot become leader. Returns an
+ * empty list if the sender is or can become leader, or if the line receives no such request.
+ */
+export const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason[] => {
+  const { message } = line
+  if (message?.source === undefined || !('type' in message)) return []
+  if (message.type !== 'AppendEntriesRequest') return []
+  if (checker.views(message.source).some(({ role }) => textOf(role) === 'Leader')) return []
+  const elected = checker.lookAhead({ server: message.source, action: 'BecomeLeader' })
+  return elected.explained ? [] : elected.reasons()
 }

@@ -18,8 +18,7 @@
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { nameOf } from '../deviations/DeviationNames.ts'
-import type { Reason } from '../reasons/Divergence.ts'
-import { assignBlame, type BlockedServer } from './Blame.ts'
+import { assignBlame, type BlockedServer, whyNotLeader } from './Blame.ts'
 import { textOf } from '../observed/Records.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
 import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
@@ -227,14 +226,20 @@ const rankCandidates = (
     .flatMap((cursor) => {
       const line = cursor.ahead.at(-1)
       if (line === undefined) return []
-      const { explained, messages, unchecked } = checker.lookAhead(line.line, tolerates)
+      const { explained, limitReached, messages, unchecked } = checker.lookAhead(
+        line.line,
+        tolerates,
+      )
       const waits = messages <= (postponed.get(cursor) ?? -1)
       const rank = heuristic.rank(line.line, next)
-      return explained && !waits ? [{ cursor, messages, unchecked, rank }] : []
+      return explained && !waits ? [{ cursor, limitReached, messages, unchecked, rank }] : []
     })
     .toSorted(
       (a, b) =>
-        Number(a.unchecked) - Number(b.unchecked) || a.rank - b.rank || a.messages - b.messages,
+        Number(a.limitReached) - Number(b.limitReached) ||
+        Number(a.unchecked) - Number(b.unchecked) ||
+        a.rank - b.rank ||
+        a.messages - b.messages,
     )
 }
 
@@ -248,9 +253,12 @@ const rankCandidates = (
 const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | undefined => {
   if (run.cursors.every(({ ahead }) => ahead.length === 0)) return 'done'
   const [first, another] = rankCandidates(run, 'nothing')
-  if (first === undefined) {
+  // A search that reached its limit may succeed once the other servers have sent more messages.
+  if (first === undefined || first.limitReached) {
     const [benign] = rankCandidates(run, 'benign')
-    return benign === undefined ? 'stuck' : checkHead(run, benign.cursor)
+    if (benign !== undefined && (first === undefined || !benign.limitReached))
+      return checkHead(run, benign.cursor)
+    if (first === undefined) return 'stuck'
   }
   const { cursor, messages } = first
   if (another !== undefined) {
@@ -266,19 +274,6 @@ const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | und
   }
   run.postponed.delete(cursor)
   return checkHead(run, cursor)
-}
-
-/**
- * Returns the reasons why the sender of an AppendEntries request cannot become leader. Returns an
- * empty list if the sender is or can become leader, or if the line receives no such request.
- */
-const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason[] => {
-  const { message } = line
-  if (message?.source === undefined || !('type' in message)) return []
-  if (message.type !== 'AppendEntriesRequest') return []
-  if (checker.views(message.source).some(({ role }) => textOf(role) === 'Leader')) return []
-  const elected = checker.lookAhead({ server: message.source, action: 'BecomeLeader' })
-  return elected.explained ? [] : elected.reasons()
 }
 
 /**

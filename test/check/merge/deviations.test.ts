@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { mergeLimits } from '../../../src/check/merge/Merge.ts'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../testTraces.ts'
@@ -185,4 +186,14 @@ test('requests that their senders can send only later are reported as a cycle', 
     ...[receives('s2', heartbeat), timeout('s2')],
   ]
   t.regex(namesIn(await merged({ header, lines })).join(), /received-before-sent/)
+})
+
+test('a restart whose search reaches the limit waits for the other servers', async (t) => {
+  // An etcd leader was killed after it had persisted a commitIndex, but before it logged the step.
+  const directory = 'test/check/merge/lost-acknowledgment'
+  const files = readdirSync(directory).map(
+    (name) => [name, readFileSync(`${directory}/${name}`, 'utf8')] as const,
+  )
+  const { verdict, explanation } = await checkTrace(Object.fromEntries(files))
+  t.is(verdict, 'passed', explanation)
 })
