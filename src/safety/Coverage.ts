@@ -3,7 +3,14 @@
  * violated it, or a rule that it relies on, without the trace showing that.
  */
 import { locationOf, relyOn, type RuleCounts, type TraceLocation, unsettle } from './Findings.ts'
-import { causeOf, COVERAGE_GAPS, type CoverageGap, describeGap, isSecondary } from './Gaps.ts'
+import {
+  causeOf,
+  COVERAGE_GAPS,
+  type CoverageGap,
+  describeGap,
+  isField,
+  isSecondary,
+} from './Gaps.ts'
 import { endsInCrash, type MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, usesAsynchronousStorage } from './MonitorState.ts'
 import {
@@ -158,5 +165,14 @@ export const describeGaps = (monitor: MonitorState): readonly string[] => {
       reportedGapsOf(monitor, rule).map(([gap]) => gap),
     ),
   )
-  return COVERAGE_GAPS.filter((gap) => gaps.has(gap)).map((gap) => describeGap(gap, monitor.logged))
+  const { logged, header } = monitor
+  const mayLogChanges =
+    !header.complete?.includes('changes') &&
+    [...gaps].some((gap) => isField(gap) && gap in RULES_BY_VARIABLE && logged[gap])
+  return [
+    ...COVERAGE_GAPS.filter((gap) => gaps.has(gap)).map((gap) => describeGap(gap, logged)),
+    ...(mayLogChanges
+      ? ['If lines omit only unchanged variables, declare "complete":["changes"].']
+      : []),
+  ]
 }

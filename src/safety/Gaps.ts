@@ -33,9 +33,16 @@ const MISSING_DETAILS = {
   snapshotEnd: ['Some snapshots lack a last index or term', 'snapshots of uncommitted entries'],
   snapshotVoters: ['Some snapshots lack voters or newVoters', 'snapshots with the wrong voters'],
   readStart: ['Some reads have no logged beginning', 'stale reads'],
-  order: ['The order of lines is not real time ("order")', 'stale reads'],
-  uncomparedDigest: ['Some digests have no counterpart at their index', 'diverging state machines'],
+  order: ['The lines are not in a single file with "order":"real-time"', 'stale reads'],
+  uncomparedDigest: [
+    'Some digests are at indexes that other servers skip (earlierDigests)',
+    'diverging state machines',
+  ],
   interrupted: ['A crash interrupts a step, whose state is unknown', 'false acknowledgments'],
+  recoveredLog: [
+    'A Restart does not show the entries from lost lines (state.log)',
+    'wrongly stored entries',
+  ],
   lostLines: ['Lines may be missing ("mayLoseLines")', 'violations of any rule'],
   silentServer: ['A server takes part in the run but has no lines', 'its own violations'],
 } as const
@@ -43,7 +50,7 @@ const MISSING_DETAILS = {
 /** Facts that the monitor could not establish. A missing field is usually the underlying cause. */
 const MISSING_FACTS = {
   predecessor: [
-    'Entries before state.logTail may have changed ("complete")',
+    'Entries before state.logTail may have changed ("complete":["changes"])',
     'wrongly stored entries',
   ],
   ancestry: ['The lines do not show which entries a leader inherited', 'lost entries'],
@@ -72,7 +79,7 @@ export const COVERAGE_GAPS = Object.keys({
   ...OTHER_GAPS,
 }) as readonly CoverageGap[]
 
-const isField = (gap: CoverageGap): gap is keyof LoggedFields => gap in MISSING_FIELDS
+export const isField = (gap: CoverageGap): gap is keyof LoggedFields => gap in MISSING_FIELDS
 
 /** Returns true if the gap may be only a consequence of something that the trace does not log. */
 export const isSecondary = (gap: CoverageGap): boolean => gap in MISSING_FACTS

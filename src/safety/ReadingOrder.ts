@@ -10,8 +10,8 @@ import { knownLess } from './Unknown.ts'
 const positionOf = ({ logLength = 0, state }: ServerFacts): number =>
   state.role === 'Leader' ? logLength - 0.5 : logLength
 
-const isBehind = (a: ServerFacts | undefined, b: ServerFacts | undefined): boolean =>
-  a !== undefined && b !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
+const isBehind = (a: ServerFacts | undefined, b: ServerFacts): boolean =>
+  a !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
 
 /** Returns the sender of the line's request, if the sender's lines so far cannot have sent it. */
 const awaitedServer = (
@@ -19,16 +19,17 @@ const awaitedServer = (
   { message }: TraceLine,
 ): string | undefined => {
   if (message === undefined || !('type' in message)) return undefined
-  const { type, source = '', term = 0, prevLogIndex = 0, entries = [] } = message
-  const { lastIncludedIndex, leaderCommit = lastIncludedIndex } = message
-  if (type !== 'AppendEntriesRequest' && type !== 'InstallSnapshotRequest') return undefined
+  if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest')
+    return undefined
+  const { source = '', term = 0, prevLogIndex = 0, entries } = message
+  const leaderCommit = message.leaderCommit ?? message.lastIncludedIndex
   const sender = servers.get(source)
   if (sender === undefined) return undefined
   const { currentTerm, role } = sender.state
   const { commitIndex = 0, logLength } = terms.get(term) ?? {}
   const lacksContents =
     (logged.commitIndex && knownLess(commitIndex, leaderCommit)) ||
-    knownLess(logLength?.index, prevLogIndex + entries.length)
+    knownLess(logLength?.index, prevLogIndex + (entries?.length ?? 0))
   const isEarly =
     !sender.hasLogged ||
     knownLess(currentTerm, term) ||
@@ -38,9 +39,14 @@ const awaitedServer = (
 
 /** Returns the position of the line to read next, among the next lines of the unfinished files. */
 export const pickLine = (monitor: MonitorState, lines: readonly TraceLine[]): number => {
-  const serverAt = (k: number) => monitor.servers.get(lines[k]?.server ?? '')
   let first = 0
-  for (let k = 1; k < lines.length; k++) if (isBehind(serverAt(k), serverAt(first))) first = k
+  let behind: ServerFacts | undefined
+  for (let k = 0; k < lines.length; k++) {
+    const server = monitor.servers.get((lines[k] as TraceLine).server)
+    if (behind !== undefined && !isBehind(server, behind)) continue
+    first = k
+    behind = server
+  }
   let picked = first
   // A chain that is longer than the number of files is a cycle, which only a false line can cause.
   for (let hops = 0; hops < lines.length; hops++) {

@@ -32,6 +32,8 @@ const READ_INDEX_PREMISES: readonly SafetyRule[] = [
   'OneChangeAtATime',
 ]
 
+const NO_READS: readonly PendingRead[] = []
+
 const higher = <A extends IndexFact>(a: A | undefined, b: A | undefined): A | undefined =>
   (b?.index ?? 0) > (a?.index ?? 0) ? b : a
 
@@ -156,8 +158,6 @@ const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
       readRound <= (message?.readRound ?? 0)
     if (!isEcho) monitor.unfoundedRoundAt ??= at
   }
-  // A server that has forgotten a later term can confirm a deposed leader.
-  if (step.line.diskLost === true) monitor.unfoundedRoundAt ??= at
   if (ledTerm === undefined) return
   const facts = termFacts(monitor, ledTerm)
   if (!step.showsSent) facts.roundSent = Infinity
@@ -187,17 +187,19 @@ const checkLeadership = (monitor: MonitorState, step: MonitoredStep, term: numbe
 export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, ledTerm, at } = step
   const { lastApplied: index = 0 } = step.state
-  const served = servedReads(monitor, step)
+  const served = monitor.servesReads ? servedReads(monitor, step) : NO_READS
   for (const read of served) {
     if (read === undefined) count(monitor.findings, 'ReadFreshness', 'readStart')
     else checkFreshness(monitor, step, read)
     // A read that began on a follower may have gotten its read index from an earlier leader.
     if (ledTerm !== undefined && read?.onFollower !== true) checkOwnCommit(monitor, step, ledTerm)
   }
+  // A server that has forgotten a later term can confirm a deposed leader.
+  if (step.line.diskLost === true) monitor.unfoundedRoundAt ??= at
   const isVisible = ledTerm !== undefined || served.length > 0
   if (isVisible && index > (server.exposed?.index ?? 0)) server.exposed = { index, at }
-  if (monitor.order === 'real-time') return
-  trackRounds(monitor, step)
+  if (monitor.order === 'real-time' || !monitor.servesReads) return
+  if (monitor.header.options?.includes('ReadIndex')) trackRounds(monitor, step)
   if (ledTerm !== undefined) checkLeadership(monitor, step, ledTerm)
 }
 

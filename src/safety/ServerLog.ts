@@ -165,15 +165,29 @@ const mayDiscardLog = (
   knownLess(0, snapshotIndex) &&
   !knownLess(snapshotIndex, length)
 
-/** Counts Log Matching as unsettled if a line omits entries after `known`, which may be new. */
+/** Returns true if the step rejects its request, which is then not the source of any entry. */
+const rejects = ({ opaque, message, minTerm, sent }: MonitoredStep): boolean =>
+  !opaque &&
+  (knownLess(message?.term, minTerm) ||
+    (sent.length > 0 && sent.every(({ success }) => success === false)))
+
+/** Counts Log Matching as unsettled if a line omits entries that its step may have stored. */
 const countHiddenEntries = (
-  { findings }: MonitorState,
+  { findings, logsChanges, logged }: MonitorState,
+  step: MonitoredStep,
   { tail, length, snapshotIndex = 0 }: ShownLog,
-  known: number,
+  untouched: number,
 ): void => {
+  const { leaderTerm, lengthBefore, restarts, opaque, line } = step
+  const keepsEntries =
+    leaderTerm !== undefined || rejects(step) || (logsChanges && logged.logTail && !opaque)
+  const known = keepsEntries
+    ? (lengthBefore ?? (leaderTerm === undefined ? 0 : Infinity))
+    : untouched
   const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
-  if (lastHidden > Math.max(known, snapshotIndex))
-    count(findings, 'LogMatching', tail === undefined ? 'logTail' : 'predecessor')
+  if (lastHidden <= Math.max(known, snapshotIndex) || endsInCrash(line)) return
+  const gap = tail === undefined ? 'logTail' : 'predecessor'
+  count(findings, 'LogMatching', restarts && opaque && logged.logTail ? 'recoveredLog' : gap)
 }
 
 /**
@@ -214,9 +228,8 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   if (owner !== undefined) server.logOwnerAt = at
   const keepsOwner =
     maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
-  if (leaderTerm !== undefined) countHiddenEntries(monitor, log, step.lengthBefore ?? Infinity)
-  else if (!keepsOwner && maxLength > 0 && !endsInCrash(step.line))
-    countHiddenEntries(monitor, log, untouched)
+  if (leaderTerm !== undefined || (!keepsOwner && maxLength > 0))
+    countHiddenEntries(monitor, step, log, untouched)
   if (Math.min(untouched, maxLength) < (server.mismatchedPrefix?.index ?? 0))
     server.mismatchedPrefix = undefined
   server.logOwner = owner ?? (keepsOwner ? server.logOwner : undefined)

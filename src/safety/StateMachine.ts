@@ -1,4 +1,5 @@
 /** The safety rules for applying entries (§5.3). */
+import { show } from '../trace/explain.ts'
 import { check, count, locationOf, unsettle } from './Findings.ts'
 import { mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState } from './MonitorState.ts'
@@ -46,7 +47,7 @@ const compareDigest = (
   if (known.digest === digest && !(isSecondMachine && index > 0)) return
   known.compared = true
   check(findings, 'StateMachineDigest', known.digest === digest, () => [
-    `Two state machines have different digests after applying entry ${index}.`,
+    `After applying entry ${index}, ${known.server} has the digest ${show(known.digest)}, but ${server.id} has ${show(digest)}.`,
     known.at,
     at,
   ])

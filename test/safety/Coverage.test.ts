@@ -172,3 +172,23 @@ test('no rule is checked if a leader is logged without the servers that elected 
     unsettled: { reason: 'A server takes part in the run but has no lines' },
   })
 })
+
+test('a rejected request needs no logTail, but a Restart after lost lines needs the log', (t) => {
+  const end = { currentTerm: 2, role: 'Follower', lastLogIndex: 1, lastLogTerm: 1 } as const
+  const reasonAfter = (line: Omit<TraceLine, 'server'>) =>
+    outcome('LogMatching', [follower('s2', 2, [1]), { server: 's2', state: end, ...line }], {
+      logMayLoseTail: true,
+    }).unsettled?.reason
+  const message = {
+    type: 'AppendEntriesRequest',
+    term: 2,
+    prevLogIndex: 0,
+    entries: [{ term: 2 }],
+  } as const
+  t.is(
+    reasonAfter({ message, sent: [{ type: 'AppendEntriesResponse', success: false }] }),
+    undefined,
+  )
+  t.regex(reasonAfter({ message }) ?? '', /state\.logTail/)
+  t.regex(reasonAfter({ action: 'Restart' }) ?? '', /^A Restart does not show/)
+})

@@ -8,7 +8,7 @@ const reading = (line: TraceLine): TraceLine => ({
   reads: { begun: ['r'], served: ['r'] },
 })
 const freshness = (order: NonNullable<TraceHeader['order']>, ...lines: readonly TraceLine[]) =>
-  monitorLines(lines, { order }).rules.ReadFreshness
+  monitorLines(lines, { order, options: ['ReadIndex'] }).rules.ReadFreshness
 
 test('a leader may serve a read before it applies its own commits, but only in their term', (t) => {
   const committed = leader('s1', 1, [1], at(1, 0))

@@ -135,10 +135,12 @@ export const readInStep = async (
 ): Promise<void> => {
   const open: FileReader[] = []
   for (const file of files) if (await file.fill()) open.push(file)
+  const lines = open.map((file) => file.peek() as TraceLine)
   while (open.length > 0) {
-    const position = open.length === 1 ? 0 : pick(open.map((file) => file.peek() as TraceLine))
+    const position = open.length === 1 ? 0 : pick(lines)
     const file = open[position] as FileReader
     if (file.take() === undefined) return
-    if (file.peek() === undefined && !(await file.fill())) open.splice(position, 1)
+    if (file.peek() !== undefined || (await file.fill())) lines[position] = file.peek() as TraceLine
+    else for (const list of [open, lines]) list.splice(position, 1)
   }
 }

@@ -13,7 +13,7 @@ export interface Memoized<L> {
   isPlain: () => boolean
 }
 
-export interface MemoizedEvaluation<L> {
+export interface Evaluation<L> {
   readonly recorder: ReadRecorder
   readonly budget: MemoBudget
   /** Decodes a row into the current state and, for an action predicate, the next state. */
@@ -30,7 +30,7 @@ const missesPerCheck = 512
 const minLookupsPerMiss = 5
 
 /** Returns a memoized form of `evaluation`, backed by its own trie of reads. */
-export const createMemoized = <L>(evaluation: MemoizedEvaluation<L>): Memoized<L> => {
+export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
   const { recorder, budget, decode, recorded, plain } = evaluation
   let trie = createTrie<L>()
   let lookups = 0
