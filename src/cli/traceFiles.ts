@@ -42,7 +42,8 @@ export const expandDirectories = async (
     if (names.length === 0)
       return E.left({
         file: path,
-        message: 'the directory has no .ndjson files; name the trace files, or another directory',
+        message:
+          'the directory has no .ndjson files; name the trace files, or the directories that contain them',
       })
     for (const name of names) files.push(`${path.replace(/\/+$/, '')}/${name}`)
   }

@@ -4,7 +4,12 @@ import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts
 import { configurationsIn } from './Configurations.ts'
 import { check, count, unsettle, type Witness } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
-import { isStaleRequest, mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
+import {
+  isStaleRequest,
+  type LoggedMessage,
+  mayInstallSnapshot,
+  type MonitoredStep,
+} from './MonitoredStep.ts'
 import {
   type CommittedEntries,
   type LogPrefix,
@@ -123,7 +128,11 @@ const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, l
  */
 export const recordSnapshot = (
   monitor: MonitorState,
-  { lastIncludedIndex: index, lastIncludedTerm: term, configuration }: ObservedSnapshot,
+  {
+    lastIncludedIndex: index,
+    lastIncludedTerm: term,
+    configuration,
+  }: Pick<LoggedMessage, keyof ObservedSnapshot>,
   at: Witness,
   isStored: boolean,
 ): void => {
@@ -265,15 +274,11 @@ export const recordLeaderCommit = (monitor: MonitorState, commit: LeaderCommit):
   const advances = advancesCommit(facts, commit)
   const isNewInState = step !== undefined && index > (facts.shownCommitIndex ?? 0)
   if (step !== undefined) facts.shownCommitIndex = index
+  if (index <= facts.commitIndex && !isNewInState) return
   const leader = facts.leader && monitor.servers.get(facts.leader.id)
   // Another server's line is not ordered relative to the leader's reads, except in real time.
-  if (
-    leader !== undefined &&
-    index > (leader.leaderCommit?.index ?? 0) &&
-    (logged || monitor.order === 'real-time')
-  )
+  if (leader !== undefined && (logged || monitor.order === 'real-time'))
     recordCommitForReads(leader, { term, index, at })
-  if (index <= facts.commitIndex && !isNewInState) return
   facts.commitIndex = Math.max(facts.commitIndex, index)
   // A new leader may have learned its commitIndex before it was elected.
   if (advances || index >= logOf(monitor.logs, term).firstOwn)

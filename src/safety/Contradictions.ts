@@ -20,8 +20,8 @@ const inLog = ({ lastLogIndex, logLength, logTail, log }: ObservedState): string
 }
 
 /** Returns true if a response both fetches entries and accepts or rejects a request. */
-const mixesResponseFields = ({ lastLogIndex, success, matchIndex }: LoggedMessage): boolean =>
-  lastLogIndex !== undefined && (success ?? matchIndex) !== undefined
+const mixesResponseFields = (m: LoggedMessage): boolean =>
+  m.lastLogIndex !== undefined && (m.success ?? m.matchIndex) !== undefined
 
 const MIXED_RESPONSE =
   'a response has lastLogIndex together with success or matchIndex, expected lastLogIndex alone; omit lastLogIndex unless the follower fetches entries'

@@ -54,23 +54,28 @@ const RULES_BY_VARIABLE = {
 
 type TrackedVariable = keyof typeof RULES_BY_VARIABLE
 
-/** For each variable, the number of steps after which it was unknown, and the first of them. */
-export type Omissions = Partial<Record<TrackedVariable, { steps: number; at: TraceLocation }>>
+/** The number of steps after which a variable was unknown, and the first of them. */
+interface Omission {
+  steps: number
+  at?: TraceLocation
+}
 
-const omit = (omissions: Omissions, variable: TrackedVariable, at: TraceLocation): void => {
-  const omission = (omissions[variable] ??= { steps: 0, at })
+export type Omissions = Readonly<Record<TrackedVariable, Omission>>
+
+const omit = (omission: Omission, at: TraceLocation): void => {
   omission.steps++
+  omission.at ??= at
 }
 
 /** Counts the variables that are unknown after a step. A step that ends in a crash has no state. */
 export const noteOmissions = ({ omissions }: MonitorState, step: MonitoredStep): void => {
   const { state, line, at } = step
   if (endsInCrash(line)) return
-  if (state.currentTerm === undefined) omit(omissions, 'currentTerm', at)
-  if (state.votedFor === undefined) omit(omissions, 'votedFor', at)
-  if (state.role === undefined) omit(omissions, 'role', at)
-  if (state.commitIndex === undefined) omit(omissions, 'commitIndex', at)
-  if (state.lastApplied === undefined) omit(omissions, 'lastApplied', at)
+  if (state.currentTerm === undefined) omit(omissions.currentTerm, at)
+  if (state.votedFor === undefined) omit(omissions.votedFor, at)
+  if (state.role === undefined) omit(omissions.role, at)
+  if (state.commitIndex === undefined) omit(omissions.commitIndex, at)
+  if (state.lastApplied === undefined) omit(omissions.lastApplied, at)
 }
 
 /** Records the gaps that concern the whole run. Call it once, after the last line. */
@@ -78,7 +83,7 @@ export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): v
   const { findings, omissions, servers, header, logs } = monitor
   for (const [name, { steps, at }] of Object.entries(omissions)) {
     const variable = name as TrackedVariable
-    unsettle(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
+    if (steps > 0) unsettle(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
   }
   if (header.mayLoseLines === true) unsettle(findings, SAFETY_RULE_NAMES, 'lostLines', headerAt)
   for (const { heardAt, hasLogged } of servers.values())

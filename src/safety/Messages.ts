@@ -42,12 +42,13 @@ const gainsEntries = (step: MonitoredStep, term: number | undefined): boolean =>
   )
 }
 
+const responds = ({ sent }: MonitoredStep, success: boolean): boolean =>
+  sent.some((m) => m.type === 'AppendEntriesResponse' && m.success === success)
+
 /** Returns true if the step is known to have acknowledged or stored the request that it received. */
 const accepts = (step: MonitoredStep, m: LoggedMessage): boolean => {
-  if (m !== step.message || step.opaque) return false
-  const responses = step.sent.filter(({ type }) => type === 'AppendEntriesResponse')
-  if (responses.some(({ success }) => success === false)) return false
-  return gainsEntries(step, m.term) || responses.some(({ success }) => success === true)
+  if (m !== step.message || step.opaque || responds(step, false)) return false
+  return gainsEntries(step, m.term) || responds(step, true)
 }
 
 /** Returns true unless a follower may skip the consistency check because `index` is committed. */
@@ -179,11 +180,8 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
 }
 
 /** Returns the part of a message that is evidence. A stale request shows only who led its term. */
-const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage => {
-  if (!isStaleRequest(step, m)) return m
-  const { prevLogIndex: _index, leaderCommit: _commit, ...rest } = m
-  return rest
-}
+const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage =>
+  isStaleRequest(step, m) ? { ...m, prevLogIndex: undefined, leaderCommit: undefined } : m
 
 /** Records the facts in any message. Returns undefined if the message's term is unknown. */
 const recordMessage = (

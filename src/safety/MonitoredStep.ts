@@ -7,9 +7,33 @@ import type { LoggedFields } from './LoggedFields.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 
-export interface LoggedMessage extends UntypedMessage {
+export type LoggedMessage = {
+  readonly [F in keyof UntypedMessage]?: UntypedMessage[F] | undefined
+} & {
   readonly type?: MessageType | undefined
 }
+
+/** Returns the fields that the monitor reads. As with `KnownState`, all results have one shape. */
+const knownMessageOf = (m: LoggedMessage, type = m.type, dest = m.dest): LoggedMessage => ({
+  type,
+  source: m.source,
+  dest,
+  term: m.term,
+  lastLogIndex: m.lastLogIndex,
+  lastLogTerm: m.lastLogTerm,
+  voteGranted: m.voteGranted,
+  prevLogIndex: m.prevLogIndex,
+  prevLogTerm: m.prevLogTerm,
+  entries: m.entries,
+  leaderCommit: m.leaderCommit,
+  readRound: m.readRound,
+  success: m.success,
+  matchIndex: m.matchIndex,
+  lastIncludedIndex: m.lastIncludedIndex,
+  lastIncludedTerm: m.lastIncludedTerm,
+  configuration: m.configuration,
+  done: m.done,
+})
 
 /**
  * The variables that the monitor reads. Every key is present, so that all states have one shape and
@@ -90,9 +114,11 @@ const CAMPAIGNING = new Set([
 const LEADING = new Set(['ClientRequest', 'AddServer', 'RemoveServer', 'ChangeConfiguration'])
 
 /** The type of message that each `Handle...` action receives. */
-const RECEIVES: ReadonlyMap<string, MessageType> = new Map(
-  messageTypes.map((type) => [`Handle${type}`, type]),
+const RECEIVES: ReadonlyMap<string, readonly [MessageType]> = new Map(
+  messageTypes.map((type) => [`Handle${type}`, [type]]),
 )
+
+const NONE = [] as const
 
 const isInput = (name: string): boolean => !INTERNAL.has(name)
 const isCampaigning = (name: string): boolean => CAMPAIGNING.has(name)
@@ -141,10 +167,10 @@ export const grantsVote = (m: LoggedMessage): boolean =>
 
 /** Returns the types of the messages that these actions handle. */
 export const handledTypes = (actions: readonly string[]): readonly MessageType[] => {
-  const types: MessageType[] = []
+  let types: readonly MessageType[] = NONE
   for (const name of actions) {
-    const type = RECEIVES.get(name)
-    if (type !== undefined) types.push(type)
+    const received = RECEIVES.get(name)
+    if (received !== undefined) types = types.length === 0 ? received : [...types, ...received]
   }
   return types
 }
@@ -154,11 +180,9 @@ const receivedMessage = (
   { server, message }: TraceLine,
   handled: readonly MessageType[],
 ): LoggedMessage | undefined => {
-  if (handled.length > 1) return undefined
-  if (message !== undefined && 'type' in message && message.dest !== undefined) return message
-  const type = handled[0]
-  if (message === undefined && type === undefined) return undefined
-  return { type, dest: server, ...message }
+  if (handled.length > 1 || (message ?? handled[0]) === undefined) return undefined
+  const m: LoggedMessage = message ?? {}
+  return knownMessageOf(m, m.type ?? handled[0], m.dest ?? server)
 }
 
 /** Returns true if a crash interrupted the line's step, and the Restart is on the server's next line. */
@@ -216,6 +240,9 @@ const namesCampaign = (actions: readonly string[], message: LoggedMessage | unde
   message?.type === 'PreVoteResponse' ||
   message?.type === 'TimeoutNowRequest'
 
+const leads = ({ role, currentTerm }: KnownState, term: number | undefined): boolean =>
+  role === 'Leader' && knownEqual(currentTerm, term)
+
 const onlyLeads = (line: TraceLine, actions: readonly string[]): boolean =>
   line.message === undefined && actions.length > 0 && actions.every(isLeading)
 
@@ -247,15 +274,14 @@ export const readStep = (
   const term = state.currentTerm
   const leaderTerm = state.role === 'Leader' || actsAsLeader ? term : undefined
   // A leader that removes itself commits and steps down in a single step.
-  const wasLeader =
-    before.role === 'Leader' && knownEqual(before.currentTerm, term) && !opaque && !restarts
+  const wasLeader = !opaque && !restarts && leads(before, term)
   return {
     line,
     at,
     server,
     actions,
     message,
-    sent: sent ?? [],
+    sent: sent?.length ? sent.map((m) => knownMessageOf(m)) : NONE,
     showsSent: sent !== undefined,
     restarts,
     opaque,

@@ -3,6 +3,7 @@
  * rules if it reads a leader's request before the request's receipt, and keeps related lines close.
  */
 import type { TraceLine } from '../trace/RaftTrace.ts'
+import type { LoggedMessage } from './MonitoredStep.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownLess } from './Unknown.ts'
 
@@ -13,27 +14,26 @@ const positionOf = ({ logLength = 0, state }: ServerFacts): number =>
 const isBehind = (a: ServerFacts | undefined, b: ServerFacts): boolean =>
   a !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
 
-/** Returns the sender of the line's request, if the sender's lines so far cannot have sent it. */
-const awaitedServer = (
-  { servers, terms, logged }: MonitorState,
-  { message }: TraceLine,
-): string | undefined => {
-  if (message === undefined || !('type' in message)) return undefined
-  if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest')
-    return undefined
-  const { source = '', term = 0, prevLogIndex = 0, entries } = message
-  const leaderCommit = message.leaderCommit ?? message.lastIncludedIndex
-  const sender = servers.get(source)
+/** Returns true if a request shows entries or commits that its leader's lines have not shown yet. */
+const isAhead = ({ terms, logged }: MonitorState, m: LoggedMessage, term: number): boolean => {
+  const { commitIndex = 0, logLength } = terms.get(term) ?? {}
+  return (
+    (logged.commitIndex && knownLess(commitIndex, m.leaderCommit ?? m.lastIncludedIndex)) ||
+    knownLess(logLength?.index, (m.prevLogIndex ?? 0) + (m.entries?.length ?? 0))
+  )
+}
+
+/** Returns the sender of a leader's request, if the sender's lines so far cannot have sent it. */
+const awaitedServer = (monitor: MonitorState, m: LoggedMessage | undefined): string | undefined => {
+  if (m?.type !== 'AppendEntriesRequest' && m?.type !== 'InstallSnapshotRequest') return undefined
+  const { source = '', term = 0 } = m
+  const sender = monitor.servers.get(source)
   if (sender === undefined) return undefined
   const { currentTerm, role } = sender.state
-  const { commitIndex = 0, logLength } = terms.get(term) ?? {}
-  const lacksContents =
-    (logged.commitIndex && knownLess(commitIndex, leaderCommit)) ||
-    knownLess(logLength?.index, prevLogIndex + (entries?.length ?? 0))
   const isEarly =
     !sender.hasLogged ||
     knownLess(currentTerm, term) ||
-    (currentTerm === term && (role === 'Candidate' || lacksContents))
+    (currentTerm === term && (role === 'Candidate' || isAhead(monitor, m, term)))
   return isEarly ? source : undefined
 }
 
@@ -50,7 +50,7 @@ export const pickLine = (monitor: MonitorState, lines: readonly TraceLine[]): nu
   let picked = first
   // A chain that is longer than the number of files is a cycle, which only a false line can cause.
   for (let hops = 0; hops < lines.length; hops++) {
-    const awaited = awaitedServer(monitor, lines[picked] as TraceLine)
+    const awaited = awaitedServer(monitor, lines[picked]?.message)
     const next = awaited === undefined ? -1 : lines.findIndex(({ server }) => server === awaited)
     if (next < 0) return picked
     picked = next

@@ -147,17 +147,19 @@ const checkOwnCommit = (monitor: MonitorState, step: MonitoredStep, term: number
   ])
 }
 
+/** Returns true if the step confirms a read round that it did not receive in its current term. */
+const confirmsFalsely = ({ message, sent, term }: MonitoredStep): boolean =>
+  sent.some(
+    ({ type, term: responseTerm, readRound = 0 }) =>
+      type === 'AppendEntriesResponse' &&
+      readRound >
+        (knownEqual(responseTerm, term) && message?.term === term ? (message?.readRound ?? 0) : 0),
+  )
+
 /** Records the read rounds that a step starts and confirms. */
 const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
   const { message, sent, ledTerm, at } = step
-  for (const { type, term, readRound = 0 } of sent) {
-    if (type !== 'AppendEntriesResponse' || readRound === 0) continue
-    const isEcho =
-      knownEqual(term, step.term) &&
-      term === message?.term &&
-      readRound <= (message?.readRound ?? 0)
-    if (!isEcho) monitor.unfoundedRoundAt ??= at
-  }
+  if (confirmsFalsely(step)) monitor.unfoundedRoundAt ??= at
   if (ledTerm === undefined) return
   const facts = termFacts(monitor, ledTerm)
   if (!step.showsSent) facts.roundSent = Infinity

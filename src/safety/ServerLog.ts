@@ -82,6 +82,10 @@ const mayAppendAsLeader = ({ opaque, state, before }: MonitoredStep): boolean =>
 const deliveredBy = (step: MonitoredStep): number =>
   mayReceiveEntries(step) ? lastIndexDelivered(step.message) : 0
 
+/** Returns an upper bound on the length of a log that the line does not show. */
+const maxLengthAfter = (step: MonitoredStep): number =>
+  mayAppendAsLeader(step) ? Infinity : Math.max(step.server.maxLogLength, deliveredBy(step))
+
 /**
  * Returns an index through which the log still matches the log of its previous owner. Entries arrive
  * only in a leader's request or by leading, so any other step can only remove entries.
@@ -217,17 +221,14 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   if (snapshot !== undefined || !logsChangesOn(monitor, step.line)) server.snapshot = snapshot
   const log = shownLog(monitor, step)
   const { length, tail } = log
-  const maxLength =
-    length ??
-    (mayAppendAsLeader(step) ? Infinity : Math.max(server.maxLogLength, deliveredBy(step)))
+  const maxLength = length ?? maxLengthAfter(step)
   const untouched = untouchedThrough(monitor, step, log)
   const lastTerm = readEntries(monitor, step, log, untouched)
   if (lastTerm !== undefined && length !== undefined)
     recordEntry(monitor.logs, leaderTerm ?? lastTerm, { index: length, term: lastTerm, at })
   const owner = leaderTerm ?? ownerOf(monitor, step, log, lastTerm)
   if (owner !== undefined) server.logOwnerAt = at
-  const keepsOwner =
-    maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
+  const keepsOwner = maxLength <= untouched && !mayDiscardLog(step, log) && !tail?.entries.length
   if (leaderTerm !== undefined || (!keepsOwner && maxLength > 0))
     countHiddenEntries(monitor, step, log, untouched)
   if (Math.min(untouched, maxLength) < (server.mismatchedPrefix?.index ?? 0))

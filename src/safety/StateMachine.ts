@@ -16,13 +16,14 @@ const mayReload = (step: MonitoredStep): boolean =>
 const checkOrder = (
   { findings }: MonitorState,
   step: MonitoredStep,
-  [previous, index]: readonly [IndexFact, number],
+  previous: IndexFact,
+  index: number,
 ): void => {
   const { server, at } = step
-  const advances = index >= previous.index
+  if (index >= previous.index) return count(findings, 'ApplyOrder', true)
   const snapshot = step.message?.lastIncludedIndex ?? step.state.snapshot?.lastIncludedIndex ?? 0
-  if (!advances && mayReload(step) && (step.restarts || snapshot > 0)) return
-  const holds = advances || ((step.opaque || mayReload(step)) && 'unexplainedReset')
+  if (step.restarts || (mayReload(step) && snapshot > 0)) return
+  const holds = (step.opaque || mayReload(step)) && 'unexplainedReset'
   check(findings, 'ApplyOrder', holds, () => [
     `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart or a new snapshot.`,
     previous.at,
@@ -79,8 +80,9 @@ export const checkApplied = (monitor: MonitorState, step: MonitoredStep): void =
     if (step.opaque || mayReload(step)) server.lastApplied = undefined
     return
   }
-  if (server.lastApplied !== undefined) checkOrder(monitor, step, [server.lastApplied, index])
-  checkDigests(monitor, step, index)
+  if (server.lastApplied !== undefined) checkOrder(monitor, step, server.lastApplied, index)
+  if (step.line.digest !== undefined || index !== server.lastApplied?.index)
+    checkDigests(monitor, step, index)
   server.lastApplied = { index, at }
 }
 

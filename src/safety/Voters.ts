@@ -29,9 +29,15 @@ export const sameVoters = (a: VoterSets, b: VoterSets): boolean => votersKey(a) 
 const setsOf = ({ voters, newVoters }: VoterSets): readonly (readonly string[])[] =>
   newVoters.length > 0 ? [voters, newVoters] : [voters]
 
+const isMajority = (ids: readonly string[], includes: (id: string) => boolean): boolean =>
+  ids.reduce((count, id) => (includes(id) ? count + 1 : count), 0) * 2 > ids.length
+
 /** Returns true if the servers that satisfy `includes` form a majority of each set of voters. */
-export const isQuorum = (configuration: VoterSets, includes: (id: string) => boolean): boolean =>
-  setsOf(configuration).every((ids) => ids.filter(includes).length * 2 > ids.length)
+export const isQuorum = (
+  { voters, newVoters }: VoterSets,
+  includes: (id: string) => boolean,
+): boolean =>
+  isMajority(voters, includes) && (newVoters.length === 0 || isMajority(newVoters, includes))
 
 /** Requires one side of a partition of the servers to contain at least `size` of `ids`. */
 interface Requirement {

@@ -21,6 +21,7 @@ export const checkArguments = (line: TraceLine): string | null => {
     (line.digest === undefined || (applied >= 0 && earlierDigests.length > applied))
   )
     return 'earlierDigests does not fit the line, expected at most one digest for each index before state.lastApplied, together with digest; correct or omit it'
+  if (line.args === undefined) return null
   const names = namesOf(line)
   for (const argument in line.args) {
     const has = (name: ActionName): boolean =>

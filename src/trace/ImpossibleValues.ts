@@ -34,8 +34,17 @@ export const findImpossibility = (field: string, value: unknown): Impossibility 
 }
 
 const hasImpossible = (fields: object | undefined): boolean => {
-  for (const field in fields)
-    if (findImpossibility(field, fields[field as keyof object]) !== undefined) return true
+  for (const field in fields) {
+    const value: unknown = fields[field as keyof object]
+    if (typeof value === 'number' ? value >= 0 : typeof value !== 'object') continue
+    // Entries are the bulk of most lines, and this test of them allocates nothing.
+    if (
+      field === 'entries'
+        ? (value as readonly object[]).some(hasImpossible)
+        : findImpossibility(field, value)
+    )
+      return true
+  }
   return false
 }
 

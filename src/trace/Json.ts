@@ -30,7 +30,8 @@ const countKeys = (value: unknown): number => {
     } else if (isObject(next))
       for (const key in next) {
         keys++
-        if (typeof next[key] === 'object') open.push(next[key])
+        const item = next[key]
+        if (typeof item === 'object') open.push(item)
       }
   }
   return keys

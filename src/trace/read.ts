@@ -93,10 +93,9 @@ const hasKey = (record: object | undefined, key: string): boolean =>
  */
 const withoutSelfEntries = (line: TraceLine): TraceLine => {
   const { server, state } = line
-  if (state === undefined) return line
-  const own = PER_PEER.filter((name) => hasKey(state[name], server))
-  if (own.length === 0) return line
-  const others = own.map((name) => {
+  const hasOwnEntry = (name: (typeof PER_PEER)[number]): boolean => hasKey(state?.[name], server)
+  if (state === undefined || !PER_PEER.some(hasOwnEntry)) return line
+  const others = PER_PEER.filter(hasOwnEntry).map((name) => {
     const { [server]: _, ...peers } = state[name] ?? {}
     return [name, peers]
   })

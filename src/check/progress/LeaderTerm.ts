@@ -210,12 +210,19 @@ const noteOmissions = (
   { type }: ResponseOutline,
   m: LoggedMessage,
 ) => {
-  const outcome: readonly (keyof LoggedMessage | false)[] =
-    type === 'AppendEntriesResponse'
-      ? ['success', m.success !== false && 'matchIndex']
-      : ['lastIncludedIndex', 'done', m.done === false && 'offset']
-  for (const field of ['source', 'term', ...outcome] as const)
-    if (field !== false && m[field] === undefined) omittedFields.add(`message.${field}`)
+  const note = (field: string, value: unknown): void => {
+    if (value === undefined) omittedFields.add(`message.${field}`)
+  }
+  note('source', m.source)
+  note('term', m.term)
+  if (type === 'AppendEntriesResponse') {
+    note('success', m.success)
+    if (m.success !== false) note('matchIndex', m.matchIndex)
+    return
+  }
+  note('lastIncludedIndex', m.lastIncludedIndex)
+  note('done', m.done)
+  if (m.done === false) note('offset', m.offset)
 }
 
 /** Records a received response. Returns its sender if the response completes an exchange. */

@@ -56,7 +56,9 @@ export const openRun = async (
   let problem: InputProblem | undefined
   let first: TraceLine | undefined
   const crashed = new Set<string>()
-  const hasFile = (id: string): boolean => runFiles.some(({ server = id }) => server === id)
+  const withFile = new Set(runFiles.map(({ server }) => server))
+  const isShared = withFile.has(undefined)
+  const hasFile = (id: string): boolean => isShared || withFile.has(id)
 
   const errorIn = (line: TraceLine, server = line.server): string | undefined => {
     if (line.server !== server)
@@ -64,7 +66,7 @@ export const openRun = async (
     const sender = line.message?.source
     if (sender !== undefined && !hasFile(sender))
       return `the message is from ${sender}, which has no trace file; add that server's file`
-    if (crashed.delete(server) && !namesOf(line).includes('Restart'))
+    if (crashed.size > 0 && crashed.delete(server) && !namesOf(line).includes('Restart'))
       return `the previous step of ${server} is interrupted, expected a Restart; log the Restart, or remove "interrupted"`
     if (endsInCrash(line) && header.mayLoseLines !== true) crashed.add(server)
     first ??= line
