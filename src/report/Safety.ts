@@ -126,6 +126,12 @@ const showRules = (checked: SafetyOfRun): readonly string[] => {
   ]
 }
 
+/** Returns the clause that ends the headline if required rules were not fully checked. */
+const showUnmet = ({ length }: readonly SafetyRule[]): string =>
+  length === 0
+    ? ''
+    : `, but ${plural(length, 'required rule')} ${length === 1 ? 'was' : 'were'} not fully checked`
+
 /** Returns the next step for a violation. */
 export const showViolationRemedy = ({ rule, kind }: SafetyViolation): string =>
   `Next: fix the server or its logging.${kind === 'precaution' ? ` To tolerate a known bug, pass --waive ${rule}.` : ''}`
@@ -153,7 +159,7 @@ export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSec
   if (first === undefined)
     return {
       verdict: safety === 'inconclusive' || unmet.length > 0 ? 'inconclusive' : 'passed',
-      headline: `safety: ${waivers === '' ? safety : `violates ${waivers}`} in ${plural(events, 'event')}${unmet.length === 0 ? '' : `, but ${plural(unmet.length, 'required rule')} ${unmet.length === 1 ? 'was' : 'were'} not fully checked`}`,
+      headline: `safety: ${waivers === '' ? safety : `violates ${waivers}`} in ${plural(events, 'event')}${showUnmet(unmet)}`,
       body: [
         ...(missing === undefined ? [] : [`The trace shows too little. Log ${missing}.`]),
         ...(unmet.length === 0

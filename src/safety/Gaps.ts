@@ -7,7 +7,7 @@ const MISSING_FIELDS: Readonly<Record<keyof LoggedFields, readonly [string, stri
   votedFor: ['state.votedFor is', 'forgotten and repeated votes'],
   role: ['state.role is', 'unsafe elections and commits'],
   commitIndex: ['state.commitIndex is', 'unsafe commits'],
-  lastApplied: ['state.lastApplied is', 'entries that are applied twice or too late'],
+  lastApplied: ['state.lastApplied is', 'entries that are applied twice'],
   durableIndex: ['state.durableIndex is', 'acknowledgments before fsync'],
   lastLogIndex: ['state.lastLogIndex is', 'lost entries'],
   lastLogTerm: ['state.lastLogTerm is', 'overwritten entries'],

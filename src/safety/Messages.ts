@@ -165,17 +165,25 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
     requireKept(sender, { term, index, at: assuming(confirmed, ['causal']) })
 }
 
+/**
+ * Returns the commitIndex that a received request proves for its term. A deposed leader may send its
+ * successor's commitIndex under its own term (see `isStaleRequest`). If servers log commitIndex, their
+ * own lines are therefore the evidence, and the request counts only for the entries that it covers.
+ */
+const claimedCommit = ({ logged }: MonitorState, { m, term, sender }: MessageFact): number => {
+  const { leaderCommit = 0, prevLogIndex = Infinity, entries } = m
+  if (!logged.commitIndex) return leaderCommit
+  if (knownLess(term, sender?.minTerm)) return 0
+  return Math.min(leaderCommit, prevLogIndex + (entries?.length ?? Infinity))
+}
+
 /** Records the facts for which the sender's own lines are checked elsewhere. */
 const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   const { m, term, sender, at } = fact
   // Followers may send snapshots, so only AppendEntries proves leadership.
   if (m.type !== 'AppendEntriesRequest') return recordReceivedResponse(monitor, fact)
   if (sender !== undefined) recordLeader(monitor, { leader: sender, term, at, logged: false })
-  // A deposed leader may send its successor's commitIndex under its own term (see `isStaleRequest`).
-  // The sender's own lines are the better evidence, and a request commits only the entries it covers.
-  if (monitor.logged.commitIndex && knownLess(term, sender?.minTerm)) return
-  const { leaderCommit = 0, prevLogIndex = Infinity, entries } = m
-  const index = Math.min(leaderCommit, prevLogIndex + (entries?.length ?? Infinity))
+  const index = claimedCommit(monitor, fact)
   recordLeaderCommit(monitor, { term, index, at, logged: false })
 }
 

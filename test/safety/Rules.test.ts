@@ -324,3 +324,16 @@ test('entries with the same command differ if they are from different requests',
     'LogMatching',
   ])
 })
+
+test("a request's whole leaderCommit counts if no server logs its commitIndex", (t) => {
+  const message = {
+    ...{ type: 'AppendEntriesRequest', source: 's1', term: 1, leaderCommit: 2 },
+    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }] },
+  } as const
+  const lines = [
+    { server: 's1', action: 'Timeout' } as const,
+    ...['s2', 's3'].map((server) => ({ server, action: 'RequestVote' }) as const),
+    { server: 's2', message },
+  ]
+  t.true(violated(lines).includes('CommitQuorum'))
+})

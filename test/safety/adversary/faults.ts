@@ -162,7 +162,7 @@ export const faultyRun = (
 ): AdversaryRun => runAdversary(seed, faultySwitches(bug, seed), 300, stopsAt)
 
 /**
- * Returns the rules that a thinned trace cannot be expected to judge. Without a served read or a
+ * Returns the rules that a thinned trace cannot be expected to settle. Without a served read or a
  * leader's wrong matchIndex, it can be the full trace of a correct run.
  */
 const hiddenRules = (run: AdversaryRun, trace: AdversaryTrace): readonly SafetyRule[] => {
