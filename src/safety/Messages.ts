@@ -82,8 +82,11 @@ const checkConsistency = (
   )
     server.mismatchedPrefix = { term: ownerBefore, index, at: previousAt }
   if (Math.min(most, length) >= index || !accepts(step, m)) return
-  // With asynchronous storage, a response may belong to an earlier request.
-  if (!stores && usesAsynchronousStorage(monitor)) return
+  // A response is to an earlier request if it has a lower matchIndex, and may be if writes are delayed.
+  const acknowledges = step.sent.some(
+    ({ success, matchIndex = index }) => success === true && matchIndex >= index,
+  )
+  if (!stores && (!acknowledges || usesAsynchronousStorage(monitor))) return
   const fault =
     length <= most ? `ended at index ${length}` : `conflicts with the leader's at index ${most + 1}`
   check(findings, stores ? 'LogMatching' : 'AcknowledgedEntriesHeld', false, () => [
@@ -167,14 +170,20 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
 
 /**
  * Returns the commitIndex that a received request proves for its term. A deposed leader may send its
- * successor's commitIndex under its own term (see `isStaleRequest`). If servers log commitIndex, their
- * own lines are therefore the evidence, and the request counts only for the entries that it covers.
+ * successor's commitIndex under its own term (see `isStaleRequest`), which proves nothing.
  */
-const claimedCommit = ({ logged }: MonitorState, { m, term, sender }: MessageFact): number => {
+const claimedCommit = (monitor: MonitorState, { m, term, sender }: MessageFact): number => {
   const { leaderCommit = 0, prevLogIndex = Infinity, entries } = m
-  if (!logged.commitIndex) return leaderCommit
-  if (knownLess(term, sender?.minTerm)) return 0
-  return Math.min(leaderCommit, prevLogIndex + (entries?.length ?? Infinity))
+  // The lines that depose the sender, or that raise its commitIndex, may be unread or lost.
+  const mayLackLines = monitor.order === 'per-server' || monitor.header.mayLoseLines === true
+  if (sender !== undefined && sender.minTerm > term) {
+    const learned = Math.max(sender.justifiedCommit, sender.commitIndex)
+    return mayLackLines || leaderCommit <= learned ? 0 : leaderCommit
+  }
+  // Even a deposed leader's request commits the entries that it covers.
+  return mayLackLines && monitor.logged.commitIndex
+    ? Math.min(leaderCommit, prevLogIndex + (entries?.length ?? Infinity))
+    : leaderCommit
 }
 
 /** Records the facts for which the sender's own lines are checked elsewhere. */

@@ -28,7 +28,7 @@ const shown = (given: Partial<ReportedRun>, verbose = true): string =>
 test('the default report of a conforming run has two verdicts and the missing fields', (t) => {
   t.regex(
     shown({}, false),
-    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n)+run\.ndjson: conformance: conforms\n$/,
+    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n)+ {2}If lines omit .*\nrun\.ndjson: conformance: conforms\n$/,
   )
 })
 

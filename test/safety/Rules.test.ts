@@ -337,3 +337,23 @@ test("a request's whole leaderCommit counts if no server logs its commitIndex", 
   ]
   t.true(violated(lines).includes('CommitQuorum'))
 })
+
+test('a leader that overstates leaderCommit violates CommitQuorum, even if it is later deposed', (t) => {
+  const message = {
+    type: 'AppendEntriesRequest',
+    source: 's1',
+    term: 1,
+    leaderCommit: 1,
+    prevLogIndex: 0,
+    entries: [],
+  } as const
+  const leads = [
+    ...ELECTION,
+    { ...follower('s3', 1, []), action: 'Restart' } as const,
+    leader('s1', 1, [1]),
+  ]
+  for (const later of [[], [follower('s1', 2, [1])]])
+    t.deepEqual(violated([...leads, ...later, { ...follower('s2', 1, []), message }]), [
+      'CommitQuorum',
+    ])
+})

@@ -189,6 +189,8 @@ test("a deposed leader's request does not commit its successor's entries in the 
   const receives = { ...follower('s3', 1, [1], { commitIndex: 1 }), message: request }
   t.deepEqual(rulesViolated([...sender, receives], { order: 'per-server' }), [])
   t.deepEqual(rulesViolated([receives, ...sender], { order: 'per-server' }), [])
+  const deposed = [...sender.slice(0, 2), follower('s1', 2, [1]), receives, ...sender.slice(2)]
+  t.deepEqual(rulesViolated(deposed, { order: 'per-server' }), [])
 })
 
 test('a read that began on a follower may be served just after its election', (t) => {
@@ -211,6 +213,10 @@ test("neither an earlier request's response nor a leader's own entry shows that 
     rulesViolated([before, { ...before, message, sent: [accepts] }], {
       options: ['AsynchronousStorage'],
     }),
+    [],
+  )
+  t.deepEqual(
+    rulesViolated([before, { ...before, message, sent: [{ ...accepts, matchIndex: 1 }] }], {}),
     [],
   )
   const actions = ['ClientRequest', 'UpdateTerm', 'HandleAppendEntriesRequest'] as const
