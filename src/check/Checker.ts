@@ -41,7 +41,11 @@ import { type Readiness, readinessOf } from './search/Readiness.ts'
 import { mayContinueSnapshot, mayReceivePreTraceMessage } from './search/Received.ts'
 import { type LineSearchResult, searchLine } from './search/Search.ts'
 import { acceptLine } from './state/AcceptLine.ts'
-import { mayDependOnGuessedLog, narrowLeaderStates } from './state/AmbiguousTerms.ts'
+import {
+  mayDependOnGuessedLog,
+  mayReceiveFromOtherLog,
+  narrowLeaderStates,
+} from './state/AmbiguousTerms.ts'
 import {
   type CheckerCheckpoint,
   type CheckerState,
@@ -196,6 +200,7 @@ const searchAgain = (
 ): LineSearchResult => {
   // A command without an index may belong to an unlogged entry, so it is no evidence of a deviation.
   if (checkerState.unknownCommands.isAmbiguous(line)) return exact
+  if (mayReceiveFromOtherLog(checkerState, line, exact.mismatches)) return exact
   const benign = searchBenign(checkerState, line)
   // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
   if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)

@@ -16,6 +16,7 @@
  * back to trying all internal actions if that finds no match.
  */
 import { matchingPaths } from './MatchingPaths.ts'
+import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
@@ -96,16 +97,33 @@ const isExact = ({ mismatches }: SearchNode): boolean => mismatches.length === 0
  */
 const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
 
+/** The actions that can become enabled when a leader commits. */
+const NEED_COMMIT: readonly ActionName[] = [
+  ...([
+    'BeginReadRound',
+    'ServeRead',
+    'ServeLeaseRead',
+    'StepDown',
+    'AppendNewConfiguration',
+  ] as const),
+  ...(['AddServer', 'RemoveServer', 'AddLearner', 'RemoveLearner', 'ChangeConfiguration'] as const),
+]
+
 /**
- * Returns true if the line shows a commit that its `actions` do not list and that the leader has not yet
+ * Returns true if the line may rely on a commit that it does not list and that the leader has not yet
  * made. The search then needs a second pass, even if another possible state has already made the commit.
  */
-const needsUnlistedCommit = ({ actions, state, sent = [] }: TraceLine, node: SearchNode): boolean =>
-  actions?.includes('AdvanceCommitIndex') === false &&
-  isLeader(node) &&
-  [state?.commitIndex, state?.lastApplied, ...sent.map((m) => m.leaderCommit)].some(
-    (index = 0) => index > node.view.commitIndex,
+const needsUnlistedCommit = (line: TraceLine, node: SearchNode): boolean => {
+  const { actions, state, sent = [] } = line
+  if (!isLeader(node)) return false
+  if (namesOf(line).some((name) => NEED_COMMIT.includes(name))) return true
+  return (
+    actions?.includes('AdvanceCommitIndex') === false &&
+    [state?.commitIndex, state?.lastApplied, ...sent.map((m) => m.leaderCommit)].some(
+      (index = 0) => index > node.view.commitIndex,
+    )
   )
+}
 
 /** Returns every message sent to the server, if the line may have omitted a received message. */
 const unloggedMessages = (

@@ -10,7 +10,7 @@ import { endsWith } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { isLeader } from '../search/Moves.ts'
-import type { SearchNode } from '../search/Path.ts'
+import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { createLineSearch, rootNode } from '../search/CheckContext.ts'
 import { statesOf, fullLogOrPlaceholders, type CheckerState } from './CheckerState.ts'
 
@@ -61,6 +61,18 @@ export const mayDependOnGuessedLog = (
     )
   return [...guessedTerms].some((term) => term === message?.term || mayLackEntriesOf(term))
 }
+
+/**
+ * Returns true if a line receives a message that seems never to have been sent, in a term whose
+ * leader still has several possible logs. It may have been sent from a log that the checker did not
+ * choose, so it is no evidence of a deviation.
+ */
+export const mayReceiveFromOtherLog = (
+  { ambiguousTerms }: CheckerState,
+  { message }: TraceLine,
+  mismatches: readonly Mismatch[],
+): boolean =>
+  ambiguousTerms.has(message?.term ?? 0) && mismatches.some(({ _tag }) => _tag === 'NeverSent')
 
 /**
  * Narrows an ambiguous leader's possible states to those whose logs agree with the entries that a
