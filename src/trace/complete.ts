@@ -37,16 +37,16 @@ const digestsOf = (
   { before, after, effects }: LoggedStep,
 ): Pick<TraceLine, 'digest' | 'earlierDigests'> => {
   let { machine } = before
-  const earlierDigests = effects
-    .flatMap((effect) => (effect._tag === 'Apply' ? [effect] : []))
-    .slice(0, -1)
-    .map(({ entry, index }) => {
-      const previous = machine
-      machine = applied(constants, previous, entry, index).machine
-      return digestOf(machine, previous)
-    })
+  // Keyed by index, so that the line stays valid if a faulty rule applies an entry twice.
+  const digests = new Map<number, string>()
+  for (const effect of effects) {
+    if (effect._tag !== 'Apply' || effect.index === after.lastApplied) continue
+    const previous = machine
+    machine = applied(constants, previous, effect.entry, effect.index).machine
+    digests.set(effect.index, digestOf(machine, previous))
+  }
   return {
-    ...(earlierDigests.length > 0 && { earlierDigests }),
+    ...(digests.size > 0 && { earlierDigests: [...digests.values()] }),
     digest: digestOf(after.machine, before.machine),
   }
 }

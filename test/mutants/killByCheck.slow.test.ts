@@ -41,14 +41,17 @@ for (const name of multiStep) {
   })
 }
 
-test('of the mutants that only apply entries or respond incorrectly, traces reveal the stale read', async (t) => {
+test('of the mutants that only apply entries or respond incorrectly, traces reveal three', async (t) => {
   const applying = mutants.filter(({ breaks }) => breaks === 'application')
   t.is(applying.length, 9)
+  const killed: Record<string, string> = {}
   for (const mutant of applying) {
-    const expected =
-      mutant.name === 'AnswersWhenTheRoundBegins'
-        ? { _tag: 'Killed', detail: 'violates ReadFreshness' }
-        : { _tag: 'Survived' }
-    t.like(await killByCheck(mutant, mutant.replaces, 3), expected, mutant.name)
+    const { _tag, detail } = await killByCheck(mutant, mutant.replaces, 3)
+    if (_tag === 'Killed') killed[mutant.name] = detail
   }
+  t.deepEqual(killed, {
+    AppliesAnotherEntry: 'violates StateMachineDigest',
+    AppliesAtAnotherIndex: 'violates StateMachineDigest',
+    AnswersWhenTheRoundBegins: 'violates ReadFreshness',
+  })
 })

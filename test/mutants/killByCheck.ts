@@ -1,7 +1,7 @@
 /**
  * Tests whether trace validation detects a mutant. Simulates a cluster that runs the faulty rules
  * with fault injection, and checks the resulting traces. Some mutants cannot be detected this way,
- * because incorrect writes appear only after a crash and Apply effects are not logged.
+ * because incorrect writes appear only after a crash and responses to clients are not logged.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { failsRun } from '../../src/check/ConformanceResult.ts'
