@@ -235,6 +235,9 @@ const addUnchanged = (state: MutableState, before: KnownState, logged: LoggedFie
   if (logged.durableIndex) state.durableIndex ??= before.durableIndex
 }
 
+const namesInput = (actions: readonly string[], message: LoggedMessage | undefined): boolean =>
+  message === undefined ? actions.some(isInput) : message.type !== undefined
+
 const namesCampaign = (actions: readonly string[], message: LoggedMessage | undefined): boolean =>
   actions.some(isCampaigning) ||
   message?.type === 'PreVoteResponse' ||
@@ -257,9 +260,10 @@ export const readStep = (
   const handled = handledTypes(actions)
   const message = receivedMessage(line, handled)
   const restarts = actions.includes('Restart')
-  const namesInput = message === undefined ? actions.some(isInput) : message.type !== undefined
   const opaque =
-    !namesInput || handled.length > 1 || (restarts && monitor.header.logMayLoseTail === true)
+    !namesInput(actions, message) ||
+    handled.length > 1 ||
+    (restarts && monitor.header.logMayLoseTail === true)
   const mayCampaign = opaque || restarts || namesCampaign(actions, message)
   const leadableTerm = mayCampaign ? undefined : server.leadableTerm
   const { state: before, minTerm } = server
