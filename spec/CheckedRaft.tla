@@ -12,7 +12,7 @@
 (*                                                                             *)
 (* Execute: the state machine belongs to the system under test, so the checker *)
 (* does not model its state or its responses.                                  *)
-EXTENDS Raft
+EXTENDS Principles
 
 NothingSent                   == {}
 AddSent(m, sent)              == sent \cup {m}
