@@ -5,19 +5,22 @@
  *   <!-- region spec/LeaderElection.tla Timeout BecomeLeader -->   ...   <!-- /region -->
  *   <!-- adds PreVote: TermComesFirst BecomePreCandidate -->       ...   <!-- /adds -->
  *   <!-- api src/raft/Raft.ts -->                                  ...   <!-- /api -->
- *   <!-- catalog -->                                               ...   <!-- /catalog -->
+ *   <!-- deviations PRINCIPLE -->                                  ...   <!-- /deviations -->
  *   <!-- bounds safety -->                                         ...   <!-- /bounds -->
  *   <!-- run: raft-conformance check traces/x.ndjson -->           ...   <!-- /run -->
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
  *   <!-- run unseen: grep commits traces/x.scenario -->            ...   <!-- /run -->
  *
  * `region` quotes source code, `adds` shows how an option changes the specification, and `api`
- * inserts an API reference. `catalog` lists the benign deviations, and `bounds` the bounds of the
+ * inserts an API reference. `deviations` lists those of one principle, and `bounds` the bounds of the
  * models in a directory. `run` shows a command and its output, and `run unseen` only the output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { CATALOG } from '../../src/check/catalog/Catalog.ts'
+import {
+  type DeviationDescription,
+  SAFE_DEVIATIONS,
+} from '../../src/check/principles/Deviations.ts'
 import { apiOf } from './Api.ts'
 import { boundsTable } from './Bounds.ts'
 import { diffLines } from './Diff.ts'
@@ -48,7 +51,7 @@ type Block =
   | { readonly _tag: 'Region'; readonly file: string; readonly names: readonly string[] }
   | { readonly _tag: 'Adds'; readonly option: string; readonly names: readonly string[] }
   | { readonly _tag: 'Api'; readonly file: string }
-  | { readonly _tag: 'Catalog' }
+  | { readonly _tag: 'Deviations'; readonly principle: number }
   | { readonly _tag: 'Bounds'; readonly directory: string }
   | {
       readonly _tag: 'Run'
@@ -66,7 +69,7 @@ const CLOSE = {
   Region: '<!-- /region -->',
   Adds: '<!-- /adds -->',
   Api: '<!-- /api -->',
-  Catalog: '<!-- /catalog -->',
+  Deviations: '<!-- /deviations -->',
   Bounds: '<!-- /bounds -->',
   Run: '<!-- /run -->',
 } as const
@@ -82,7 +85,8 @@ const LANGUAGES: Readonly<Record<string, string>> = {
 }
 
 const blockOf = (line: string): Block | undefined => {
-  if (line === '<!-- catalog -->') return { _tag: 'Catalog' }
+  const [, principle] = /^<!-- deviations (\d) -->$/.exec(line) ?? []
+  if (principle !== undefined) return { _tag: 'Deviations', principle: Number(principle) }
   const region = REGION.exec(line)
   if (region !== null)
     return { _tag: 'Region', file: region[1] ?? '', names: (region[2] ?? '').split(' ') }
@@ -148,13 +152,16 @@ const addsText = (
   return right(blocks.map(({ language, text }) => fenced(language, text)).join('\n'))
 }
 
-const catalogText = (): string =>
+const deviationsText = (wanted: number): string =>
   [
     '',
-    ...Object.entries(CATALOG).map(
-      ([name, { summary, rationale, seenIn }]) =>
-        `- **\`${name}\`**: ${summary} ${rationale} Seen in: ${seenIn}.`,
-    ),
+    ...Object.entries<DeviationDescription>(SAFE_DEVIATIONS)
+      .filter(([, { principle }]) => principle === wanted)
+      .map(([name, { summary, suggests }]) =>
+        suggests === undefined
+          ? `- **\`${name}\`** (benign): ${summary}`
+          : `- **\`${name}\`** (suspicious): ${summary} This suggests ${suggests}.`,
+      ),
     '',
   ].join('\n')
 
@@ -195,8 +202,8 @@ const expandBlock = (block: Block, sources: PageSources): Either<string, string>
       return addsText(block.option, block.names, sources)
     case 'Api':
       return apiOf(block.file, sources.read)
-    case 'Catalog':
-      return right(catalogText())
+    case 'Deviations':
+      return right(deviationsText(block.principle))
     case 'Bounds':
       return right(boundsTable(block.directory, sources.read))
     case 'Run':

@@ -5,22 +5,23 @@
  * the checker runs a subset construction. For each server, it keeps the set of states that fit the
  * lines so far. For each line, it searches from those states for action sequences that fit the line
  * (`search/`). Their end states become the new set, and the line conforms if that set is not empty.
- * Otherwise, the search runs again with the benign deviations of `catalog/` and, if that fails too,
- * finds the closest valid step, which names the line's unexplained deviations (`deviations/`).
+ * Otherwise, the search runs again with the safe deviations of `principles/`, first the benign ones and
+ * then the suspicious ones. If that fails too, it finds the closest valid step, which names the line's
+ * unexplained deviations (`deviations/`).
  *
  * The sets can be kept separately because a server's step depends only on its own state and the
  * message it receives. If each server writes its own trace file, the files are merged by
  * backtracking (`merge/`). The checker does not retain past lines, and it does not check safety.
  */
-import { noteFreeNextIndex, searchWithFreeNextIndex } from './state/FreeNextIndex.ts'
+import { noteFreeNextIndex, searchWithFreeNextIndex } from './principles/FreeNextIndex.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import { possibleFields } from '../trace/ImpossibleValues.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import type { NumberedLine } from '../trace/read.ts'
-import type { BenignDeviation } from './catalog/Catalog.ts'
-import { acceptDeviatingLine, divergenceAt } from './deviations/ClosestStep.ts'
+import { isSuspicious, type SafeDeviation } from './principles/Deviations.ts'
+import { acceptDeviatingLine, compareWithClosest, divergenceAt } from './deviations/ClosestStep.ts'
 import { advanceFallbackState, searchFromFallback } from './deviations/FallbackState.ts'
 import { splitImpossible } from './deviations/ImpossibleFields.ts'
 import type { ServerView } from './observed/ServerView.ts'
@@ -60,17 +61,18 @@ import {
   viewsOf,
 } from './state/CheckerState.ts'
 import { type ElectionView, electionViewsOf } from './state/ElectionView.ts'
-import { inferFirstEntry } from './state/FirstEntry.ts'
+import { inferFirstEntry } from './principles/FirstEntry.ts'
 import { loadInitialStates } from './state/LoadInitialStates.ts'
 
 /** The result of checking one line. It conforms if `benign`, `divergence` and `stop` are empty. */
 export interface CheckedLine extends NumberedLine {
   /** The 1-based position of the line in the order of checking. */
   readonly event: number
-  readonly benign: readonly BenignDeviation[]
+  readonly benign: readonly SafeDeviation[]
+  readonly suspicious: readonly SafeDeviation[]
   /**
-   * Set if a part of the line is allowed by neither the specification nor the catalog. Its
-   * `unexplained` list is empty if a crash explains that part.
+   * Set if a part of the line is allowed by neither Raft nor a benign deviation. Its `unexplained` list
+   * is empty if a crash or a suspicious deviation explains that part.
    */
   readonly divergence?: Divergence | undefined
   /** Set if the checker cannot advance past the line. It must not be given further lines. */
@@ -131,7 +133,7 @@ export interface Checker {
    * Searches for action sequences that match a line, without advancing past the line. Entries that
    * the line shows may still resolve unknown commands and narrow a leader's possible states.
    */
-  readonly lookAhead: (line: TraceLine, tolerates?: Exclude<Tolerance, 'anything'>) => Lookahead
+  readonly lookAhead: (line: TraceLine, tolerates?: 'nothing' | 'benign') => Lookahead
   /** Takes a checkpoint for backtracking. */
   readonly save: () => CheckerCheckpoint
 }
@@ -192,7 +194,30 @@ const inconclusiveReasonOf = (
   return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 
-/** Retries a line that the specification does not match. Returns `exact` if nothing else does. */
+/**
+ * Searches with the suspicious deviations too, and keeps only the paths that need no more of them than
+ * the best one. An interrupted line is excluded, because the crash may explain it.
+ */
+const searchSuspicious = (
+  checkerState: CheckerState,
+  line: TraceLine,
+): LineSearchResult | undefined => {
+  if (line.interrupted === true) return undefined
+  const found = search(checkerState, line, 'suspicious')
+  const suspicions = ({ deviations }: SearchNode) => deviations.filter(isSuspicious)
+  const ranked = found.nodes.toSorted((a, b) => suspicions(a).length - suspicions(b).length)
+  const [best] = ranked
+  if (best === undefined) return undefined
+  const nodes = ranked
+    .filter((node) => suspicions(node).every((name) => best.deviations.includes(name)))
+    .slice(0, checkerState.limits.states)
+  return { ...found, nodes, limitReached: false }
+}
+
+/**
+ * Retries a line that Raft does not match, from the mildest explanation to the most serious. Returns
+ * `exact` if nothing matches, or if the line may have failed only for lack of detail.
+ */
 const searchAgain = (
   checkerState: CheckerState,
   line: TraceLine,
@@ -201,16 +226,37 @@ const searchAgain = (
   // A command without an index may belong to an unlogged entry, so it is no evidence of a deviation.
   if (checkerState.unknownCommands.isAmbiguous(line)) return exact
   if (mayReceiveFromOtherLog(checkerState, line, exact.mismatches)) return exact
-  const benign = searchBenign(checkerState, line)
-  // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
-  if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)
-    return benign ?? exact
-  return searchWithFreeNextIndex(checkerState, line) ?? exact
+  return (
+    searchBenign(checkerState, line) ??
+    (inconclusiveReasonOf(checkerState, line, exact) && exact) ??
+    searchWithFreeNextIndex(checkerState, line) ??
+    searchSuspicious(checkerState, line) ??
+    exact
+  )
 }
 
 type Outcome = Partial<Omit<CheckedLine, keyof NumberedLine | 'event' | 'before'>>
 
-/** Matches a line with the specification, else with the catalog, else with the closest step. */
+const NONE: readonly never[] = []
+
+/** Sorts a line's safe deviations by kind. A suspicious line also gets its differences from Raft. */
+const findingsOf = (
+  checkerState: CheckerState,
+  numbered: NumberedLine,
+  deviations: readonly SafeDeviation[],
+  mismatches: readonly Mismatch[],
+): Outcome => {
+  const suspicious = deviations.filter(isSuspicious)
+  if (suspicious.length === 0) return { benign: deviations }
+  const { divergence } = compareWithClosest(checkerState, numbered, mismatches)
+  const reasons = divergence.unexplained.map(({ reason }) => reason)
+  return {
+    benign: deviations.filter((name) => !isSuspicious(name)),
+    ...{ suspicious, mismatches, divergence: { ...divergence, reasons, unexplained: [] } },
+  }
+}
+
+/** Matches a line with Raft, else with the principles, else with the closest step. */
 const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome => {
   const { context, limits } = checkerState
   const { line, number } = numbered
@@ -223,28 +269,26 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
 
   const exact = search(checkerState, line, 'nothing')
   const isExact = exact.nodes.length > 0
-  const startsTerm = !isExact && inferFirstEntry(checkerState, line)
+  const inferred = isExact ? NONE : inferFirstEntry(checkerState, line)
   const found = isExact ? exact : searchAgain(checkerState, line, exact)
   const reason = inconclusiveReasonOf(checkerState, line, found)
   if (reason !== undefined) return { stop: stop(reason) }
 
+  const { mismatches } = exact
   const [first] = found.nodes
   if (first === undefined) {
-    const { divergence, node, actions } = acceptDeviatingLine(
-      checkerState,
-      numbered,
-      exact.mismatches,
-    )
-    return { divergence, benign: node.benign, nodes: [node], actions, mismatches: exact.mismatches }
+    const { divergence, closest } = compareWithClosest(checkerState, numbered, mismatches)
+    const { node, actions } = acceptDeviatingLine(checkerState, numbered, closest)
+    return { divergence, benign: node.deviations, nodes: [node], actions, mismatches }
   }
-  const benign = startsTerm
-    ? (['term-starts-with-configuration', ...first.benign] as const)
-    : first.benign
-  if (benign.length > 0) noteFreeNextIndex(checkerState, benign)
+  const deviations = inferred.length > 0 ? [...inferred, ...first.deviations] : first.deviations
+  const findings =
+    deviations.length > 0 && findingsOf(checkerState, numbered, deviations, mismatches)
+  if (findings) noteFreeNextIndex(checkerState, deviations)
   advanceFallbackState(checkerState, line, found.nodes)
   const { actions, isComplete } = acceptLine(checkerState, numbered, found)
   return isComplete
-    ? { benign, nodes: found.nodes, actions, predatesTrace: found.unchecked }
+    ? { ...findings, nodes: found.nodes, actions, predatesTrace: found.unchecked }
     : { stop: stop('tooManySends') }
 }
 
@@ -285,8 +329,6 @@ const checkHeader = (checkerState: CheckerState): Outcome | undefined => {
   }
 }
 
-const NONE: readonly never[] = []
-
 const advance = (
   checkerState: CheckerState,
   numbered: NumberedLine,
@@ -307,6 +349,7 @@ const advance = (
     before: () =>
       states.map((state) => context.viewOf(state, context.vocabulary.server(line.server))),
     benign: outcome.benign ?? NONE,
+    suspicious: outcome.suspicious ?? NONE,
     nodes: outcome.nodes ?? NONE,
     actions: outcome.actions ?? NONE,
     mismatches: outcome.mismatches ?? NONE,

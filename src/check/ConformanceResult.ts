@@ -9,20 +9,23 @@ import type { SearchStop } from './reasons/InconclusiveReasons.ts'
 /** The lines that share one deviation. */
 export interface DeviationGroup {
   readonly name: string
-  /** A `benign` deviation is an entry of the catalog. */
-  readonly kind: 'benign' | 'unexplained'
+  /**
+   * A `benign` deviation is proved safe and is usual. A `suspicious` one is proved safe, but is a known
+   * symptom of a bug. An `unexplained` one is outside the proof.
+   */
+  readonly kind: 'benign' | 'suspicious' | 'unexplained'
   /** True if `accept` lists the deviation. */
   readonly accepted: boolean
   readonly lines: number
   readonly first: LineLocation
-  /** The evidence for the first line of an unexplained deviation. */
+  /** The evidence for the first line, unless the deviation is benign. */
   readonly divergence?: Divergence
 }
 
 export interface ConformanceResult {
   /**
    * `conforms` if every line is a step of the specification. A search that stopped early is
-   * `inconclusive`, unless it had already found an unexplained deviation that is not accepted.
+   * `inconclusive`, unless it had already found a deviation that fails the run.
    */
   readonly conformance: 'conforms' | 'deviates' | 'inconclusive'
   /** The deviations, in the order of their first lines. */
@@ -47,7 +50,7 @@ export interface ConformanceTally {
 
 /** Returns true if a deviation fails its run. In strict mode, benign deviations do too. */
 export const failsRun = ({ kind, accepted }: DeviationGroup, strict = false): boolean =>
-  !accepted && (strict || kind === 'unexplained')
+  !accepted && (strict || kind !== 'benign')
 
 const SHOWS_NOTHING = {
   reason: 'no line shows an action, a state variable or a message',
@@ -80,10 +83,15 @@ export const createTally = (
   let [hasCheckedLine, namesActions] = [false, false]
   let firstFailure: DeviationGroup | undefined
   let last: CheckedLine | undefined
-  const count = ({ line, number }: CheckedLine, name: string, divergence?: Divergence): void => {
+  const count = (
+    { line, number }: CheckedLine,
+    name: string,
+    kind: DeviationGroup['kind'],
+    divergence?: Divergence,
+  ): void => {
     const known = groups.get(name) ?? {
       name,
-      kind: divergence === undefined ? 'benign' : 'unexplained',
+      kind,
       accepted: accept.includes(name),
       lines: 0,
       first: { server: divergence?.server ?? line.server, line: divergence?.line ?? number },
@@ -95,14 +103,16 @@ export const createTally = (
   return {
     add: (checked) => {
       last = checked
-      const { line, divergence, benign } = checked
+      const { line, divergence, benign, suspicious } = checked
       if (isPartial(checked)) {
         partialSteps++
         return
       }
       hasCheckedLine = true
-      for (const { name } of divergence?.unexplained ?? []) count(checked, name, divergence)
-      for (const name of benign) count(checked, name)
+      for (const { name } of divergence?.unexplained ?? [])
+        count(checked, name, 'unexplained', divergence)
+      for (const name of suspicious) count(checked, name, 'suspicious', divergence)
+      for (const name of benign) count(checked, name, 'benign')
       if (checked.stop !== undefined) return
       coverage.line(line, checked.actions)
       namesActions ||= namesOf(line).length > 0

@@ -34,6 +34,7 @@ export const explainLine = ({
   number,
   nodes,
   benign,
+  suspicious,
   divergence,
   before,
 }: CheckedLine): LineExplanation | undefined => {
@@ -42,7 +43,11 @@ export const explainLine = ({
   const after = new Map(showView(first.view))
   return {
     ...{ line: number, server: line.server, actions: first.actions, states: nodes.length },
-    deviations: [...benign, ...(divergence?.unexplained ?? []).map(({ name }) => name)],
+    deviations: [
+      ...benign,
+      ...suspicious,
+      ...(divergence?.unexplained ?? []).map(({ name }) => name),
+    ],
     reasons: divergence?.reasons ?? [],
     compared: comparedIn(line),
     changed: before()

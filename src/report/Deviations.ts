@@ -1,5 +1,5 @@
 /** Formats the conformance result of a run. */
-import { CATALOG, isBenign } from '../check/catalog/Catalog.ts'
+import { describe, isSafeDeviation } from '../check/principles/Deviations.ts'
 import {
   type ConformanceResult,
   type DeviationGroup,
@@ -26,7 +26,7 @@ export interface DeviationContext {
 const MAX_LISTED = 3
 
 const sentenceFor = ({ name, divergence }: DeviationGroup): string => {
-  if (isBenign(name)) return CATALOG[name].summary
+  if (isSafeDeviation(name)) return describe(name).summary
   const found = divergence?.unexplained.find((each) => each.name === name)
   return divergence && found ? describeDeviation(divergence.server, found.reason) : name
 }
@@ -67,19 +67,44 @@ const showStop = (
   `Next: ${remedy}.`,
 ]
 
-const showFailure = (first: DeviationGroup, { verbose }: DeviationContext): readonly string[] =>
-  first.divergence === undefined
-    ? [sentenceFor(first), 'This deviation is benign. It fails the run only because of --strict.']
-    : showDivergence(first.divergence, verbose, first.name)
+/** Says what is known about the safety of a deviation. An unexplained one is never called harmless. */
+export const showAssessment = ({ name, kind }: DeviationGroup): string => {
+  if (!isSafeDeviation(name)) return 'This step is outside the safety proof.'
+  return kind === 'benign'
+    ? 'This deviation is benign. It fails the run only because of --strict.'
+    : `This step is proved safe, but it suggests ${describe(name).suggests ?? 'a bug'}.`
+}
+
+const showFailure = (first: DeviationGroup, { verbose }: DeviationContext): readonly string[] => [
+  ...(first.divergence
+    ? showDivergence(first.divergence, verbose, first.name)
+    : [sentenceFor(first)]),
+  showAssessment(first),
+]
+
+const MOST_SERIOUS_FIRST: readonly DeviationGroup['kind'][] = [
+  'unexplained',
+  'suspicious',
+  'benign',
+]
+
+/** Ranks the deviations that fail a run. The earliest comes first, because it may cause the others. */
+const rankFailures = (deviations: readonly DeviationGroup[], strict: boolean) => {
+  const [first, ...others] = deviations.filter((each) => failsRun(each, strict))
+  const ranked = MOST_SERIOUS_FIRST.flatMap((kind) => others.filter((each) => each.kind === kind))
+  return first === undefined ? [] : [first, ...ranked]
+}
 
 const showNextStep = (
-  { name }: DeviationGroup,
+  failures: readonly DeviationGroup[],
   { isUnsafe, verbose }: DeviationContext,
 ): string => {
   const details = verbose ? '' : ' Add --verbose for details.'
-  return isUnsafe
-    ? `Next: fix the safety violation. This deviation may be its cause.${details}`
-    : `Next: fix the server or its logging. If the behavior is intended and safe, pass --accept ${name}${verbose ? '' : ' (--verbose has details)'}.`
+  if (isUnsafe) return `Next: fix the safety violation. This deviation may be its cause.${details}`
+  const isProved = failures.every(({ kind }) => kind !== 'unexplained')
+  const condition = isProved ? 'intended' : 'intended and you know it to be safe'
+  const names = failures.map(({ name }) => name).join(',')
+  return `Next: fix the server or its logging.${details} If the behavior is ${condition}, pass --accept ${names}`
 }
 
 /** Returns the conformance section of a run's report. */
@@ -87,12 +112,13 @@ export const conformanceSection = (
   { conformance, deviations, stop }: Pick<ConformanceResult, 'conformance' | 'deviations' | 'stop'>,
   context: DeviationContext,
 ): ReportSection => {
-  const [first, ...others] = deviations.filter((each) => failsRun(each, context.strict))
+  const failures = rankFailures(deviations, context.strict)
+  const [first, ...others] = failures
   const tolerated = deviations.filter((each) => !failsRun(each, context.strict))
   const benign = tolerated.filter(({ kind }) => kind === 'benign')
   const accepted = tolerated.filter(({ kind }) => kind !== 'benign')
   const lists = [
-    ...showGroups('Known benign', benign, context),
+    ...showGroups('Benign', benign, context),
     ...showGroups('Accepted', accepted, context),
   ]
   if (first !== undefined)
@@ -105,7 +131,7 @@ export const conformanceSection = (
         ...showGroups('Other failing deviations', others, context, MAX_LISTED),
         ...lists,
         ...(stop === undefined ? [] : showStop(stop, context).slice(0, 1)),
-        showNextStep(first, context),
+        showNextStep(failures, context),
       ],
     }
   if (stop !== undefined)
@@ -116,7 +142,7 @@ export const conformanceSection = (
       body: [...lists, ...showStop(stop, context)],
     }
   const only = [
-    ...(benign.length > 0 ? ['known benign'] : []),
+    ...(benign.length > 0 ? ['benign'] : []),
     ...(accepted.length > 0 ? ['accepted'] : []),
   ]
   const suffix = only.length === 0 ? '' : ` (only ${only.join(' and ')} deviations)`

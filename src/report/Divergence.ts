@@ -139,22 +139,6 @@ const showWitnessHint = (server: string, reason: Reason): readonly string[] =>
     : []
 
 /**
- * Explains a matchIndex that is too low after a response. It is not in the catalog of benign
- * deviations, because resending acknowledged entries loses data if a follower truncates too much.
- */
-const showLowMatchIndexHint = ({ unexplained }: Divergence): readonly string[] =>
-  unexplained.every(({ name }) =>
-    /^Handle(AppendEntries|InstallSnapshot)Response\.matchIndex-lower(\+nextIndex-lower)?$/.test(
-      name,
-    ),
-  )
-    ? [
-        'This is a known bug (number 19 in "Common Raft bugs"), usually caused by a delayed response. Keep the maximum of the old and the new matchIndex.',
-        'By itself, it is safe: the leader only resends entries and commits later.',
-      ]
-    : []
-
-/**
  * Formats the server's state before the deviating line. Variables that still have their initial
  * values are only counted, except for the few that are always shown.
  */
@@ -204,7 +188,7 @@ const showShortConjunct = ({ text, span, values, error }: RenderedConjunct): rea
 ]
 
 /**
- * Formats an unexplained deviation: one sentence, the rule of Figure 2, the false conjunct, and
+ * Formats a suspicious or unexplained deviation: one sentence, the rule of Figure 2, the false conjunct, and
  * hints about common logging mistakes. With `verbose`, formats every failed attempt and the server's
  * state instead of the single conjunct.
  *
@@ -216,7 +200,8 @@ export const showDivergence = (
   name?: string,
 ): readonly string[] => {
   const { server, unexplained, reasons } = divergence
-  const { reason } = unexplained.find((each) => each.name === name) ?? unexplained[0] ?? {}
+  const { reason = reasons[0] } =
+    unexplained.find((each) => each.name === name) ?? unexplained[0] ?? {}
   if (reason === undefined) return []
   const conjunct = falseConjunctOf(divergence, reason)
   const details = verbose
@@ -229,6 +214,5 @@ export const showDivergence = (
     ...showInitialLogHint(divergence, reason),
     ...showMissingSendHint(reason),
     ...showWitnessHint(server, reason),
-    ...showLowMatchIndexHint(divergence),
   ]
 }

@@ -54,8 +54,8 @@ const showReached = (
   verbose: boolean,
 ) => {
   const deviations = Object.values(totals.deviations)
-  const named = (kind: string): string =>
-    deviations.flatMap((group) => (group.kind === kind ? [group.name] : [])).join(', ')
+  const named = (...kinds: readonly string[]): string =>
+    deviations.flatMap((group) => (kinds.includes(group.kind) ? [group.name] : [])).join(', ')
   return [
     ...(gallery ? showGallery(gallery) : []),
     ...labeled(
@@ -85,8 +85,8 @@ const showReached = (
     ...labeled('steps', showCounts(totals.milestones)),
     ...labeled('actions', verbose ? showCounts(totals.actions) : ''),
     ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
-    ...labeled('known benign', named('benign')),
-    ...labeled('accepted', named('unexplained')),
+    ...labeled('benign', named('benign')),
+    ...labeled('accepted', named('suspicious', 'unexplained')),
     ...labeled('may decline', [...mayDecline].join(', ')),
     ...labeled('waived', Object.keys(totals.waived).join(', ')),
   ]

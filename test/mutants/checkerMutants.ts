@@ -103,14 +103,14 @@ export const checkerMutants: readonly SourceMutant[] = [
   },
   {
     name: 'OverstatedMatchIndexIsBenign',
-    file: 'check/catalog/ActionVariants',
+    file: 'check/principles/ActionVariants',
     passage: "matchIndex < numberAt(response, 'matchIndex')",
     replacement: 'Number.isFinite(matchIndex)',
     test: [ADAPTER, 'overstating matchIndex is an unexplained deviation'],
   },
   {
     name: 'StaleVoteIsBenign',
-    file: 'check/catalog/ActionVariants',
+    file: 'check/principles/ActionVariants',
     passage: "context.evaluate('UpToDate', [request, server], state) === true",
     replacement: 'true',
     test: [ADAPTER, 'granting a pre-vote for a stale log is an unexplained deviation'],

@@ -1,4 +1,4 @@
-/** Handles a line that neither the specification nor the catalog allows. */
+/** Handles a line that neither Raft nor a benign deviation allows. */
 import type { NumberedLine } from '../../trace/read.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { LOG_FIELDS, stateDifferences } from '../observed/Observation.ts'
@@ -34,7 +34,9 @@ const closestStep = (checkerState: CheckerState, line: TraceLine): SearchNode | 
   const options = { limit: limits.perLine, tolerates: 'anything' } as const
   const [closest] = searchLine(context, statesOf(checkerState, line.server), line, options)
     .nodes.map((node) => ({ node, distance: distance(line, node) }))
-    .toSorted((a, b) => a.distance - b.distance || a.node.benign.length - b.node.benign.length)
+    .toSorted(
+      (a, b) => a.distance - b.distance || a.node.deviations.length - b.node.deviations.length,
+    )
   return closest?.node
 }
 
@@ -116,25 +118,23 @@ const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
   return isAboutState && names.includes('Restart')
 }
 
-export interface DeviatingLine extends AcceptedLine {
+/** A line's differences from the closest valid step, and the end of that step. */
+export interface Comparison {
   readonly divergence: Divergence
-  /** The server's state after the line. */
-  readonly node: SearchNode
+  readonly closest: SearchNode
 }
 
 /**
- * Names the differences between a line and the closest valid step, and advances past the line using
- * the state that it logs.
+ * Names the differences between a line and the closest valid step.
  *
- * @param mismatches the reasons why the search with the specification alone failed
+ * @param mismatches the reasons why the search with Raft alone failed
  */
-export const acceptDeviatingLine = (
+export const compareWithClosest = (
   checkerState: CheckerState,
-  numbered: NumberedLine,
+  { line, number }: NumberedLine,
   mismatches: readonly Mismatch[],
-): DeviatingLine => {
+): Comparison => {
   const { spec, context, events } = checkerState
-  const { line, number } = numbered
   const [state = []] = statesOf(checkerState, line.server)
   const closest =
     closestStep(checkerState, line) ?? rootNode(createLineSearch(context, line, 0), state)
@@ -152,9 +152,20 @@ export const acceptDeviatingLine = (
     checkerState,
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
-    closest.benign.length > 0 && differences.length > 0 ? differences : failures,
+    closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
     all.filter((reason) => !isDueToCrash(line, reason)),
   )
+  return { divergence, closest }
+}
+
+/** Advances past an unexplained line, using the state that it logs. Returns that state as `node`. */
+export const acceptDeviatingLine = (
+  checkerState: CheckerState,
+  numbered: NumberedLine,
+  closest: SearchNode,
+): AcceptedLine & { readonly node: SearchNode } => {
+  const { context } = checkerState
+  const { line, number } = numbered
   assumeSent(checkerState, line, closest)
   const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)
   setFallbackState(checkerState, line, fallbackState, [node])
@@ -164,5 +175,5 @@ export const acceptDeviatingLine = (
     if (!context.sent.has(message)) context.sent.addDivergent(message)
     context.links?.sent(message, number)
   }
-  return { ...accepted, divergence, node }
+  return { ...accepted, node }
 }

@@ -13,7 +13,7 @@ import { kindOf } from '../../mapping/Correspondence.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'
 import { allMessageFields, messageTypes } from '../../trace/Variables.ts'
-import { isBenign } from '../catalog/Catalog.ts'
+import { isSafeDeviation } from '../principles/Deviations.ts'
 import {
   DIRECTIONS,
   type FieldDifference,
@@ -101,11 +101,11 @@ const PARTS: ReadonlySet<string> = new Set([
   ...FIELDS.flatMap((field) => DIRECTIONS.map((direction) => `${field}-${direction}`)),
 ])
 
-/** Returns true if `name` is in the catalog or has the form of an unexplained deviation's name. */
+/** Returns true if `name` is a safe deviation or has the form of an unexplained deviation's name. */
 export const isDeviationName = (name: string): boolean => {
   const [subject = '', parts = '', ...rest] = name.split('.')
   return (
-    isBenign(name) ||
+    isSafeDeviation(name) ||
     (SUBJECTS.has(subject) &&
       rest.length === 0 &&
       parts.split('+').every((part) => PARTS.has(part)))

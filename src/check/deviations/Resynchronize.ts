@@ -14,7 +14,7 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { truthfulSend } from '../catalog/TruthfulMessages.ts'
+import { trueMessage } from '../principles/Messages.ts'
 import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
 import { matchesState, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
@@ -22,7 +22,7 @@ import { durableIndex, lastIncluded, lastIndex, type ServerView } from '../obser
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { reconstructMessage } from '../search/Received.ts'
-import type { CheckContext } from '../search/CheckContext.ts'
+import { type CheckContext, createLineSearch, stepFrom } from '../search/CheckContext.ts'
 
 export interface ResyncedState {
   readonly node: SearchNode
@@ -379,14 +379,15 @@ export const resynchronize = (
   const state = matchesState(of, logged)
     ? nearest.state
     : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))
-  const after = { context, line, server, state, view: context.viewOf(state, server) }
+  const node = { ...nearest, state, view: context.viewOf(state, server) }
+  const after = stepFrom(createLineSearch(context, line, 0), node)
   const observed = (line.sent ?? []).flatMap((one) => {
     const given = { source: line.server, ...one }
     const expected = sent.find((message) => isOfKind(message, one))
-    return reconstructMessage(context, given, expected) ?? truthfulSend(after, one)?.message ?? []
+    return reconstructMessage(context, given, expected) ?? trueMessage(after, one) ?? []
   })
   return {
-    node: { ...nearest, state, view: after.view },
+    node,
     fallbackState: withOnlyLoggedChanges(
       checkerState,
       server,

@@ -132,8 +132,11 @@ const forgetOldest = (run: MergeState): void => {
   for (const { line } of taken.splice(0, (run.first?.at ?? run.checked) - begin)) run.onLine(line)
 }
 
-const isExpected = ({ expected }: MergeState, { benign, divergence }: CheckedLine): boolean =>
-  benign.every((name) => expected.has(name)) &&
+const isExpected = (
+  { expected }: MergeState,
+  { benign, suspicious, divergence }: CheckedLine,
+): boolean =>
+  [...benign, ...suspicious].every((name) => expected.has(name)) &&
   (divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
 
 /**
@@ -376,6 +379,7 @@ const asStop = (
 ): CheckedLine => ({
   ...checked,
   benign: [],
+  suspicious: [],
   stop: {
     server: checked.line.server,
     line: checked.number,

@@ -2,13 +2,14 @@
  * The context shared by all lines of a trace, and the state of the search for action sequences that
  * match one line.
  */
-import type { CatalogContext, Situation } from '../catalog/CatalogContext.ts'
+import type { PartialStep, PrincipleContext } from '../principles/Step.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import { createTermRecords } from '../sent/TermRecords.ts'
 import { createUndoLog, type UndoLog } from '../UndoLog.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
-import { createPut, createView, type ServerView } from '../observed/ServerView.ts'
+import { createPut, createView, type Put, type ServerView } from '../observed/ServerView.ts'
 import { createVocabulary } from '../observed/Vocabulary.ts'
 import { preTraceMessages, type MayPredateTrace } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
@@ -29,7 +30,8 @@ interface Heartbeat {
   readonly before: Value
 }
 
-export interface CheckContext extends CatalogContext {
+export interface CheckContext extends PrincipleContext {
+  readonly put: Put
   readonly undo: UndoLog
   /**
    * True if leaders may send from any index above matchIndex, regardless of nextIndex. Set once a line has
@@ -58,7 +60,11 @@ export interface CheckContext extends CatalogContext {
   readonly logsMessages: ReadonlySet<string>
 }
 
-export const createCheckContext = (spec: CompiledSpec, header: TraceHeader): CheckContext => {
+export const createCheckContext = (
+  spec: CompiledSpec,
+  header: TraceHeader,
+  fullLogOf: CheckContext['fullLogOf'],
+): CheckContext => {
   const { interner, specification } = spec
   const options = optionsNamed(header.options ?? [])
   const vocabulary = createVocabulary(interner, header.servers, options)
@@ -80,6 +86,7 @@ export const createCheckContext = (spec: CompiledSpec, header: TraceHeader): Che
     put: createPut(spec),
     run: createRunAction(spec),
     evaluate: spec.evaluate,
+    fullLogOf,
     terms: createTermRecords(undo, vocabulary.servers),
     assign: createAssign(spec, viewOf),
     groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),
@@ -96,10 +103,10 @@ export const createCheckContext = (spec: CompiledSpec, header: TraceHeader): Che
 }
 
 /**
- * The steps that a search may take besides the actions of the specification: none, the benign
- * deviations of the catalog, or `anything`, which also lets a path continue past a mismatch.
+ * The steps that a search may take besides the actions of Raft: none, the benign deviations, or the
+ * suspicious ones too. With `anything`, a path may take benign deviations and continue past a mismatch.
  */
-export type Tolerance = 'nothing' | 'benign' | 'anything'
+export type Tolerance = 'nothing' | 'benign' | 'suspicious' | 'anything'
 
 export interface LineSearch {
   readonly tolerates: Tolerance
@@ -147,15 +154,19 @@ export const rootNode = ({ context, i, line }: LineSearch, state: State): Search
   unmatchedSends: line.sent,
   actions: [],
   last: undefined,
-  benign: NONE,
+  deviations: NONE,
   mismatches: NONE,
 })
 
 /**
- * Returns the node in the form that the conditions of the catalog take. For a lost step, they get
- * the Restart line, which is the only evidence of that step.
+ * Returns an empty step from the node, for the principles to extend. For a lost step, they get the
+ * Restart line, which is the only evidence of that step.
  */
-export const situationOf = (
-  { context, commandSource }: LineSearch,
-  { server, state, view }: SearchNode,
-): Situation => ({ context, line: commandSource, server, state, view })
+export const stepFrom = (
+  { context, commandSource, tolerates }: LineSearch,
+  { server, start, state, view }: SearchNode,
+  received?: FunctionValue,
+): PartialStep => ({
+  ...{ context, server, start, state, view, received },
+  ...{ line: commandSource, maySuspect: tolerates === 'suspicious', sends: NONE, deviations: NONE },
+})

@@ -10,7 +10,7 @@ import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { isLeader } from './Moves.ts'
-import { type SearchNode, withBenign } from './Path.ts'
+import { type SearchNode, withDeviations } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { CheckContext } from './CheckContext.ts'
@@ -124,7 +124,7 @@ const expandLostStep = (
 
 /**
  * Searches for paths that match a Restart line, allowing lost steps before the restart. Returns the
- * matches found with the fewest lost steps, which include the benign deviations of those steps.
+ * matches found with the fewest lost steps, which include the safe deviations of those steps.
  *
  * @param states The server's possible states after its last logged line.
  */
@@ -136,11 +136,11 @@ export const searchLostLines = (
 ): LineSearchResult => {
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}
-  const reached = new Map<State, SearchNode['benign']>(states.map((state) => [state, []]))
+  const reached = new Map<State, SearchNode['deviations']>(states.map((state) => [state, []]))
   let found: LineSearchResult = searchLine(context, states, restart, { limit, tolerates })
   let left = found.left
   // `reached` grows during the loop and acts as the queue of a breadth-first search.
-  for (const [state, benign] of reached) {
+  for (const [state, deviations] of reached) {
     if (found.nodes.length > 0 || left <= 0) break
     const step = expandLostStep(context, i, state, restart, { limit: left, tolerates })
     left = step.left
@@ -148,13 +148,13 @@ export const searchLostLines = (
       .filter((node) => mayLeadTo(context.viewOf(state, i), node, logged))
       .filter(({ view }) => !isAhead(context, view, logged))
       .filter((node) => ![...reached.keys()].some((known) => sameState(known, node.state)))
-    for (const node of fresh) reached.set(node.state, withBenign(node, benign).benign)
+    for (const node of fresh) reached.set(node.state, withDeviations(node, deviations).deviations)
     if (fresh.length === 0) continue
     const starts = fresh.map((node) => node.state)
     const tried = searchLine(context, starts, restart, { limit: left, tolerates })
     left = tried.left
     if (tried.nodes.length > 0) found = tried
   }
-  const nodes = found.nodes.map((node) => withBenign(node, reached.get(node.start) ?? []))
+  const nodes = found.nodes.map((node) => withDeviations(node, reached.get(node.start) ?? []))
   return { ...found, nodes, left, limitReached: nodes.length === 0 && left <= 0 }
 }

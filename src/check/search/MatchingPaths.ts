@@ -1,5 +1,5 @@
 /** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
-import { withRecoveredCommit } from '../catalog/CommitVariants.ts'
+import { beforeLine, endLine } from '../principles/Alternatives.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -18,10 +18,10 @@ import {
 } from './Moves.ts'
 import { withNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
-import { type Mismatch, type SearchNode, withBenign, withMismatch } from './Path.ts'
+import { type Mismatch, type SearchNode, withMismatch } from './Path.ts'
 import { handlerOf, typeOf } from './Received.ts'
-import { situationOf, type LineSearch } from './CheckContext.ts'
-import { attempt, receive, sendBenign } from './Take.ts'
+import { stepFrom, type LineSearch } from './CheckContext.ts'
+import { attempt, deviate, receive, sendDeviating } from './Take.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import {
   afterSends,
@@ -108,8 +108,8 @@ const matchExtraSend = (
   node: SearchNode,
   logged: ObservedMessage,
 ): readonly SearchNode[] => {
-  const benign = sendBenign(search, node, logged)
-  if (benign.length > 0 || search.tolerates !== 'anything') return benign
+  const safe = sendDeviating(search, node, logged)
+  if (safe.length > 0 || search.tolerates !== 'anything') return safe
   const { actions, unmatchedSends = [] } = node
   const rest = { ...node, unmatchedSends: unmatchedSends.filter((m) => m !== logged) }
   return [withMismatch(rest, { _tag: 'SendsMore', actions, observed: [logged] })]
@@ -233,8 +233,8 @@ const finalCommitAt = ({ line: { actions = [], state } }: LineSearch, k: number)
     ? state?.commitIndex
     : undefined
 
-const isPlain = ({ sent, benign, mismatches }: SearchNode): boolean =>
-  sent.length + benign.length + mismatches.length === 0
+const isPlain = ({ sent, deviations, mismatches }: SearchNode): boolean =>
+  sent.length + deviations.length + mismatches.length === 0
 
 /** Drops each plain node that has the same state as an earlier plain node. */
 const withoutDuplicates = (nodes: readonly SearchNode[]): readonly SearchNode[] =>
@@ -278,7 +278,7 @@ const handleMessage = (
   if (isNamed) return taken
   // A line that names no action may also represent UpdateTerm alone, without the handler.
   const alone = namesOf(search.line).length === 0 ? taken : []
-  // The specification's handler is not enabled before UpdateTerm, but a benign variant may be.
+  // The specification's handler is not enabled before UpdateTerm, but a deviation may be.
   const before = taken.length === 0 || search.tolerates !== 'nothing' ? [node] : []
   return [...chain([...taken, ...before], handle), ...alone]
 }
@@ -306,25 +306,17 @@ const takeInferredActions = (
     : sent
 }
 
-/** Returns the node and, if tolerated, the node after a removed leader's last sends and StepDown. */
-const withLateStepDown = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
-  const stepsDown = isLeader(node) && node.sent.length > 0 && search.line.state?.role === 'Follower'
-  if (search.tolerates === 'nothing' || !stepsDown) return [node]
-  return [node, ...attempt(search, withBenign(node, ['append-after-step-down']), 'StepDown')]
-}
+/** Returns the node and, if tolerated, the nodes after deviations that precede the line's input. */
+const withEarlierDeviations = (search: LineSearch, node: SearchNode): readonly SearchNode[] =>
+  search.tolerates === 'nothing'
+    ? [node]
+    : [node, ...beforeLine(stepFrom(search, node)).map((step) => deviate(node, step))]
 
-/** Returns the node and, if tolerated, the node after it has recovered an earlier commitIndex. */
-const withRecovery = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
-  // A commitIndex that a leader logs is its own commit, which needs a quorum.
-  const isOwnCommit = isLeader(node) && search.line.state?.commitIndex !== undefined
-  if (search.tolerates === 'nothing' || isOwnCommit) return [node]
-  const recovered = withRecoveredCommit(situationOf(search, node)).map((state) =>
-    withBenign({ ...node, state, view: search.context.viewOf(state, node.server) }, [
-      'commit-index-recovered',
-    ]),
-  )
-  return [node, ...recovered]
-}
+/** Returns the node after any tolerated deviations that bring it closer to the logged state. */
+const withFinalDeviations = (search: LineSearch, node: SearchNode, m: Message): SearchNode =>
+  search.tolerates === 'nothing' || (node.unmatchedSends ?? []).length > 0
+    ? node
+    : deviate(node, endLine({ ...stepFrom(search, node, m), line: search.line }))
 
 /**
  * Returns the end nodes of the paths from `start` that match the line and receive `m`, if given.
@@ -337,7 +329,9 @@ export const matchingPaths = (
   m: Message,
   all: boolean,
 ): readonly SearchNode[] => {
-  const variants = chain(withRecovery(search, start), (node) => contactVariants(search, node, m))
+  const variants = chain(withEarlierDeviations(search, start), (node) =>
+    contactVariants(search, node, m),
+  )
   const starts = chain(variants, (node) =>
     all ? closure(search, node) : beforeInput(search, node, m),
   )
@@ -345,9 +339,8 @@ export const matchingPaths = (
     search.line.actions === undefined
       ? chain(starts, (node) => takeInferredActions(search, node, m, all))
       : takeListedActions(search, starts, m)
-  const ended = chain(reached, (node) =>
-    afterSends(search, withObservedNextIndex(search, matchExtraSends(search, node))),
+  const ended = chain(reached, (node) => afterSends(search, matchExtraSends(search, node)))
+  return chain(ended, (node) =>
+    matchState(search, withObservedNextIndex(search, withFinalDeviations(search, node, m))),
   )
-  const final = chain(ended, (node) => withLateStepDown(search, node))
-  return chain(final, (node) => matchState(search, node))
 }

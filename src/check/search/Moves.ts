@@ -16,9 +16,10 @@ import {
 import { mappingOf } from '../../mapping/readValue.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
-import { type SearchNode, withBenign } from './Path.ts'
-import type { LineSearch } from './CheckContext.ts'
-import { attempt, sendBenign } from './Take.ts'
+import { sendCompactedEntries } from '../principles/Messages.ts'
+import type { SearchNode } from './Path.ts'
+import { type LineSearch, stepFrom } from './CheckContext.ts'
+import { attempt, deviate, sendDeviating } from './Take.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
@@ -268,8 +269,8 @@ const takeSend = (
 }
 
 /**
- * Matches the logged send `to`. Prefers the specification's action to a benign deviation, and a
- * benign deviation to a tolerated mismatch.
+ * Matches the logged send `to`. Prefers the specification's action to a safe deviation, and a
+ * safe deviation to a tolerated mismatch.
  */
 const sendMatching = (
   search: LineSearch,
@@ -285,10 +286,11 @@ const sendMatching = (
   if (node.unmatchedSends === undefined) {
     // A leader can always send entries if it has kept the ones that its snapshot covers.
     const mayKeepEntries = name === 'AppendEntries' && isLeader(node) && lastIncluded(node.view) > 0
-    return mayKeepEntries ? [withBenign(node, ['append-of-compacted-entries'])] : []
+    const step = mayKeepEntries ? sendCompactedEntries(stepFrom(search, node)) : undefined
+    return step === undefined ? [] : [deviate(node, step)]
   }
-  const benign = sendBenign(search, node, to)
-  return benign.length > 0 ? benign : reached.slice(0, 1)
+  const safe = sendDeviating(search, node, to)
+  return safe.length > 0 ? safe : reached.slice(0, 1)
 }
 
 /** Takes the send action `name` to match the first unmatched send of the corresponding type. */

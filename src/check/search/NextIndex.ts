@@ -3,11 +3,12 @@
  * pipeline requests do (dissertation §10.2.2). These changes are not logged as actions. They are
  * inferred from the requests sent and from any logged nextIndex.
  */
-import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import { type SearchNode, withBenign } from './Path.ts'
-import type { LineSearch } from './CheckContext.ts'
+import { setNextIndex } from '../principles/Indexes.ts'
+import type { SearchNode } from './Path.ts'
+import { deviate } from './Take.ts'
+import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 
@@ -16,23 +17,14 @@ import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
  * range from matchIndex[j] + 1 to the last log index + 1.
  */
 const moveNextIndex = (
-  { context }: LineSearch,
+  search: LineSearch,
   node: SearchNode,
   j: Value,
   N: number,
 ): readonly SearchNode[] => {
-  const { view } = node
-  const current = peerIndex(view.nextIndex, j)
-  if (N === current) return [node]
-  if (N <= peerIndex(view.matchIndex, j) || N > lastIndex(view) + 1) return []
-  const nextIndex = view.nextIndex as FunctionValue
-  const place = nextIndex.domain.items.indexOf(j)
-  const changed = context.vocabulary.interner.replace(nextIndex, place, N)
-  return [
-    withBenign(context.assign(node, 'nextIndex', changed), [
-      N > current ? 'pipelined-append' : 'next-index-lowered',
-    ]),
-  ]
+  if (N === peerIndex(node.view.nextIndex, j)) return [node]
+  const moved = setNextIndex(stepFrom(search, node), j, N)
+  return moved === undefined ? [] : [deviate(node, moved)]
 }
 
 /**

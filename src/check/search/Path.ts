@@ -6,8 +6,8 @@
  * separately in `SentMessages`. After an action is evaluated, `messages` therefore holds exactly
  * the messages that the action sent (see spec/CheckedRaft.tla).
  */
-import type { BenignDeviation } from '../catalog/Catalog.ts'
-import type { RunAction } from '../catalog/CatalogContext.ts'
+import type { SafeDeviation } from '../principles/Deviations.ts'
+import type { RunAction } from '../principles/Step.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState, type SetValue, TlaError } from '../../tla/Embedding.ts'
 import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
@@ -48,8 +48,8 @@ export interface SearchNode {
    * list includes every repeat of an action.
    */
   readonly last: PathStep | undefined
-  /** The benign deviations on the path, without repeats. */
-  readonly benign: readonly BenignDeviation[]
+  /** The safe deviations on the path, without repeats. */
+  readonly deviations: readonly SafeDeviation[]
   /** The mismatches that the path has tolerated. Empty unless the search tolerates `anything`. */
   readonly mismatches: readonly Mismatch[]
 }
@@ -135,9 +135,9 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
 }
 
 export const createRunAction = (spec: CompiledSpec): RunAction => {
-  const compiled = new Map<ActionName, Action>()
+  const compiled = new Map<string, Action>()
   const messages = spec.specification.variables.findIndex(({ name }) => name === 'messages')
-  const actionOf = (name: ActionName): Action => {
+  const actionOf = (name: string): Action => {
     const known = compiled.get(name)
     if (known !== undefined) return known
     const action = spec.action(name)
@@ -155,9 +155,9 @@ export const createRunAction = (spec: CompiledSpec): RunAction => {
   }
 }
 
-/** Returns the node with additional benign deviations. */
-export const withBenign = (node: SearchNode, names: readonly BenignDeviation[]): SearchNode =>
-  names.length === 0 ? node : { ...node, benign: [...new Set([...node.benign, ...names])] }
+/** Returns the node with additional safe deviations. */
+export const withDeviations = (node: SearchNode, names: readonly SafeDeviation[]): SearchNode =>
+  names.length === 0 ? node : { ...node, deviations: [...new Set([...node.deviations, ...names])] }
 
 /** Returns the node with an additional tolerated mismatch. */
 export const withMismatch = (node: SearchNode, mismatch: Mismatch): SearchNode => ({
@@ -168,7 +168,7 @@ export const withMismatch = (node: SearchNode, mismatch: Mismatch): SearchNode =
 /** Returns the node with one of its server's variables replaced, without evaluating an action. */
 export type Assign = (
   node: SearchNode,
-  variable: Extract<ServerVariable, 'lastApplied' | 'stored' | 'nextIndex'>,
+  variable: Extract<ServerVariable, 'lastApplied' | 'stored'>,
   value: Value,
 ) => SearchNode
 
@@ -178,7 +178,6 @@ export const createAssign = ({ interner, specification }: CompiledSpec, viewOf: 
     specification.variables.findIndex(({ name }) => name === variable)
   const positions = {
     lastApplied: positionOf('lastApplied'),
-    nextIndex: positionOf('nextIndex'),
     stored: positionOf('stored'),
   }
   return (node, variable, value) => {

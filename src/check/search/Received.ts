@@ -1,6 +1,6 @@
 /** Finds the sent messages that match a line's received message, which may be partially logged. */
-import type { BenignDeviation } from '../catalog/Catalog.ts'
-import { truthfulReceipt } from '../catalog/TruthfulMessages.ts'
+import type { SafeDeviation } from '../principles/Deviations.ts'
+import { sendEarlier } from '../principles/Messages.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -36,8 +36,8 @@ export const handlerOf = (type: MessageType): ActionName => handlers.get(type) a
 export interface CandidateMessage {
   readonly message: FunctionValue
   readonly unchecked: boolean
-  /** The benign deviations by which the sender can have sent the message, if it needs any. */
-  readonly benign?: readonly BenignDeviation[]
+  /** The safe deviations by which the sender can have sent the message, if it needs any. */
+  readonly deviations?: readonly SafeDeviation[]
   /** Set if the message cannot have been sent, but the search tolerates that. */
   readonly mismatch?: Mismatch
 }
@@ -303,8 +303,14 @@ export const candidateMessages: typeof deliverableMessages = (search, observed, 
   const found = deliverableMessages(search, observed, views)
   if (found.length > 0 || tolerates === 'nothing' || envelopeMismatch(line, observed)) return found
   const mismatch = budget.mismatches.at(-1)
-  const truthful = mismatch?._tag === 'NeverSent' ? truthfulReceipt(context, observed) : undefined
-  if (truthful !== undefined) return [{ ...truthful, unchecked: false }]
+  const maySuspect = tolerates === 'suspicious'
+  const earlier = mismatch?._tag === 'NeverSent' && sendEarlier({ context, maySuspect }, observed)
+  if (earlier)
+    return earlier.sends.map((message) => ({
+      message,
+      deviations: earlier.deviations,
+      unchecked: false,
+    }))
   const message = tolerates === 'anything' ? reconstructMessage(context, observed) : undefined
   return message && mismatch ? [{ message, unchecked: false, mismatch }] : []
 }

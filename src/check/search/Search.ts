@@ -23,7 +23,7 @@ import { isPossible } from '../../mapping/Correspondence.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
-import { type Mismatch, type SearchNode, withBenign, withMismatch } from './Path.ts'
+import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
 import { type CandidateMessage, candidateMessages, mayOmitMessage, receivedBy } from './Received.ts'
 import { createLineSearch, rootNode, type Tolerance, type CheckContext } from './CheckContext.ts'
 
@@ -79,13 +79,15 @@ const removeSubsumed = (group: readonly SearchNode[]): readonly SearchNode[] => 
 
 /**
  * Removes duplicate and subsumed nodes. The node that replaces a removed node inherits the removed
- * node's sent messages. Nodes with fewer benign deviations are preferred and come first.
+ * node's sent messages. Nodes with fewer deviations are preferred and come first.
  */
 const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] =>
   nodes.length < 2
     ? nodes
     : chain(
-        context.groupForSubsumption(nodes.toSorted((a, b) => a.benign.length - b.benign.length)),
+        context.groupForSubsumption(
+          nodes.toSorted((a, b) => a.deviations.length - b.deviations.length),
+        ),
         removeSubsumed,
       )
 
@@ -138,8 +140,9 @@ const unloggedMessages = (
 /** Returns the start node with the deviations that receiving `candidate` implies. */
 const receiving = (
   start: SearchNode,
-  { benign = [], mismatch }: Partial<CandidateMessage> = {},
-): SearchNode => withBenign(mismatch === undefined ? start : withMismatch(start, mismatch), benign)
+  { deviations = [], mismatch }: Partial<CandidateMessage> = {},
+): SearchNode =>
+  withDeviations(mismatch === undefined ? start : withMismatch(start, mismatch), deviations)
 
 export interface LineSearchOptions {
   /** The maximum number of action instances and messages to try. */

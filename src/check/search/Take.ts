@@ -3,13 +3,13 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import { variantsOf } from '../catalog/ActionVariants.ts'
-import type { ActionOutcome } from '../catalog/CatalogContext.ts'
-import { truthfulSend } from '../catalog/TruthfulMessages.ts'
+import { alternativesTo } from '../principles/Alternatives.ts'
+import { sendFreely } from '../principles/Messages.ts'
+import type { ActionOutcome, PartialStep } from '../principles/Step.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { field, textOf } from '../observed/Records.ts'
-import { type LineSearch, situationOf } from './CheckContext.ts'
-import { type Mismatch, type PathStep, type SearchNode, withBenign } from './Path.ts'
+import { type LineSearch, stepFrom } from './CheckContext.ts'
+import { type Mismatch, type PathStep, type SearchNode, withDeviations } from './Path.ts'
 
 /** Returns the position of the logged send that `message` most likely corresponds to, or -1. */
 const counterpartOf = (observed: readonly ObservedMessage[], message: FunctionValue): number => {
@@ -42,7 +42,7 @@ const follow = (
     }
     if (at >= 0) unmatchedSends = unmatchedSends.toSpliced(at, 1)
   }
-  const { server, start, sent, actions, benign } = node
+  const { server, start, sent, actions, deviations } = node
   return [
     {
       server,
@@ -53,7 +53,7 @@ const follow = (
       unmatchedSends,
       actions: actions.at(-1) === step.action ? actions : [...actions, step.action],
       last: step,
-      benign,
+      deviations,
       mismatches,
     },
   ]
@@ -61,7 +61,7 @@ const follow = (
 
 /**
  * Evaluates one action instance and charges it to the budget. Returns the successor in the
- * specification, if there is one, followed by the benign variants that the search tolerates.
+ * specification, if there is one, followed by the safe deviations that the search tolerates.
  */
 const take = (
   search: LineSearch,
@@ -77,20 +77,25 @@ const take = (
   if (expected === undefined) budget.mismatches.push({ _tag: 'NotEnabled', ...step })
   const reached = expected === undefined ? [] : follow(search, node, step, expected)
   if (search.tolerates === 'nothing') return reached
-  // A variant must match exactly, so that mismatches are always relative to the specification.
+  // A deviation must match exactly, so that mismatches are always relative to the specification.
   const exactly: LineSearch = {
     ...search,
     tolerates: 'benign',
     budget: { left: 0, mismatches: [] },
   }
-  const variants = variantsOf({ ...situationOf(search, node), action, args, expected })
+  const received = action.startsWith('Handle') ? (args[0] as FunctionValue) : undefined
+  const others = alternativesTo(() => stepFrom(search, node, received), action, args, expected)
   return [
     ...reached,
-    ...variants.flatMap((variant) =>
-      follow(exactly, withBenign(node, variant.benign), step, variant),
+    ...others.flatMap((other) =>
+      follow(exactly, withDeviations(node, other.deviations), step, other),
     ),
   ]
 }
+
+/** Returns the node after a step that consists only of deviations. The caller matches its sends. */
+export const deviate = (node: SearchNode, { state, view, sends, deviations }: PartialStep) =>
+  withDeviations({ ...node, state, view, sent: [...node.sent, ...sends] }, deviations)
 
 /** Takes an action on the line's server. Returns the successor nodes, or no nodes on failure. */
 export const attempt = (
@@ -108,18 +113,14 @@ export const receive = (
   m: Value,
 ): readonly SearchNode[] => take(search, node, action, [m])
 
-/** Matches the unmatched send `logged` by a benign deviation. Returns no nodes if none applies. */
-export const sendBenign = (
+/** Matches the unmatched send `logged` by a safe deviation. Returns no nodes if none applies. */
+export const sendDeviating = (
   search: LineSearch,
   node: SearchNode,
   logged: ObservedMessage,
 ): readonly SearchNode[] => {
   const { unmatchedSends = [] } = node
   const at = search.tolerates === 'nothing' ? -1 : unmatchedSends.indexOf(logged)
-  const truthful = at < 0 ? undefined : truthfulSend(situationOf(search, node), logged)
-  if (truthful === undefined) return []
-  const sent = [...node.sent, truthful.message]
-  return [
-    withBenign({ ...node, sent, unmatchedSends: unmatchedSends.toSpliced(at, 1) }, truthful.benign),
-  ]
+  const step = at < 0 ? undefined : sendFreely(stepFrom(search, node), logged)
+  return step ? [deviate({ ...node, unmatchedSends: unmatchedSends.toSpliced(at, 1) }, step)] : []
 }

@@ -1,9 +1,9 @@
 /**
- * A summary of each server's steps in each term. The catalog of benign deviations uses it to decide
- * whether a message that the specification does not send states only facts.
+ * A summary of each server's steps in each term. It is the history that the principles need, and the
+ * evidence for whether a deviation is usual.
  */
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
@@ -17,8 +17,8 @@ export interface TermRecord {
   readonly acknowledged: number
   /** True if the server has accepted or rejected a request from the leader of the term. */
   readonly hasResponded: boolean
-  /** True if one of the server's lines does not log its sends. */
-  readonly omitsSends: boolean
+  /** The server's latest state after a line that does not log its sends, if there is such a line. */
+  readonly unloggedSender: State | undefined
   /** The highest last log index after a line that does not log its sends. */
   readonly lastSendableIndex: number
   /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
@@ -27,6 +27,14 @@ export interface TermRecord {
   readonly snapshots: readonly FunctionValue[]
   /** The server's latest variables as the leader of the term, if it led the term. */
   readonly asLeader: ServerView | undefined
+  /** The server's latest state as a candidate in the term, if it was one. */
+  readonly asCandidate: State | undefined
+}
+
+interface ServerState {
+  readonly server: Value
+  readonly state: State
+  readonly view: ServerView
 }
 
 export interface TermRecords {
@@ -35,7 +43,7 @@ export interface TermRecords {
   readonly of: (server: Value) => ReadonlyMap<number, TermRecord>
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
-  readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
+  readonly recordState: (reached: ServerState, omitsSends: boolean) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
   /** @param handledTerm the term of the message that the sender was handling, if it is known */
   readonly recordSend: (message: FunctionValue, handledTerm?: number) => void
@@ -46,7 +54,8 @@ export interface TermRecords {
 /** The number of snapshots kept per server and term, which bounds memory use. */
 const MAX_SNAPSHOTS = 16
 
-const acknowledgedBy = (message: FunctionValue): number => {
+/** Returns the last index that a message acknowledges, or -1 if it is not an acknowledgment. */
+export const acknowledgedBy = (message: FunctionValue): number => {
   if (field(message, 'success') === true) return numberAt(message, 'matchIndex')
   const isInstalled = field(message, 'done') === true && field(message, 'data') === undefined
   return isInstalled ? numberAt(message, 'lastIncludedIndex') : -1
@@ -76,11 +85,12 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       readRound: 0,
       acknowledged: -1,
       hasResponded: false,
-      omitsSends: false,
+      unloggedSender: undefined,
       lastSendableIndex: 0,
       preVoters: [],
       snapshots: [],
       asLeader: undefined,
+      asCandidate: undefined,
     }
     undo.set(ofServer, term, record)
     return record
@@ -100,14 +110,15 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     get: (server, term) => records.get(server)?.get(term),
     of,
     highestCommit,
-    recordState: (server, view, omitsSends) => {
+    recordState: ({ server, state, view }, omitsSends) => {
       const record = recordOf(server, view.currentTerm)
       raise(record, 'commitIndex', view.commitIndex)
       raise(record, 'readRound', view.readRound)
       raiseCommit(server, view.commitIndex)
-      if (omitsSends && !record.omitsSends) undo.assign(record, 'omitsSends', true)
+      if (omitsSends) undo.assign(record, 'unloggedSender', state)
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
+      if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
@@ -134,7 +145,11 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     },
     roots: () =>
       [...records.values()].flatMap((ofServer) =>
-        [...ofServer.values()].flatMap(({ snapshots }) => snapshots),
+        [...ofServer.values()].flatMap(({ snapshots, unloggedSender = [], asCandidate = [] }) => [
+          ...snapshots,
+          ...unloggedSender,
+          ...asCandidate,
+        ]),
       ),
   }
 }

@@ -5,7 +5,7 @@ import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field } from '../observed/Records.ts'
-import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { createLineSearch } from '../search/CheckContext.ts'
@@ -42,16 +42,19 @@ const recordSent = (
   const i = vocabulary.server(line.server)
   if (line.sent === undefined) links?.markUnlogged(i, number)
   const limit = limits.perLine * nodes.length
+  // The last state on record stands for all of them, and the longest log can send the most.
+  const byLength =
+    nodes.length > 1 ? nodes.toSorted((a, b) => lastIndex(a.view) - lastIndex(b.view)) : nodes
+  for (const node of byLength) terms.recordState(node, line.sent === undefined)
   for (const node of nodes) {
     const log = fullLogOrPlaceholders(checkerState, node)
     const take = (message: FunctionValue): void => {
       // A row can represent only a request whose sender is still the leader with this log.
-      if (node.benign.length === 0 || isCurrentSend(node, message)) sent.add(message, log)
+      if (node.deviations.length === 0 || isCurrentSend(node, message)) sent.add(message, log)
       else if (!sent.has(message)) sent.addDivergent(message)
       links?.sent(message, number)
       terms.recordSend(message, line.message?.term)
     }
-    terms.recordState(i, node.view, line.sent === undefined)
     terms.recordReceive(i, node.view, line)
     if (isLeader(node)) sent.keepLog(i, node.view.currentTerm, log)
     node.sent.forEach(take)

@@ -4,7 +4,7 @@ import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
-import type { SearchNode } from '../search/Path.ts'
+import type { ServerInLine } from '../principles/Step.ts'
 import type { LineSearchResult } from '../search/Search.ts'
 import { createCheckContext, type CheckContext } from '../search/CheckContext.ts'
 import { initialStatesFromHeader, type ServerInitialStates } from './InitialStates.ts'
@@ -85,11 +85,13 @@ export const createCheckerState = (
   limits: CheckLimits,
 ): CheckerState => {
   const { interner } = spec
-  const context = createCheckContext(spec, header)
+  const context = createCheckContext(spec, header, (node) =>
+    fullLogOrPlaceholders(checkerState, node),
+  )
   const { vocabulary } = context
   const initial = spec.initialStates()
   const serverStarts = initialStatesFromHeader(spec, context, header, limits.states)
-  return {
+  const checkerState: CheckerState = {
     spec,
     mayLoseTail: header.logMayLoseTail === true,
     serverStarts,
@@ -115,6 +117,7 @@ export const createCheckerState = (
     events: 0,
     sweepThreshold: limits.values,
   }
+  return checkerState
 }
 
 /**
@@ -143,7 +146,7 @@ export const fullLogAfter = (
 /** Returns the full log at a search node, or undefined if its compacted entries are unknown. */
 export const fullLogAt = (
   checkerState: CheckerState,
-  { server, start, view }: SearchNode,
+  { server, start, view }: ServerInLine,
 ): SequenceValue | undefined => {
   if (lastIncluded(view) === 0) return view.log
   const { context, spec, fullLogs, committed } = checkerState
@@ -158,7 +161,7 @@ export const fullLogAt = (
 /** Returns the full log at a search node, with placeholders for unknown compacted entries. */
 export const fullLogOrPlaceholders = (
   checkerState: CheckerState,
-  node: SearchNode,
+  node: ServerInLine,
 ): SequenceValue => fullLogAt(checkerState, node) ?? checkerState.withPlaceholderPrefix(node.view)
 
 /** Returns a server's possible states. */

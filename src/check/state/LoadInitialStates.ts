@@ -68,7 +68,7 @@ export const loadInitialStates = (checkerState: CheckerState): InitialStateError
     registerUnknownCommands(checkerState, view)
     const log = logs.get(server)
     if (fitting.length === 1) recordCertain(checkerState, server, { view, log })
-    context.terms.recordState(server, view, false)
+    context.terms.recordState({ server, state, view }, false)
     if (log !== undefined && start.role === 'Leader')
       context.sent.keepLog(server, view.currentTerm, log)
   }

@@ -195,7 +195,7 @@ const presentation = {
 
 Safety is "violates", "no violation found", or "inconclusive". A violation is reported only if the logged lines prove it, and the report shows those lines.
 
-Conformance is "conforms", "deviates", or "inconclusive". A line deviates if the TLA+ specification does not allow it. Deviations that are known to be benign, such as pipelining, do not fail a run.
+Conformance is "conforms", "deviates", or "inconclusive". A line deviates if the TLA+ specification does not allow it. A benign deviation, such as pipelining, is proved safe and passes. A suspicious one is proved safe but suggests a bug, and an unexplained one is outside the proof. Both fail unless they are accepted.
 
 If the trace ends with a stuck follower or a stalled commit, the report has a warning, which does not change the exit code. See "raft-conformance progress".
 
@@ -208,7 +208,7 @@ In GitHub Actions, the command also adds annotations and a job summary automatic
 The report options can be combined.`,
   exits: {
     ok: 'no violation was found, and every deviation is benign or accepted',
-    failed: 'a run violates a safety rule or has an unexplained deviation',
+    failed: 'a run violates a safety rule or has a suspicious or unexplained deviation',
     inconclusive:
       'a trace shows too little, a required rule was not fully checked, or the search reached a limit',
   },
@@ -241,7 +241,7 @@ export const checkCommand: Subcommand = (io, finish) =>
     .argument('<traces...>', runsArgument)
     .optionsGroup('Verdict options:')
     .addOption(safetyOnlyOption())
-    .option('--strict', 'fail on known benign deviations too, unless they are accepted')
+    .option('--strict', 'fail on benign deviations too, unless they are accepted')
     .addOption(acceptOption())
     .addOption(waiveOption())
     .addOption(requireOption())

@@ -254,7 +254,7 @@ const fuzzOptions = (): readonly Option[] => [
   ),
   acceptOption(isGalleryTest),
   waiveOption(),
-  new Option('--strict', 'fail on known benign deviations too, unless they are accepted'),
+  new Option('--strict', 'fail on benign deviations too, unless they are accepted'),
   new Option('--verbose', 'show the whole run, every gallery test, and the details of a finding'),
   new Option('--init-timeout <seconds>', 'time limit for the adapter to create a cluster')
     .argParser(integer(1, 3600))

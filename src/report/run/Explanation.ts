@@ -6,6 +6,7 @@ import { failsRun } from '../../check/ConformanceResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { sectionsOf } from '../Check.ts'
+import { showAssessment } from '../Deviations.ts'
 import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
 import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
@@ -44,8 +45,8 @@ const reason = (mismatch: Reason): readonly Markup[] => {
 const sentence = (text: string): Markup => element('p', { class: 'property' }, text)
 
 const showDeviation = ({ server, unexplained, reasons }: Divergence): readonly Markup[] => [
-  ...unexplained
-    .flatMap(({ reason: each }) => [describeDeviation(server, each), ...showFigure2Rule(each)])
+  ...(unexplained.length > 0 ? unexplained.map((each) => each.reason) : reasons)
+    .flatMap((each) => [describeDeviation(server, each), ...showFigure2Rule(each)])
     .map(sentence),
   ...reasons.flatMap(reason),
 ]
@@ -67,13 +68,13 @@ export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
   const [first] = sections
   if (first === undefined) return undefined
   const { deviations = [] } = checked.conformance ?? {}
-  const { divergence } = deviations.find((each) => failsRun(each, checked.policy.strict)) ?? {}
+  const failing = deviations.find((each) => failsRun(each, checked.policy.strict))
   const parts = sections
     .filter(({ at }) => at?.line === first.at?.line && at?.file === first.at?.file)
     .flatMap(({ headline, body: [summary = '', ...rest] }) => [
       element('h3', {}, headline),
-      ...(headline.startsWith('conformance') && divergence !== undefined
-        ? showDeviation(divergence)
+      ...(headline.startsWith('conformance') && failing?.divergence !== undefined
+        ? [...showDeviation(failing.divergence), sentence(showAssessment(failing))]
         : [sentence(summary), element('pre', { class: 'reason' }, textOf(rest))]),
     ])
   return {

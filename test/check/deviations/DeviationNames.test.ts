@@ -1,6 +1,6 @@
 /** Deviation names are specific, so that accepting a harmless deviation hides no similar bug. */
 import test from 'ava'
-import { CATALOG } from '../../../src/check/catalog/Catalog.ts'
+import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
 import { isDeviationName, nameOf } from '../../../src/check/deviations/DeviationNames.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
@@ -168,7 +168,7 @@ test('a message for another server or another handler has its own name', (t) => 
 })
 
 test('isDeviationName takes catalog entries and rejects malformed names', (t) => {
-  t.true(Object.keys(CATALOG).every(isDeviationName))
+  t.true(Object.keys(SAFE_DEVIATIONS).every(isDeviationName))
   const malformed = [
     ...['', 'toString', 'Restart', 'Restart.', 'Reboot.currentTerm-lower', 'ElectionSafety'],
     ...['AppendEntries.nextIndex', 'Restart.currentTerm-bigger', 'Restart.epoch-lower'],

@@ -17,7 +17,7 @@ import {
   TWO_ENTRIES,
   vote,
   voteRequest,
-} from '../catalog/catalogLines.ts'
+} from '../principles/traceLines.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const HEADER = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }

@@ -1,7 +1,7 @@
 /** Traces of harmless deviations that occur in real Raft implementations. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { isBenign } from '../../../src/check/catalog/Catalog.ts'
+import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const expected: Readonly<Record<string, readonly string[]>> = {
@@ -55,7 +55,7 @@ for (const [file, names] of Object.entries(expected))
     t.is(conformance?.stop, undefined)
 
     const otherwise = safety.safety === 'inconclusive' ? 'inconclusive' : 'passed'
-    t.is(verdict, names.every(isBenign) ? otherwise : 'failed')
+    t.is(verdict, names.every(isSafeDeviation) ? otherwise : 'failed')
     t.is((await checkedRunOf(trace, { strict: true })).verdict, 'failed')
     t.is((await checkedRunOf(trace, { strict: true, accept: names })).verdict, otherwise)
   })

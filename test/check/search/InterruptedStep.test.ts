@@ -13,7 +13,7 @@ import {
   receive,
   vote,
   voteRequest,
-} from '../catalog/catalogLines.ts'
+} from '../principles/traceLines.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const header: TraceHeader = {

@@ -5,7 +5,7 @@ import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
-import { ELECTED } from '../catalog/catalogLines.ts'
+import { ELECTED } from '../principles/traceLines.ts'
 import { createTraceChecker } from '../testTraces.ts'
 import { membershipRun, runWithLostLines } from '../partialRuns.ts'
 

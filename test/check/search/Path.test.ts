@@ -18,7 +18,11 @@ test('an action that raises a TLA+ evaluation error is treated as not enabled', 
   const place = machine.specification.variables.findIndex(({ name }) => name === 'commitIndex')
   const { domain } = initial[place] as FunctionValue
   const state = initial.with(place, machine.interner.fn(domain, [1]))
-  const search = createLineSearch(createCheckContext(machine, header), { server: 's1' }, 1)
+  const search = createLineSearch(
+    createCheckContext(machine, header, ({ view }) => view.log),
+    { server: 's1' },
+    1,
+  )
   t.deepEqual(attempt(search, rootNode(search, state), 'ApplyEntry'), [])
   t.like(search.budget.mismatches, [{ _tag: 'NotEnabled', action: 'ApplyEntry' }])
 })

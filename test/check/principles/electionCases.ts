@@ -4,7 +4,7 @@ import {
   act,
   append,
   campaign,
-  type CatalogCase,
+  type DeviationCase,
   COMMITTED,
   COMPACTED,
   elect,
@@ -25,7 +25,7 @@ import {
   takeSnapshot,
   vote,
   voteRequest,
-} from './catalogLines.ts'
+} from './traceLines.ts'
 
 const PRE_VOTE = { options: ['PreVote'] } as const
 const rival = voteRequest('s3', 's2', 1)
@@ -322,4 +322,4 @@ export const ELECTION_CASES = {
       nearMiss: [receiveFirst(configuration('s1', 's2'))],
     },
   ],
-} satisfies Record<string, readonly CatalogCase[]>
+} satisfies Record<string, readonly DeviationCase[]>

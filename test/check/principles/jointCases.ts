@@ -3,13 +3,13 @@ import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {
   act,
   append,
-  type CatalogCase,
+  type DeviationCase,
   COMMITTED,
   ELECTED,
   entry,
   propose,
   replicate,
-} from './catalogLines.ts'
+} from './traceLines.ts'
 
 const header = { options: ['JointConsensus'] } as const
 
@@ -47,7 +47,7 @@ const commitWithS2 = (index: number) =>
 const REPEAT = changeTo('s1', 's2', 's3')
 
 /** The cases of `committed-by-previous-voters` with JointConsensus. */
-export const JOINT_COMMIT_CASES: readonly CatalogCase[] = [
+export const JOINT_COMMIT_CASES: readonly DeviationCase[] = [
   {
     variant: 'before a joint configuration',
     header,
@@ -128,4 +128,4 @@ export const JOINT_CASES = {
       nearMiss: [endChange(['s1'])],
     },
   ],
-} satisfies Record<string, readonly CatalogCase[]>
+} satisfies Record<string, readonly DeviationCase[]>

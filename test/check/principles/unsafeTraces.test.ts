@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
-const traceOf = (name: string): string => readFileSync(`test/check/catalog/${name}.ndjson`, 'utf8')
+const traceOf = (name: string): string => readFileSync(`test/check/principles/${name}.ndjson`, 'utf8')
 
 /** Returns a trace without the given keys, at any depth of its lines. */
 const without = (trace: string, keys: readonly string[]): readonly object[] =>

@@ -5,12 +5,12 @@ import {
   act,
   append,
   campaign,
-  type CatalogCase,
+  type DeviationCase,
   COMMITTED,
   COMPACTED,
   entry,
   installed,
-  type CatalogLines,
+  type TraceLines,
   omitSends,
   propose,
   PROPOSED,
@@ -23,7 +23,7 @@ import {
   vote,
   voteRequest,
   elect,
-} from './catalogLines.ts'
+} from './traceLines.ts'
 
 type Request = ReturnType<typeof append>
 
@@ -31,11 +31,11 @@ const COMPACTION = { options: ['Compaction'] } as const
 
 /** Returns a case in which the leader logs the request, and one in which only the follower does. */
 const onBothSides = (
-  common: Pick<CatalogCase, 'header' | 'before'>,
+  common: Pick<DeviationCase, 'header' | 'before'>,
   benign: Request,
   nearMiss: Request,
-): readonly CatalogCase[] => {
-  const received = (request: Request): CatalogLines => [{ server: request.dest, message: request }]
+): readonly DeviationCase[] => {
+  const received = (request: Request): TraceLines => [{ server: request.dest, message: request }]
   return [
     { ...common, benign: [send(benign)], nearMiss: [send(nearMiss)] },
     {
@@ -60,7 +60,7 @@ const withVoters = (from: number, ...voters: readonly string[]): ObservedState =
   logTail: { from, entries: [{ term: 1, configuration: { voters } }] },
 })
 const addsLearner = { term: 1, configuration: { learners: ['s3'] } }
-const WITH_LEARNER: CatalogLines = [
+const WITH_LEARNER: TraceLines = [
   ...COMMITTED,
   { ...act('s1', 'AddLearner'), args: { j: 's3' } },
   ...replicate(append('s2', [2, 1], [addsLearner], 2), { commitIndex: 3 }),
@@ -89,7 +89,7 @@ const removeS3 = (appended: ReturnType<typeof entry>) => ({
   args: { j: 's3' },
 })
 
-const applyDuringTransferTo = (j: string): CatalogLines => [
+const applyDuringTransferTo = (j: string): TraceLines => [
   { ...act('s1', 'TransferLeadership', { lastApplied: 2 }), args: { j } },
   act('s1', 'ApplyEntry', { lastApplied: 3, transferTarget: null }),
 ]
@@ -323,4 +323,4 @@ export const REQUEST_CASES = {
       nearMiss: [receive(snapshot('s2', 1), [installed(snapshot('s2', 1))])],
     },
   ],
-} satisfies Record<string, readonly CatalogCase[]>
+} satisfies Record<string, readonly DeviationCase[]>

@@ -5,7 +5,7 @@ import {
   ANNOUNCED,
   append,
   campaign,
-  type CatalogCase,
+  type DeviationCase,
   COMMITTED,
   COMPACTED,
   elect,
@@ -24,7 +24,7 @@ import {
   takeSnapshot,
   TWO_ENTRIES,
   voteRequest,
-} from './catalogLines.ts'
+} from './traceLines.ts'
 
 export const COMPACTION = { options: ['Compaction'] } as const
 
@@ -32,11 +32,11 @@ type Response = ReturnType<typeof accepted> | ReturnType<typeof rejected>
 
 /** Returns a case in which the follower logs its response, and one in which only the leader does. */
 const onBothSides = (
-  common: Pick<CatalogCase, 'header' | 'before'>,
+  common: Pick<DeviationCase, 'header' | 'before'>,
   request: Parameters<typeof receive>[0],
   benign: Response,
   nearMiss: Response,
-): readonly CatalogCase[] => [
+): readonly DeviationCase[] => [
   { ...common, benign: [receive(request, [benign])], nearMiss: [receive(request, [nearMiss])] },
   {
     ...common,
@@ -279,4 +279,4 @@ export const REPLICATION_CASES = {
       nearMiss: [installFirst(1)],
     },
   ],
-} satisfies Record<string, readonly CatalogCase[]>
+} satisfies Record<string, readonly DeviationCase[]>

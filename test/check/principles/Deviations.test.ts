@@ -1,17 +1,17 @@
 import test from 'ava'
-import { type BenignDeviation, CATALOG } from '../../../src/check/catalog/Catalog.ts'
+import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
-import { act, type CatalogCase, type CatalogLines } from './catalogLines.ts'
+import { act, type DeviationCase, type TraceLines } from './traceLines.ts'
 import { COMMIT_CASES } from './commitCases.ts'
 import { ELECTION_CASES } from './electionCases.ts'
 import { JOINT_CASES } from './jointCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
 import { REQUEST_CASES } from './requestCases.ts'
 
-const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
+const CASES: Readonly<Record<string, readonly DeviationCase[]>> = {
   ...ELECTION_CASES,
   ...REQUEST_CASES,
   ...JOINT_CASES,
@@ -22,7 +22,7 @@ const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
 const specFor = createSpecCache(await raftSpecification())
 
 /** Returns the benign deviations of a trace, and the positions of its other findings. */
-const findingsOf = (fields: Partial<TraceHeader>, lines: CatalogLines) => {
+const findingsOf = (fields: Partial<TraceHeader>, lines: TraceLines) => {
   const header: TraceHeader = {
     format: FORMAT,
     version: VERSION,
@@ -41,11 +41,11 @@ const findingsOf = (fields: Partial<TraceHeader>, lines: CatalogLines) => {
 
 test('every entry of the catalog has a test case', (t) => {
   const tested = Object.entries(CASES).flatMap(([name, cases]) => (cases.length > 0 ? name : []))
-  t.deepEqual(tested.toSorted(), Object.keys(CATALOG).toSorted())
+  t.deepEqual(tested.toSorted(), Object.keys(SAFE_DEVIATIONS).toSorted())
 })
 
 test('a restart can both lose unwritten entries and recover a commitIndex', (t) => {
-  const before = CASES['unwritten-entries-lost'][0]?.before ?? []
+  const before = CASES['unwritten-entries-lost']?.[0]?.before ?? []
   const restart = (commitIndex: number) =>
     findingsOf({}, [...before, act('s1', 'Restart', { lastLogIndex: 1, commitIndex })])
   t.deepEqual(restart(1), {

@@ -4,7 +4,7 @@ import {
   act,
   append,
   campaign,
-  type CatalogCase,
+  type DeviationCase,
   COMMITTED,
   elect,
   ELECTED,
@@ -17,7 +17,7 @@ import {
   takeSnapshot,
   vote,
   voteRequest,
-} from './catalogLines.ts'
+} from './traceLines.ts'
 import { JOINT_COMMIT_CASES } from './jointCases.ts'
 import { COMPACTION, REPLACED, STORED_BY_S3, afterSecond, ofS3 } from './replicationCases.ts'
 
@@ -241,4 +241,4 @@ export const COMMIT_CASES = {
       nearMissHeader: { options: ['Compaction', 'ClientSessions'] },
     },
   ],
-} satisfies Record<string, readonly CatalogCase[]>
+} satisfies Record<string, readonly DeviationCase[]>

@@ -2,17 +2,17 @@
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
-export type CatalogLines = readonly TraceLine[]
+export type TraceLines = readonly TraceLine[]
 
-export interface CatalogCase {
+export interface DeviationCase {
   /** Distinguishes the cases of one entry. */
   readonly variant?: string
   readonly header?: Partial<TraceHeader>
   /** Conforming lines that precede both `benign` and `nearMiss`. */
-  readonly before: CatalogLines
-  readonly benign: CatalogLines
+  readonly before: TraceLines
+  readonly benign: TraceLines
   /** Lines of which only the last is unexplained. They default to `benign`. */
-  readonly nearMiss?: CatalogLines
+  readonly nearMiss?: TraceLines
   /** The header fields that differ for the near miss. */
   readonly nearMissHeader?: Partial<TraceHeader>
 }
@@ -108,7 +108,7 @@ export const receive = (
 ): TraceLine => ({ server: message.dest, message, state, sent })
 
 /** Returns the lines without the `sent` lists of one server. */
-export const omitSends = (server: string, lines: CatalogLines): CatalogLines =>
+export const omitSends = (server: string, lines: TraceLines): TraceLines =>
   lines.map(({ sent = [], ...line }) => (line.server === server ? line : { ...line, sent }))
 
 export const campaign = (request: Message): TraceLine =>
@@ -118,7 +118,7 @@ export const preCampaign = (request: Message): TraceLine =>
   act(request.source, 'BecomePreCandidate', {}, [request])
 
 /** Returns an election that the sender of `request` wins with the recipient's vote. */
-export const elect = (request: Message, state: ObservedState = {}): CatalogLines => [
+export const elect = (request: Message, state: ObservedState = {}): TraceLines => [
   campaign(request),
   receive(request, [vote(request, true)]),
   receive(vote(request, true), [], { role: 'Leader', ...state }),
@@ -133,7 +133,7 @@ export const propose = (server: string): TraceLine => ({
 export const replicate = (
   request: Omit<ReturnType<typeof append>, 'source' | 'term'> & Message,
   leaderState: ObservedState = {},
-): CatalogLines => {
+): TraceLines => {
   const response = accepted(request, request.prevLogIndex + request.entries.length)
   return [send(request), receive(request, [response]), receive(response, [], leaderState)]
 }

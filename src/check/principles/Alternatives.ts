@@ -1,0 +1,137 @@
+/** The points at which the search tries the principles: before a line's input, at each action, and at the end. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { fieldOf, textOf } from '../observed/Records.ts'
+import { changeOtherwise, promoteOnResponse, requestOtherwise, startTerm } from './Entries.ts'
+import { handleOtherwise } from './Handlers.ts'
+import {
+  abortTransfer,
+  adoptLoggedProgress,
+  adoptLoggedSnapshot,
+  adoptLowerCommit,
+  commitOtherwise,
+  installCommitted,
+  learnCommit,
+  repairLog,
+  resumeLeading,
+} from './Indexes.ts'
+import {
+  adoptLoggedRole,
+  campaignOnTimeout,
+  campaignWhenTold,
+  campaignWithoutQuorum,
+  preCampaign,
+  stepDown,
+} from './Roles.ts'
+import { type ActionOutcome, after, type Extension, type PartialStep } from './Step.ts'
+
+type Steps = readonly (PartialStep | undefined)[]
+
+const defined = (steps: Steps): readonly PartialStep[] => steps.filter((step) => step !== undefined)
+
+/** Returns the steps, and those that follow from them by any of the extensions, taken in order. */
+const withAnyOf = (steps: Steps, extensions: readonly Extension[]): readonly PartialStep[] =>
+  extensions.reduce((all, extend) => [...all, ...defined(all.map(extend))], defined(steps))
+
+/** Returns the steps that the server may have taken silently before the line's input. */
+export const beforeLine = (step: PartialStep): readonly PartialStep[] =>
+  withAnyOf([step], [learnCommit, abortTransfer]).slice(1)
+
+const AT_END = [
+  adoptLoggedProgress,
+  adoptLowerCommit,
+  adoptLoggedSnapshot,
+  abortTransfer,
+  adoptLoggedRole,
+]
+
+/** Brings the server as close to the logged state as the principles allow. */
+export const endLine = (step: PartialStep): PartialStep =>
+  AT_END.reduce((at, extend) => extend(at) ?? at, step)
+
+/** An action of Raft that the search is trying. `expected` is undefined if it is not enabled. */
+interface Attempt {
+  readonly before: PartialStep
+  readonly action: ActionName
+  readonly args: readonly Value[]
+  readonly expected: PartialStep | undefined
+}
+
+type Alternative = (attempt: Attempt) => Steps
+
+const handle: Alternative = ({ before, action, args, expected }) => {
+  const m = args[0] as FunctionValue
+  // A line can name a handler for a message of another type.
+  if (action !== `Handle${textOf(fieldOf(m, 'type')) ?? ''}`) return []
+  const handled = withAnyOf(
+    [expected, ...handleOtherwise(before, m, expected)],
+    [(step) => repairLog(step, before.view), (step) => installCommitted(step, m), learnCommit],
+  )
+  return [
+    campaignWhenTold(before, m),
+    ...handled,
+    ...(expected === undefined ? [] : promoteOnResponse(expected, m)),
+  ]
+}
+
+const restart: Alternative = ({ before, expected }) => [
+  ...withAnyOf(
+    [expected],
+    [(step) => repairLog(step, before.view), (step) => learnCommit(step, before.view.commitIndex)],
+  ),
+  expected && resumeLeading(before, expected.view),
+]
+
+const change: Alternative = ({ before, action, args, expected }) =>
+  changeOtherwise(before, action, args.at(-1) as Value, expected !== undefined)
+
+const ifDisabled =
+  (extend: Extension): Alternative =>
+  ({ before, expected }) =>
+    expected === undefined ? [extend(before)] : []
+
+const ALTERNATIVES: Partial<Record<ActionName, Alternative>> = {
+  Timeout: ({ before }) => [campaignOnTimeout(before)],
+  BecomePreCandidate: (attempt) => [
+    campaignOnTimeout(attempt.before),
+    ...ifDisabled(preCampaign)(attempt),
+  ],
+  BecomeCandidate: ifDisabled(campaignWithoutQuorum),
+  BecomeLeader: ({ expected }) => (expected === undefined ? [] : startTerm(expected)),
+  UpdateTerm: (attempt) =>
+    attempt.before.line.action === 'UpdateTerm' ? ifDisabled(stepDown)(attempt) : [],
+  QuorumContactLapsed: ifDisabled(stepDown),
+  ClientRequest: ({ before }) => requestOtherwise(before),
+  AdvanceCommitIndex: ({ before, args, expected }) =>
+    expected === undefined ? [commitOtherwise(before, args[1] as number)] : [],
+  ApplyEntry: ({ expected }) => [expected && abortTransfer(expected)],
+  TakeSnapshot: ({ before }) => [adoptLoggedSnapshot(before)],
+  Restart: restart,
+  AddServer: change,
+  RemoveServer: change,
+  AddLearner: change,
+  RemoveLearner: change,
+  ChangeConfiguration: change,
+  AppendNewConfiguration: change,
+}
+
+/**
+ * Returns the steps that the principles allow instead of an action of Raft, or on top of it.
+ *
+ * @param outcome the action's own outcome, or undefined if it is not enabled
+ */
+export const alternativesTo = (
+  before: () => PartialStep,
+  action: ActionName,
+  args: readonly Value[],
+  outcome: ActionOutcome | undefined,
+): readonly PartialStep[] => {
+  const alternative = action.startsWith('Handle') ? handle : ALTERNATIVES[action]
+  if (alternative === undefined) return []
+  const step = before()
+  const expected = outcome && after(step, outcome)
+  return defined(alternative({ before: step, action, args, expected })).filter(
+    (each) => each !== expected,
+  )
+}

@@ -1,0 +1,215 @@
+/**
+ * The names of the steps that `spec/Principles.tla` allows beyond Raft (docs/reference/deviations.md).
+ *
+ * Two questions stay apart. Whether a step is safe is decided only by evaluating the TLA+ actions,
+ * which are proved safe. Whether it is usual is decided in this directory, and only chooses between a
+ * benign name and a suspicious one. A mistake in that choice cannot make an unsafe step pass.
+ */
+
+export interface DeviationDescription {
+  /** The number of the principle that allows the step, or 0 if the actions of Raft do. */
+  readonly principle: number
+  /** The behavior, as one sentence. */
+  readonly summary: string
+  /** The bug that the behavior suggests. Only a suspicious deviation has one. */
+  readonly suggests?: string
+}
+
+export const SAFE_DEVIATIONS = {
+  'response-omitted': {
+    principle: 0,
+    summary:
+      'A server does not respond to a request that it rejects, to a snapshot chunk that completes nothing, or to entries that it is still writing.',
+  },
+  'term-disregarded': {
+    principle: 0,
+    summary:
+      'A server ignores the higher term of a denied pre-vote, or of a vote request while it knows the leader (dissertation §4.2.3).',
+  },
+  'change-postponed': {
+    principle: 0,
+    summary: 'A leader waits to add a voter that lacks entries (dissertation §4.2.1).',
+  },
+  'transfer-aborted': {
+    principle: 0,
+    summary: 'A leader abandons a leadership transfer as part of another step.',
+  },
+  'message-ignored': {
+    principle: 0,
+    summary: 'A server does not act on a message that calls for a change.',
+    suggests:
+      'a handler that returns too early. The cluster stalls if the server ignores every retry too',
+  },
+  'response-missing': {
+    principle: 0,
+    summary: 'A server grants a vote or accepts entries, but does not respond.',
+    suggests: 'a code path that forgets to send the response, so that the sender never succeeds',
+  },
+
+  'entries-sent-freely': {
+    principle: 1,
+    summary:
+      'A present or former leader sends another slice of its log than nextIndex calls for, understates leaderCommit or readRound, or sends to a non-member.',
+  },
+  'snapshot-sent-freely': {
+    principle: 1,
+    summary:
+      'A present or former leader sends a snapshot that the follower does not need, an older snapshot, or a chunk without waiting for a response.',
+  },
+  'timeout-now-sent-early': {
+    principle: 1,
+    summary: 'A leader sends TimeoutNow before the target of the transfer has its whole log.',
+  },
+  'vote-requested-freely': {
+    principle: 1,
+    summary: 'A server asks a non-voter for its vote or pre-vote.',
+  },
+  'vote-granted-freely': {
+    principle: 1,
+    summary:
+      'A server repeats its vote although its log is now ahead, or grants a pre-vote for an up-to-date log although it has a leader or has voted.',
+  },
+  'request-rejected': {
+    principle: 1,
+    summary:
+      'A server denies a vote or rejects a request that it could accept, or puts other hints in a rejection.',
+  },
+  'acknowledged-differently': {
+    principle: 1,
+    summary:
+      'A follower acknowledges fewer entries than it accepted, its committed entries, or a completed write, or it acknowledges a snapshot as entries.',
+  },
+  'acknowledged-beyond-request': {
+    principle: 1,
+    summary: 'A follower acknowledges entries that the request did not verify.',
+    suggests:
+      "a follower that reports the end of its log. That loses committed entries as soon as the end differs from the leader's log",
+  },
+  'message-unusual': {
+    principle: 1,
+    summary:
+      'A server sends a message that nothing called for, or one whose term, flags or outcome do not reflect its step.',
+    suggests: 'a message that is built from the wrong variables, or sent at the wrong time',
+  },
+
+  'next-index-moved': {
+    principle: 2,
+    summary:
+      'A leader raises nextIndex without waiting for a response (dissertation §10.2.2), or lowers it by another amount than the paper does.',
+  },
+  'match-index-lowered': {
+    principle: 2,
+    summary:
+      'A leader lowers matchIndex to the value in a late response, or resets it for a server that rejoins.',
+  },
+  'next-index-out-of-range': {
+    principle: 2,
+    summary: 'A leader sets nextIndex to matchIndex or below, or beyond the end of its log.',
+    suggests:
+      'a leader that acts on stale rejections. Replication stalls if nothing brings nextIndex back',
+  },
+  'match-index-forgotten': {
+    principle: 2,
+    summary: 'A leader lowers matchIndex to a value that the response did not acknowledge.',
+    suggests: 'a rejection or a timer that resets the progress of a follower, which delays commits',
+  },
+
+  'stepped-down': {
+    principle: 3,
+    summary:
+      'A candidate gives up after a denied vote, a leader steps down on a timer, or a server adopts the term of a pre-vote from a server that is already in it.',
+  },
+  'stepped-down-without-cause': {
+    principle: 3,
+    summary: 'A server gives up its role or raises its term in a step that gives it no reason to.',
+    suggests: 'a missing or wrong comparison of terms, which lets stale messages depose a leader',
+  },
+
+  'campaigned-early': {
+    principle: 4,
+    summary:
+      'A candidate starts its next election without a pre-vote, or a pre-candidate counts pre-votes from an earlier round.',
+  },
+  'campaigned-without-cause': {
+    principle: 4,
+    summary:
+      'A server campaigns although it is not a voter, has a leader, lacks pre-votes, or received a TimeoutNow from another term.',
+    suggests: 'a missing check before an election, which lets this server disrupt a healthy leader',
+  },
+
+  'entry-appended': {
+    principle: 5,
+    summary:
+      'A leader appends a no-op, repeats its configuration, keeps removed voters as learners, or makes a requested change at another moment than the paper does.',
+  },
+  'entry-appended-without-cause': {
+    principle: 5,
+    summary:
+      'A leader appends an entry that nobody asked for, or changes the membership while it should wait.',
+    suggests: 'a request that is lost or altered, or a missing check before a membership change',
+  },
+
+  'committed-by-earlier-voters': {
+    principle: 6,
+    summary:
+      'A leader commits an entry with the configuration in which it appended the entry, or a sole voter commits the addition of a second one.',
+  },
+  'committed-by-unusual-quorum': {
+    principle: 6,
+    summary:
+      'A leader commits with half of an even number of voters, or commits a membership change with the old voters alone.',
+    suggests:
+      'a miscounted quorum. Half of the voters is not enough once the membership can change',
+  },
+
+  'commit-index-learned': {
+    principle: 7,
+    summary:
+      'A server recovers its commitIndex after a restart, or learns of a commit from a vote message, a snapshot, or a request that ends earlier.',
+  },
+  'leader-resumed': {
+    principle: 7,
+    summary: 'A leader that restarts with its whole log keeps leading its term.',
+  },
+  'commit-index-unverified': {
+    principle: 7,
+    summary: 'A server commits entries that no message has shown to be committed.',
+    suggests:
+      'a commitIndex that is not limited to the end of the request. It commits wrong entries as soon as the logs differ',
+  },
+  'commit-index-behind': {
+    principle: 7,
+    summary: 'A server lowers commitIndex or lastApplied, or does not follow leaderCommit.',
+    suggests:
+      'a commitIndex that is overwritten instead of raised. The server may apply entries twice, or never',
+  },
+
+  'log-repaired': {
+    principle: 8,
+    summary:
+      'A follower deletes a conflicting entry when it rejects a request, or crashes in the middle of a write.',
+  },
+  'log-changed-without-cause': {
+    principle: 8,
+    summary:
+      "A follower's log becomes more like the leader's, but not in the way that the request describes.",
+    suggests: 'an off-by-one error where the follower truncates or appends',
+  },
+
+  'snapshot-taken-freely': {
+    principle: 9,
+    summary:
+      'A server takes a snapshot below lastApplied or as part of another step, or installs one whose entries it has already committed.',
+  },
+} as const satisfies Readonly<Record<string, DeviationDescription>>
+
+/** The name of a step that is proved safe but is not a step of Raft. */
+export type SafeDeviation = keyof typeof SAFE_DEVIATIONS
+
+export const isSafeDeviation = (name: string): name is SafeDeviation =>
+  Object.hasOwn(SAFE_DEVIATIONS, name)
+
+export const describe = (name: SafeDeviation): DeviationDescription => SAFE_DEVIATIONS[name]
+
+/** Returns true if a deviation is a known symptom of a bug, and false if it is benign. */
+export const isSuspicious = (name: SafeDeviation): boolean => describe(name).suggests !== undefined

@@ -1,0 +1,175 @@
+/** Principle 5: a leader may append any entry, if a configuration overlaps the current one. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import type { ObservedEntry } from '../../trace/Observed.ts'
+import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
+import { field, fieldOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex, peerIndex, termOfEntry } from '../observed/ServerView.ts'
+import { isCompleteEntry } from '../observed/Vocabulary.ts'
+import { hasRole, named, type PartialStep, take } from './Step.ts'
+
+type ServerSets = Readonly<Record<'voters' | 'newVoters' | 'learners', readonly Value[]>>
+
+const without = (all: readonly Value[], removed: readonly Value[]): readonly Value[] =>
+  all.filter((j) => !removed.includes(j))
+
+/** Returns the entry after the server's last one, as far as the line's state or sent requests show it. */
+const nextEntryShown = ({ line, view }: PartialStep): ObservedEntry | undefined => {
+  const { logTail, log } = line.state ?? {}
+  const index = lastIndex(view) + 1
+  const sent = line.sent?.find(
+    ({ prevLogIndex, entries }) => prevLogIndex === index - 1 && entries?.length,
+  )
+  const isInLog = (observedLastIndex(line.state, lastIncluded(view)) ?? 0) >= index
+  return (
+    logTail?.entries[index - logTail.from] ??
+    log?.[view.log.length] ??
+    sent?.entries?.[0] ??
+    (isInLog ? {} : undefined)
+  )
+}
+
+const latestSets = ({ context, server, state, view }: PartialStep): ServerSets => {
+  const latest = context.evaluate('LatestConfiguration', [server, lastIndex(view)], state)
+  const set = (name: string) => (fieldOf(latest as FunctionValue, name) as SetValue).items
+  return { voters: set('voters'), newVoters: set('newVoters'), learners: set('learners') }
+}
+
+const entryWith = ({ context, view }: PartialStep, sets: ServerSets): Value => {
+  const { interner } = context.vocabulary
+  const configuration = interner.record(
+    Object.entries(sets).map(([name, servers]) => [name, interner.set([...servers])]),
+  )
+  return interner.record(Object.entries({ term: view.currentTerm, configuration }))
+}
+
+/** Returns the entry with which a leader repeats its latest configuration. */
+export const repeatedConfiguration = (step: PartialStep): Value => entryWith(step, latestSets(step))
+
+const noOp = ({ context: { vocabulary }, view }: PartialStep): Value =>
+  vocabulary.entry(view.currentTerm, vocabulary.nil)
+
+export const appendUsual = (step: PartialStep, entry: Value): PartialStep | undefined =>
+  take(step, 'entry-appended', 'AppendAnyEntry', step.server, entry)
+
+/** Appends each of the usual entries that fits the line or, if none does, the entry that the line shows. */
+const append = (step: PartialStep, usual: readonly Value[]): readonly PartialStep[] => {
+  const { context, server } = step
+  const shown = nextEntryShown(step) ?? {}
+  const appended = [...new Set(usual)]
+    .filter((entry) => matchesEntry(entry, shown))
+    .flatMap((entry) => appendUsual(step, entry) ?? [])
+  if (appended.length > 0 || !isCompleteEntry(shown)) return appended
+  const entry = context.vocabulary.observedEntry(shown)
+  return [take(step, 'entry-appended-without-cause', 'AppendAnyEntry', server, entry) ?? []].flat()
+}
+
+/** Returns the configuration that a membership action asks for. */
+const requestedBy = (action: ActionName, argument: Value, current: ServerSets): ServerSets => {
+  const { voters, newVoters, learners } = current
+  const others = without(learners, [argument])
+  if (action === 'AddServer') return { voters: [...voters, argument], newVoters, learners: others }
+  if (action === 'RemoveServer') return { ...current, voters: without(voters, [argument]) }
+  if (action === 'RemoveLearner')
+    return learners.includes(argument) ? { ...current, learners: others } : current
+  if (action === 'AddLearner')
+    return voters.includes(argument) ? current : { ...current, learners: [...others, argument] }
+  if (action === 'AppendNewConfiguration') return { voters: newVoters, newVoters: [], learners }
+  const next = (argument as SetValue).items
+  const isSame = next.length === voters.length && without(next, voters).length === 0
+  return isSame ? current : { voters, newVoters: next, learners: without(learners, next) }
+}
+
+/**
+ * Returns true if implementations commonly make a change at a moment at which Raft does not. With
+ * ConfigurationAppliedLate, they do not wait for their own commit if all inherited entries are committed,
+ * or if only learners change.
+ */
+const isUsualMoment = (
+  { context, server, state, view }: PartialStep,
+  action: ActionName,
+): boolean => {
+  const { CatchUp, SingleServerChanges, ConfigurationAppliedLate } = context.options
+  if (action === 'AppendNewConfiguration') return true
+  const isSettled = context.evaluate('IsSettled', [server], state) === true
+  if (!isSettled || view.transferTarget !== context.vocabulary.nil) return false
+  const changesLearners = action === 'AddLearner' || action === 'RemoveLearner'
+  const isOwn = (index: number): boolean => termOfEntry(view, index) === view.currentTerm
+  const skipsWait = ConfigurationAppliedLate && (changesLearners || isOwn(view.commitIndex + 1))
+  const isEarly = SingleServerChanges && !isOwn(view.commitIndex) && !skipsWait
+  return !isEarly && (changesLearners || !CatchUp)
+}
+
+/**
+ * Returns the other ways to serve a request for a membership change.
+ *
+ * @param isEnabled true if Raft allows the change now
+ */
+export const changeOtherwise = (
+  step: PartialStep,
+  action: ActionName,
+  argument: Value,
+  isEnabled: boolean,
+): readonly PartialStep[] => {
+  const { line, view } = step
+  const current = latestSets(step)
+  const isPossible = action !== 'AppendNewConfiguration' || current.newVoters.length > 0
+  if (!hasRole(step, 'Leader') || !isPossible) return []
+  const requested = requestedBy(action, argument, current)
+  const removed = without(current.voters, requested.voters)
+  const shown = nextEntryShown(step)
+  const changes = [
+    ...(isEnabled || (requested === current && action !== 'ChangeConfiguration')
+      ? []
+      : [requested]),
+    ...(removed.length > 0 ? [{ ...requested, learners: [...current.learners, ...removed] }] : []),
+  ]
+  const usual = [
+    ...(isEnabled || isUsualMoment(step, action) ? changes : []),
+    ...(shown?.configuration === undefined ? [] : [current]),
+  ].map((sets) => entryWith(step, sets))
+  const waits =
+    action === 'AddServer' &&
+    isEnabled &&
+    observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
+    peerIndex(view.matchIndex, argument) < lastIndex(view)
+  return [
+    ...append(step, shown?.value === null ? [noOp(step)] : usual),
+    ...[(waits ? named(step, 'change-postponed') : undefined) ?? []].flat(),
+  ]
+}
+
+/** Covers a recorder that sees only the new entry, and so logs a membership request as a ClientRequest. */
+export const requestOtherwise = (step: PartialStep): readonly PartialStep[] => {
+  const { SingleServerChanges, JointConsensus } = step.context.options
+  const shown = nextEntryShown(step)
+  if (!hasRole(step, 'Leader') || shown === undefined) return []
+  const mayBeChange = (SingleServerChanges || JointConsensus) && step.line.args?.v === undefined
+  if (shown.configuration !== undefined)
+    return append(step, mayBeChange ? [repeatedConfiguration(step)] : [])
+  return append(step, mayBeChange && shown.value === null ? [noOp(step)] : [])
+}
+
+/** Appends an entry that the line shows at the start of a term. */
+export const startTerm = (step: PartialStep): readonly PartialStep[] => {
+  const shown = nextEntryShown(step)
+  if (shown === undefined) return []
+  if (shown.configuration !== undefined) return append(step, [repeatedConfiguration(step)])
+  return append(step, step.context.options.LeaderNoOp ? [] : [noOp(step)])
+}
+
+/** Adds a voter in the step that handles its acknowledgment, which ends a postponed change. */
+export const promoteOnResponse = (step: PartialStep, m: FunctionValue): readonly PartialStep[] => {
+  const isAdded = hasRole(step, 'Leader') && nextEntryShown(step)?.configuration !== undefined
+  if (!isAdded || field(m, 'success') !== true || !step.context.options.SingleServerChanges)
+    return []
+  const j = fieldOf(m, 'source')
+  const current = latestSets(step)
+  const { context, server, state, view } = step
+  const changed = context.evaluate('LatestConfigurationIndex', [server, lastIndex(view)], state)
+  const hasCaughtUp = j !== server && peerIndex(view.matchIndex, j) >= (changed as number)
+  const isUsual =
+    hasCaughtUp && !current.voters.includes(j) && field(m, 'term') === view.currentTerm
+  return append(step, isUsual ? [entryWith(step, requestedBy('AddServer', j, current))] : [])
+}

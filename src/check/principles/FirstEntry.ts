@@ -1,0 +1,46 @@
+/** Infers that a term starts with a configuration entry, if its leader did not log that entry. */
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { matchesEntry } from '../observed/Observation.ts'
+import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import { createLineSearch, rootNode, stepFrom } from '../search/CheckContext.ts'
+import { type CheckerState, statesOf } from '../state/CheckerState.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { appendUsual, repeatedConfiguration } from './Entries.ts'
+import { hasRole } from './Step.ts'
+
+/**
+ * Appends a configuration entry to a leader's log if `line` receives that entry as the first of the
+ * leader's term, and the entry repeats the leader's configuration. Returns the resulting deviations.
+ */
+export const inferFirstEntry = (
+  checkerState: CheckerState,
+  { message = {} }: TraceLine,
+): readonly SafeDeviation[] => {
+  const { context, states } = checkerState
+  const { source, term, prevLogIndex, entries: [first] = [] } = message
+  if (source === undefined || term === undefined || first?.configuration === undefined) return []
+  const search = createLineSearch(context, { server: source }, 0)
+  if (context.terms.get(search.i, term)?.unloggedSender === undefined) return []
+  const extended = statesOf(checkerState, source).flatMap((state) => {
+    const step = stepFrom(search, rootNode(search, state))
+    const { view } = step
+    const isNewLeader =
+      hasRole(step, 'Leader') &&
+      view.currentTerm === term &&
+      termOfEntry(view, lastIndex(view)) !== term
+    if (!isNewLeader || lastIndex(view) !== prevLogIndex) return []
+    const entry = repeatedConfiguration(step)
+    return (matchesEntry(entry, first) ? appendUsual(step, entry) : undefined) ?? []
+  })
+  for (const step of extended) {
+    context.sent.keepLog(search.i, term, context.fullLogOf(step))
+    context.terms.recordState(step, true)
+  }
+  if (extended.length > 0)
+    context.undo.set(
+      states,
+      search.i,
+      extended.map(({ state }) => state),
+    )
+  return extended[0]?.deviations ?? []
+}

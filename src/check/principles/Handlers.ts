@@ -1,0 +1,246 @@
+/**
+ * The other ways to handle a message. A server may drop the message or its own response, which the
+ * network of Raft can do too, and may send any true response instead.
+ */
+import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { matchesMessage } from '../observed/Observation.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { durableIndex, lastIncluded, lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import { acknowledgedBy } from '../sent/TermRecords.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { sending, trueMessage } from './Messages.ts'
+import { after, hasRole, named, type PartialStep } from './Step.ts'
+
+/** A message, and the step before and after the handler of Raft, which may not be enabled. */
+interface Handling {
+  readonly m: FunctionValue
+  readonly before: PartialStep
+  readonly expected: PartialStep | undefined
+}
+
+const typeOf = (m: FunctionValue): string => textOf(fieldOf(m, 'type')) ?? ''
+
+/** Returns the index at which a request begins to matter, or undefined if it carries no log. */
+const positionOf = (m: FunctionValue) =>
+  (field(m, 'prevLogIndex') ?? field(m, 'lastIncludedIndex')) as number | undefined
+
+const isGranted = (response: FunctionValue): boolean =>
+  field(response, 'voteGranted') === true || acknowledgedBy(response) >= 0
+
+/** Returns the response to `m` that the line logs, if there is one. */
+const loggedResponse = ({ m, before }: Handling): ObservedMessage | undefined => {
+  const dest = textOf(fieldOf(m, 'source'))
+  return before.line.sent?.find(
+    (each) => 'type' in each && each.type.endsWith('Response') && (each.dest ?? dest) === dest,
+  )
+}
+
+/** Returns true if the server's log has the last entry of the snapshot in `m`. */
+export const hasSnapshotEnd = ({ view }: PartialStep, m: FunctionValue): boolean =>
+  typeOf(m) === 'InstallSnapshotRequest' &&
+  termOfEntry(view, numberAt(m, 'lastIncludedIndex')) === numberAt(m, 'lastIncludedTerm')
+
+/** Returns true if a response acknowledges what the follower had anyway, and request `m` adds nothing. */
+const acknowledgesWhatItHas = (
+  step: PartialStep,
+  m: FunctionValue,
+  response: FunctionValue,
+): boolean => {
+  const [n, position = Infinity] = [acknowledgedBy(response), positionOf(m)]
+  const isCommitIndex = typeOf(response) === 'AppendEntriesResponse' && n === step.view.commitIndex
+  const isCommitted = isCommitIndex || n === lastIncluded(step.view)
+  return (isCommitted && position < n) || (hasSnapshotEnd(step, m) && n === position)
+}
+
+const nameOfAcknowledgment = (
+  { m, expected }: Handling,
+  step: PartialStep,
+  response: FunctionValue,
+): SafeDeviation => {
+  const { state, view } = step
+  const [usual] = expected?.sends ?? []
+  const isHandled = state === expected?.state && usual !== undefined
+  const accepted = isHandled ? acknowledgedBy(usual) : -1
+  const isWriting = accepted >= 0 && durableIndex(view) < lastIndex(view)
+  if (acknowledgedBy(response) <= accepted || isWriting || acknowledgesWhatItHas(step, m, response))
+    return 'acknowledged-differently'
+  return isHandled ? 'acknowledged-beyond-request' : 'message-ignored'
+}
+
+const nameOfGrantedVote = ({ m }: Handling, step: PartialStep): SafeDeviation => {
+  const { context, server, state, view } = step
+  const isUsual =
+    typeOf(m) === 'RequestVoteRequest'
+      ? numberAt(m, 'term') === view.currentTerm
+      : numberAt(m, 'term') >= view.currentTerm &&
+        context.evaluate('UpToDate', [m, server], state) === true
+  return isUsual ? 'vote-granted-freely' : 'message-unusual'
+}
+
+/** Returns true if a response has the type, term and read round that request `m` calls for. */
+const fitsRequest = ({ view }: PartialStep, m: FunctionValue, response: FunctionValue): boolean => {
+  const isCurrent = field(m, 'term') === view.currentTerm
+  const echoesTerm = typeOf(m) === 'PreVoteRequest' && isGranted(response)
+  const types = [typeOf(m).replace(/Request$/, 'Response')]
+  if (typeOf(m) === 'InstallSnapshotRequest') types.push('AppendEntriesResponse')
+  return (
+    types.includes(typeOf(response)) &&
+    field(response, 'term') === (echoesTerm ? field(m, 'term') : view.currentTerm) &&
+    (field(response, 'readRound') ?? 0) === (isCurrent ? (field(m, 'readRound') ?? 0) : 0) &&
+    (isCurrent || acknowledgedBy(response) < 0)
+  )
+}
+
+/**
+ * Returns true if a follower rejects a valid request that it needs in order to repair its log: a new
+ * snapshot, or a request that starts before entries from an earlier term. A follower that is merely busy
+ * rejects other requests too, but one that rejects these may never catch up.
+ */
+const delaysRepair = ({ state, view }: PartialStep, m: FunctionValue, expected: PartialStep) => {
+  if (!expected.sends.some(isGranted)) return false
+  if (typeOf(m) === 'InstallSnapshotRequest') return expected.state !== state
+  const position = positionOf(m) ?? Infinity
+  const isCovered = lastIncluded(view) > 0 && position <= lastIncluded(view)
+  const hasOldTail = termOfEntry(view, lastIndex(view)) !== view.currentTerm
+  return !isCovered && position < lastIndex(view) && hasOldTail
+}
+
+const nameOfResponse = (
+  handling: Handling,
+  step: PartialStep,
+  response: FunctionValue,
+): SafeDeviation => {
+  const { m, before, expected = before } = handling
+  if (!fitsRequest(step, m, response)) return 'message-unusual'
+  if (field(response, 'voteGranted') === true) return nameOfGrantedVote(handling, step)
+  if (isGranted(response)) return nameOfAcknowledgment(handling, step, response)
+  const hasActed = (['votedFor', 'log', 'commitIndex', 'incoming'] as const).some(
+    (name) => step.view[name] !== before.view[name],
+  )
+  if (hasActed || typeOf(response) === 'InstallSnapshotResponse') return 'message-unusual'
+  return delaysRepair(before, m, expected) ? 'message-ignored' : 'request-rejected'
+}
+
+/** Sends the true response that `logged` describes. */
+const respond = (handling: Handling, step: PartialStep, logged: ObservedMessage) => {
+  const { m, expected } = handling
+  const [usual] = expected?.sends ?? []
+  const term = logged.voteGranted === true ? numberAt(m, 'term') : step.view.currentTerm
+  const response = trueMessage(step, {
+    ...{ term, dest: textOf(fieldOf(m, 'source')) },
+    readRound: (usual && field(usual, 'readRound')) ?? 0,
+    ...(logged.success !== false && { matchIndex: usual && Math.max(0, acknowledgedBy(usual)) }),
+    ...logged,
+  } as ObservedMessage)
+  // A server that disregards a higher term can only reject, so the rejection needs no name of its own.
+  if (response === undefined || (expected === undefined && !isGranted(response)))
+    return response && sending(step, response)
+  return named(sending(step, response), nameOfResponse(handling, step, response))
+}
+
+/** Takes the handler of Raft, but omits or replaces its response. */
+const respondOtherwise = (handling: Handling): PartialStep | undefined => {
+  const { m, before, expected } = handling
+  const [usual] = expected?.sends ?? []
+  const { sent } = before.line
+  if (!expected || !usual || !sent || sent.some((each) => matchesMessage(usual, each)))
+    return undefined
+  const silent = { ...expected, sends: [] }
+  const logged = loggedResponse(handling)
+  if (logged !== undefined) return respond(handling, silent, logged)
+  const { view } = expected
+  const isUsual =
+    !isGranted(usual) ||
+    (field(usual, 'success') === true && durableIndex(view) < lastIndex(view)) ||
+    (typeOf(m) === 'InstallSnapshotRequest' && view.snapshot === before.view.snapshot)
+  return named(silent, isUsual ? 'response-omitted' : 'response-missing')
+}
+
+/**
+ * Returns true if it is usual not to adopt the higher term of `m`. Ignoring a learner's term protects no
+ * leader, because the learner rejects the next heartbeat with that term (hashicorp/raft#524).
+ */
+const mayDisregardTerm = (step: PartialStep, m: FunctionValue): boolean => {
+  const { context, server, state, view } = step
+  if (typeOf(m) !== 'RequestVoteRequest') return typeOf(m) === 'PreVoteResponse'
+  const configuration = context.evaluate('ConfigurationOf', [server], state) as FunctionValue
+  const learners = fieldOf(configuration, 'learners') as SetValue
+  return (
+    !learners.items.includes(fieldOf(m, 'source')) &&
+    (hasRole(step, 'Leader') || context.terms.get(server, view.currentTerm)?.hasResponded === true)
+  )
+}
+
+/**
+ * Returns the response that a server usually has for a request that it does not act on, or undefined if
+ * ignoring the request is unusual. A line without `sent` cannot tell a denied vote from one that the
+ * server forgot to record, so the server must have been in the term before and may know the leader.
+ */
+const usualRefusal = (step: PartialStep, m: FunctionValue): ObservedMessage | undefined => {
+  const { context, server, line, view } = step
+  const type = typeOf(m)
+  if (type === 'PreVoteRequest') return { type: 'PreVoteResponse', voteGranted: false }
+  if (type === 'RequestVoteRequest')
+    return (line.sent ?? context.terms.get(server, view.currentTerm)) === undefined
+      ? undefined
+      : { type: 'RequestVoteResponse', voteGranted: false }
+  const position = positionOf(m) ?? Infinity
+  const accepted = { type: 'AppendEntriesResponse', success: true } as const
+  if (hasSnapshotEnd(step, m)) return { ...accepted, matchIndex: position }
+  if (type !== 'AppendEntriesRequest') return undefined
+  if (position > 0 && position <= lastIncluded(view)) return { ...accepted, success: false }
+  return position < view.commitIndex ? { ...accepted, matchIndex: view.commitIndex } : undefined
+}
+
+/** Does not act on a request, and sends the logged response or none. */
+const refuse = (handling: Handling, step: PartialStep): PartialStep | undefined => {
+  const logged = loggedResponse(handling)
+  if (logged !== undefined) return respond(handling, step, logged)
+  const usual = usualRefusal(step, handling.m)
+  if (usual === undefined) return named(step, 'message-ignored')
+  if (step.line.sent === undefined) return respond(handling, step, usual)
+  return named(step, usual.success === true ? 'message-ignored' : 'request-rejected')
+}
+
+/** Returns the steps in which the server does not act on its message, apart from recognizing the leader. */
+const ignore = (handling: Handling): readonly (PartialStep | undefined)[] => {
+  const { m, before, expected } = handling
+  const { context, server, state, view } = before
+  if (expected === undefined) {
+    const ignored = named(
+      before,
+      mayDisregardTerm(before, m) ? 'term-disregarded' : 'message-ignored',
+    )
+    const logged = loggedResponse(handling)
+    return [ignored && logged ? respond(handling, ignored, logged) : ignored]
+  }
+  const mayRespond = expected.sends.length > 0 || loggedResponse(handling) !== undefined
+  if (!typeOf(m).endsWith('Request') || !mayRespond)
+    return expected.state === state ? [] : [named(before, 'message-ignored')]
+  const isFromLeader = positionOf(m) !== undefined && field(m, 'term') === view.currentTerm
+  const heard = isFromLeader
+    ? context.run('Resign', [server, view.currentTerm, expected.view.heardFromLeader], state)
+    : undefined
+  if (heard === undefined || heard.state === state) return [refuse(handling, before)]
+  const deaf = named(before, 'message-ignored')
+  return [refuse(handling, after(before, heard)), deaf && refuse(handling, deaf)]
+}
+
+/**
+ * Returns the ways to handle message `m` other than the handler of Raft.
+ *
+ * @param expected the step after that handler, if it is enabled
+ */
+export const handleOtherwise = (
+  before: PartialStep,
+  m: FunctionValue,
+  expected: PartialStep | undefined,
+): readonly PartialStep[] => {
+  const handling = { m, before, expected }
+  const repeatsExpected = ({ state, sends }: PartialStep): boolean =>
+    state === expected?.state && sends[0] === expected.sends[0]
+  return [respondOtherwise(handling), ...ignore(handling)].filter(
+    (step): step is PartialStep => step !== undefined && !repeatsExpected(step),
+  )
+}

@@ -1,0 +1,96 @@
+/**
+ * Supplies the arguments that stand for history in `spec/Principles.tla`. The proof assumes that they
+ * are true, so this file is trusted. If several states of a leader fit the trace, its history has the
+ * longest log and the highest commitIndex of any of them.
+ */
+import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { fieldOf, termAt } from '../observed/Records.ts'
+import { lastIncluded } from '../observed/ServerView.ts'
+import { hasRole, type PartialStep, type PrincipleContext } from './Step.ts'
+
+/** A present or past state of a leader. */
+export interface LeaderState {
+  readonly server: Value
+  readonly term: number
+  /** The whole log, including compacted entries. */
+  readonly log: SequenceValue
+  readonly commitIndex: number
+  readonly readRound: number
+}
+
+/** Returns true if the leader compacted the entry at `index` before the trace began. */
+export const isUnknownAt = ({ log }: LeaderState, index: number): boolean =>
+  index <= log.length && termAt(log, index) < 0
+
+/** Converts a leader's state to the argument `leader`. */
+export const asArgument = ({ vocabulary }: PrincipleContext, leader: LeaderState): Value =>
+  vocabulary.interner.record(Object.entries({ ...leader }))
+
+/** Returns the last state of a server as the leader of `term`, or undefined if it never led the term. */
+export const pastLeader = (
+  { terms, sent }: PrincipleContext,
+  server: Value,
+  term: number,
+): LeaderState | undefined => {
+  const record = terms.get(server, term)
+  const log = record?.asLeader && sent.leaderLog(server, term)
+  return log && { server, term, log, commitIndex: record.commitIndex, readRound: record.readRound }
+}
+
+/** Returns the present or last state of the step's own server as the leader of `term`. */
+export const ownLeadership = (step: PartialStep, term: number): LeaderState | undefined => {
+  const { context, server, view } = step
+  const { currentTerm, commitIndex, readRound } = view
+  return hasRole(step, 'Leader') && currentTerm === term
+    ? { server, term, log: context.fullLogOf(step), commitIndex, readRound }
+    : pastLeader(context, server, term)
+}
+
+/** Returns the leader of the server's current term, if the trace has shown one. */
+export const currentLeader = ({ context, view }: PartialStep): LeaderState | undefined =>
+  context.vocabulary.servers
+    .map((server) => pastLeader(context, server, view.currentTerm))
+    .find((leader) => leader !== undefined)
+
+/**
+ * Returns the leaders that have committed index `n`. A server that had committed `n` itself proves that
+ * there was such a leader, even if the trace does not show it, and stands in for that leader. With
+ * asynchronous storage it cannot, because a crash may have brought back other entries.
+ *
+ * @param ownCommit the highest commitIndex that the server has had
+ */
+export const leadersThatCommitted = (
+  step: PartialStep,
+  n: number,
+  ownCommit: number,
+): readonly LeaderState[] => {
+  const { context, server, view } = step
+  if (n <= ownCommit && !context.options.AsynchronousStorage)
+    return [
+      {
+        server,
+        term: view.currentTerm,
+        log: context.fullLogOf(step),
+        commitIndex: n,
+        readRound: 0,
+      },
+    ]
+  return context.vocabulary.servers.flatMap((leader) =>
+    [...context.terms.of(leader)]
+      .filter(([, { commitIndex }]) => commitIndex >= n)
+      .flatMap(([term]) => pastLeader(context, leader, term) ?? []),
+  )
+}
+
+/** Returns the server's state machine after it applies its log through `index`. */
+export const replayed = ({ context, view }: PartialStep, index: number): Value => {
+  // The checker does not execute commands, so only sessions change the state machine.
+  if (!context.options.ClientSessions || index === view.lastApplied) return view.machine
+  const first = lastIncluded(view) + 1
+  const count = Math.min(Math.max(0, index + 1 - first), view.log.length)
+  return items(prefix(view.log, count)).reduce(
+    (machine, entry, k) => context.evaluate('Applied', [machine, entry, first + k]),
+    fieldOf(view.snapshot as FunctionValue, 'machine'),
+  )
+}

@@ -1,0 +1,222 @@
+/** Principles 2 and 6 to 9: the steps that move a server's indexes, shorten its log or compact it. */
+import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import {
+  lastIncluded,
+  lastIndex,
+  peerIndex,
+  type ServerView,
+  termOfEntry,
+} from '../observed/ServerView.ts'
+import { acknowledgedBy } from '../sent/TermRecords.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { hasSnapshotEnd } from './Handlers.ts'
+import {
+  asArgument,
+  currentLeader,
+  isUnknownAt,
+  leadersThatCommitted,
+  replayed,
+} from './History.ts'
+import { type Extension, hasRole, type PartialStep, serversIn, take, viewAtStart } from './Step.ts'
+
+/** Sets nextIndex[j]. Returns undefined unless it stays above matchIndex[j] and within the log. */
+export const setNextIndex = (step: PartialStep, j: Value, next: number) => {
+  const matched = peerIndex(step.view.matchIndex, j)
+  return next > matched && next <= lastIndex(step.view) + 1
+    ? take(step, 'next-index-moved', 'SetProgress', step.server, j, matched, next)
+    : undefined
+}
+
+/** Adopts the logged progress of peer `j`. */
+const adoptProgress = (step: PartialStep, j: Value): PartialStep | undefined => {
+  const { line, server, view, received } = step
+  const id = textOf(j) ?? ''
+  const [oldMatch, oldNext] = [peerIndex(view.matchIndex, j), peerIndex(view.nextIndex, j)]
+  const acknowledged = received && fieldOf(received, 'source') === j ? acknowledgedBy(received) : -1
+  const next = line.state?.nextIndex?.[id]
+  const followsResponse = acknowledged >= 0 && next === acknowledged + 1
+  const matched =
+    line.state?.matchIndex?.[id] ?? (followsResponse ? Math.min(acknowledged, oldMatch) : oldMatch)
+  const set = (name: SafeDeviation, to: number) =>
+    take(step, name, 'SetProgress', server, j, matched, to)
+  if (matched === oldMatch)
+    return next === undefined || next === oldNext
+      ? undefined
+      : (setNextIndex(step, j, next) ?? set('next-index-out-of-range', next))
+  const isInRange = next === undefined || (next > matched && next <= lastIndex(view) + 1)
+  if (!isInRange) return set('next-index-out-of-range', next)
+  if (matched === acknowledged || !serversIn(step, 'Members', step.start).includes(j))
+    return set('match-index-lowered', next ?? matched + 1)
+  const hasFallen = matched < peerIndex(viewAtStart(step).matchIndex, j)
+  return set(hasFallen ? 'match-index-forgotten' : 'message-ignored', next ?? matched + 1)
+}
+
+export const adoptLoggedProgress: Extension = (step) => {
+  const { context, line, server } = step
+  if (!hasRole(step, 'Leader') || !(line.state?.nextIndex ?? line.state?.matchIndex))
+    return undefined
+  return context.vocabulary.peersOf(server).reduce((at, j) => adoptProgress(at, j) ?? at, step)
+}
+
+/** Replaces an AdvanceCommitIndex to `n` that is not enabled. */
+export const commitOtherwise = (step: PartialStep, n: number): PartialStep | undefined => {
+  const { context, server, state, view } = step
+  if (!hasRole(step, 'Leader') || n <= view.commitIndex || n > lastIndex(view)) return undefined
+  const commit = (name: SafeDeviation, asOf: number) =>
+    take(step, name, 'CommitByQuorum', server, n, asOf)
+  const unusual = () =>
+    [lastIndex(view), n, n - 1]
+      .map((asOf) => commit('committed-by-unusual-quorum', asOf))
+      .find((committed) => committed !== undefined)
+  if (!context.options.JointConsensus && !context.options.SingleServerChanges) return unusual()
+  const votersAt = (index: number) => {
+    const configuration = context.evaluate('LatestConfiguration', [server, index], state)
+    return (context.evaluate('Voters', [configuration]) as SetValue).items.length
+  }
+  const addsSecondVoter = votersAt(n - 1) === 1 && votersAt(n) === 2
+  return commit('committed-by-earlier-voters', addsSecondVoter ? n - 1 : n) ?? unusual()
+}
+
+/** Returns the highest index that message `m` shows the server to be committed in its log. */
+const commitShownBy = (step: PartialStep, m: FunctionValue): number => {
+  const { context, server, view } = step
+  // raft-rs puts its commitIndex in vote messages, where the trace format has no field for it.
+  if (textOf(fieldOf(m, 'type'))?.includes('Vote'))
+    return context.terms.highestCommit(fieldOf(m, 'source'))
+  if (field(m, 'term') !== view.currentTerm) return 0
+  if (hasSnapshotEnd(step, m)) return numberAt(m, 'lastIncludedIndex')
+  const acknowledged = context.terms.get(server, view.currentTerm)?.acknowledged ?? 0
+  const isAccepted = step.sends.some((response) => field(response, 'success') === true)
+  return isAccepted ? Math.min((field(m, 'leaderCommit') ?? 0) as number, acknowledged) : 0
+}
+
+/**
+ * Raises commitIndex to the logged value or, if there is none, to the highest value that the server has
+ * had or that a snapshot shows. A commitIndex that a leader logs is its own commit, and needs a quorum.
+ *
+ * @param before the commitIndex before the line's last action, which is not on record yet
+ */
+export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefined => {
+  const { context, line, server, view, received } = step
+  const logged = line.state?.commitIndex
+  if (logged !== undefined && (logged <= view.commitIndex || hasRole(step, 'Leader')))
+    return undefined
+  const own = Math.max(context.terms.highestCommit(server), before)
+  const shown = received === undefined ? 0 : commitShownBy(step, received)
+  const isSnapshot = received !== undefined && hasSnapshotEnd(step, received)
+  const n = logged ?? Math.min(Math.max(own, isSnapshot ? shown : 0), lastIndex(view))
+  if (n <= view.commitIndex) return undefined
+  const name = n <= Math.max(own, shown) ? 'commit-index-learned' : 'commit-index-unverified'
+  if (name === 'commit-index-unverified' && !step.maySuspect) return undefined
+  for (const leader of leadersThatCommitted(step, n, own)) {
+    const learned = take(step, name, 'LearnCommitIndex', server, asArgument(context, leader), n)
+    if (learned !== undefined) return learned
+  }
+  return undefined
+}
+
+const forget = (step: PartialStep, name: SafeDeviation, n: number, applied: number) =>
+  take(step, name, 'ForgetCommitIndex', step.server, n, applied, replayed(step, applied))
+
+/** Lowers commitIndex and lastApplied to the logged values. */
+export const adoptLowerCommit: Extension = (step) => {
+  const { line, view } = step
+  const { commitIndex = view.commitIndex, lastApplied = Math.min(view.lastApplied, commitIndex) } =
+    line.state ?? {}
+  return commitIndex < view.commitIndex || lastApplied < view.lastApplied
+    ? forget(step, 'commit-index-behind', commitIndex, lastApplied)
+    : undefined
+}
+
+/**
+ * Lets a leader forget its volatile state instead of restarting as a follower.
+ *
+ * @param restarted the server's variables after the Restart of Raft
+ */
+export const resumeLeading = (step: PartialStep, restarted: ServerView) => {
+  const { context, line, server, view } = step
+  const { options, vocabulary } = context
+  const resumes = hasRole(step, 'Leader') && line.state?.role === 'Leader'
+  if (!resumes || line.diskLost === true || options.AsynchronousStorage || options.ReadIndex)
+    return undefined
+  const { commitIndex = restarted.commitIndex } = line.state
+  const idle = take(step, 'leader-resumed', 'AbortTransfer', server) ?? step
+  const applied = Math.min(restarted.lastApplied, view.lastApplied)
+  return vocabulary
+    .peersOf(server)
+    .reduce(
+      (at, j) => at && take(at, 'leader-resumed', 'SetProgress', server, j, 0, 1),
+      forget(idle, 'leader-resumed', commitIndex, applied),
+    )
+}
+
+const withWritesDone = (step: PartialStep): PartialStep => {
+  const written = take(step, 'log-repaired', 'CompleteWrite', step.server)
+  return written === undefined ? step : withWritesDone(written)
+}
+
+/**
+ * Moves a follower's log to the logged length, by deleting conflicting entries or copying the leader's.
+ *
+ * @param before the server's variables before the line's last action
+ */
+export const repairLog = (step: PartialStep, before: ServerView): PartialStep | undefined => {
+  const { context, line, server, view, received, sends } = step
+  const last = observedLastIndex(line.state, lastIncluded(view)) ?? lastIndex(view)
+  const term = line.state?.lastLogTerm ?? line.state?.logTail?.entries.at(-1)?.term
+  const isSame =
+    last === lastIndex(view) && (term === undefined || term === termOfEntry(view, last))
+  const leader = isSame ? undefined : currentLeader(step)
+  if (leader === undefined) return undefined
+  const crashed = namesOf(line).includes('Restart')
+  const isRejected = sends.some((response) => field(response, 'success') === false)
+  const nameIf = (isUsual: boolean) => (isUsual ? 'log-repaired' : 'log-changed-without-cause')
+  const isAtConflict = isRejected && received && field(received, 'prevLogIndex') === last + 1
+  const wasWriting = crashed && termOfEntry(before, last) === (term ?? termOfEntry(before, last))
+  const history = asArgument(context, leader)
+  const discardName = nameIf(crashed || isAtConflict === true)
+  const copyName = nameIf(wasWriting && last <= lastIndex(before))
+  const repaired =
+    (isUnknownAt(leader, last + 1)
+      ? undefined
+      : take(step, discardName, 'DiscardConflicting', server, history, last)) ??
+    (isUnknownAt(leader, lastIncluded(view) + 1)
+      ? undefined
+      : take(step, copyName, 'CopyEntries', server, history, last, 0))
+  return repaired && crashed ? withWritesDone(repaired) : repaired
+}
+
+const snapshotAt = (step: PartialStep, n: number) =>
+  n > lastIncluded(step.view) && n <= step.view.lastApplied
+    ? take(step, 'snapshot-taken-freely', 'SnapshotAt', step.server, n, replayed(step, n))
+    : undefined
+
+export const adoptLoggedSnapshot: Extension = (step) =>
+  step.context.options.Compaction
+    ? snapshotAt(step, step.line.state?.snapshot?.lastIncludedIndex ?? 0)
+    : undefined
+
+/** Installs the snapshot in `m` although the server has committed its entries, and keeps commitIndex. */
+export const installCommitted = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { currentTerm, commitIndex } = step.view
+  if (!hasSnapshotEnd(step, m) || field(m, 'term') !== currentTerm || field(m, 'done') !== true)
+    return undefined
+  const n = numberAt(m, 'lastIncludedIndex')
+  const restored = forget(step, 'snapshot-taken-freely', commitIndex, n)
+  return restored && snapshotAt(restored, n)
+}
+
+/** Abandons a transfer whose target has lost its vote, or that the line shows to be over. */
+export const abortTransfer: Extension = (step) => {
+  const { context, line, server, state, view } = step
+  if (view.transferTarget === context.vocabulary.nil) return undefined
+  const isOver =
+    line.state?.transferTarget === null && viewAtStart(step).transferTarget === view.transferTarget
+  return isOver || !serversIn(step, 'Voters', state).includes(view.transferTarget)
+    ? take(step, 'transfer-aborted', 'AbortTransfer', server)
+    : undefined
+}

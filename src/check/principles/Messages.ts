@@ -1,0 +1,259 @@
+/**
+ * Principle 1: a server may send any message that is true. Such a message appears on its sender's line
+ * or, if the sender does not log its sends, on its receiver's line.
+ */
+import { at, type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import type { MessageType } from '../../trace/Variables.ts'
+import { matchesMessage } from '../observed/Observation.ts'
+import { field, fieldOf, numberAt, termAt, textOf } from '../observed/Records.ts'
+import {
+  durableIndex,
+  lastIncluded,
+  lastIndex,
+  peerIndex,
+  termOfEntry,
+} from '../observed/ServerView.ts'
+import { acknowledgedBy, type TermRecord } from '../sent/TermRecords.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { asArgument, isUnknownAt, type LeaderState, ownLeadership, pastLeader } from './History.ts'
+import { after, hasRole, named, type PartialStep, type PrincipleContext } from './Step.ts'
+
+/** A logged message whose type, source, destination and term are known. */
+type Addressed = ObservedMessage & {
+  readonly type: MessageType
+  readonly source: string
+  readonly dest: string
+  readonly term: number
+}
+
+const isAddressed = (m: ObservedMessage): m is Addressed =>
+  'type' in m &&
+  m.source !== undefined &&
+  m.dest !== undefined &&
+  m.dest !== m.source &&
+  m.term !== undefined
+
+const slice = (log: SequenceValue, start: number, length: number): readonly Value[] =>
+  Array.from({ length }, (_, k) => at(log, start + k + 1))
+
+const trueEntries = ({ context, state }: PartialStep, m: Addressed, leader: LeaderState) => {
+  const { log } = leader
+  const { prevLogIndex, leaderCommit = leader.commitIndex, readRound = leader.readRound } = m
+  const count = m.entries?.length ?? 0
+  if (prevLogIndex === undefined || prevLogIndex + count > log.length) return undefined
+  // An unknown entry may be a membership change, which leaderCommit would have to cover.
+  if (
+    context.options.ConfigurationAppliedLate &&
+    count > 0 &&
+    isUnknownAt(leader, leaderCommit + 1)
+  )
+    return undefined
+  const prevLogTerm = prevLogIndex === 0 ? 0 : termAt(log, prevLogIndex)
+  const request = context.vocabulary.request(m, {
+    ...{ prevLogIndex, prevLogTerm, leaderCommit, readRound },
+    entries: context.vocabulary.interner.sequence(slice(log, prevLogIndex, count)),
+  })
+  return matchesMessage(request, m)
+    ? context.run('SendEntries', [request, asArgument(context, leader)], state)
+    : undefined
+}
+
+/** The offsets and lengths of the ranges of a snapshot's two chunks. */
+const CHUNK_RANGES = [
+  [1, 1],
+  [0, 1],
+  [0, 2],
+] as const
+
+/** Tries the snapshots that the leader has had, starting with the newest. */
+const trueSnapshot = ({ context, state, view }: PartialStep, m: Addressed, leader: LeaderState) => {
+  const { vocabulary, evaluate, terms } = context
+  const found = [
+    ...(terms.get(leader.server, leader.term)?.snapshots ?? []),
+    ...(view.currentTerm === leader.term ? [view.snapshot as FunctionValue] : []),
+  ]
+    .filter((taken) => numberAt(taken, 'lastIncludedIndex') > 0)
+    .flatMap((taken) => {
+      const chunks = evaluate('DataOf', [fieldOf(taken, 'machine')]) as SequenceValue
+      return CHUNK_RANGES.map(([offset, length]) => ({
+        taken,
+        request: vocabulary.request(m, {
+          lastIncludedIndex: fieldOf(taken, 'lastIncludedIndex'),
+          lastIncludedTerm: fieldOf(taken, 'lastIncludedTerm'),
+          configuration: fieldOf(taken, 'configuration'),
+          data: vocabulary.interner.sequence(slice(chunks, offset, length)),
+          ...{ offset, done: offset + length === chunks.length },
+        }),
+      }))
+    })
+    .findLast(({ request }) => matchesMessage(request, m))
+  return (
+    found &&
+    context.run('SendSnapshot', [found.request, asArgument(context, leader), found.taken], state)
+  )
+}
+
+const trueResponse = ({ context, state, view }: PartialStep, m: Addressed) => {
+  const { vocabulary } = context
+  const { success = true, matchIndex = success ? durableIndex(view) : 0 } = m
+  const response = vocabulary.response({ ...m, success, matchIndex } as ObservedMessage)
+  const leader = pastLeader(context, vocabulary.server(m.dest), m.term)
+  return (
+    context.run('Respond', [response], state) ??
+    (leader && context.run('RespondToLeader', [response, asArgument(context, leader)], state))
+  )
+}
+
+/** A vote request from an earlier candidacy is a request that the network has delayed since then. */
+const trueElectionMessage = (step: PartialStep, m: Addressed) => {
+  const { context, server } = step
+  const isLate =
+    m.type === 'RequestVoteRequest' &&
+    !(hasRole(step, 'Candidate') && step.view.currentTerm === m.term)
+  const state = (isLate ? context.terms.get(server, m.term)?.asCandidate : undefined) ?? step.state
+  const view = context.viewOf(state, server)
+  const message = context.vocabulary.response({
+    lastLogIndex: lastIndex(view),
+    lastLogTerm: termOfEntry(view, lastIndex(view)),
+    leadershipTransfer: view.leadershipTransfer,
+    ...m,
+  } as ObservedMessage)
+  return context.run('SendElectionMessage', [message], state)
+}
+
+const sendOutcome = (
+  step: PartialStep,
+  m: Addressed,
+  leadership: () => LeaderState | undefined,
+) => {
+  if (m.type === 'AppendEntriesResponse' || m.type === 'InstallSnapshotResponse')
+    return trueResponse(step, m)
+  if (m.type !== 'AppendEntriesRequest' && m.type !== 'InstallSnapshotRequest')
+    return trueElectionMessage(step, m)
+  const leader = leadership()
+  return leader && (m.type === 'AppendEntriesRequest' ? trueEntries : trueSnapshot)(step, m, leader)
+}
+
+/**
+ * Returns the complete message that `logged` describes if the principles let the step's server send it,
+ * or else undefined. A field that is not logged gets the highest true value.
+ */
+export const trueMessage = (
+  step: PartialStep,
+  logged: ObservedMessage,
+): FunctionValue | undefined => {
+  const isPreVote = 'type' in logged && logged.type === 'PreVoteRequest'
+  const term = step.view.currentTerm + (isPreVote ? 1 : 0)
+  const m = { source: step.line.server, term, ...logged }
+  return isAddressed(m) && m.source === step.line.server
+    ? sendOutcome(step, m, () => ownLeadership(step, m.term))?.sends[0]
+    : undefined
+}
+
+/** Returns the step after it has sent a true message. */
+export const sending = (step: PartialStep, message: FunctionValue): PartialStep =>
+  after(step, { state: step.state, sends: [message] })
+
+/** Returns true if the specification would send the same request, but only to a voter. */
+const isOwnVoteRequest = (step: PartialStep, request: FunctionValue): boolean => {
+  const { view } = step
+  const isPreVote = textOf(fieldOf(request, 'type')) === 'PreVoteRequest'
+  return (
+    hasRole(step, isPreVote ? 'PreCandidate' : 'Candidate') &&
+    field(request, 'term') === view.currentTerm + (isPreVote ? 1 : 0) &&
+    field(request, 'lastLogIndex') === lastIndex(view) &&
+    field(request, 'lastLogTerm') === termOfEntry(view, lastIndex(view)) &&
+    (isPreVote || field(request, 'leadershipTransfer') === view.leadershipTransfer)
+  )
+}
+
+/** Returns the benign name of a message that responds to nothing on its line, if it has one. */
+const usualNameOf = (step: PartialStep, message: FunctionValue): SafeDeviation | false => {
+  const { context, view } = step
+  const type = textOf(fieldOf(message, 'type'))
+  if (type === 'AppendEntriesRequest') return 'entries-sent-freely'
+  if (type === 'InstallSnapshotRequest') return 'snapshot-sent-freely'
+  if (type === 'PreVoteRequest' || type === 'RequestVoteRequest')
+    return isOwnVoteRequest(step, message) && 'vote-requested-freely'
+  if (field(message, 'term') !== view.currentTerm) return false
+  if (type === 'TimeoutNowRequest')
+    return view.transferTarget === fieldOf(message, 'dest') && 'timeout-now-sent-early'
+  return (
+    context.options.AsynchronousStorage &&
+    field(message, 'success') === true &&
+    field(message, 'readRound') === 0 &&
+    !hasRole(step, 'Candidate') &&
+    'acknowledged-differently'
+  )
+}
+
+/** Sends a logged message that no action of Raft sends. Returns undefined if it is not true. */
+export const sendFreely = (step: PartialStep, logged: ObservedMessage): PartialStep | undefined => {
+  const message = trueMessage(step, logged)
+  return message && named(sending(step, message), usualNameOf(step, message) || 'message-unusual')
+}
+
+/** Names an unlogged request by a leader that has kept the entries that its snapshot covers. */
+export const sendCompactedEntries = (step: PartialStep): PartialStep | undefined =>
+  named(step, 'entries-sent-freely')
+
+/** Returns the benign name of a response that was not logged as sent, if it has one. */
+const usualNameOfResponse = (
+  { vocabulary, sent }: PrincipleContext,
+  record: TermRecord,
+  response: FunctionValue,
+): SafeDeviation | false => {
+  if (field(response, 'voteGranted') === false) {
+    const grant = vocabulary.withObservedFields(response, { voteGranted: true })
+    return grant !== undefined && sent.has(grant) && 'request-rejected'
+  }
+  if (record.acknowledged < 0 || ((field(response, 'readRound') ?? 0) as number) > record.readRound)
+    return false
+  if (field(response, 'success') === false) return 'request-rejected'
+  const acknowledged = acknowledgedBy(response)
+  return (
+    acknowledged >= 0 &&
+    acknowledged <= Math.max(record.acknowledged, record.commitIndex) &&
+    'acknowledged-differently'
+  )
+}
+
+/** Returns true if a leader's request starts above matchIndex, but not at nextIndex. */
+const movesNextIndex = ({ view }: PartialStep, request: FunctionValue): boolean => {
+  const first = ((field(request, 'prevLogIndex') ?? -1) as number) + 1
+  const j = fieldOf(request, 'dest')
+  const lowest = Math.max(peerIndex(view.matchIndex, j), lastIncluded(view)) + 1
+  return first >= lowest && first !== peerIndex(view.nextIndex, j)
+}
+
+/**
+ * Returns a step in which the sender of `m` sends it, on an earlier line that did not log its sends.
+ * Returns undefined if there is no such line, or if the message was not true there.
+ */
+export const sendEarlier = (
+  { context, maySuspect }: Pick<PartialStep, 'context' | 'maySuspect'>,
+  m: ObservedMessage,
+): PartialStep | undefined => {
+  if (!isAddressed(m)) return undefined
+  const server = context.vocabulary.server(m.source)
+  const record = context.terms.get(server, m.term)
+  if (record?.unloggedSender === undefined) return undefined
+  if ((m.prevLogIndex ?? 0) + (m.entries?.length ?? 0) > record.lastSendableIndex) return undefined
+  const isVoteRequest = m.type === 'RequestVoteRequest'
+  const state = (isVoteRequest ? record.asCandidate : undefined) ?? record.unloggedSender
+  const step: PartialStep = {
+    ...{ context, maySuspect, server, state, start: state, view: context.viewOf(state, server) },
+    ...{ line: { server: m.source }, received: undefined, sends: [], deviations: [] },
+  }
+  const isResponse = m.type.endsWith('Response')
+  const complete = isResponse ? { success: false, matchIndex: 0, ...m } : m
+  // A leader's record, unlike any one of its states, includes the commits that it did not log.
+  const message = sendOutcome(step, complete, () => pastLeader(context, server, m.term))?.sends[0]
+  if (message === undefined) return undefined
+  const name = isResponse
+    ? usualNameOfResponse(context, record, message)
+    : (movesNextIndex(step, message) && 'next-index-moved') || usualNameOf(step, message)
+  return named(sending(step, message), name || 'message-unusual')
+}

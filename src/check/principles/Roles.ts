@@ -1,0 +1,106 @@
+/** Principles 3 and 4: a server may step down or campaign at any time. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { preVoterOf } from '../sent/TermRecords.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { type Extension, hasRole, type PartialStep, take } from './Step.ts'
+
+const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
+  const { context, line, server, view } = step
+  const heard = line.state?.heardFromLeader ?? (context.options.LeaseRead && view.heardFromLeader)
+  return take(step, name, 'Resign', server, term, heard)
+}
+
+/** The actions during which a timer may end a server's role. */
+const TIMER_ACTIONS: readonly ActionName[] = ['QuorumContactLapsed', 'AbortTransfer']
+
+const hasReasonToResign = (step: PartialStep, term: number): boolean => {
+  const { context, line, server, state, view, received } = step
+  if (received === undefined) {
+    const configuration = context.evaluate('ConfigurationOf', [server], state)
+    const alone = context.vocabulary.interner.set([server])
+    return (
+      term === view.currentTerm &&
+      namesOf(line).every((name) => TIMER_ACTIONS.includes(name)) &&
+      context.evaluate('IsQuorum', [alone, configuration]) === false
+    )
+  }
+  if (field(received, 'term') !== term) return false
+  const isPreVote = textOf(fieldOf(received, 'type')) === 'PreVoteResponse'
+  return term > view.currentTerm
+    ? isPreVote && context.terms.get(fieldOf(received, 'source'), term) !== undefined
+    : field(received, 'voteGranted') === false &&
+        hasRole(step, isPreVote ? 'PreCandidate' : 'Candidate')
+}
+
+/** Makes the server a follower in the logged term. */
+export const stepDown: Extension = (step) => {
+  const term = step.line.state?.currentTerm ?? step.view.currentTerm
+  if (term === step.view.currentTerm && hasRole(step, 'Follower')) return undefined
+  const isUsual = hasReasonToResign(step, term)
+  return resign(step, isUsual ? 'stepped-down' : 'stepped-down-without-cause', term)
+}
+
+/** Brings the server's role and term in line with the logged ones, after its other actions. */
+export const adoptLoggedRole: Extension = (step) => {
+  const { line, server, view } = step
+  const { role, currentTerm = view.currentTerm } = line.state ?? {}
+  if (role === 'PreCandidate' && !hasRole(step, role) && currentTerm === view.currentTerm)
+    return take(step, 'campaigned-without-cause', 'PreCampaign', server)
+  if (role !== 'Follower' && (role !== undefined || currentTerm <= view.currentTerm))
+    return undefined
+  // A leader that has removed itself may send its last requests before it steps down.
+  const removed = hasRole(step, 'Leader') && take(step, 'stepped-down', 'StepDown', server)
+  return removed && currentTerm === view.currentTerm ? removed : stepDown(step)
+}
+
+/** Starts an election in the logged term, or else in the next one. */
+const campaign = (step: PartialStep, name: SafeDeviation, isTold = false) => {
+  const { line, server, view } = step
+  const previous = (line.state?.currentTerm ?? view.currentTerm + 1) - 1
+  if (previous === view.currentTerm && !hasRole(step, 'Leader'))
+    return take(step, name, 'Campaign', server, isTold)
+  const follower = resign(step, 'campaigned-without-cause', previous)
+  return follower && take(follower, 'campaigned-without-cause', 'Campaign', server, isTold)
+}
+
+/**
+ * Returns true if a quorum has granted a pre-vote in this round or an earlier one. The previous round
+ * asked about the term that is now the current one. An older pre-vote counts only if a line shows its
+ * arrival, because nearly every voter has granted one at some time.
+ */
+const hasStaleQuorum = ({ context, line, server, state, view }: PartialStep): boolean => {
+  const { vocabulary, sent, terms, evaluate } = context
+  const term = view.currentTerm
+  const grant = { type: 'PreVoteResponse', dest: line.server, term, voteGranted: true } as const
+  const arrived = [preVoterOf(line, view), ...(terms.get(server, term)?.preVoters ?? [])]
+  const stale = vocabulary.peersOf(server).filter((j) => {
+    const source = textOf(j) ?? ''
+    return arrived.includes(source) || sent.has(vocabulary.response({ ...grant, source }))
+  })
+  const votes = vocabulary.interner.set([...view.votesGranted.items, ...stale])
+  return evaluate('IsQuorum', [votes, evaluate('ConfigurationOf', [server], state)]) === true
+}
+
+/** Replaces a BecomeCandidate that is not enabled. */
+export const campaignWithoutQuorum: Extension = (step) =>
+  hasRole(step, 'PreCandidate')
+    ? campaign(step, hasStaleQuorum(step) ? 'campaigned-early' : 'campaigned-without-cause')
+    : undefined
+
+/** Replaces an election timeout. With PreVote, it is usual for a candidate to skip the pre-vote. */
+export const campaignOnTimeout: Extension = (step) => {
+  const isRetry = step.context.options.PreVote && hasRole(step, 'Candidate')
+  return campaign(step, isRetry ? 'campaigned-early' : 'campaigned-without-cause')
+}
+
+export const preCampaign: Extension = (step) =>
+  take(step, 'campaigned-without-cause', 'PreCampaign', step.server)
+
+/** Obeys a TimeoutNow request that Raft ignores, or whose term Raft adopts first. */
+export const campaignWhenTold = (step: PartialStep, m: FunctionValue): PartialStep | undefined =>
+  textOf(fieldOf(m, 'type')) === 'TimeoutNowRequest'
+    ? campaign(step, 'campaigned-without-cause', !step.context.options.LeaseRead)
+    : undefined

@@ -1,0 +1,120 @@
+/** Takes the actions of `spec/Principles.tla`. Nothing else in this directory changes a state. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { Options } from '../../raft/Server.ts'
+import type { FunctionValue, SequenceValue, SetValue } from '../../tla/Embedding.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { textOf } from '../observed/Records.ts'
+import type { ServerView, ViewOf } from '../observed/ServerView.ts'
+import type { Vocabulary } from '../observed/Vocabulary.ts'
+import type { SentMessages } from '../sent/SentMessages.ts'
+import type { TermRecords } from '../sent/TermRecords.ts'
+import { isSuspicious, type SafeDeviation } from './Deviations.ts'
+
+/** The actions of `spec/Principles.tla`. */
+export type PrincipleAction =
+  | 'SendEntries'
+  | 'SendSnapshot'
+  | 'SendElectionMessage'
+  | 'Respond'
+  | 'RespondToLeader'
+  | 'SetProgress'
+  | 'Resign'
+  | 'Campaign'
+  | 'PreCampaign'
+  | 'AppendAnyEntry'
+  | 'CommitByQuorum'
+  | 'LearnCommitIndex'
+  | 'ForgetCommitIndex'
+  | 'CopyEntries'
+  | 'DiscardConflicting'
+  | 'SnapshotAt'
+
+/** The state after an action, and the messages that the action sends. */
+export interface ActionOutcome {
+  readonly state: State
+  readonly sends: readonly FunctionValue[]
+}
+
+/** Evaluates an action of the specification. Returns undefined if the action is not enabled. */
+export type RunAction = (
+  action: ActionName | PrincipleAction,
+  args: readonly Value[],
+  state: State,
+) => ActionOutcome | undefined
+
+/** A server's state partway through a trace line. */
+export interface ServerInLine {
+  readonly server: Value
+  /** The state before the line. */
+  readonly start: State
+  readonly view: ServerView
+}
+
+/** The specification, and the history of the trace so far. */
+export interface PrincipleContext {
+  readonly options: Options
+  readonly vocabulary: Vocabulary
+  readonly viewOf: ViewOf
+  readonly run: RunAction
+  /** Evaluates an operator of the specification. */
+  readonly evaluate: CompiledSpec['evaluate']
+  readonly sent: SentMessages
+  readonly terms: TermRecords
+  /** Returns a server's log, including the entries that its snapshot covers. */
+  readonly fullLogOf: (server: ServerInLine) => SequenceValue
+}
+
+/** A step under construction, which is to match `line`. */
+export interface PartialStep extends ServerInLine, ActionOutcome {
+  readonly context: PrincipleContext
+  readonly line: TraceLine
+  /** The message that the step handles, if there is one. */
+  readonly received: FunctionValue | undefined
+  readonly maySuspect: boolean
+  readonly deviations: readonly SafeDeviation[]
+}
+
+/** Returns the step extended toward its line, or undefined if it needs or allows no extension. */
+export type Extension = (step: PartialStep) => PartialStep | undefined
+
+/** Returns the step after an action that has already been evaluated. */
+export const after = (step: PartialStep, { state, sends }: ActionOutcome): PartialStep => ({
+  ...step,
+  state,
+  view: state === step.state ? step.view : step.context.viewOf(state, step.server),
+  sends: [...step.sends, ...sends],
+})
+
+/** Adds a name to the step. Returns undefined if it is suspicious and the search does not allow that. */
+export const named = (step: PartialStep, name: SafeDeviation): PartialStep | undefined =>
+  isSuspicious(name) && !step.maySuspect
+    ? undefined
+    : { ...step, deviations: [...step.deviations, name] }
+
+/** Takes an action under the given name. Returns undefined if the action is not enabled. */
+export const take = (
+  step: PartialStep,
+  name: SafeDeviation,
+  action: ActionName | PrincipleAction,
+  ...args: readonly Value[]
+): PartialStep | undefined => {
+  const from = named(step, name)
+  const outcome = from && step.context.run(action, args, step.state)
+  return from && outcome && after(from, outcome)
+}
+
+export const hasRole = ({ view }: ServerInLine, role: string): boolean => textOf(view.role) === role
+
+/** Returns the server's variables before the line. */
+export const viewAtStart = ({ context, start, server }: PartialStep): ServerView =>
+  context.viewOf(start, server)
+
+/** Returns the members or voters of the server's effective configuration in `state`. */
+export const serversIn = (
+  { context, server }: PartialStep,
+  which: 'Members' | 'Voters',
+  state: State,
+): readonly Value[] =>
+  (context.evaluate(which, [context.evaluate('ConfigurationOf', [server], state)]) as SetValue)
+    .items
