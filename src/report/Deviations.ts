@@ -69,7 +69,7 @@ const showStop = (
 
 /** Says what is known about the safety of a deviation. An unexplained one is never called harmless. */
 export const showAssessment = ({ name, kind }: DeviationGroup): string => {
-  if (!isSafeDeviation(name)) return 'This step is outside the safety proof.'
+  if (!isSafeDeviation(name)) return 'No proved principle explains this step, so it may be unsafe.'
   return kind === 'benign'
     ? 'This deviation is benign. It fails the run only because of --strict.'
     : `This step is proved safe, but it suggests ${describe(name).suggests ?? 'a bug'}.`
