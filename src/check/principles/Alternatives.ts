@@ -32,7 +32,10 @@ const defined = (steps: Steps): readonly PartialStep[] => steps.filter((step) =>
 
 /** Returns the steps, and those that follow from them by any of the extensions, taken in order. */
 const withAnyOf = (steps: Steps, extensions: readonly Extension[]): readonly PartialStep[] =>
-  extensions.reduce((all, extend) => [...all, ...defined(all.map(extend))], defined(steps))
+  extensions.reduce(
+    (all, extend) => [...all, ...defined(all.map((step) => extend(step)))],
+    defined(steps),
+  )
 
 /** Returns the steps that the server may have taken silently before the line's input. */
 export const beforeLine = (step: PartialStep): readonly PartialStep[] =>
