@@ -25,7 +25,7 @@ export interface CheckTraceResult {
    * The verdict, which corresponds to the command's exit code.
    *
    * - `passed` (0): no violation was found, and every deviation is benign or accepted.
-   * - `failed` (1): the run violates a safety rule or has an unexplained deviation.
+   * - `failed` (1): the run violates a safety rule or has a suspicious or unexplained deviation.
    * - `unusable` (2): the input is not a valid trace.
    * - `inconclusive` (3): the trace shows too little, a required rule was not fully checked, or
    *   the search reached a limit.

@@ -70,7 +70,7 @@ test('a leader with a long log and an unconstrained nextIndex stays within the p
   const pipelines = requests(1, { sent: [], state: { nextIndex: { s2: 2 } } })
   const lines = [...election, ...pipelines, ...requests(11_000, { sent: [] }), { server: 's1' }]
   const results = checkLines(checker, lines)
-  t.deepEqual([...new Set(results.flatMap(deviationsOf))], ['pipelined-append'])
+  t.deepEqual([...new Set(results.flatMap(deviationsOf))], ['next-index-moved'])
   t.is(results.at(-1)?.stop, undefined)
 })
 

@@ -100,7 +100,7 @@ test('with CheckQuorum, a vote request may be disregarded, or handled after an u
 test('without CheckQuorum, disregarding a vote request is a benign deviation', async (t) => {
   t.is(
     await deviatingLine({}, [...s1Leads, s3Campaigns, disregarded]),
-    'vote-request-disregarded, rejection-omitted at line 7',
+    'term-disregarded, response-omitted at line 7',
   )
 })
 
@@ -156,7 +156,7 @@ test('only the logged fields of a configuration are compared, and their order is
   const wrong: TraceLine = { ...changes, state: { configuration: { learners: ['s3'] } } }
   t.is(await deviatingLine(joins, [leads, wrong]), 3)
   const skips: TraceLine = { ...changes, state: { configuration: both } }
-  t.is(await deviatingLine(joins, [leads, skips]), 'second-voter-committed-alone at line 3')
+  t.is(await deviatingLine(joins, [leads, skips]), 'committed-by-earlier-voters at line 3')
 })
 
 test('the arguments of ChangeConfiguration may be omitted', async (t) => {

@@ -122,7 +122,7 @@ export const killByCheck = async (
   const details = [
     `in ${plural(seeds, 'trace')}`,
     ...(inconclusive === 0 ? [] : [`${String(inconclusive)} of them inconclusive`]),
-    ...(benign.size === 0 ? [] : [`known benign: ${[...benign].join(', ')}`]),
+    ...(benign.size === 0 ? [] : [`benign: ${[...benign].join(', ')}`]),
   ]
   return { _tag: 'Survived', detail: details.join(', ') }
 }

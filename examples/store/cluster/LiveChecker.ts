@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 export interface LiveCheckStatus {
   /** True if the run has passed so far and the checker is working. */
   readonly passed: boolean
-  /** True if the checker has reported a safety violation or an unexplained deviation. */
+  /** True if the checker has reported a safety violation or a failing deviation. */
   readonly failed: boolean
   /** The checker's latest progress line, or its final report once it has exited. */
   readonly summary: string

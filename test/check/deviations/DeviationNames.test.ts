@@ -131,7 +131,7 @@ test('a disabled action does not hide a decreased commitIndex on the same line',
 
 test('a line with a benign deviation and a bug is unexplained', async (t) => {
   const findings = async (line: object) => findingsOf(await checkedRunOf([header, line]))
-  const benign = ['leader-commit-understated at 2']
+  const benign = ['entries-sent-freely at 2']
   t.deepEqual(await findings(sends({ leaderCommit: 0 })), {
     violations: [],
     unexplained: [],
@@ -183,8 +183,8 @@ for (const [name, reported] of [
   ['ElectionWithoutPreVotes', 'BecomeCandidate.disabled'],
   ['PreVoteRefusalCounts', 'BecomeCandidate.disabled'],
   ['UnionGrantsPreVotes', 'BecomeCandidate.disabled'],
-  ['EqualLogRefused', 'vote-denied-without-need'],
-  ['CampaignersRefuseOneAnother', 'vote-denied-without-need'],
+  ['EqualLogRefused', 'request-rejected'],
+  ['CampaignersRefuseOneAnother', 'request-rejected'],
 ] as const)
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
@@ -240,7 +240,7 @@ test('a pre-vote granted despite a current leader is benign if the log is up to 
   t.deepEqual(findingsOf(await checkedRunOf(lines)), {
     violations: [],
     unexplained: [],
-    benign: ['pre-vote-granted-without-need at 4'],
+    benign: ['vote-granted-freely at 4'],
   })
 })
 

@@ -45,7 +45,7 @@ test('a message that is sent in a benign deviation unblocks its receiver', async
     divergence: undefined,
     deviations: {
       length: 1,
-      0: { name: 'vote-denied-without-need', lines: 1, first: { server: 's2', line: 2 } },
+      0: { name: 'request-rejected', lines: 1, first: { server: 's2', line: 2 } },
     },
   })
 })
@@ -73,7 +73,7 @@ test('an unexplained deviation is reported after a benign one', async (t) => {
   const forgets: TraceLine = { server: 's1', action: 'Restart', state: { votedFor: null } }
   const lines = [...campaigns('s1', 's2'), deniesVote('s1', 's2'), receivesDenial, forgets]
   const result = await merged({ header, lines })
-  t.deepEqual(namesIn(result), ['Restart.votedFor-cleared', 'vote-denied-without-need'])
+  t.deepEqual(namesIn(result), ['Restart.votedFor-cleared', 'request-rejected'])
   t.like(result.divergence, { server: 's1', line: 5 })
 })
 
@@ -97,7 +97,7 @@ const denials = (count: number): InMemoryTrace => {
 test('a benign deviation is not inconclusive even if no other interleaving may be tried', async (t) => {
   const result = await merged(denials(6), { limits: { ...mergeLimits, retries: 0 } })
   t.is(result.stop, undefined)
-  t.deepEqual(namesIn(result), ['vote-denied-without-need'])
+  t.deepEqual(namesIn(result), ['request-rejected'])
 })
 
 test('a line is reported once and in the order of its log, even after backtracking', async (t) => {

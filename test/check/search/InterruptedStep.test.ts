@@ -77,7 +77,7 @@ test('a crash does not excuse the messages that a step sent', async (t) => {
     unexplained: ['AppendEntries.disabled at 5'],
   })
   t.like(await findings([...PROPOSED, ...sendCutShort([1, 1])]), {
-    benign: ['pipelined-append at 7'],
+    benign: ['next-index-moved at 7'],
   })
 })
 

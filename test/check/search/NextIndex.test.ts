@@ -36,7 +36,7 @@ test('raising and lowering nextIndex without a response are benign deviations', 
   const again: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request(0, 'x', 'y')] }
   t.deepEqual(await findings(...election, pipelines, again), {
     ...noFailure,
-    benign: ['pipelined-append at 6', 'next-index-lowered at 7'],
+    benign: ['next-index-moved at 6', 'next-index-moved at 7'],
   })
 })
 
@@ -49,11 +49,11 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
   ]
   t.deepEqual(await findings(...election, { ...pipelines, sent: [anywhere] }, ...receives), {
     ...noFailure,
-    benign: ['pipelined-append at 6'],
+    benign: ['next-index-moved at 6'],
   })
   t.deepEqual(await findings(...election, pipelines, ...receives), {
     ...noFailure,
-    benign: ['pipelined-append at 8'],
+    benign: ['next-index-moved at 8'],
   })
   const { unexplained } = await findings(...election, { ...pipelines, sent: [] }, ...receives)
   t.deepEqual(unexplained, [
@@ -68,7 +68,7 @@ test('nextIndex cannot exceed the last log index plus one', async (t) => {
   })
   t.deepEqual(await findings(...election, moves(2)), {
     ...noFailure,
-    benign: ['pipelined-append at 6'],
+    benign: ['next-index-moved at 6'],
   })
   t.deepEqual((await findings(...election, moves(3))).unexplained, [
     'AppendEntries.nextIndex-higher at 6',

@@ -14,8 +14,8 @@ const read = (name: string): string => readFileSync(`${DIRECTORY}/${name}.ndjson
 
 test('a leader that backs off by a hint has only a benign deviation', async (t) => {
   const { code, stdout } = await checkText(read('back-off-by-hint'), '--verbose')
-  t.regex(stdout, /next-index-lowered: 1 line, first at run\.ndjson:4\n +A leader lowers nextIndex/)
-  t.regex(stdout, /: conformance: deviates \(only known benign deviations\)\n/)
+  t.regex(stdout, /next-index-moved: 1 line, first at run\.ndjson:4\n +A leader lowers nextIndex/)
+  t.regex(stdout, /: conformance: deviates \(only benign deviations\)\n/)
   // No line of this trace logs currentTerm.
   t.regex(stdout, /^run\.ndjson: safety: inconclusive .*\n.* Log state\.currentTerm/)
   t.is(code, 3)
@@ -34,7 +34,7 @@ test('an action that is not enabled is explained by its false conjunct and its v
 
 test('a pipelined first request is benign and gets no hint about initial states', async (t) => {
   const { code, stdout } = await checkText(read('pipelined-first-append'))
-  t.regex(stdout, /\n {2}Known benign: pipelined-append\n/)
+  t.regex(stdout, /\n {2}Benign: next-index-moved\n/)
   t.notRegex(stdout, /"initial"/)
   t.is(code, 0)
 })

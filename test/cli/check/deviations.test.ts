@@ -14,13 +14,13 @@ test('an unexplained deviation fails the check unless it is accepted', async (t)
     `run.ndjson:5: conformance: deviates (unexplained: ${name})`,
     'run.ndjson: safety: no violation found in 4 events',
   ])
-  const accepted = await check(skipsTerms, '--accept', `pipelined-append,${name}`, '--verbose')
+  const accepted = await check(skipsTerms, '--accept', `next-index-moved,${name}`, '--verbose')
   t.is(accepted.code, 0)
   t.true(accepted.stdout.includes(`Accepted:\n    ${name}: 1 line, first at run.ndjson:5\n`))
 })
 
 test('--accept can be repeated', async (t) => {
-  t.like(await check(skipsTerms, '--accept', name, '--accept', 'pipelined-append'), { code: 0 })
+  t.like(await check(skipsTerms, '--accept', name, '--accept', 'next-index-moved'), { code: 0 })
 })
 
 test('an unaccepted deviation after an accepted deviation fails the check', async (t) => {

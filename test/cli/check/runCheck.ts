@@ -59,7 +59,7 @@ const elected = [timeout, vote, win]
 export const RUNS = {
   conforming: elected,
   reordered: [vote, timeout, win],
-  /** `vote-denied-without-need` */
+  /** `request-rejected` */
   benign: [
     ...elected,
     {

@@ -188,7 +188,7 @@ for (const [title, trace, message] of UNUSABLE)
 
 for (const flags of [
   ['--strict'],
-  ['--accept', 'pipelined-append'],
+  ['--accept', 'next-index-moved'],
   ['--cause', 'x'],
   ['--model', 'x'],
 ])

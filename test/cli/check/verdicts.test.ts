@@ -10,7 +10,7 @@ const EXIT_CODES = [
   ['a benign deviation', traceOf(RUNS.benign), [0, 1, 0]],
   [
     'an accepted benign deviation',
-    traceOf(RUNS.benign, { accept: ['vote-denied-without-need'] }),
+    traceOf(RUNS.benign, { accept: ['request-rejected'] }),
     [0, 0, 0],
   ],
   ['an unexplained deviation', traceOf(RUNS.unexplained), [1, 1, 0]],
@@ -63,7 +63,7 @@ test('a search that reaches a limit exits with 3, unless the run violates a safe
 
 test('--strict says that a benign deviation fails only because of the option', async (t) => {
   const { stdout } = await checkText(traceOf(RUNS.benign), '--strict')
-  t.regex(stdout, /^run\.ndjson:5: conformance: deviates \(benign: vote-denied-without-need\)\n/)
+  t.regex(stdout, /^run\.ndjson:5: conformance: deviates \(benign: request-rejected\)\n/)
   t.regex(stdout, /It fails the run only because of --strict\.\n/)
 })
 
@@ -77,7 +77,7 @@ const TOLERATED = [
     () =>
       checkText(
         traceOf(RUNS.lostVote, { accept, waive }),
-        ...['--accept', 'pipelined-append', '--waive', 'ApplyOrder'],
+        ...['--accept', 'next-index-moved', '--waive', 'ApplyOrder'],
       ),
   ],
   [
@@ -127,7 +127,7 @@ const INVALID_NAMES = [
   ['accept', 'VoteRetention', /accept names the safety rule VoteRetention, .* move it to "waive"/],
   ['accept', 'ElectionSafety', /accept names the safety rule ElectionSafety, .*; remove it/],
   ['waive', 'OneVote', /waive has the unknown name .* expected one of .*VoteRetention/],
-  ['waive', 'pipelined-append', /waive names the deviation .* move it to "accept"/],
+  ['waive', 'next-index-moved', /waive names the deviation .* move it to "accept"/],
   ['waive', 'ElectionSafety', /waive names ElectionSafety, a safety property .*; remove it/],
 ] as const
 

@@ -9,7 +9,7 @@ for (const grain of ['step', 'rule'] as const)
     const { code, stdout } = await fuzzOn(coreAdapter({ grain }), searchOnly(16))
     t.is(code, 0, stdout)
     t.regex(stdout, /\n {2}recovery +16 of 16 runs/)
-    t.notRegex(stdout, /known benign|ended early/)
+    t.notRegex(stdout, /benign|ended early/)
   })
 
 test('the gallery and the vectors find nothing in the core', async (t) => {

@@ -45,7 +45,7 @@ for (const [command, bugs] of Object.entries(examples)) {
     const { code, stdout, stderr } = await fuzz(command, '--runs', '4')
     t.is(code, 0, stdout + stderr)
     t.regex(stdout, /^raft\.\w+: no bug found\n[^]*\n {2}recovery +4 of 4 runs/)
-    t.notRegex(stdout, /known benign/)
+    t.notRegex(stdout, /benign/)
   })
 
   test(`every injectable bug in ${command} has a test`, (t) => {

@@ -361,13 +361,13 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
   }
   t.regex(
     (await understates()).stdout,
-    /: no bug found\n[^]*known benign +leader-commit-understated\n/,
+    /: no bug found\n[^]*benign +entries-sent-freely\n/,
   )
   t.regex(
     (await understates('--strict')).stdout,
-    /\(benign: leader-commit-understated\)[^]* --strict /,
+    /\(benign: entries-sent-freely\)[^]* --strict /,
   )
-  t.like(await understates('--strict', '--accept', 'leader-commit-understated'), { code: 0 })
+  t.like(await understates('--strict', '--accept', 'entries-sent-freely'), { code: 0 })
 })
 
 test('accepting a deviation does not hide a violation, and --json describes the finding', async (t) => {

@@ -145,7 +145,7 @@ const FAILURES = [
   [
     'a benign deviation in strict mode',
     RUNS.benign,
-    'conformance: deviates (benign: vote-denied-without-need)',
+    'conformance: deviates (benign: request-rejected)',
     /^A server denies a vote/,
   ],
 ] as const
