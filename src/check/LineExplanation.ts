@@ -12,7 +12,7 @@ export interface LineExplanation {
   readonly actions: readonly ActionName[]
   /** The number of states that the server may be in after the line. */
   readonly states: number
-  /** The names of the line's deviations, both benign and unexplained. */
+  /** The names of the line's deviations, of all three kinds. */
   readonly deviations: readonly string[]
   /** The reasons why no action sequence matches the line. Empty unless it has an unexplained deviation. */
   readonly reasons: readonly Reason[]

@@ -102,7 +102,7 @@ export interface BlockedReceive extends LineLocation {
   readonly reasons: readonly Reason[]
 }
 
-/** One part of a trace line that neither the specification nor the catalog allows. */
+/** One part of a trace line that neither Raft nor a benign deviation allows. */
 export interface UnexplainedDeviation {
   /** The name to use in `accept` (see `DeviationNames.ts`). */
   readonly name: string
@@ -222,7 +222,7 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
     case 'OtherState':
       return {
         _tag: 'OtherState',
-        // A benign send takes no action of the specification.
+        // A deviating send takes no action of the specification.
         actions: mismatch.actions.length > 0 ? mismatch.actions : namesOf(line),
         differences: stateDifferences(mismatch.of, line.state ?? {}),
       }

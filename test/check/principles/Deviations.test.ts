@@ -1,27 +1,31 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import test from 'ava'
 import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
-import { act, type DeviationCase, type TraceLines } from './traceLines.ts'
+import { type Behavior, type TraceLines } from './traceLines.ts'
 import { COMMIT_CASES } from './commitCases.ts'
 import { ELECTION_CASES } from './electionCases.ts'
 import { JOINT_CASES } from './jointCases.ts'
+import { PROGRESS_CASES } from './progressCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
 import { REQUEST_CASES } from './requestCases.ts'
 
-const CASES: Readonly<Record<string, readonly DeviationCase[]>> = {
+const BEHAVIORS: Readonly<Record<string, Behavior>> = {
   ...ELECTION_CASES,
   ...REQUEST_CASES,
   ...JOINT_CASES,
   ...REPLICATION_CASES,
   ...COMMIT_CASES,
+  ...PROGRESS_CASES,
 }
 
 const specFor = createSpecCache(await raftSpecification())
 
-/** Returns the benign deviations of a trace, and the positions of its other findings. */
+/** Returns the safe deviations of a trace, and the positions of the lines that fail. */
 const findingsOf = (fields: Partial<TraceHeader>, lines: TraceLines) => {
   const header: TraceHeader = {
     format: FORMAT,
@@ -33,44 +37,56 @@ const findingsOf = (fields: Partial<TraceHeader>, lines: TraceLines) => {
   const checker = createChecker(specFor(header), header)
   const checked = lines.map((line, number) => checker.advance({ line, number }))
   return {
-    benign: [...new Set(checked.flatMap(({ benign }) => benign))],
-    unexplained: checked.filter(({ divergence }) => divergence).map(({ number }) => number),
+    benign: checked.flatMap(({ benign }) => benign),
+    suspicious: checked.flatMap(({ suspicious }) => suspicious),
+    failing: checked
+      .filter(({ divergence, stop }) => divergence ?? stop)
+      .map(({ number }) => number),
     stops: checked.flatMap(({ stop }) => stop ?? []),
   }
 }
 
-test('every entry of the catalog has a test case', (t) => {
-  const tested = Object.entries(CASES).flatMap(([name, cases]) => (cases.length > 0 ? name : []))
-  t.deepEqual(tested.toSorted(), Object.keys(SAFE_DEVIATIONS).toSorted())
+const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)].toSorted()
+
+test('every safe deviation has a test case', (t) => {
+  const tested = Object.values(BEHAVIORS).flatMap(({ benign, suspicious = [] }) => [
+    ...benign,
+    ...suspicious,
+  ])
+  t.deepEqual(distinct(tested), distinct(Object.keys(SAFE_DEVIATIONS)))
 })
 
-test('a restart can both lose unwritten entries and recover a commitIndex', (t) => {
-  const before = CASES['unwritten-entries-lost']?.[0]?.before ?? []
-  const restart = (commitIndex: number) =>
-    findingsOf({}, [...before, act('s1', 'Restart', { lastLogIndex: 1, commitIndex })])
-  t.deepEqual(restart(1), {
-    benign: ['unwritten-entries-lost', 'commit-index-recovered'],
-    unexplained: [],
-    stops: [],
-  })
-  t.deepEqual(restart(2).unexplained, [before.length])
+test('only the directory of the principles names a safe deviation', (t) => {
+  const naming = readdirSync('src', { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .filter((file) => {
+      const text = readFileSync(join('src', file), 'utf8')
+      return Object.keys(SAFE_DEVIATIONS).some((name) => text.includes(`'${name}'`))
+    })
+  t.deepEqual(distinct(naming.map((file) => dirname(file))), [join('check', 'principles')])
 })
 
-for (const [name, cases] of Object.entries(CASES))
-  for (const { variant, header = {}, before, benign, nearMiss = benign, nearMissHeader } of cases) {
-    const title = variant === undefined ? name : `${name}, ${variant}`
-
-    test(`${title}: a trace that meets the condition is benign under this name alone`, (t) => {
-      t.deepEqual(findingsOf(header, [...before, ...benign]), {
-        benign: [name],
-        unexplained: [],
-        stops: [],
+for (const [behavior, { benign, suspicious = [], cases }] of Object.entries(BEHAVIORS)) {
+  if (benign.length > 0)
+    test(`${behavior}: the usual form is benign`, (t) => {
+      const names = cases.flatMap(({ variant, header = {}, before, benign: lines }) => {
+        const findings = findingsOf(header, [...before, ...lines])
+        t.deepEqual(findings.failing, [], variant)
+        t.not(findings.benign.length, 0, variant)
+        return findings.benign
       })
+      t.deepEqual(distinct(names), distinct(benign))
     })
 
-    test(`${title}: a near miss is unexplained`, (t) => {
-      const lines = [...before, ...nearMiss]
-      const { unexplained, stops } = findingsOf({ ...header, ...nearMissHeader }, lines)
-      t.deepEqual({ unexplained, stops }, { unexplained: [lines.length - 1], stops: [] })
+  const misses = cases.filter(({ nearMiss, nearMissHeader }) => nearMiss ?? nearMissHeader)
+  if (misses.length > 0)
+    test(`${behavior}: a near miss fails`, (t) => {
+      const names = misses.flatMap((each) => {
+        const lines = [...each.before, ...(each.nearMiss ?? each.benign)]
+        const findings = findingsOf({ ...each.header, ...each.nearMissHeader }, lines)
+        t.deepEqual([findings.failing, findings.stops], [[lines.length - 1], []], each.variant)
+        return findings.suspicious
+      })
+      t.deepEqual(distinct(names), distinct(suspicious))
     })
-  }
+}

@@ -1,10 +1,10 @@
-/** The test cases for the catalog's entries about commitment and restarts. */
+/** Safe deviations in commitment and restarts. */
 import {
   accepted,
   act,
   append,
   campaign,
-  type DeviationCase,
+  type Behavior,
   COMMITTED,
   elect,
   ELECTED,
@@ -80,165 +80,186 @@ const followerWith = (length: number) =>
 const APPLIED = [...COMMITTED, act('s1', 'ApplyEntry', { lastApplied: 2 })]
 
 export const COMMIT_CASES = {
-  'earlier-term-committed-by-all': [
-    { before: INHERITED, benign: COMMITTED_BY_ALL, nearMiss: [commitInherited] },
-    {
-      variant: 'except with membership changes',
-      before: INHERITED,
-      benign: COMMITTED_BY_ALL,
-      nearMissHeader: { options: ['SingleServerChanges'] },
-    },
-  ],
-  'second-voter-committed-alone': [
-    {
-      header: { initialVoters: ['s1'], options: ['SingleServerChanges'] },
-      before: [
-        act('s1', 'Timeout', { role: 'Leader' }),
-        propose('s1'),
-        act('s1', 'AdvanceCommitIndex', { commitIndex: 1 }),
-        addS2,
-        propose('s1'),
-      ],
-      benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 2 })],
-      nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
-    },
-  ],
-  'committed-by-previous-voters': [
-    {
-      header: { options: ['SingleServerChanges'] },
-      before: [
-        ...COMMITTED,
-        propose('s1'),
-        propose('s1'),
-        ...replicate(append('s2', [2, 1], [entry(1)], 2)),
-        { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
-      ],
-      benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
-      nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 4 })],
-    },
-    ...JOINT_COMMIT_CASES,
-  ],
-  'acknowledged-entries-committed': [
-    {
-      before: [...STORED_BY_S3, send(announceToS3)],
-      benign: [receive(announceToS3, [accepted(announceToS3, 0)], { commitIndex: 2 })],
-      nearMiss: [
-        ...elect(voteRequest('s2', 's1', 2, [2, 1])),
-        propose('s2'),
-        ...replicate(ofS2(append('s1', [2, 1], [entry(2)])), { commitIndex: 3 }),
-        send(unverified),
-        receive(unverified, [accepted(unverified, 0)], { commitIndex: 2 }),
-      ],
-    },
-  ],
-  'learners-changed-early': [
-    {
-      header: {
-        initialVoters: ['s1', 's2'],
-        options: ['SingleServerChanges', 'ConfigurationAppliedLate'],
+  'earlier term committed by all': {
+    benign: [],
+    cases: [{ before: INHERITED, benign: [], nearMiss: COMMITTED_BY_ALL }],
+  },
+  'second voter committed alone': {
+    benign: ['committed-by-earlier-voters'],
+    cases: [
+      {
+        header: { initialVoters: ['s1'], options: ['SingleServerChanges'] },
+        before: [
+          act('s1', 'Timeout', { role: 'Leader' }),
+          propose('s1'),
+          act('s1', 'AdvanceCommitIndex', { commitIndex: 1 }),
+          addS2,
+          propose('s1'),
+        ],
+        benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 2 })],
+        nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
       },
-      before: [...ELECTED, propose('s1')],
-      benign: [{ server: 's1', action: 'AddLearner', args: { j: 's3' } }],
-      nearMissHeader: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
-    },
-  ],
-  'commit-index-learned-from-vote': [
-    {
-      before: STORED_BY_S3,
-      benign: [...replicate(afterSecond), campaign(fromS2), learn(2)],
-      nearMiss: [campaign(fromS2), learn(2)],
-    },
-    {
-      variant: 'for the same entry only',
-      before: [],
-      benign: [...STORED_BY_S3, ...replicate(afterSecond), campaign(fromS2), learn(1)],
-      nearMiss: [
-        ...REPLACED,
-        ...replicate(ownToS2, { commitIndex: 2 }),
-        ...replicate(ofS3(append('s2', [2, 2], [], 2))),
-        campaign(voteRequest('s2', 's1', 3, [2, 2])),
-        { server: 's1', message: voteRequest('s2', 's1', 3, [2, 2]), state: { commitIndex: 2 } },
-      ],
-    },
-  ],
-  'commit-index-recovered': [
-    {
-      before: FIRST_COMMITTED,
-      benign: [act('s1', 'Restart', { commitIndex: 1 })],
-      nearMiss: [act('s1', 'Restart', { commitIndex: 2 })],
-    },
-    {
-      variant: 'unless the crash undoes the write',
-      header: { options: ['AsynchronousStorage'] },
-      before: [
-        ...REPLACED,
-        send(ownToS2),
-        { server: 's2', message: ownToS2 },
-        act('s2', 'CompleteWrite'),
-        send(ownToS2),
-        receive(ownToS2, [accepted(ownToS2, 2)]),
-        receive(accepted(ownToS2, 2), [], { commitIndex: 2 }),
-        send(overwrite),
-        { server: 's1', message: overwrite, state: { commitIndex: 2 } },
-      ],
-      benign: [recover(2)],
-      nearMiss: [recover(1)],
-    },
-  ],
-  'leader-resumes-after-restart': [
-    {
-      before: FIRST_COMMITTED,
-      benign: [act('s1', 'Restart', { role: 'Leader' })],
-      nearMiss: [act('s1', 'Restart', { role: 'Leader', lastLogIndex: 1 })],
-    },
-    {
-      variant: 'but not without its disk',
-      before: FIRST_COMMITTED,
-      benign: [act('s1', 'Restart', { role: 'Leader' })],
-      nearMiss: [{ ...act('s1', 'Restart', { role: 'Leader' }), diskLost: true }],
-    },
-  ],
-  'unwritten-entries-lost': [
-    {
-      before: FIRST_COMMITTED,
-      benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
-      nearMiss: [act('s1', 'Restart', { lastLogIndex: 0 })],
-    },
-    {
-      variant: 'by the leader only',
-      before: STORED_BY_S3.slice(0, PROPOSED.length + 2),
-      benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
-      nearMiss: [act('s3', 'Restart', { lastLogIndex: 1 })],
-    },
-  ],
-  'crash-after-truncation': [
-    {
-      before: SECOND_REPLACED,
-      benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
-      nearMiss: [act('s1', 'Restart', { lastLogIndex: 0 })],
-    },
-    {
-      variant: "after the leader's snapshot",
-      header: { ...COMPACTION, initial: { s1: COMPACTED_LEADER, s2: followerWith(4) } },
-      before: [propose('s1')],
-      benign: [act('s2', 'Restart', { lastLogIndex: 2 })],
-      nearMiss: [act('s2', 'Restart', { lastLogIndex: 0 })],
-      nearMissHeader: { initial: { s1: COMPACTED_LEADER, s2: followerWith(1) } },
-    },
-  ],
-  'snapshot-before-last-applied': [
-    {
-      header: COMPACTION,
-      before: [...APPLIED, propose('s1')],
-      benign: [takeSnapshot('s1', 1)],
-      nearMiss: [takeSnapshot('s1', 3)],
-    },
-    {
-      variant: 'except with client sessions',
-      header: COMPACTION,
-      before: APPLIED,
-      benign: [takeSnapshot('s1', 1)],
-      nearMissHeader: { options: ['Compaction', 'ClientSessions'] },
-    },
-  ],
-} satisfies Record<string, readonly DeviationCase[]>
+    ],
+  },
+  'committed by previous voters': {
+    benign: ['committed-by-earlier-voters'],
+    suspicious: ['committed-by-unusual-quorum'],
+    cases: [
+      {
+        header: { options: ['SingleServerChanges'] },
+        before: [
+          ...COMMITTED,
+          propose('s1'),
+          propose('s1'),
+          ...replicate(append('s2', [2, 1], [entry(1)], 2)),
+          { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
+        ],
+        benign: [act('s1', 'AdvanceCommitIndex', { commitIndex: 3 })],
+        nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 4 })],
+      },
+      ...JOINT_COMMIT_CASES,
+    ],
+  },
+  'acknowledged entries committed': {
+    benign: ['commit-index-learned'],
+    suspicious: ['commit-index-unverified'],
+    cases: [
+      {
+        before: [...STORED_BY_S3, send(announceToS3)],
+        benign: [receive(announceToS3, [accepted(announceToS3, 0)], { commitIndex: 2 })],
+        nearMiss: [
+          ...elect(voteRequest('s2', 's1', 2, [2, 1])),
+          propose('s2'),
+          ...replicate(ofS2(append('s1', [2, 1], [entry(2)])), { commitIndex: 3 }),
+          send(unverified),
+          receive(unverified, [accepted(unverified, 0)], { commitIndex: 2 }),
+        ],
+      },
+    ],
+  },
+  'learners changed early': {
+    benign: ['entry-appended'],
+    cases: [
+      {
+        header: {
+          initialVoters: ['s1', 's2'],
+          options: ['SingleServerChanges', 'ConfigurationAppliedLate'],
+        },
+        before: [...ELECTED, propose('s1')],
+        benign: [{ server: 's1', action: 'AddLearner', args: { j: 's3' } }],
+        nearMissHeader: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
+      },
+    ],
+  },
+  'commitIndex learned from vote': {
+    benign: ['commit-index-learned'],
+    suspicious: ['commit-index-unverified'],
+    cases: [
+      {
+        before: STORED_BY_S3,
+        benign: [...replicate(afterSecond), campaign(fromS2), learn(2)],
+        nearMiss: [campaign(fromS2), learn(2)],
+      },
+      {
+        variant: 'for the same entry only',
+        before: [],
+        benign: [...STORED_BY_S3, ...replicate(afterSecond), campaign(fromS2), learn(1)],
+        nearMiss: [
+          ...REPLACED,
+          ...replicate(ownToS2, { commitIndex: 2 }),
+          ...replicate(ofS3(append('s2', [2, 2], [], 2))),
+          campaign(voteRequest('s2', 's1', 3, [2, 2])),
+          { server: 's1', message: voteRequest('s2', 's1', 3, [2, 2]), state: { commitIndex: 2 } },
+        ],
+      },
+    ],
+  },
+  'commitIndex recovered': {
+    benign: ['commit-index-learned'],
+    cases: [
+      {
+        before: FIRST_COMMITTED,
+        benign: [act('s1', 'Restart', { commitIndex: 1 })],
+        nearMiss: [act('s1', 'Restart', { commitIndex: 2 })],
+      },
+      {
+        variant: 'unless the crash undoes the write',
+        header: { options: ['AsynchronousStorage'] },
+        before: [
+          ...REPLACED,
+          send(ownToS2),
+          { server: 's2', message: ownToS2 },
+          act('s2', 'CompleteWrite'),
+          send(ownToS2),
+          receive(ownToS2, [accepted(ownToS2, 2)]),
+          receive(accepted(ownToS2, 2), [], { commitIndex: 2 }),
+          send(overwrite),
+          { server: 's1', message: overwrite, state: { commitIndex: 2 } },
+        ],
+        benign: [recover(2)],
+        nearMiss: [recover(1)],
+      },
+    ],
+  },
+  'leader resumes after restart': {
+    benign: ['leader-resumed'],
+    cases: [
+      {
+        before: FIRST_COMMITTED,
+        benign: [act('s1', 'Restart', { role: 'Leader' })],
+        nearMiss: [act('s1', 'Restart', { role: 'Leader', lastLogIndex: 1 })],
+      },
+      {
+        variant: 'but not without its disk',
+        before: FIRST_COMMITTED,
+        benign: [act('s1', 'Restart', { role: 'Leader' })],
+        nearMiss: [{ ...act('s1', 'Restart', { role: 'Leader' }), diskLost: true }],
+      },
+    ],
+  },
+  'unwritten entries lost': {
+    benign: [],
+    cases: [
+      {
+        before: FIRST_COMMITTED,
+        benign: [],
+        nearMiss: [act('s1', 'Restart', { lastLogIndex: 1 })],
+      },
+    ],
+  },
+  'crash after truncation': {
+    benign: ['log-repaired'],
+    cases: [
+      {
+        before: SECOND_REPLACED,
+        benign: [act('s1', 'Restart', { lastLogIndex: 1 })],
+        nearMiss: [act('s1', 'Restart', { lastLogIndex: 0 })],
+      },
+      {
+        variant: "after the leader's snapshot",
+        header: { ...COMPACTION, initial: { s1: COMPACTED_LEADER, s2: followerWith(4) } },
+        before: [propose('s1')],
+        benign: [act('s2', 'Restart', { lastLogIndex: 2 })],
+        nearMiss: [act('s2', 'Restart', { lastLogIndex: 0 })],
+        nearMissHeader: { initial: { s1: COMPACTED_LEADER, s2: followerWith(1) } },
+      },
+    ],
+  },
+  'snapshot before lastApplied': {
+    benign: ['snapshot-taken-freely'],
+    cases: [
+      {
+        header: COMPACTION,
+        before: [...APPLIED, propose('s1')],
+        benign: [takeSnapshot('s1', 1)],
+        nearMiss: [takeSnapshot('s1', 3)],
+      },
+      {
+        variant: 'with client sessions',
+        header: { options: ['Compaction', 'ClientSessions'] },
+        before: APPLIED,
+        benign: [takeSnapshot('s1', 1)],
+      },
+    ],
+  },
+} satisfies Record<string, Behavior>

@@ -1,10 +1,10 @@
-/** The test cases for the catalog's entries about elections. */
+/** Safe deviations in elections. */
 import {
   accepted,
   act,
   append,
   campaign,
-  type DeviationCase,
+  type Behavior,
   COMMITTED,
   COMPACTED,
   elect,
@@ -22,7 +22,6 @@ import {
   replicate,
   sendSnapshot,
   snapshot,
-  takeSnapshot,
   vote,
   voteRequest,
 } from './traceLines.ts'
@@ -58,12 +57,6 @@ const receiveFirst = (first: object) => {
 }
 
 const toS3 = snapshot('s3', 2)
-const withLearner = snapshot('s3', 3)
-const LEARNER_ADDED = [
-  ...COMMITTED,
-  { ...act('s1', 'AddLearner'), args: { j: 's4' } },
-  ...replicate(append('s2', [2, 1], [{ term: 1 }], 2), { commitIndex: 3 }),
-]
 
 const fromDemoted = voteRequest('s3', 's1', 2)
 
@@ -82,244 +75,276 @@ const demoted = (learners: readonly string[]) =>
   }) as const
 
 export const ELECTION_CASES = {
-  'vote-denied-without-need': [
-    {
-      before: [campaign(FIRST_REQUEST), campaign(rival)],
-      benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, false)])],
-      nearMiss: [
-        receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
-        receive(rival, [vote(rival, true)]),
-      ],
-    },
-    {
-      variant: 'without sent',
-      before: omitSends('s2', [
-        campaign(FIRST_REQUEST),
-        campaign(rival),
-        receive(FIRST_REQUEST, [], { votedFor: 's1' }),
-        receive(rival),
-      ]),
-      benign: [receive(vote(FIRST_REQUEST, false))],
-      nearMiss: [receive(vote(rival, true))],
-    },
-  ],
-  'vote-repeated': [
-    {
-      before: [campaign(rival), ...COMMITTED],
-      benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])],
-      nearMiss: [receive(rival, [vote(rival, true)])],
-    },
-  ],
-  'vote-request-disregarded': [
-    {
-      variant: 'not after a request from an earlier term',
-      before: [
-        ...ELECTED,
-        send(heartbeat),
-        act('s3', 'Timeout'),
-        act('s3', 'Timeout'),
-        campaign(inThirdTerm),
-      ],
-      benign: [
-        receive(heartbeat, [accepted(heartbeat, 0)]),
-        receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 }),
-      ],
-      nearMiss: [
-        act('s2', 'Timeout'),
-        receive(heartbeat, [rejected(heartbeat, 2)]),
-        receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
-      ],
-    },
-    {
-      before: [...ELECTED, act('s3', 'Timeout'), campaign(later)],
-      benign: [
-        ...replicate(append('s2', [0, 0])),
-        receive(later, [vote(later, false, 1)], { currentTerm: 1 }),
-      ],
-      nearMiss: [receive(later, [vote(later, false, 1)], { currentTerm: 1 })],
-    },
-    {
-      variant: 'after rejecting a request of the leader',
-      before: [
-        ...PROPOSED,
-        act('s1', 'Restart'),
-        ...elect(voteRequest('s1', 's3', 2, [2, 1])),
-        campaign(inThirdTerm),
-        send(probe),
-      ],
-      benign: [
-        receive(probe, [rejected(probe)]),
-        receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
-      ],
-      nearMiss: [receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 })],
-    },
-    {
-      variant: 'from a former voter',
-      header: { options: ['JointConsensus'], initial: demoted([]) },
-      before: [campaign(fromDemoted)],
-      benign: [receive(fromDemoted, [vote(fromDemoted, false, 1)], { currentTerm: 1 })],
-      nearMissHeader: { initial: demoted(['s3']) },
-    },
-  ],
-  'pre-vote-granted-without-need': [
-    {
-      header: PRE_VOTE,
-      before: [...VOTED, preCampaign(rivalPoll)],
-      benign: [receive(rivalPoll, [preVote(rivalPoll, true)])],
-      nearMiss: [
-        receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' }),
-        ...COMMITTED.slice(ELECTED.length),
-        receive(rivalPoll, [preVote(rivalPoll, true)]),
-      ],
-    },
-  ],
-  'pre-vote-denial-ignored': [
-    {
-      header: PRE_VOTE,
-      before: [...VOTED, preCampaign(rivalPoll), receive(rivalPoll, [preVote(rivalPoll, false)])],
-      benign: [receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'PreCandidate' })],
-      nearMiss: [
-        preCampaign(laterPoll),
-        receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'Candidate' }),
-      ],
-    },
-  ],
-  'pre-vote-term-adopted': [
-    {
-      header: PRE_VOTE,
-      before: [preCampaign(slowPoll)],
-      benign: [
-        preCampaign(rivalPoll),
-        receive(rivalPoll, [preVote(rivalPoll, true)]),
-        receive(slowPoll, [preVote(slowPoll, true)]),
-        receive(preVote(rivalPoll, true), [], { role: 'Candidate' }),
-        adoptTerm,
-      ],
-      nearMiss: [receive(slowPoll, [preVote(slowPoll, true)]), adoptTerm],
-    },
-  ],
-  'stale-pre-vote-counted': [
-    {
-      header: PRE_VOTE,
-      before: [
-        act('s3', 'BecomePreCandidate'),
-        ...POLLED,
-        receive(slowPoll, [preVote(slowPoll, true)]),
-        SECOND_ROUND,
-      ],
-      benign: [receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' })],
-      nearMiss: [
-        receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' }),
-        SECOND_ROUND,
-        act('s1', 'BecomeCandidate', { currentTerm: 3, role: 'Candidate' }),
-      ],
-    },
-    {
-      variant: 'not from a later round',
-      header: {
-        ...PRE_VOTE,
-        initial: { s1: { currentTerm: 2, role: 'Follower' } },
-        inFlight: 'unknown',
+  'vote denied without need': {
+    benign: ['request-rejected'],
+    cases: [
+      {
+        before: [campaign(FIRST_REQUEST), campaign(rival)],
+        benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, false)])],
+        nearMiss: [
+          receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
+          receive(rival, [vote(rival, true)]),
+        ],
       },
-      before: [SECOND_ROUND],
-      benign: [receive(preVote(poll, true), [], { role: 'Candidate' })],
-      nearMiss: [receive(preVote(poll, true, 4), [], { role: 'Candidate' })],
-    },
-    {
-      variant: 'from an older round',
-      header: {
-        ...PRE_VOTE,
-        servers: ['s1', 's2', 's3', 's4'],
-        initial: { s1: { currentTerm: 2, role: 'Follower' } },
-        inFlight: 'unknown',
+      {
+        variant: 'without sent',
+        before: omitSends('s2', [
+          campaign(FIRST_REQUEST),
+          campaign(rival),
+          receive(FIRST_REQUEST, [], { votedFor: 's1' }),
+          receive(rival),
+        ]),
+        benign: [receive(vote(FIRST_REQUEST, false))],
+        nearMiss: [receive(vote(rival, true))],
       },
-      before: [SECOND_ROUND],
-      benign: [
-        receive(preVote(slowPoll, true), [], { role: 'PreCandidate' }),
-        receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
-      ],
-      nearMiss: [
-        receive(preVote(poll, true), [], { role: 'PreCandidate' }),
-        receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
-      ],
-    },
-  ],
-  'election-retried-without-pre-vote': [
-    {
-      header: {
-        ...PRE_VOTE,
-        initial: {
-          s1: { currentTerm: 1, votedFor: 's1', role: 'Candidate', votesGranted: ['s1'] },
+    ],
+  },
+  'vote repeated': {
+    benign: ['vote-granted-freely'],
+    cases: [
+      {
+        before: [campaign(rival), ...COMMITTED],
+        benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])],
+        nearMiss: [receive(rival, [vote(rival, true)])],
+      },
+    ],
+  },
+  'vote request disregarded': {
+    benign: ['term-disregarded'],
+    suspicious: ['message-ignored'],
+    cases: [
+      {
+        variant: 'not after a request from an earlier term',
+        before: [
+          ...ELECTED,
+          send(heartbeat),
+          act('s3', 'Timeout'),
+          act('s3', 'Timeout'),
+          campaign(inThirdTerm),
+        ],
+        benign: [
+          receive(heartbeat, [accepted(heartbeat, 0)]),
+          receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 }),
+        ],
+        nearMiss: [
+          act('s2', 'Timeout'),
+          receive(heartbeat, [rejected(heartbeat, 2)]),
+          receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
+        ],
+      },
+      {
+        before: [...ELECTED, act('s3', 'Timeout'), campaign(later)],
+        benign: [
+          ...replicate(append('s2', [0, 0])),
+          receive(later, [vote(later, false, 1)], { currentTerm: 1 }),
+        ],
+        nearMiss: [receive(later, [vote(later, false, 1)], { currentTerm: 1 })],
+      },
+      {
+        variant: 'after rejecting a request of the leader',
+        before: [
+          ...PROPOSED,
+          act('s1', 'Restart'),
+          ...elect(voteRequest('s1', 's3', 2, [2, 1])),
+          campaign(inThirdTerm),
+          send(probe),
+        ],
+        benign: [
+          receive(probe, [rejected(probe)]),
+          receive(inThirdTerm, [vote(inThirdTerm, false, 2)], { currentTerm: 2 }),
+        ],
+        nearMiss: [receive(inThirdTerm, [vote(inThirdTerm, false, 1)], { currentTerm: 1 })],
+      },
+      {
+        variant: 'from a former voter',
+        header: { options: ['JointConsensus'], initial: demoted([]) },
+        before: [campaign(fromDemoted)],
+        benign: [receive(fromDemoted, [vote(fromDemoted, false, 1)], { currentTerm: 1 })],
+        nearMissHeader: { initial: demoted(['s3']) },
+      },
+    ],
+  },
+  'pre-vote granted without need': {
+    benign: ['vote-granted-freely'],
+    suspicious: ['message-unusual'],
+    cases: [
+      {
+        header: PRE_VOTE,
+        before: [...VOTED, preCampaign(rivalPoll)],
+        benign: [receive(rivalPoll, [preVote(rivalPoll, true)])],
+        nearMiss: [
+          receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' }),
+          ...COMMITTED.slice(ELECTED.length),
+          receive(rivalPoll, [preVote(rivalPoll, true)]),
+        ],
+      },
+    ],
+  },
+  'pre-vote denial ignored': {
+    benign: ['term-disregarded'],
+    cases: [
+      {
+        header: PRE_VOTE,
+        before: [...VOTED, preCampaign(rivalPoll), receive(rivalPoll, [preVote(rivalPoll, false)])],
+        benign: [receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'PreCandidate' })],
+        nearMiss: [
+          preCampaign(laterPoll),
+          receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'Candidate' }),
+        ],
+      },
+    ],
+  },
+  'pre-vote term adopted': {
+    benign: ['stepped-down'],
+    suspicious: ['stepped-down-without-cause'],
+    cases: [
+      {
+        header: PRE_VOTE,
+        before: [preCampaign(slowPoll)],
+        benign: [
+          preCampaign(rivalPoll),
+          receive(rivalPoll, [preVote(rivalPoll, true)]),
+          receive(slowPoll, [preVote(slowPoll, true)]),
+          receive(preVote(rivalPoll, true), [], { role: 'Candidate' }),
+          adoptTerm,
+        ],
+        nearMiss: [receive(slowPoll, [preVote(slowPoll, true)]), adoptTerm],
+      },
+    ],
+  },
+  'stale pre-vote counted': {
+    benign: ['campaigned-early'],
+    suspicious: ['campaigned-without-cause'],
+    cases: [
+      {
+        header: PRE_VOTE,
+        before: [
+          act('s3', 'BecomePreCandidate'),
+          ...POLLED,
+          receive(slowPoll, [preVote(slowPoll, true)]),
+          SECOND_ROUND,
+        ],
+        benign: [receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' })],
+        nearMiss: [
+          receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' }),
+          SECOND_ROUND,
+          act('s1', 'BecomeCandidate', { currentTerm: 3, role: 'Candidate' }),
+        ],
+      },
+      {
+        variant: 'not from a later round',
+        header: {
+          ...PRE_VOTE,
+          initial: { s1: { currentTerm: 2, role: 'Follower' } },
+          inFlight: 'unknown',
         },
+        before: [SECOND_ROUND],
+        benign: [receive(preVote(poll, true), [], { role: 'Candidate' })],
+        nearMiss: [receive(preVote(poll, true, 4), [], { role: 'Candidate' })],
       },
-      before: [],
-      benign: [{ ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
-      nearMiss: [SECOND_ROUND, { ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
-    },
-  ],
-  'candidate-steps-down': [
-    {
-      before: [...ELECTED, campaign(rival), receive(rival, [vote(rival, false)])],
-      benign: [receive(vote(rival, false), [], { role: 'Follower', votedFor: 's3' })],
-      nearMiss: [receive(vote(rival, false), [], { role: 'Follower', votedFor: null })],
-    },
-  ],
-  'leader-steps-down': [
-    {
-      before: ELECTED,
-      benign: [act('s1', 'QuorumContactLapsed', { role: 'Follower', currentTerm: 1 })],
-      nearMiss: [act('s1', 'QuorumContactLapsed', { role: 'Follower', votedFor: null })],
-    },
-    {
-      variant: 'unless it is a quorum by itself',
-      header: { options: ['SingleServerChanges'], initialVoters: ['s1', 's2'] },
-      before: COMMITTED,
-      benign: [act('s1', 'QuorumContactLapsed')],
-      nearMiss: [
-        { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
-        act('s1', 'QuorumContactLapsed'),
-      ],
-    },
-  ],
-  'campaign-continues-after-snapshot': [
-    {
-      header: {
-        servers: ['s1', 's2', 's3', 's4'],
-        initialVoters: ['s1', 's2', 's3'],
-        options: ['Compaction', 'SingleServerChanges'],
+      {
+        variant: 'from an older round',
+        header: {
+          ...PRE_VOTE,
+          servers: ['s1', 's2', 's3', 's4'],
+          initial: { s1: { currentTerm: 2, role: 'Follower' } },
+          inFlight: 'unknown',
+        },
+        before: [SECOND_ROUND],
+        benign: [
+          receive(preVote(slowPoll, true), [], { role: 'PreCandidate' }),
+          receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
+        ],
+        nearMiss: [
+          receive(preVote(poll, true), [], { role: 'PreCandidate' }),
+          receive(preVote(poll, true), [], { currentTerm: 3, role: 'Candidate' }),
+        ],
       },
-      before: [act('s3', 'Timeout')],
-      benign: [
-        ...COMPACTED,
-        sendSnapshot(toS3),
-        receive(toS3, [installed(toS3)], { role: 'Candidate' }),
-      ],
-      nearMiss: [
-        ...LEARNER_ADDED,
-        takeSnapshot('s1', 3),
-        sendSnapshot(withLearner),
-        receive(withLearner, [installed(withLearner)], { role: 'Candidate' }),
-      ],
-    },
-  ],
-  'term-starts-with-no-op': [
-    {
-      before: [],
-      benign: elect(FIRST_REQUEST, firstEntry({ value: null })),
-      nearMiss: elect(FIRST_REQUEST, firstEntry({ value: null, term: 2 })),
-    },
-  ],
-  'term-starts-with-configuration': [
-    {
-      before: [],
-      benign: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2', 's3'))),
-      nearMiss: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2'))),
-    },
-    {
-      variant: 'without sent',
-      before: omitSends('s1', ELECTED),
-      benign: [receiveFirst(configuration('s1', 's2', 's3'))],
-      nearMiss: [receiveFirst(configuration('s1', 's2'))],
-    },
-  ],
-} satisfies Record<string, readonly DeviationCase[]>
+    ],
+  },
+  'election retried without pre-vote': {
+    benign: ['campaigned-early'],
+    suspicious: ['campaigned-without-cause'],
+    cases: [
+      {
+        header: {
+          ...PRE_VOTE,
+          initial: {
+            s1: { currentTerm: 1, votedFor: 's1', role: 'Candidate', votesGranted: ['s1'] },
+          },
+        },
+        before: [],
+        benign: [{ ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
+        nearMiss: [SECOND_ROUND, { ...SECOND_ROUND, state: { currentTerm: 2, role: 'Candidate' } }],
+      },
+    ],
+  },
+  'candidate steps down': {
+    benign: ['stepped-down'],
+    cases: [
+      {
+        before: [...ELECTED, campaign(rival), receive(rival, [vote(rival, false)])],
+        benign: [receive(vote(rival, false), [], { role: 'Follower', votedFor: 's3' })],
+        nearMiss: [receive(vote(rival, false), [], { role: 'Follower', votedFor: null })],
+      },
+    ],
+  },
+  'leader steps down': {
+    benign: ['stepped-down'],
+    suspicious: ['stepped-down-without-cause'],
+    cases: [
+      {
+        before: ELECTED,
+        benign: [act('s1', 'QuorumContactLapsed', { role: 'Follower', currentTerm: 1 })],
+        nearMiss: [act('s1', 'QuorumContactLapsed', { role: 'Follower', votedFor: null })],
+      },
+      {
+        variant: 'unless it is a quorum by itself',
+        header: { options: ['SingleServerChanges'], initialVoters: ['s1', 's2'] },
+        before: COMMITTED,
+        benign: [act('s1', 'QuorumContactLapsed')],
+        nearMiss: [
+          { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
+          act('s1', 'QuorumContactLapsed'),
+        ],
+      },
+    ],
+  },
+  'campaign continues after snapshot': {
+    benign: [],
+    cases: [
+      {
+        header: { options: ['Compaction'] },
+        before: [act('s3', 'Timeout'), ...COMPACTED, sendSnapshot(toS3)],
+        benign: [],
+        nearMiss: [receive(toS3, [installed(toS3)], { role: 'Candidate' })],
+      },
+    ],
+  },
+  'term starts with no-op': {
+    benign: ['entry-appended'],
+    cases: [
+      {
+        before: [],
+        benign: elect(FIRST_REQUEST, firstEntry({ value: null })),
+        nearMiss: elect(FIRST_REQUEST, firstEntry({ value: null, term: 2 })),
+      },
+    ],
+  },
+  'term starts with configuration': {
+    benign: ['entry-appended'],
+    cases: [
+      {
+        before: [],
+        benign: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2', 's3'))),
+        nearMiss: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2'))),
+      },
+      {
+        variant: 'without sent',
+        before: omitSends('s1', ELECTED),
+        benign: [receiveFirst(configuration('s1', 's2', 's3'))],
+        nearMiss: [receiveFirst(configuration('s1', 's2'))],
+      },
+    ],
+  },
+} satisfies Record<string, Behavior>

@@ -1,10 +1,11 @@
-/** The test cases for the catalog's entries about the requests of a leader. */
+/** Safe deviations in the requests of a leader. */
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import {
   accepted,
   act,
   append,
   campaign,
+  type Behavior,
   type DeviationCase,
   COMMITTED,
   COMPACTED,
@@ -95,232 +96,282 @@ const applyDuringTransferTo = (j: string): TraceLines => [
 ]
 
 export const REQUEST_CASES = {
-  'pipelined-append': onBothSides(
-    { before: PROPOSED },
-    append('s2', [1, 1], [entry(1)]),
-    append('s2', [2, 1], [entry(1)]),
-  ),
-  'next-index-lowered': [
-    {
-      before: [...COMMITTED, ...elect(challenge)],
-      benign: [
-        act('s2', 'AppendEntries', { nextIndex: { s3: 1 } }, [
-          ofTerm2(append('s3', [0, 0], TWO_ENTRIES)),
-        ]),
-      ],
-      nearMiss: [
-        ...replicate(ofTerm2(append('s1', [2, 1]))),
-        act('s2', 'AppendEntries', { nextIndex: { s1: 2 } }, [ofTerm2(append('s3', [2, 1]))]),
-      ],
-    },
-  ],
-  'append-before-match-index': [
-    {
-      before: COMMITTED,
-      benign: [send(append('s2', [1, 1], [], 2))],
-      nearMiss: [send(append('s2', [1, 2], [], 2))],
-    },
-    {
-      variant: 'without sent',
-      before: omitSends('s1', COMMITTED),
-      benign: [{ server: 's2', message: append('s2', [1, 1], [], 2) }],
-      nearMiss: [{ server: 's2', message: append('s2', [1, 2], [], 2) }],
-    },
-  ],
-  'append-of-compacted-entries': [
-    ...onBothSides(
-      { header: COMPACTION, before: COMPACTED },
-      append('s3', [1, 1], [entry(1)], 2),
-      append('s3', [1, 1], [{ term: 1, value: 'y' }], 2),
+  'pipelined append': {
+    benign: ['next-index-moved'],
+    cases: onBothSides(
+      { before: PROPOSED },
+      append('s2', [1, 1], [entry(1)]),
+      append('s2', [2, 1], [entry(1)]),
     ),
-    {
-      variant: 'in the step that wins the election',
-      header: COMPACTION,
-      before: [...COMPACTED, act('s1', 'Restart'), ...elect(comeback).slice(0, -1)],
-      benign: [winAndSend('x')],
-      nearMiss: [winAndSend('y')],
-    },
-  ],
-  'append-to-non-member': [
-    {
-      header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
-      before: PROPOSED,
-      benign: [send(append('s3', [0, 0], TWO_ENTRIES))],
-      nearMiss: [send(append('s3', [0, 0], TWO_ENTRIES, 1))],
-    },
-  ],
-  'append-after-step-down': [
-    {
-      before: [...COMMITTED, campaign(challenge), receive(challenge, [vote(challenge, true)])],
-      benign: [send(append('s3', [0, 0], TWO_ENTRIES, 2))],
-      // The former leader sends an entry of its successor under its own term.
-      nearMiss: [
-        receive(vote(challenge, true), [], { role: 'Leader' }),
-        propose('s2'),
-        ...replicate(ofTerm2(append('s1', [2, 1], [entry(2)]))),
-        send(append('s3', [0, 0], [...TWO_ENTRIES, entry(2)], 2)),
-      ],
-    },
-    {
-      variant: 'with a snapshot',
-      header: COMPACTION,
-      before: [...COMPACTED, act('s1', 'Restart')],
-      benign: [sendSnapshot(snapshot('s3', 2))],
-      nearMiss: [sendSnapshot(snapshot('s3', 3))],
-    },
-    {
-      variant: 'by a removed leader',
-      header: { options: ['SingleServerChanges'] },
-      before: [
-        ...COMMITTED,
-        { ...act('s1', 'RemoveServer'), args: { j: 's1' } },
-        ...replicate(removal),
-        ...replicate(removalToS3).slice(0, -1),
-      ],
-      benign: [farewell(3)],
-      nearMiss: [farewell(4)],
-    },
-  ],
-  'leader-commit-understated': onBothSides(
-    { before: COMMITTED },
-    append('s2', [2, 1], [], 1),
-    append('s2', [2, 1], [], 3),
-  ),
-  'read-round-understated': [
-    {
-      header: { options: ['ReadIndex'] },
-      before: [...COMMITTED, act('s1', 'BeginReadRound')],
-      benign: [act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 0 }])],
-      nearMiss: [
-        act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 2 }]),
-      ],
-    },
-  ],
-  'change-before-own-commit': [
-    {
-      header: { options: ['SingleServerChanges', 'ConfigurationAppliedLate'] },
-      before: PROPOSED,
-      benign: [{ ...act('s1', 'RemoveServer'), args: { j: 's3' } }],
-      nearMissHeader: { options: ['SingleServerChanges'] },
-    },
-  ],
-  'change-replaced-by-no-op': [
-    {
-      header: { options: ['SingleServerChanges'] },
-      before: COMMITTED,
-      benign: [removeS3({ term: 1, value: null })],
-      nearMiss: [removeS3(entry(1))],
-    },
-    {
-      variant: 'logged as a ClientRequest',
-      header: { options: ['SingleServerChanges'] },
-      before: COMMITTED,
-      benign: [requestWithNoOp],
-      nearMiss: [{ ...requestWithNoOp, args: { v: 'x' } }],
-    },
-  ],
-  'voter-added-after-catch-up': [
-    {
-      header: GROWING,
-      before: WITH_LEARNER,
-      benign: [addS3({ lastLogIndex: 3 }), ...replicate(catchUp, withVoters(4, 's1', 's2', 's3'))],
-      nearMiss: replicate(append('s2', [3, 1], [], 3), withVoters(4, 's1', 's2', 's3')),
-    },
-    {
-      variant: 'only if the server lacks entries',
-      header: GROWING,
-      before: WITH_LEARNER,
-      benign: [addS3({ lastLogIndex: 3 })],
-      nearMiss: [...replicate(catchUp), addS3({ lastLogIndex: 3 })],
-    },
-    {
-      variant: 'only on request',
-      header: GROWING,
-      before: WITH_LEARNER,
-      benign: [addS3({ lastLogIndex: 3 })],
-      nearMiss: replicate(catchUp, withVoters(4, 's1', 's2', 's3')),
-    },
-    {
-      variant: 'only once the server has caught up',
-      header: GROWING,
-      before: WITH_LEARNER,
-      benign: [addS3({ lastLogIndex: 3 })],
-      nearMiss: [
-        addS3({ lastLogIndex: 3 }),
-        ...replicate(append('s3', [0, 0], TWO_ENTRIES, 3), withVoters(4, 's1', 's2', 's3')),
-      ],
-    },
-    {
-      variant: 'not after the removal of the server',
-      header: GROWING,
-      before: [...WITH_LEARNER, send(catchUp), receive(catchUp, [accepted(catchUp, 3)])],
-      benign: [addS3({ lastLogIndex: 3 })],
-      nearMiss: [
-        addS3({ lastLogIndex: 3 }),
-        { ...act('s1', 'RemoveLearner'), args: { j: 's3' } },
-        ...replicate(append('s2', [3, 1], [{ term: 1 }], 3), { commitIndex: 4 }),
-        receive(accepted(catchUp, 3), [], withVoters(5, 's1', 's2', 's3')),
-      ],
-    },
-  ],
-  'server-registered-first': [
-    {
-      header: GROWING,
-      before: COMMITTED,
-      benign: [addS3(withVoters(3, 's1', 's2'))],
-      nearMiss: [addS3(withVoters(3, 's1'))],
-    },
-  ],
-  'transfer-aborted-on-removal': [
-    {
-      header: {
-        options: ['SingleServerChanges', 'LeadershipTransfer', 'ConfigurationAppliedLate'],
+  },
+  'nextIndex lowered': {
+    benign: ['next-index-moved'],
+    suspicious: ['next-index-out-of-range'],
+    cases: [
+      {
+        before: [...COMMITTED, ...elect(challenge)],
+        benign: [
+          act('s2', 'AppendEntries', { nextIndex: { s3: 1 } }, [
+            ofTerm2(append('s3', [0, 0], TWO_ENTRIES)),
+          ]),
+        ],
+        nearMiss: [
+          ...replicate(ofTerm2(append('s1', [2, 1]))),
+          act('s2', 'AppendEntries', { nextIndex: { s1: 2 } }, [ofTerm2(append('s3', [2, 1]))]),
+        ],
       },
-      before: [
-        ...COMMITTED,
-        { ...act('s1', 'RemoveServer'), args: { j: 's3' } },
-        ...replicate(removal, { commitIndex: 3, lastApplied: 2 }),
-      ],
-      benign: applyDuringTransferTo('s3'),
-      nearMiss: applyDuringTransferTo('s2'),
-    },
-  ],
-  'timeout-now-sent-early': [
-    {
-      header: { options: ['LeadershipTransfer'] },
-      before: TRANSFERRING,
-      benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
-      nearMiss: [act('s1', 'TimeoutNow', {}, [timeoutNow('s3')])],
-    },
-    {
-      variant: 'except with a read lease',
-      header: { options: ['LeadershipTransfer'] },
-      before: TRANSFERRING,
-      benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
-      nearMissHeader: { options: ['LeadershipTransfer', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] },
-    },
-  ],
-  'pipelined-snapshot': [
-    {
-      header: COMPACTION,
-      before: [...COMPACTED, sendSnapshot({ ...snapshot('s3', 2), done: false })],
-      benign: [sendSnapshot({ ...snapshot('s3', 2), offset: 1 })],
-      nearMiss: [sendSnapshot({ ...snapshot('s3', 2), offset: 1, done: false })],
-    },
-  ],
-  'snapshot-sent-without-need': [
-    {
-      header: COMPACTION,
-      before: COMPACTED,
-      benign: [sendSnapshot(snapshot('s2', 2))],
-      nearMiss: [sendSnapshot(snapshot('s2', 1))],
-    },
-    {
-      variant: 'without sent',
-      header: COMPACTION,
-      before: omitSends('s1', COMPACTED),
-      benign: [receive(snapshot('s2', 2), [installed(snapshot('s2', 2))])],
-      nearMiss: [receive(snapshot('s2', 1), [installed(snapshot('s2', 1))])],
-    },
-  ],
-} satisfies Record<string, readonly DeviationCase[]>
+    ],
+  },
+  'append before matchIndex': {
+    benign: ['entries-sent-freely'],
+    cases: [
+      {
+        before: COMMITTED,
+        benign: [send(append('s2', [1, 1], [], 2))],
+        nearMiss: [send(append('s2', [1, 2], [], 2))],
+      },
+      {
+        variant: 'without sent',
+        before: omitSends('s1', COMMITTED),
+        benign: [{ server: 's2', message: append('s2', [1, 1], [], 2) }],
+        nearMiss: [{ server: 's2', message: append('s2', [1, 2], [], 2) }],
+      },
+    ],
+  },
+  'append of compacted entries': {
+    benign: ['entries-sent-freely'],
+    cases: [
+      ...onBothSides(
+        { header: COMPACTION, before: COMPACTED },
+        append('s3', [1, 1], [entry(1)], 2),
+        append('s3', [1, 1], [{ term: 1, value: 'y' }], 2),
+      ),
+      {
+        variant: 'in the step that wins the election',
+        header: COMPACTION,
+        before: [...COMPACTED, act('s1', 'Restart'), ...elect(comeback).slice(0, -1)],
+        benign: [winAndSend('x')],
+        nearMiss: [winAndSend('y')],
+      },
+    ],
+  },
+  'append to non-member': {
+    benign: ['entries-sent-freely'],
+    cases: [
+      {
+        header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
+        before: PROPOSED,
+        benign: [send(append('s3', [0, 0], TWO_ENTRIES))],
+        nearMiss: [send(append('s3', [0, 0], TWO_ENTRIES, 1))],
+      },
+    ],
+  },
+  'append after step down': {
+    benign: ['entries-sent-freely', 'snapshot-sent-freely', 'stepped-down'],
+    cases: [
+      {
+        before: [...COMMITTED, campaign(challenge), receive(challenge, [vote(challenge, true)])],
+        benign: [send(append('s3', [0, 0], TWO_ENTRIES, 2))],
+        // The former leader sends an entry of its successor under its own term.
+        nearMiss: [
+          receive(vote(challenge, true), [], { role: 'Leader' }),
+          propose('s2'),
+          ...replicate(ofTerm2(append('s1', [2, 1], [entry(2)]))),
+          send(append('s3', [0, 0], [...TWO_ENTRIES, entry(2)], 2)),
+        ],
+      },
+      {
+        variant: 'with a snapshot',
+        header: COMPACTION,
+        before: [...COMPACTED, act('s1', 'Restart')],
+        benign: [sendSnapshot(snapshot('s3', 2))],
+        nearMiss: [sendSnapshot(snapshot('s3', 3))],
+      },
+      {
+        variant: 'by a removed leader',
+        header: { options: ['SingleServerChanges'] },
+        before: [
+          ...COMMITTED,
+          { ...act('s1', 'RemoveServer'), args: { j: 's1' } },
+          ...replicate(removal),
+          ...replicate(removalToS3).slice(0, -1),
+        ],
+        benign: [farewell(3)],
+        nearMiss: [farewell(4)],
+      },
+    ],
+  },
+  'leaderCommit understated': {
+    benign: ['entries-sent-freely'],
+    cases: onBothSides(
+      { before: COMMITTED },
+      append('s2', [2, 1], [], 1),
+      append('s2', [2, 1], [], 3),
+    ),
+  },
+  'readRound understated': {
+    benign: ['entries-sent-freely'],
+    cases: [
+      {
+        header: { options: ['ReadIndex'] },
+        before: [...COMMITTED, act('s1', 'BeginReadRound')],
+        benign: [
+          act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 0 }]),
+        ],
+        nearMiss: [
+          act('s1', 'AppendEntries', {}, [{ ...append('s2', [2, 1], [], 2), readRound: 2 }]),
+        ],
+      },
+    ],
+  },
+  'change before own commit': {
+    benign: ['entry-appended'],
+    cases: [
+      {
+        header: { options: ['SingleServerChanges', 'ConfigurationAppliedLate'] },
+        before: PROPOSED,
+        benign: [{ ...act('s1', 'RemoveServer'), args: { j: 's3' } }],
+        nearMissHeader: { options: ['SingleServerChanges'] },
+      },
+    ],
+  },
+  'change replaced by no-op': {
+    benign: ['entry-appended'],
+    suspicious: ['entry-appended-without-cause'],
+    cases: [
+      {
+        header: { options: ['SingleServerChanges'] },
+        before: COMMITTED,
+        benign: [removeS3({ term: 1, value: null })],
+        nearMiss: [removeS3(entry(1))],
+      },
+      {
+        variant: 'logged as a ClientRequest',
+        header: { options: ['SingleServerChanges'] },
+        before: COMMITTED,
+        benign: [requestWithNoOp],
+        nearMiss: [{ ...requestWithNoOp, args: { v: 'x' } }],
+      },
+    ],
+  },
+  'voter added after catch-up': {
+    benign: ['change-postponed', 'entry-appended'],
+    cases: [
+      {
+        header: GROWING,
+        before: WITH_LEARNER,
+        benign: [
+          addS3({ lastLogIndex: 3 }),
+          ...replicate(catchUp, withVoters(4, 's1', 's2', 's3')),
+        ],
+        nearMiss: replicate(append('s2', [3, 1], [], 3), withVoters(4, 's1', 's2', 's3')),
+      },
+      {
+        variant: 'only if the server lacks entries',
+        header: GROWING,
+        before: WITH_LEARNER,
+        benign: [addS3({ lastLogIndex: 3 })],
+        nearMiss: [...replicate(catchUp), addS3({ lastLogIndex: 3 })],
+      },
+      {
+        variant: 'only once the server has caught up',
+        header: GROWING,
+        before: WITH_LEARNER,
+        benign: [addS3({ lastLogIndex: 3 })],
+        nearMiss: [
+          addS3({ lastLogIndex: 3 }),
+          ...replicate(append('s3', [0, 0], TWO_ENTRIES, 3), withVoters(4, 's1', 's2', 's3')),
+        ],
+      },
+      {
+        variant: 'not after the removal of the server',
+        header: GROWING,
+        before: [...WITH_LEARNER, send(catchUp), receive(catchUp, [accepted(catchUp, 3)])],
+        benign: [addS3({ lastLogIndex: 3 })],
+        nearMiss: [
+          addS3({ lastLogIndex: 3 }),
+          { ...act('s1', 'RemoveLearner'), args: { j: 's3' } },
+          ...replicate(append('s2', [3, 1], [{ term: 1 }], 3), { commitIndex: 4 }),
+          receive(accepted(catchUp, 3), [], withVoters(5, 's1', 's2', 's3')),
+        ],
+      },
+    ],
+  },
+  'server registered first': {
+    benign: ['entry-appended'],
+    cases: [
+      {
+        header: GROWING,
+        before: COMMITTED,
+        benign: [addS3(withVoters(3, 's1', 's2'))],
+        nearMiss: [addS3(withVoters(3, 's1'))],
+      },
+    ],
+  },
+  'transfer aborted on removal': {
+    benign: ['transfer-aborted'],
+    cases: [
+      {
+        header: {
+          options: ['SingleServerChanges', 'LeadershipTransfer', 'ConfigurationAppliedLate'],
+        },
+        before: [
+          ...COMMITTED,
+          { ...act('s1', 'RemoveServer'), args: { j: 's3' } },
+          ...replicate(removal, { commitIndex: 3, lastApplied: 2 }),
+        ],
+        benign: applyDuringTransferTo('s3'),
+      },
+    ],
+  },
+  'TimeoutNow sent early': {
+    benign: ['timeout-now-sent-early'],
+    suspicious: ['message-unusual'],
+    cases: [
+      {
+        header: { options: ['LeadershipTransfer'] },
+        before: TRANSFERRING,
+        benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
+        nearMiss: [act('s1', 'TimeoutNow', {}, [timeoutNow('s3')])],
+      },
+      {
+        variant: 'except with a read lease',
+        header: { options: ['LeadershipTransfer'] },
+        before: TRANSFERRING,
+        benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
+        nearMissHeader: {
+          options: ['LeadershipTransfer', 'CheckQuorum', 'ReadIndex', 'LeaseRead'],
+        },
+      },
+    ],
+  },
+  'pipelined snapshot': {
+    benign: ['snapshot-sent-freely'],
+    cases: [
+      {
+        header: COMPACTION,
+        before: [...COMPACTED, sendSnapshot({ ...snapshot('s3', 2), done: false })],
+        benign: [sendSnapshot({ ...snapshot('s3', 2), offset: 1 })],
+        nearMiss: [sendSnapshot({ ...snapshot('s3', 2), offset: 1, done: false })],
+      },
+    ],
+  },
+  'snapshot sent without need': {
+    benign: ['snapshot-sent-freely'],
+    cases: [
+      {
+        header: COMPACTION,
+        before: COMPACTED,
+        benign: [sendSnapshot(snapshot('s2', 2))],
+        nearMiss: [sendSnapshot(snapshot('s2', 1))],
+      },
+      {
+        variant: 'without sent',
+        header: COMPACTION,
+        before: omitSends('s1', COMPACTED),
+        benign: [receive(snapshot('s2', 2), [installed(snapshot('s2', 2))])],
+        nearMiss: [receive(snapshot('s2', 1), [installed(snapshot('s2', 1))])],
+      },
+    ],
+  },
+} satisfies Record<string, Behavior>

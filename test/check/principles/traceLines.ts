@@ -1,20 +1,30 @@
-/** Builds short traces of the servers s1, s2 and s3 for the tests of the catalog. */
+/** Builds short traces of the servers s1, s2 and s3 for the tests of the principles. */
+import type { SafeDeviation } from '../../../src/check/principles/Deviations.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 export type TraceLines = readonly TraceLine[]
 
 export interface DeviationCase {
-  /** Distinguishes the cases of one entry. */
+  /** Distinguishes the cases of one behavior. */
   readonly variant?: string
   readonly header?: Partial<TraceHeader>
   /** Conforming lines that precede both `benign` and `nearMiss`. */
   readonly before: TraceLines
   readonly benign: TraceLines
-  /** Lines of which only the last is unexplained. They default to `benign`. */
+  /** Lines of which only the last fails. With `nearMissHeader`, they default to `benign`. */
   readonly nearMiss?: TraceLines
   /** The header fields that differ for the near miss. */
   readonly nearMissHeader?: Partial<TraceHeader>
+}
+
+/** One way in which implementations differ from Raft. */
+export interface Behavior {
+  /** The names in the `benign` lines of its cases. The list is empty if no principle allows it. */
+  readonly benign: readonly SafeDeviation[]
+  /** The names of those near misses that are safe too. The others are unexplained. */
+  readonly suspicious?: readonly SafeDeviation[]
+  readonly cases: readonly DeviationCase[]
 }
 
 type Message = ObservedMessage & {

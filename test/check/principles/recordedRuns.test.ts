@@ -1,9 +1,10 @@
-/** Runs in which a step that resembles an entry of the catalog leads to a safety violation. */
+/** Whole runs, including two in which a step that resembles a benign deviation leads to a safety violation. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
-const traceOf = (name: string): string => readFileSync(`test/check/principles/${name}.ndjson`, 'utf8')
+const traceOf = (name: string): string =>
+  readFileSync(`test/check/principles/${name}.ndjson`, 'utf8')
 
 /** Returns a trace without the given keys, at any depth of its lines. */
 const without = (trace: string, keys: readonly string[]): readonly object[] =>
@@ -54,7 +55,7 @@ test('a heartbeat may understate leaderCommit after two membership changes', asy
       sent: [{ ...heartbeat, entries: [] }],
     },
   ])
-  t.like(findingsOf(run), { unexplained: [], benign: ['leader-commit-understated at 10'] })
+  t.like(findingsOf(run), { unexplained: [], benign: ['entries-sent-freely at 10'] })
 })
 
 test('a candidate must step down for a snapshot whose membership changes cancel out', async (t) => {
@@ -64,4 +65,36 @@ test('a candidate must step down for a snapshot whose membership changes cancel 
     unexplained: ['HandleInstallSnapshotRequest.role-Candidate at 46'],
     benign: [],
   })
+})
+
+for (const [trace, expected] of Object.entries({
+  'stale-timeout-now': ['suspicious campaigned-without-cause'],
+  'busy-follower': ['benign request-rejected'],
+  'silent-denial': ['benign request-rejected'],
+  'crash-after-truncation': ['benign response-omitted', 'benign log-repaired'],
+}))
+  test(`${trace} has only the deviations ${expected.join(' and ')}`, async (t) => {
+    const { conformance } = await checkedRunOf(traceOf(trace))
+    t.deepEqual(
+      conformance?.deviations.map(({ kind, name }) => `${kind} ${name}`),
+      expected,
+    )
+  })
+
+test('accepting a suspicious name does not admit the same step if it is unsafe', async (t) => {
+  const [header, ...lines] = without(
+    readFileSync('traces/deviations/ack-beyond-request.ndjson', 'utf8'),
+    [],
+  )
+  const accepting = { ...header, accept: ['acknowledged-beyond-request'] }
+  const failures = async (last: object) => {
+    const { conformance } = await checkedRunOf([accepting, ...lines.slice(0, -1), last])
+    return conformance?.deviations.filter(({ accepted }) => !accepted).map(({ name }) => name)
+  }
+  const last = JSON.stringify(lines.at(-1))
+  t.deepEqual(await failures(JSON.parse(last) as object), [])
+  t.deepEqual(
+    await failures(JSON.parse(last.replace('"matchIndex":2', '"matchIndex":3')) as object),
+    ['AppendEntriesResponse.matchIndex-higher'],
+  )
 })

@@ -1,0 +1,104 @@
+/** Safe deviations in a leader's record of its followers, and in a follower's pace. */
+import {
+  accepted,
+  act,
+  ANNOUNCED,
+  append,
+  type Behavior,
+  COMMITTED,
+  elect,
+  entry,
+  PROPOSED,
+  receive,
+  rejected,
+  replicate,
+  send,
+  TWO_ENTRIES,
+  voteRequest,
+} from './traceLines.ts'
+
+const first = append('s2', [0, 0], [entry(1)])
+const both = append('s2', [0, 0], TWO_ENTRIES)
+const announcement = append('s2', [2, 1], [], 2)
+const probe = { ...append('s1', [0, 0]), source: 's3', term: 2 }
+
+/** s1 has handled the acknowledgment of both entries, while that of the first one is still in flight. */
+const OVERTAKEN = [
+  ...PROPOSED,
+  send(first),
+  receive(first, [accepted(first, 1)]),
+  ...replicate(both),
+]
+const lateResponse = (matchIndex: number) =>
+  receive(accepted(first, 1), [], { matchIndex: { s2: matchIndex } })
+
+export const PROGRESS_CASES = {
+  'matchIndex set by a late response': {
+    benign: ['match-index-lowered'],
+    suspicious: ['match-index-forgotten'],
+    cases: [
+      { before: OVERTAKEN, benign: [lateResponse(1)], nearMiss: [lateResponse(0)] },
+      {
+        variant: 'seen only in nextIndex',
+        before: OVERTAKEN,
+        benign: [receive(accepted(first, 1), [], { nextIndex: { s2: 2 } })],
+        nearMiss: [lateResponse(3)],
+      },
+    ],
+  },
+  'acknowledgment ignored': {
+    benign: [],
+    suspicious: ['message-ignored'],
+    cases: [
+      { before: OVERTAKEN.slice(0, PROPOSED.length + 2), benign: [], nearMiss: [lateResponse(0)] },
+    ],
+  },
+  'valid request rejected by a busy follower': {
+    benign: ['request-rejected'],
+    suspicious: ['message-ignored', 'message-unusual'],
+    cases: [
+      {
+        before: [...PROPOSED, send(both)],
+        benign: [receive(both, [rejected(both)], { lastLogIndex: 0 })],
+        nearMiss: [receive(both, [rejected(both)], { lastLogIndex: 2 })],
+      },
+      {
+        variant: 'unless its log needs repair',
+        before: [...PROPOSED, act('s3', 'Timeout'), ...elect(voteRequest('s3', 's2', 2))],
+        benign: [
+          send({ ...probe, dest: 's2' }),
+          receive({ ...probe, dest: 's2' }, [rejected({ ...probe, dest: 's2' })]),
+        ],
+        nearMiss: [send(probe), receive(probe, [rejected(probe)])],
+      },
+    ],
+  },
+  'commitIndex behind leaderCommit': {
+    benign: [],
+    suspicious: ['commit-index-behind'],
+    cases: [
+      {
+        before: [...COMMITTED, send(announcement)],
+        benign: [],
+        nearMiss: [receive(announcement, [accepted(announcement, 2)], { commitIndex: 1 })],
+      },
+      {
+        variant: 'after a delayed request',
+        before: ANNOUNCED,
+        benign: [],
+        nearMiss: [receive(both, [accepted(both, 2)], { commitIndex: 0 })],
+      },
+    ],
+  },
+  'vote requested from a non-voter': {
+    benign: ['vote-requested-freely'],
+    cases: [
+      {
+        header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
+        before: [],
+        benign: [act('s1', 'Timeout', {}, [voteRequest('s1', 's3', 1)])],
+        nearMiss: [act('s1', 'Timeout', {}, [voteRequest('s1', 's3', 1, [1, 1])])],
+      },
+    ],
+  },
+} satisfies Record<string, Behavior>
