@@ -62,7 +62,7 @@ export const SAFE_DEVIATIONS = {
   },
   'vote-requested-freely': {
     principle: 1,
-    summary: 'A server asks a non-voter for its vote or pre-vote.',
+    summary: 'A server asks a non-voter for its vote or pre-vote, or asks as part of another step.',
   },
   'vote-granted-freely': {
     principle: 1,
@@ -83,7 +83,7 @@ export const SAFE_DEVIATIONS = {
     principle: 1,
     summary: 'A follower acknowledges entries that the request did not verify.',
     suggests:
-      "a follower that reports the end of its log. That loses committed entries as soon as the end differs from the leader's log",
+      'a follower that reports the end of its log. That loses committed entries as soon as the log ends with entries that the leader lacks',
   },
   'message-unusual': {
     principle: 1,

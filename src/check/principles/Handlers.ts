@@ -147,12 +147,15 @@ const respondOtherwise = (handling: Handling): PartialStep | undefined => {
   if (!expected || !usual || !sent || sent.some((each) => matchesMessage(usual, each)))
     return undefined
   const silent = { ...expected, sends: [] }
-  const logged = loggedResponse(handling)
-  if (logged !== undefined) return respond(handling, silent, logged)
   const { view } = expected
+  const isWriting = field(usual, 'success') === true && durableIndex(view) < lastIndex(view)
+  const logged = loggedResponse(handling)
+  const replaced = logged && respond(handling, silent, logged)
+  // A response that is not true yet may come from a write that completes later in the line.
+  if (logged !== undefined && (replaced !== undefined || !isWriting)) return replaced
   const isUsual =
     !isGranted(usual) ||
-    (field(usual, 'success') === true && durableIndex(view) < lastIndex(view)) ||
+    isWriting ||
     (typeOf(m) === 'InstallSnapshotRequest' && view.snapshot === before.view.snapshot)
   return named(silent, isUsual ? 'response-omitted' : 'response-missing')
 }

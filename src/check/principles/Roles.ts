@@ -5,7 +5,7 @@ import { namesOf } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
-import { type Extension, hasRole, type PartialStep, take } from './Step.ts'
+import { type Extension, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
 
 const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
   const { context, line, server, view } = step
@@ -51,6 +51,10 @@ export const adoptLoggedRole: Extension = (step) => {
     return take(step, 'campaigned-without-cause', 'PreCampaign', server)
   if (role !== 'Follower' && (role !== undefined || currentTerm <= view.currentTerm))
     return undefined
+  // A new candidate with a higher term has skipped terms, which `campaign` explains.
+  const hasCampaigned =
+    hasRole(step, 'Candidate') && viewAtStart(step).currentTerm < view.currentTerm
+  if (role === undefined && hasCampaigned) return undefined
   // A leader that has removed itself may send its last requests before it steps down.
   const removed = hasRole(step, 'Leader') && take(step, 'stepped-down', 'StepDown', server)
   return removed && currentTerm === view.currentTerm ? removed : stepDown(step)
