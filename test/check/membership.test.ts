@@ -100,7 +100,7 @@ test('with CheckQuorum, a vote request may be disregarded, or handled after an u
 test('without CheckQuorum, disregarding a vote request is a benign deviation', async (t) => {
   t.is(
     await deviatingLine({}, [...s1Leads, s3Campaigns, disregarded]),
-    'term-disregarded, response-omitted at line 7',
+    'term-disregarded at line 7',
   )
 })
 

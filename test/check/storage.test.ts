@@ -79,7 +79,7 @@ test('acknowledging an entry that is not durable yet is an unexplained deviation
   }
   t.is(early({ durableIndex: 0 }), at + 2)
   // Without durableIndex, the write may have completed within the line.
-  t.is(early({}), `response-omitted at line ${at + 2}`)
+  t.is(early({}), `response-omitted, acknowledged-differently at line ${at + 2}`)
 })
 
 test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {

@@ -3,7 +3,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { type CheckedLine, type Checker, createChecker } from '../../src/check/Checker.ts'
-import type { ConformanceResult } from '../../src/check/ConformanceResult.ts'
+import type { ConformanceResult, DeviationGroup } from '../../src/check/ConformanceResult.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
 import type { CheckedRun } from '../../src/check/runs/checkRun.ts'
 import { checkRuns, type CheckRunsOptions } from '../../src/check/runs/checkRuns.ts'
@@ -148,8 +148,8 @@ export const createTraceChecker = (specification: Specification) => {
 }
 
 /**
- * Returns null if the trace conforms, and the line number if its first finding is an unexplained
- * deviation. Describes a benign deviation or a stop in words, so that it equals neither.
+ * Returns null if the trace conforms, and the line number if its first finding is a suspicious or
+ * unexplained deviation. Describes a benign deviation or a stop in words, so that it equals neither.
  */
 export const unexplainedLine = ({ checked }: FirstFinding): number | string | null => {
   if (checked === undefined) return null
@@ -168,9 +168,14 @@ export const checkLines = (
   return results
 }
 
-/** Returns the names of a line's benign and unexplained deviations. */
-export const deviationsOf = ({ benign, divergence }: CheckedLine): readonly string[] => [
+/** Returns the names of a line's deviations of every kind. */
+export const deviationsOf = ({
+  benign,
+  suspicious,
+  divergence,
+}: CheckedLine): readonly string[] => [
   ...benign,
+  ...suspicious,
   ...(divergence?.unexplained ?? []).map(({ name }) => name),
 ]
 
@@ -188,16 +193,28 @@ export const checkedRunOf = async (
   return checked.right
 }
 
-/** Lists a run's violations and deviations, each as its name and its first line. */
-export const findingsOf = ({ safety, conformance }: CheckedRun) => {
-  const deviations = (wanted: 'benign' | 'unexplained') =>
-    (conformance?.deviations ?? [])
-      .filter(({ kind }) => kind === wanted)
-      .map(({ name, first }) => `${name} at ${first.line}`)
+const deviationsIn = (run: CheckedRun, ...kinds: readonly DeviationGroup['kind'][]) =>
+  (run.conformance?.deviations ?? [])
+    .filter(({ kind }) => kinds.includes(kind))
+    .map(({ name, first }) => `${name} at ${first.line}`)
+
+/** Lists a run's suspicious and unexplained deviations, each as its name and its first line. */
+export const failuresOf = (run: CheckedRun): readonly string[] =>
+  deviationsIn(run, 'suspicious', 'unexplained')
+
+/**
+ * Lists a run's violations and deviations, each as its name and its first line. `suspicious` is
+ * absent if there are none.
+ */
+export const findingsOf = (run: CheckedRun) => {
+  const suspicious = deviationsIn(run, 'suspicious')
   return {
-    violations: safety.violations.map(({ rule, witness }) => `${rule} at ${witness.at(-1)?.line}`),
-    unexplained: deviations('unexplained'),
-    benign: deviations('benign'),
+    violations: run.safety.violations.map(
+      ({ rule, witness }) => `${rule} at ${witness.at(-1)?.line}`,
+    ),
+    unexplained: deviationsIn(run, 'unexplained'),
+    ...(suspicious.length > 0 && { suspicious }),
+    benign: deviationsIn(run, 'benign'),
   }
 }
 

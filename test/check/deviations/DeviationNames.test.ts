@@ -47,7 +47,7 @@ const campaigns = (fields: object) => [
 ]
 
 const examples: Readonly<Record<string, readonly object[]>> = {
-  'Restart.currentTerm-higher': [restarts({ currentTerm: 2 })],
+  'stepped-down-without-cause': [restarts({ currentTerm: 2 })],
   'Restart.currentTerm-lower': [restarts({ currentTerm: 0 })],
   'Restart.log-longer': [restarts({ lastLogIndex: 3 })],
   'Restart.log-shorter': [restarts({ logLength: 1, log: entries.slice(0, 1) })],
@@ -60,16 +60,16 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.heardFromLeader-true': [restarts({ heardFromLeader: true })],
   'Restart.currentTerm-lower+log-shorter': [restarts({ lastLogIndex: 1, currentTerm: 0 })],
   'AppendEntries.matchIndex-higher': [sends({}, { matchIndex: { s2: 2, s3: 1 } })],
-  'AppendEntries.matchIndex-lower': [sends({}, { matchIndex: { s2: 0, s3: 0 } })],
+  'match-index-forgotten': [sends({}, { matchIndex: { s2: 0, s3: 0 } })],
   'AppendEntries.matchIndex-different': [sends({}, { matchIndex: { s2: 2, s3: 0 } })],
   'AppendEntriesRequest.leaderCommit-higher': [sends({ leaderCommit: 2 })],
   'AppendEntriesRequest.prevLogTerm-lower+term-higher': [sends({ term: 2, prevLogTerm: 0 })],
   'AppendEntriesResponse.matchIndex-higher': [sends(), responds({ matchIndex: 3 })],
-  'AppendEntriesResponse.matchIndex-lower+success-false': [
+  'AppendEntriesResponse.matchIndex-higher+term-higher': [
     sends(),
-    responds({ success: false, matchIndex: 0 }),
+    responds({ term: 2, matchIndex: 3 }),
   ],
-  'AppendEntriesResponse.not-sent': [sends(), { ...receives, sent: [] }],
+  'response-missing': [sends(), { ...receives, sent: [] }],
   'AppendEntriesRequest.sent-unexpectedly': [
     { ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] },
   ],
@@ -103,12 +103,12 @@ for (const [name, lines] of Object.entries(examples))
   })
 
 test('a line with two differences fails although each is accepted on its own', async (t) => {
-  const accept = ['AppendEntries.matchIndex-lower', 'AppendEntries.commitIndex-lower']
+  const accept = ['AppendEntries.matchIndex-higher', 'AppendEntries.heardFromLeader-true']
   const verdictOn = async (state: object) =>
     (await checkedRunOf([header, sends({}, state)], { accept })).verdict
-  t.not(await verdictOn({ matchIndex: { s2: 0 } }), 'failed')
-  t.not(await verdictOn({ commitIndex: 0 }), 'failed')
-  t.is(await verdictOn({ matchIndex: { s2: 0 }, commitIndex: 0 }), 'failed')
+  t.not(await verdictOn({ matchIndex: { s2: 2 } }), 'failed')
+  t.not(await verdictOn({ heardFromLeader: true }), 'failed')
+  t.is(await verdictOn({ matchIndex: { s2: 2 }, heardFromLeader: true }), 'failed')
 })
 
 test('a difference in the state does not hide one in a message on the same line', async (t) => {
@@ -167,7 +167,7 @@ test('a message for another server or another handler has its own name', (t) => 
   t.is(nameOf({ _tag: 'NotHandled', actions: ['Timeout'], message }), 'Timeout.wrong-message')
 })
 
-test('isDeviationName takes catalog entries and rejects malformed names', (t) => {
+test('isDeviationName takes the safe deviations and rejects malformed names', (t) => {
   t.true(Object.keys(SAFE_DEVIATIONS).every(isDeviationName))
   const malformed = [
     ...['', 'toString', 'Restart', 'Restart.', 'Reboot.currentTerm-lower', 'ElectionSafety'],
@@ -178,11 +178,11 @@ test('isDeviationName takes catalog entries and rejects malformed names', (t) =>
 })
 
 for (const [name, reported] of [
-  ['AcknowledgesItsLastIndex', 'AppendEntriesResponse.matchIndex-higher'],
-  ['PreVoteForAnyLog', 'PreVoteResponse.term-higher+voteGranted-true'],
-  ['ElectionWithoutPreVotes', 'BecomeCandidate.disabled'],
-  ['PreVoteRefusalCounts', 'BecomeCandidate.disabled'],
-  ['UnionGrantsPreVotes', 'BecomeCandidate.disabled'],
+  ['AcknowledgesItsLastIndex', 'acknowledged-beyond-request'],
+  ['PreVoteForAnyLog', 'message-unusual'],
+  ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
+  ['PreVoteRefusalCounts', 'campaigned-without-cause'],
+  ['UnionGrantsPreVotes', 'campaigned-without-cause'],
   ['EqualLogRefused', 'request-rejected'],
   ['CampaignersRefuseOneAnother', 'request-rejected'],
 ] as const)
@@ -266,7 +266,7 @@ test('a witness conforms if it logs entries without commands, and the report sug
   t.regex((await receiving({ term: 1, value: 'metadata' })).explanation, /If s2 is a witness/)
 })
 
-test('a delayed response that lowers matchIndex fails, but is explained as safe', async (t) => {
+test('a delayed response that lowers matchIndex is benign unless more changes', async (t) => {
   const acknowledges = (matchIndex: number, state: object) => ({
     server: 's1',
     message: { type: 'AppendEntriesResponse', source: 's2', term: 1, success: true, matchIndex },
@@ -281,8 +281,8 @@ test('a delayed response that lowers matchIndex fails, but is explained as safe'
   }
   for (const more of [{}, { nextIndex: { s2: 2 } }]) {
     const { verdict, explanation } = await reportOn({ matchIndex: { s2: 1 }, ...more })
-    t.is(verdict, 'failed')
-    t.regex(explanation, /known bug[^]*it is safe[^]*--accept \w+Response\.matchIndex-lower/)
+    t.not(verdict, 'failed')
+    t.regex(explanation, /only benign deviations\)\n +Benign: .*match-index-lowered/)
   }
   for (const state of [
     { matchIndex: { s2: 1, s3: 2 } },
@@ -290,7 +290,7 @@ test('a delayed response that lowers matchIndex fails, but is explained as safe'
   ]) {
     const { verdict, explanation } = await reportOn(state)
     t.is(verdict, 'failed')
-    t.notRegex(explanation, /it is safe/)
+    t.regex(explanation, /deviates \(unexplained: /)
   }
 })
 

@@ -1,12 +1,12 @@
 import test from 'ava'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, failuresOf } from '../testTraces.ts'
 
 /**
  * Returns the unexplained deviations of a trace in which s2 responds to a vote request with the wrong term. The
  * closest valid step sets votedFor, and a later line logs the given `votedFor`.
  */
 const withVote = async (votedFor: string | null) =>
-  findingsOf(
+  failuresOf(
     await checkedRunOf([
       { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
       { server: 's1', action: 'Timeout' },
@@ -17,7 +17,7 @@ const withVote = async (votedFor: string | null) =>
       { server: 's2', action: 'Restart' },
       { server: 's2', action: 'Restart', state: { votedFor } },
     ]),
-  ).unexplained
+  )
 
 const wrongTerm = 'RequestVoteResponse.term-lower at 3'
 

@@ -1,10 +1,10 @@
 import test from 'ava'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, failuresOf } from '../testTraces.ts'
 
 const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3', 's4'] }
 
 const unexplained = async (options: readonly string[], lines: readonly object[]) =>
-  findingsOf(await checkedRunOf([{ ...header, options }, ...lines])).unexplained
+  failuresOf(await checkedRunOf([{ ...header, options }, ...lines]))
 
 const vote = (source: string, term: number, state: object) => ({
   ...{ server: 's1', action: 'HandleRequestVoteResponse', state },

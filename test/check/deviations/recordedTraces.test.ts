@@ -1,14 +1,15 @@
 /** Traces of harmless deviations that occur in real Raft implementations. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
+import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const expected: Readonly<Record<string, readonly string[]>> = {
+  'ack-beyond-request': ['acknowledged-beyond-request'],
   'append-after-step-down': ['entries-sent-freely'],
   'append-from-term-before-trace': ['AppendEntries.disabled-by-role'],
   'append-of-compacted-entries': ['entries-sent-freely'],
-  'append-to-future-member': ['next-index-moved'],
+  'append-to-future-member': ['entries-sent-freely'],
   'background-snapshot': ['snapshot-taken-freely'],
   'commit-index-beyond-log': ['HandleAppendEntriesRequest.commitIndex-higher'],
   'commit-index-survives-restart': ['commit-index-learned'],
@@ -24,14 +25,14 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'new-server-without-configuration': ['Server.configuration-different'],
   'pre-vote-granted-despite-leader': ['vote-granted-freely'],
   'single-server-commits-no-op': ['entry-appended'],
-  'step-down-increments-term': ['Server.currentTerm-higher'],
+  'step-down-increments-term': ['stepped-down-without-cause'],
   'term-kept-after-denied-pre-vote': ['term-disregarded'],
   'term-starts-with-two-entries': ['HandleRequestVoteResponse.log-longer'],
   'timeout-now-before-catch-up': ['timeout-now-sent-early'],
   'truncation-on-rejection': ['log-repaired'],
   'two-learners-in-one-entry': ['AddLearner.configuration-different'],
   'vote-repeated-after-log-grows': ['vote-granted-freely'],
-  'voter-becomes-learner': ['RemoveServer.configuration-different'],
+  'voter-becomes-learner': ['entry-appended'],
 }
 
 const directory = 'traces/deviations'
@@ -55,7 +56,8 @@ for (const [file, names] of Object.entries(expected))
     t.is(conformance?.stop, undefined)
 
     const otherwise = safety.safety === 'inconclusive' ? 'inconclusive' : 'passed'
-    t.is(verdict, names.every(isSafeDeviation) ? otherwise : 'failed')
+    const isBenign = names.every((name) => isSafeDeviation(name) && !isSuspicious(name))
+    t.is(verdict, isBenign ? otherwise : 'failed')
     t.is((await checkedRunOf(trace, { strict: true })).verdict, 'failed')
     t.is((await checkedRunOf(trace, { strict: true, accept: names })).verdict, otherwise)
   })
@@ -69,7 +71,7 @@ test('after a deviation, a leader may still commit and change its configuration 
       initialVoters: ['s1'],
       options: ['JointConsensus'],
     },
-    { server: 's2', action: 'Restart', state: { currentTerm: 1 } },
+    { server: 's2', action: 'Restart', state: { role: 'Candidate' } },
     { server: 's1', actions: ['Timeout', 'BecomeLeader'] },
     { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
     {
@@ -81,7 +83,7 @@ test('after a deviation, a leader may still commit and change its configuration 
   ]
   t.deepEqual(findingsOf(await checkedRunOf(lines)), {
     violations: [],
-    unexplained: ['Restart.currentTerm-higher at 2'],
+    unexplained: ['Restart.role-Candidate at 2'],
     benign: [],
   })
 })

@@ -333,7 +333,7 @@ test('untried interleavings make a deviation inconclusive unless the deviation i
     stop: { nearest: { server: 's2', line: 3 } },
   })
   t.like(await accepting('Restart.currentTerm-lower'), { conformance: 'inconclusive' })
-  t.like(await accepting('Restart.currentTerm-higher'), {
+  t.like(await accepting('stepped-down-without-cause'), {
     conformance: 'deviates',
     stop: undefined,
   })

@@ -107,8 +107,9 @@ test('an expected message that is missing from sent is reported as SendsOther', 
 })
 
 test('a logged message that no action sends is reported as SendsMore', async (t) => {
-  const reasons = await reasonsOf({ server: 's1', actions: ['Timeout'], sent: [request] })
-  t.deepEqual(reasons, [{ _tag: 'SendsMore', actions: ['Timeout'], observed: [request] }])
+  const sent = [{ ...request, lastLogIndex: 1 }]
+  const reasons = await reasonsOf({ server: 's1', actions: ['Timeout'], sent })
+  t.deepEqual(reasons, [{ _tag: 'SendsMore', actions: ['Timeout'], observed: sent }])
 })
 
 test('OtherState lists each mismatched field', async (t) => {

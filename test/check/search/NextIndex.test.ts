@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, failuresOf, findingsOf } from '../testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 
@@ -34,9 +34,10 @@ test('raising and lowering nextIndex without a response are benign deviations', 
     state: { nextIndex: { s2: 3 } },
   }
   const again: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request(0, 'x', 'y')] }
-  t.deepEqual(await findings(...election, pipelines, again), {
-    ...noFailure,
-    benign: ['next-index-moved at 6', 'next-index-moved at 7'],
+  const { conformance } = await checkedRunOf([header, ...election, pipelines, again])
+  t.like(conformance, {
+    deviations: { length: 1, 0: { name: 'next-index-moved', kind: 'benign', lines: 2 } },
+    stop: undefined,
   })
 })
 
@@ -61,7 +62,7 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
   ])
 })
 
-test('nextIndex cannot exceed the last log index plus one', async (t) => {
+test('a nextIndex beyond the last log index plus one is suspicious', async (t) => {
   const moves = (nextIndex: number): TraceLine => ({
     ...{ server: 's1', action: 'AppendEntries', sent: [request(0, 'x')] },
     state: { nextIndex: { s2: nextIndex } },
@@ -70,24 +71,26 @@ test('nextIndex cannot exceed the last log index plus one', async (t) => {
     ...noFailure,
     benign: ['next-index-moved at 6'],
   })
-  t.deepEqual((await findings(...election, moves(3))).unexplained, [
-    'AppendEntries.nextIndex-higher at 6',
-  ])
+  t.deepEqual((await findings(...election, moves(3))).suspicious, ['next-index-out-of-range at 6'])
 })
 
-test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is an unexplained deviation', async (t) => {
+test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is suspicious', async (t) => {
   const run = await checkedRunOf(readFileSync('traces/libraries/etcd-3.5.0.ndjson', 'utf8'))
-  t.deepEqual(findingsOf(run).unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 90'])
+  t.deepEqual(failuresOf(run), ['next-index-out-of-range at 90'])
   t.deepEqual(run.safety.violations, [])
 })
 
 test('a nextIndex that stays at matchIndex is reported only on the line that puts it there', async (t) => {
   const state = { commitIndex: 0, matchIndex: { s2: 1 }, nextIndex: { s2: 1 } }
-  const { unexplained } = await findings(
+  const { conformance } = await checkedRunOf([
+    header,
     ...election,
     { server: 's2', message: request(0, 'x') },
     { server: 's1', action: 'HandleAppendEntriesResponse', state },
     { server: 's1', action: 'AppendEntries', sent: [request(1)], state },
+  ])
+  t.like(
+    conformance?.deviations.filter(({ kind }) => kind !== 'benign'),
+    { length: 1, 0: { name: 'next-index-out-of-range', lines: 1, first: { line: 7 } } },
   )
-  t.deepEqual(unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 7'])
 })

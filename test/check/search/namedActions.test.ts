@@ -35,7 +35,7 @@ test('the destination of a sent message must match the argument j', async (t) =>
     ...{ server: 's1', action: 'RequestVote', args: { j }, sent: [request] },
   })
   t.is(await deviatingLine(campaigns, sendTo('s2')), null)
-  t.is(await deviatingLine(campaigns, sendTo('s3')), 3)
+  t.is(await deviatingLine(campaigns, sendTo('s3')), 'vote-requested-freely at line 3')
 })
 
 test('a line that names UpdateTerm must receive a higher term', async (t) => {

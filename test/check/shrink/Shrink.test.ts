@@ -19,7 +19,8 @@ const campaigns = (server: string): TraceLine => ({ server, action: 'Timeout', s
 
 /** Returns the arguments of `shrink` that select the first deviation of a trace. */
 const targetOf = ({ checked }: FirstFinding) => ({
-  name: checked?.divergence?.unexplained[0]?.name ?? checked?.benign[0] ?? '',
+  name:
+    checked?.divergence?.unexplained[0]?.name ?? checked?.suspicious[0] ?? checked?.benign[0] ?? '',
   strict: true,
 })
 

@@ -14,7 +14,10 @@ const read = (name: string): string => readFileSync(`${DIRECTORY}/${name}.ndjson
 
 test('a leader that backs off by a hint has only a benign deviation', async (t) => {
   const { code, stdout } = await checkText(read('back-off-by-hint'), '--verbose')
-  t.regex(stdout, /next-index-moved: 1 line, first at run\.ndjson:4\n +A leader lowers nextIndex/)
+  t.regex(
+    stdout,
+    /next-index-moved: 1 line, first at run\.ndjson:4\n +A leader raises nextIndex .* or lowers it/,
+  )
   t.regex(stdout, /: conformance: deviates \(only benign deviations\)\n/)
   // No line of this trace logs currentTerm.
   t.regex(stdout, /^run\.ndjson: safety: inconclusive .*\n.* Log state\.currentTerm/)

@@ -95,7 +95,7 @@ test('--html reports an error and writes no page if no trace can be checked', as
 
 const NO_VIOLATION = 'safety: no violation found in 4 events'
 const LOST_VOTE = 'conformance: deviates (unexplained: Restart.votedFor-cleared)'
-const SKIPPED_TERMS = 'conformance: deviates (unexplained: Timeout.currentTerm-higher)'
+const NO_OWN_VOTE = 'conformance: deviates (unexplained: Timeout.votedFor-cleared)'
 
 const HEADLINES = [
   [
@@ -107,8 +107,8 @@ const HEADLINES = [
   [
     'an unexplained deviation',
     RUNS.unexplained,
-    `${SKIPPED_TERMS}; ${NO_VIOLATION}`,
-    [`failed run.ndjson:5: ${SKIPPED_TERMS}`, `passed run.ndjson: ${NO_VIOLATION}`],
+    `${NO_OWN_VOTE}; ${NO_VIOLATION}`,
+    [`failed run.ndjson:5: ${NO_OWN_VOTE}`, `passed run.ndjson: ${NO_VIOLATION}`],
   ],
   [
     'a reordered trace',

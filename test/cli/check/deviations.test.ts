@@ -3,31 +3,42 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './runCheck.ts'
 
-const skipsTerms = traceOf(RUNS.unexplained)
-const name = 'Timeout.currentTerm-higher'
+const omitsOwnVote = traceOf(RUNS.unexplained)
+const name = 'Timeout.votedFor-cleared'
 const restart = '{"server":"s2","action":"Restart","state":{"role":"Candidate"}}\n'
 
 test('an unexplained deviation fails the check unless it is accepted', async (t) => {
-  const failed = await check(skipsTerms)
+  const failed = await check(omitsOwnVote)
   t.is(failed.code, 1)
   t.deepEqual(headlinesOf(failed.stdout), [
     `run.ndjson:5: conformance: deviates (unexplained: ${name})`,
     'run.ndjson: safety: no violation found in 4 events',
   ])
-  const accepted = await check(skipsTerms, '--accept', `next-index-moved,${name}`, '--verbose')
+  const accepted = await check(omitsOwnVote, '--accept', `next-index-moved,${name}`, '--verbose')
   t.is(accepted.code, 0)
   t.true(accepted.stdout.includes(`Accepted:\n    ${name}: 1 line, first at run.ndjson:5\n`))
 })
 
+test('a report calls only a suspicious step safe, and ends with every name to accept', async (t) => {
+  const { stdout } = await check(traceOf(RUNS.suspicious) + restart)
+  t.regex(stdout, /^run\.ndjson:5: conformance: deviates \(suspicious: campaigned-without-cause\)/)
+  t.regex(stdout, /\n {2}This step is proved safe, but it suggests a missing check /)
+  t.regex(
+    stdout,
+    /know it to be safe, pass --accept campaigned-without-cause,Restart\.role-Candidate\n/,
+  )
+  t.notRegex((await check(omitsOwnVote)).stdout, /proved safe/)
+})
+
 test('--accept can be repeated', async (t) => {
-  t.like(await check(skipsTerms, '--accept', name, '--accept', 'next-index-moved'), { code: 0 })
+  t.like(await check(omitsOwnVote, '--accept', name, '--accept', 'next-index-moved'), { code: 0 })
 })
 
 test('an unaccepted deviation after an accepted deviation fails the check', async (t) => {
-  const { code, stdout } = await check(skipsTerms + restart, '--accept', name)
+  const { code, stdout } = await check(omitsOwnVote + restart, '--accept', name)
   t.is(code, 1)
   t.regex(stdout, /^run\.ndjson:6: conformance: deviates \(unexplained: Restart\.role-Candidate\)/)
-  t.regex(stdout, /pass --accept Restart\.role-Candidate /)
+  t.regex(stdout, /pass --accept Restart\.role-Candidate\n/)
 })
 
 test('a safety violation after a deviation is reported and minimized', async (t) => {
@@ -174,7 +185,7 @@ test('splitting a trace into per-server files does not change the findings', asy
 })
 
 test('--cause minimizes a deviation that follows an accepted deviation', async (t) => {
-  const { files } = await check(skipsTerms + restart, '--accept', name, '--cause', 'cause')
+  const { files } = await check(omitsOwnVote + restart, '--accept', name, '--cause', 'cause')
   const { stdout } = await check(files.get('cause') ?? '')
   t.regex(stdout, /^run\.ndjson:2: conformance: deviates \(unexplained: Restart\.role-Candidate\)/)
 })

@@ -69,8 +69,13 @@ export const RUNS = {
       sent: [{ ...response, dest: 's1', voteGranted: false }],
     },
   ],
-  /** `Timeout.currentTerm-higher` */
-  unexplained: [...elected, { server: 's3', action: 'Timeout', state: { currentTerm: 7 } }],
+  /** `campaigned-without-cause` */
+  suspicious: [...elected, { server: 's3', action: 'Timeout', state: { currentTerm: 7 } }],
+  /** `Timeout.votedFor-cleared` */
+  unexplained: [
+    ...elected,
+    { server: 's3', action: 'Timeout', state: { currentTerm: 1, votedFor: null } },
+  ],
   /** `VoteRetention` and `Restart.votedFor-cleared` */
   lostVote: [
     ...elected,

@@ -13,10 +13,16 @@ const EXIT_CODES = [
     traceOf(RUNS.benign, { accept: ['request-rejected'] }),
     [0, 0, 0],
   ],
+  ['a suspicious deviation', traceOf(RUNS.suspicious), [1, 1, 0]],
+  [
+    'an accepted suspicious deviation',
+    traceOf(RUNS.suspicious, { accept: ['campaigned-without-cause'] }),
+    [0, 0, 0],
+  ],
   ['an unexplained deviation', traceOf(RUNS.unexplained), [1, 1, 0]],
   [
     'an accepted unexplained deviation',
-    traceOf(RUNS.unexplained, { accept: ['Timeout.currentTerm-higher'] }),
+    traceOf(RUNS.unexplained, { accept: ['Timeout.votedFor-cleared'] }),
     [0, 0, 0],
   ],
   ['a violated property', traceOf(RUNS.twoLeaders), [1, 1, 1]],

@@ -132,7 +132,13 @@ const FAILURES = [
   [
     'a mismatched field',
     RUNS.unexplained,
-    'conformance: deviates (unexplained: Timeout.currentTerm-higher)',
+    'conformance: deviates (unexplained: Timeout.votedFor-cleared)',
+    /^s3 has votedFor = null \(expected &quot;s3&quot;\)/,
+  ],
+  [
+    'a suspicious deviation',
+    RUNS.suspicious,
+    'conformance: deviates (suspicious: campaigned-without-cause)',
     /^s3 has currentTerm = 7 \(expected 1\)/,
   ],
   [
