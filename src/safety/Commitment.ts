@@ -19,7 +19,7 @@ import {
   type TermFacts,
   termFacts,
 } from './MonitorState.ts'
-import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import { checkQuorum, commitConfigurations, possibleConfigurations } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
 import { recordCommitForReads } from './Reads.ts'
 import { logGapOf, snapshotOf } from './ServerLog.ts'
@@ -237,10 +237,11 @@ const checkCommitQuorum = (
   const log = length === undefined ? undefined : { index, length }
   // A later step may show voters that the leader adopted after the commit.
   const commits = knownLess(step?.before.commitIndex, index)
+  const configurationsOf = isInherited ? possibleConfigurations : commitConfigurations
   const reliesOnLeader = checkQuorum(monitor, {
     rule,
     key: `${rule} in ${term}`,
-    configurations: possibleConfigurations(monitor, term, log, commits ? step : undefined),
+    configurations: configurationsOf(monitor, term, log, commits ? step : undefined),
     ...acknowledgmentsOf(monitor, leader, commit),
     describe: (servers, voters) =>
       `Leader ${leader.id} committed entry ${index} in term ${term}, but ` +

@@ -3,11 +3,11 @@ import { recordCountedReplica } from './Acknowledgments.ts'
 import { acknowledgmentsOf, checkLeaderCompleteness } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
-import { check, count, type Evidence, unsettle } from './Findings.ts'
+import { assuming, check, count, type Evidence, unsettle } from './Findings.ts'
 import { type ConfigurationFact, contentOf, logOf, recordOwnFrom } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
-import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import { appliesLate, checkQuorum, commitConfigurations } from './Quorums.ts'
 import { MEMBERSHIP_RULES, type SafetyRule } from './Rules.ts'
 import { atLeast, knownLess } from './Unknown.ts'
 import { addsQuorum, quorumsOverlap, sameVoters, showVoters } from './Voters.ts'
@@ -62,12 +62,7 @@ const checkPriorCommit = (
   checkQuorum(monitor, {
     rule,
     key: `${rule} in ${term}`,
-    configurations: possibleConfigurations(
-      monitor,
-      term,
-      { index: commit.index, length },
-      undefined,
-    ),
+    configurations: commitConfigurations(monitor, term, { index: commit.index, length }, undefined),
     ...acknowledgmentsOf(monitor, server, commit),
     describe: (servers, voters) =>
       `${evidence()[0]} Only ${servers} can have stored entry ${commit.index}, which is not a quorum of the voters ${voters}.`,
@@ -101,17 +96,19 @@ const checkMembershipChange = (
   )
   // Any leader may complete a joint change (§6), or make a change that adds no quorum.
   if (sameVoters(change, { voters: previous.newVoters, newVoters: [] })) return
-  const adds = addsQuorum(previous, change)
+  // Changes by different leaders cannot compete if only a committed one takes effect.
+  const adds = !appliesLate(monitor) && addsQuorum(previous, change)
   if (adds !== true) return count(findings, 'ChangeAfterOwnCommit', adds === false || 'limit')
   const { firstOwn, firstOwnAt } = logOf(logs, term)
+  const onAppend = assuming(at, ['on-append'])
   checkPriorCommit(
     monitor,
-    step,
+    { ...step, at: onAppend },
     { rule: 'ChangeAfterOwnCommit', term, index: firstOwn, change },
     () => [
       `${describe()}, before it had committed an entry from its own term, ${term}.`,
       firstOwnAt,
-      at,
+      onAppend,
     ],
   )
 }

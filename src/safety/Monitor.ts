@@ -207,7 +207,8 @@ const replayIn =
     const excerpt: TraceHeader = {
       ...header,
       mayLoseLines: true,
-      membership: 'on-apply',
+      // This is the declaration under which the rule allows the most, without being waived.
+      membership: rule === 'ChangeAfterOwnCommit' ? 'on-append' : 'on-apply',
       ...(options && mayCompact && { options: [...options, 'Compaction'] }),
     }
     const monitor = start(excerpt, rule === 'ReadFreshness' ? 'real-time' : 'per-server', headerAt)

@@ -84,6 +84,25 @@ export const possibleConfigurations = (
     : possible
 }
 
+/** Returns true if the header declares that a configuration takes effect only once it is applied. */
+export const appliesLate = ({ header }: MonitorState): boolean =>
+  header.membership === 'on-apply' || header.options?.includes('ConfigurationAppliedLate') === true
+
+/**
+ * Returns every configuration in which a quorum commits an entry of the leader's own term. Besides
+ * its current one, a leader may use any that has been in effect since just before the entry.
+ */
+export const commitConfigurations: typeof possibleConfigurations = (monitor, term, log, step) => {
+  const current = possibleConfigurations(monitor, term, log, step)
+  const { logs } = monitor
+  if (!logs.votersMayChange || appliesLate(monitor) || log === undefined) return current
+  const since = configurationsIn(logs, term, log.length, log.index - 1)?.filter(
+    (_, k, all) => (all[k + 1]?.index ?? Infinity) >= log.index,
+  )
+  const others = since?.filter((each) => !current?.some((known) => sameVoters(each, known)))
+  return current && [...current, ...(others ?? [])]
+}
+
 /** Returns true if the servers that satisfy `includes` would justify the claim. */
 const suffice = (
   { logs }: MonitorState,

@@ -317,6 +317,27 @@ test('a new leader may complete a joint change before its first commit, but not 
   t.deepEqual(leaving('s1', 's2'), ['ChangeAfterOwnCommit'])
 })
 
+test('a leader may change the voters before its first commit if changes take effect when applied', (t) => {
+  const lines = TRACES.ChangeAfterOwnCommit(true)
+  const header = HEADERS.ChangeAfterOwnCommit
+  t.deepEqual(violated(lines, { ...header, membership: 'on-apply' }), [])
+  t.deepEqual(violated(lines, { ...header, options: ['ConfigurationAppliedLate'] }), [])
+  t.deepEqual(violated(lines, { ...header, membership: 'on-append' }), ['ChangeAfterOwnCommit'])
+})
+
+test('the old voters may commit the entry that replaces them, but no later one', (t) => {
+  const log = [1, change('s1', 's2'), 1]
+  const committing = (commitIndex: number) =>
+    violated(
+      [1, commitIndex].map((each) =>
+        leader('s1', 1, log, { commitIndex: each, configuration: configuration('s1', 's2') }),
+      ),
+      { initialVoters: ['s1'], complete: ['steps'], membership: 'on-append' },
+    )
+  t.deepEqual(committing(2), [])
+  t.deepEqual(committing(3), ['CommitQuorum'])
+})
+
 test('entries with the same command differ if they are from different requests', (t) => {
   const request = (sequenceNum: number) => [{ term: 1, value: 'x', clientId: 1, sequenceNum }]
   t.deepEqual(violated([follower('s1', 1, request(1)), follower('s2', 1, [1])]), [])
