@@ -20,9 +20,9 @@
 (*             applied, or that its snapshot covers                            *)
 EXTENDS Raft
 
-Prefix(x, n)    == SubSeq(x, 1, n)
-TermIn(x, k)    == IF k = 0 THEN 0 ELSE x[k].term
-LastChangeIn(x) == SelectLastInSeq(x, IsConfigurationEntry)
+Prefix(x, n)           == SubSeq(x, 1, n)
+TermIn(x, k)           == IF k = 0 THEN 0 ELSE x[k].term
+LastConfigurationIn(x) == SelectLastInSeq(x, IsConfigurationEntry)
 
 \* TRUE if server i has the leader's entry at index n, and so all earlier ones too (§5.3).
 Agrees(i, leader, n) ==
@@ -31,11 +31,13 @@ Agrees(i, leader, n) ==
   /\ n <= Len(leader.log)
   /\ TermAt(i, n) = TermIn(leader.log, n)
 
-\* TRUE if the first n entries of x include all of its configuration entries but the latest.
+\* TRUE if all configuration entries after the first n entries of x have one configuration.
 \* With ConfigurationAppliedLate, a server must never fall two changes behind its own log.
 CoversEarlierChanges(x, n) ==
-  ConfigurationAppliedLate /\ LastChangeIn(x) > 0 =>
-    LastChangeIn(Prefix(x, LastChangeIn(x) - 1)) <= n
+  ConfigurationAppliedLate =>
+    LET latest == LastConfigurationIn(x) IN
+    \A k \in (n + 1)..latest :
+      IsConfigurationEntry(x[k]) => x[k].configuration = x[latest].configuration
 
 -----------------------------------------------------------------------------
 (* 1. Send any message that is true, to any server, whether or not it asked.   *)

@@ -126,12 +126,21 @@ LatestConfigurationIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsConfigurationE
 
 ConfigurationAt(a, k) == IF k = 0 THEN InitialConfiguration ELSE a[k].configuration
 
+\* TRUE if the entry at index k of log a changes the configuration. An entry that repeats the
+\* configuration before it is treated like any other entry.
+IsChange(a, k) ==
+  /\ IsConfigurationEntry(a[k])
+  /\ a[k].configuration # ConfigurationAt(a, LatestConfigurationIndex(a, k - 1))
+
+\* The index of the latest change among the first n entries of log a, or 0 if there is none.
+LatestChangeIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsChange(a, k)})
+
 \* The configurations that a server with log a may use in term t. Normally, this is only
 \* the latest one. With ConfigurationAppliedLate, the server may use the previous
 \* configuration, and may use the latest one only if it is committed.
 ConfigurationsOf(a, t) ==
-  LET latest == LatestConfigurationIndex(a, Len(a))
-      before == LatestConfigurationIndex(a, latest - 1)
+  LET latest == LatestChangeIndex(a, Len(a))
+      before == LatestChangeIndex(a, latest - 1)
   IN  {ConfigurationAt(a, k) :
          k \in IF ~ConfigurationAppliedLate \/ latest = 0 THEN {latest}
                ELSE {before} \cup (IF latest <= CommittedThroughTerm(a, t) THEN {latest} ELSE {})}
@@ -196,10 +205,13 @@ IsCommitQuorum(servers, configuration) ==
   IF MembershipIsFixed THEN ~IsQuorum(Server \ servers, configuration)
   ELSE IsQuorum(servers, configuration)
 
-\* A leader commits only entries that a quorum has acknowledged in the leader's term.
+\* A leader commits only entries that a quorum has acknowledged in the leader's term. It may
+\* use the configuration of its log as of any index from just before the last of those entries.
 CommitQuorum(i) ==
-  \A t \in CommitTerms(i) : \E configuration \in ConfigurationsOf(leaderLog[t], t) :
-    IsCommitQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
+  \A t \in CommitTerms(i) : \E n \in 0..Len(leaderLog[t]) :
+    /\ leaderCommit'[t] <= n + 1
+    /\ \E configuration \in ConfigurationsOf(SubSeq(leaderLog[t], 1, n), t) :
+         IsCommitQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
 
 \* The last entry that a leader commits by counting replicas is from the leader's own term
 \* (Figure 8).
@@ -217,9 +229,8 @@ CommitIndexBound(i) ==
 \* The membership changes that server i appends in this step as the leader of term t. Each
 \* is a record of the old configuration, its index, and the new configuration.
 NewChanges(i, t) ==
-  LET appended == {k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) :
-                     IsConfigurationEntry(leaderLog'[t][k])}
-      before(k) == LatestConfigurationIndex(leaderLog'[t], k - 1)
+  LET appended == {k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) : IsChange(leaderLog'[t], k)}
+      before(k) == LatestChangeIndex(leaderLog'[t], k - 1)
   IN  {[old |-> ConfigurationAt(leaderLog'[t], before(k)), oldIndex |-> before(k),
         new |-> leaderLog'[t][k].configuration] : k \in appended}
 
@@ -236,9 +247,10 @@ QuorumOverlap(i) ==
 \* A leader commits an entry from its own term before it appends a configuration, unless
 \* every quorum of the new configuration is also a quorum of the old one. A joint
 \* configuration can be followed only by its own C-new, which any leader may append
-\* without committing an entry first.
+\* without committing an entry first. The rule is not needed with ConfigurationAppliedLate,
+\* where only a committed change takes effect.
 ChangeAfterOwnCommit(i) ==
-  \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
+  \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) : ~ConfigurationAppliedLate =>
     IF IsJoint(change.old)
     THEN change.new.voters = change.old.newVoters /\ ~IsJoint(change.new)
     ELSE \/ leaderCommit[t] > 0

@@ -49,6 +49,7 @@ export const RECORDS: Readonly<Record<string, LeanTypes>> = {
     'data?': 'List Chunk',
   },
   CommittedEntry: { entry: 'Entry', committedIn: 'Nat' },
+  LeaderState: { server: 'Node', log: LOG, ...all('Nat', 'term commitIndex readRound') },
   Vote: { 'candidate?': 'Node', 'end?': 'Nat × Nat' },
   Change: { old: 'Configuration', oldIndex: 'Nat', new: 'Configuration' },
 }
@@ -66,6 +67,8 @@ export interface ModuleSignature {
   readonly root: string
   /** The definitions to translate, along with all those that they use. */
   readonly definitions: readonly string[]
+  /** The TLA+ modules whose definitions get a Lean file of their own, and the name of that file. */
+  readonly extension?: { readonly name: string; readonly modules: readonly string[] }
   /** The constants and definitions that stay abstract, so that a theorem covers all their values. */
   readonly constants: LeanTypes
   /** The members of `constants` that the module defines instead of declaring them. */
@@ -116,14 +119,17 @@ export const RULES: ModuleSignature = {
 
 export const RAFT: ModuleSignature = {
   namespace: 'Raft',
-  root: 'Safety',
-  definitions: ['SafetySpec', ...FIGURE_3, 'SnapshotSafety'],
+  root: 'AnyDeviation',
+  definitions: ['SafetySpec', ...FIGURE_3, 'SnapshotSafety', 'PrinciplesSpec'],
+  extension: { name: 'Principles', modules: ['Principles', 'AnyDeviation'] },
   constants: {
     InitialVoters: 'Set Node',
     VoterSets: 'Set (Set Node)',
-    ...all('Set Nat', 'ClientId SequenceNum'),
+    ...all('Set Nat', 'ClientId SequenceNum AnyNumber'),
     MaxSessions: 'Nat',
     Options: 'Set String',
+    AnyMessage: 'Set Message',
+    AnyEntry: 'Set Entry',
   },
   abstracted: [],
   variables: {
@@ -141,16 +147,18 @@ export const RAFT: ModuleSignature = {
     ...all(`Node → ${PER_PEER}`, 'nextIndex matchIndex snapshotOffset roundEnd'),
     leaders: 'Set (Nat × Node)',
     committed: 'List CommittedEntry',
+    pastLeaders: 'Set LeaderState',
   },
   parameters: {
     ...all('Node', 'i j'),
     ...all('Nat', 'a b c k n N from to index next term lastNew lastIndex lastTerm'),
-    ...all(LOG, 'entries CommonPrefixLength.a CommonPrefixLength.b'),
+    ...all('Nat', 't matched asOf applied last'),
+    ...all(LOG, 'x entries CommonPrefixLength.a CommonPrefixLength.b'),
     ...all('Set Node', 'servers voters newVoters'),
     ...all('Message', 'm request response'),
-    ...all('Prop', 'hears toldByLeader'),
+    ...all('Prop', 'hears heard toldByLeader'),
     ...all('Option Command', 'state command'),
-    ...all('Machine', 'before whole'),
+    ...all('Machine', 'before whole replayed'),
     v: 'Command',
     bag: NETWORK,
     progress: `Node → ${PER_PEER}`,
@@ -158,6 +166,8 @@ export const RAFT: ModuleSignature = {
     data: 'List Chunk',
     entry: 'Entry',
     record: 'CommittedEntry',
+    leader: 'LeaderState',
+    taken: 'Snapshot',
     configuration: 'Configuration',
   },
   results: {
@@ -168,5 +178,6 @@ export const RAFT: ModuleSignature = {
     DataOf: 'List Chunk',
     CommittedBy: 'List CommittedEntry',
     Replicated: 'Machine',
+    CommittedEntries: LOG,
   },
 }

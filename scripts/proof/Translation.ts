@@ -67,6 +67,8 @@ const structureOf = ([type, fields]: readonly [string, LeanTypes]): string => {
 const STATES = [[], ['s'], ['s', "s'"], ['run']] as const
 
 interface LeanDefinition {
+  /** The name of the TLA+ module that has the original. */
+  readonly module: string
   readonly text: string
   /** One projection for each conjunct. */
   readonly conjuncts: readonly string[]
@@ -110,6 +112,7 @@ const translateDefinition = (
   const binders = params.map(([param, type]) => ` (${param} : ${type})`).join('')
   const args = params.map(([param]) => param)
   return {
+    module: basename(span.file, '.tla'),
     text: `/-- ${basename(span.file)}, line ${span.line} -/
 noncomputable def ${name}${binders}${result === undefined ? '' : ` : ${result}`} :=\n  ${term}\n`,
     conjuncts:
@@ -156,12 +159,15 @@ const translateDefinitions = (
 const fieldsOf = (types: readonly (readonly [string, string])[]): string =>
   types.map(([name, type]) => `  ${name} : ${type}\n`).join('')
 
-/** Returns the Lean files for one module: its definitions, and the names of their conjuncts. */
+/**
+ * Returns the Lean files for one module: its definitions, and the names of their conjuncts. An
+ * extension has its own two files, so that a change to it does not rebuild the rest of the proof.
+ */
 const translateModule = (
   specification: Specification,
   signature: ModuleSignature,
 ): readonly (readonly [file: string, text: string])[] => {
-  const { namespace, constants } = signature
+  const { namespace, constants, extension } = signature
   const definitions = translateDefinitions(specification, signature)
   const variables = specification.variables.map(
     (variable) =>
@@ -171,25 +177,32 @@ const translateModule = (
           reject(`the untyped variable ${variable.name}`, variable),
       ] as const,
   )
-  const main = [
+  const declarations = [
     `${header('Generated.Records')}namespace ${namespace}\n`,
     `structure State where\n${fieldsOf(variables)}`,
     `class Constants where\n${fieldsOf(Object.entries(constants))}`,
     `export Constants (${Object.keys(constants).join(' ')})\nvariable [Constants]\n`,
-    ...definitions.map(({ text }) => text),
-  ]
-  const conjuncts = [
-    `${header(`Generated.${namespace}`)}namespace ${namespace}\nvariable [Constants]\n`,
-    ...definitions.flatMap((definition) => definition.conjuncts),
-  ]
+  ].join('\n')
+  const importing = (file: string): string =>
+    `${header(`Generated.${file}`)}namespace ${namespace}\nvariable [Constants]\n`
+  const filesOf = (name: string, start: string, members: readonly LeanDefinition[]) =>
+    [
+      [`${name}.lean`, [start, ...members.map(({ text }) => text)].join('\n')],
+      [
+        `${name}Conjuncts.lean`,
+        [importing(name), ...members.flatMap(({ conjuncts }) => conjuncts), ''].join('\n'),
+      ],
+    ] as const
+  const added = definitions.filter(({ module }) => extension?.modules.includes(module))
+  const base = definitions.filter((definition) => !added.includes(definition))
   return [
-    [`${namespace}.lean`, main.join('\n')],
-    [`${namespace}Conjuncts.lean`, `${conjuncts.join('\n')}\n`],
+    ...filesOf(namespace, declarations, base),
+    ...(extension === undefined ? [] : filesOf(extension.name, importing(namespace), added)),
   ]
 }
 
 /** Resolves a module. The model checker requires a value for each constant, which we ignore. */
-const load = (source: ModuleSource, signature: ModuleSignature): Specification => {
+export const load = (source: ModuleSource, signature: ModuleSignature): Specification => {
   const { root, constants, abstracted } = signature
   const names = [...Object.keys({ ...SORTS, ...constants }), 'Nil', 'MaxLog'].filter(
     (name) => !abstracted.includes(name),

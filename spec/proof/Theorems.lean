@@ -1,3 +1,4 @@
+import Principles.Safety
 import Raft.Safety
 import Rules.Safety
 /-!
@@ -74,3 +75,20 @@ theorem basic_raft_is_safe [Sorts] [Constants]
 
 /-- info: 'basic_raft_is_safe' depends on axioms: [propext, Classical.choice, Quot.sound] -/
 #guard_msgs in #print axioms basic_raft_is_safe
+
+/--
+Raft keeps the properties of `raft_is_safe` if its servers may also take the actions of
+`spec/Principles.tla`, at any time and with any arguments in the ranges of `AnyDeviation.tla`.
+-/
+theorem principles_are_safe [Sorts] [Constants] (assumptions : Assumptions)
+    (run : Nat → State) (spec : PrinciplesSpec run) :
+    LeaderAppendOnly run ∧ ∀ n,
+      ElectionSafety (run n) ∧ LogMatching (run n) ∧ LeaderCompleteness (run n) ∧
+      StateMachineSafety (run n) ∧ SnapshotSafety (run n) := by
+  refine ⟨spec.leaderAppendOnly assumptions, fun n => ?_⟩
+  obtain ⟨_, R, H, _⟩ := spec.tracks assumptions n
+  exact ⟨H.electionSafety R, R.logMatching, H.leaderCompleteness R, H.stateMachineSafety R,
+    H.snapshotSafety R⟩
+
+/-- info: 'principles_are_safe' depends on axioms: [propext, Classical.choice, Quot.sound] -/
+#guard_msgs in #print axioms principles_are_safe

@@ -11,7 +11,7 @@ import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { show, type Value } from '../../src/tla/Tla.ts'
 import { inputOf, programOf } from './Program.ts'
 import { type Sample, samplesOf } from './Samples.ts'
-import { formulasOf, moduleNameOf, moduleOf, type Subject, subjects } from './Subjects.ts'
+import { formulasOf, moduleNameOf, sourceOf, type Subject, subjects } from './Subjects.ts'
 
 const showStep = ({ model, step: [before, after] }: Sample): string =>
   model.specification.variables
@@ -49,11 +49,7 @@ const compare = async (
   directory: string,
 ): Promise<boolean> => {
   const root = moduleNameOf(subject)
-  const source: ModuleSource = {
-    ...original,
-    read: (name) =>
-      name === root ? { file: `${root}.tla`, text: moduleOf(subject) } : original.read(name),
-  }
+  const source = sourceOf(original, subject)
   const samples = samplesOf(source, subject)
   const [program, input] = [join(directory, `${root}.lean`), join(directory, `${root}.ndjson`)]
   writeFileSync(program, programOf(source, subject, (samples[0] as Sample).model.specification))

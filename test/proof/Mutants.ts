@@ -12,21 +12,30 @@ import { printLine } from '../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { specMutants } from '../mutants/spec.ts'
 import type { SpecMutant } from '../mutants/SpecMutant.ts'
+import { guardMutants } from './Guards.ts'
 
-export type ProofMutant = Pick<SpecMutant, 'name' | 'module' | 'passage' | 'replacement'>
+export interface ProofMutant extends Pick<
+  SpecMutant,
+  'name' | 'module' | 'passage' | 'replacement'
+> {
+  /** True if the proof must still succeed. */
+  readonly isHarmless?: boolean
+}
 
 const HARMLESS: ProofMutant = {
   name: 'SwappedConjuncts',
   module: 'Commitment.tla',
   passage: '/\\ N <= LastIndex(i)\n  /\\ TermAt(i, N) = currentTerm[i]',
   replacement: '/\\ TermAt(i, N) = currentTerm[i]\n  /\\ N <= LastIndex(i)',
+  isHarmless: true,
 }
 
-export const proofMutants: readonly ProofMutant[] = [
+export const proofMutants = (source: ModuleSource): readonly ProofMutant[] => [
   HARMLESS,
   ...specMutants.filter(
     ({ breaks }) => breaks !== undefined && RAFT.definitions.includes(breaks.property),
   ),
+  ...guardMutants(source),
 ]
 
 /** Returns the modules with a mutant's change. Throws unless the passage occurs exactly once. */
@@ -46,6 +55,8 @@ const pathOf = (project: string, module: string): string =>
   `${join(project, ...module.split('.'))}.lean`
 const textOf = (project: string, module: string): string =>
   readFileSync(pathOf(project, module), 'utf8')
+const isChanged = (project: string, module: string): boolean =>
+  textOf(project, module) !== textOf(PROOF_DIRECTORY, module)
 const isGenerated = (module: string): boolean => module.startsWith('Generated.')
 
 /** Returns the given modules and all that they import, each after its imports. */
@@ -63,18 +74,20 @@ const dropUnusedConjuncts = (project: string, proof: readonly string[]): void =>
   const used = new Set(
     proof.flatMap((module) => textOf(project, module).match(/(?<=\.)[\w']+/g) ?? []),
   )
-  const text = textOf(project, 'Generated.RaftConjuncts').replace(
-    /^noncomputable def \w+\.(\S+) .*\n/gm,
-    (line, name: string) => (used.has(name) ? line : ''),
-  )
-  writeFileSync(pathOf(project, 'Generated.RaftConjuncts'), text)
+  // The file for Raft stays as it is unless it must be rebuilt anyway.
+  const changed = isChanged(project, 'Generated.Raft') ? ['Raft', 'Principles'] : ['Principles']
+  for (const module of changed.map((name) => `Generated.${name}Conjuncts`)) {
+    const text = textOf(project, module).replace(
+      /^noncomputable def \w+\.(\S+) .*\n/gm,
+      (line, name: string) => (used.has(name) ? line : ''),
+    )
+    writeFileSync(pathOf(project, module), text)
+  }
 }
 
 /** Returns the modules to rebuild, starting with those that mention a changed definition. */
 const buildOrder = (project: string, modules: readonly string[]): readonly string[] => {
-  const changed = modules.filter(
-    (module) => textOf(project, module) !== textOf(PROOF_DIRECTORY, module),
-  )
+  const changed = modules.filter((module) => isChanged(project, module))
   const names = changed.flatMap((module) => {
     const original = textOf(PROOF_DIRECTORY, module)
     return [...textOf(project, module).matchAll(/^noncomputable def (\w+) [^]*?\n$/gm)]
@@ -139,7 +152,7 @@ export const proofRejects = (
     let failed = 0
     for (const mutant of mutants) {
       const outcome = await check(mutated(source, mutant), project, lake)
-      const isExpected = outcome.result === (mutant === HARMLESS ? 'proved' : 'rejected')
+      const isExpected = outcome.result === (mutant.isHarmless === true ? 'proved' : 'rejected')
       if (!isExpected) failed++
       const detail = outcome.result === 'proved' ? '' : `: ${outcome.detail}`
       printLine(`${isExpected ? 'ok    ' : 'FAILED'} ${mutant.name}: ${outcome.result}${detail}`)

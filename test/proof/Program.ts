@@ -68,7 +68,8 @@ export const programOf = (
   subject: Subject,
   { definitions, variables }: Specification,
 ): string => {
-  const { signature } = subject
+  // The program is a single file.
+  const { extension: _extension, ...signature } = subject.signature
   const formulas = formulasOf(subject)
   const files = translateSpecification(source, [
     { ...signature, root: moduleNameOf(subject), definitions: formulas },

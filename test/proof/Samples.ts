@@ -11,6 +11,7 @@ import {
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import { corruptStep, type StatePair } from './corrupt.ts'
 import { formulasOf, moduleNameOf, type Subject } from './Subjects.ts'
+import type { Witness } from './Witness.ts'
 
 export interface Sample {
   readonly model: CompiledSpec
@@ -101,7 +102,23 @@ const walk = (
   }
 }
 
-const compileModel = (source: ModuleSource, subject: Subject, constants: string): CompiledSpec => {
+/** Returns the steps of a witness. Throws if one of them is not enabled. */
+export const stepsOf = (model: CompiledSpec, { steps }: Witness): readonly StatePair[] => {
+  let state = model.initialStates()[0] as State
+  return steps.map((formula, k) => {
+    const [before, [after]] = [state, model.action(`WitnessStep${k}`).run([], state)]
+    if (after === undefined)
+      throw new Error(`step ${k + 1} of the witness is not enabled: ${formula}`)
+    state = after
+    return [before, after]
+  })
+}
+
+export const compileModel = (
+  source: ModuleSource,
+  subject: Subject,
+  constants: string,
+): CompiledSpec => {
   const root = moduleNameOf(subject)
   const text = `INIT ${subject.init} NEXT ${subject.next} CONSTANTS Server = {"s1", "s2", "s3"} Nil = Nil ${constants}`
   return compileSpecification(
@@ -114,6 +131,7 @@ const compileModel = (source: ModuleSource, subject: Subject, constants: string)
  *
  * - the 1st, 8th, 64th and so on of each kind, with corrupted copies. Steps are of the same kind if
  *   they have the same model and action, and change the same variables.
+ * - every step of the witness, with corrupted copies.
  * - any real or corrupted step on which a formula has a value that is still rare.
  */
 export const samplesOf = (source: ModuleSource, subject: Subject): readonly Sample[] => {
@@ -125,7 +143,7 @@ export const samplesOf = (source: ModuleSource, subject: Subject): readonly Samp
   const isRare = (key: string): boolean => (counts.get(key) ?? 0) < QUOTA
 
   const samples: Sample[] = []
-  const walkers = subject.models.map((constants, seed) => {
+  const visitor = (constants: string, seed: number) => {
     const [model, rng] = [compileModel(source, subject, constants), newRng(seed)]
     const formulas = answerers(model, subject)
     const offer = (description: string, step: StatePair, isWanted: boolean): void => {
@@ -146,11 +164,17 @@ export const samplesOf = (source: ModuleSource, subject: Subject): readonly Samp
       for (let copies = 0; copies < CORRUPTIONS_PER_STEP; copies++)
         offer(`corrupted ${action}`, corruptStep(step, model.interner, rng), isWanted)
     }
-    return () => walk(model, subject, rng, visit, isRare)
-  })
+    return { model, rng, visit }
+  }
+  const { models, witness } = subject
+  if (witness !== undefined) {
+    const { model, visit } = visitor(witness.constants, models.length)
+    for (const [k, step] of stepsOf(model, witness).entries()) visit(`WitnessStep${k}`, step)
+  }
+  const walkers = models.map(visitor)
   const isComplete = (): boolean =>
     formulasOf(subject).every((_, k) => counts.has(`${k} T`) && counts.has(`${k} F`))
   for (let round = 0; round < MIN_ROUNDS || (round < MAX_ROUNDS && !isComplete()); round++)
-    for (const walker of walkers) walker()
+    for (const { model, rng, visit } of walkers) walk(model, subject, rng, visit, isRare)
   return samples
 }

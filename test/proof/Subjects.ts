@@ -1,6 +1,8 @@
 /** The formulas and the models on which the translation is compared with the model checker. */
 import { type ModuleSignature, RAFT, RULES } from '../../scripts/proof/Signatures.ts'
+import type { ModuleSource } from '../../scripts/proof/Translation.ts'
 import { moduleText } from '../spec/loadModel.ts'
+import { PRINCIPLES_WITNESS, type Witness } from './Witness.ts'
 
 export interface Subject {
   readonly signature: ModuleSignature
@@ -20,6 +22,8 @@ export interface Subject {
   /** The constants of each model, in the syntax of a configuration file. */
   readonly models: readonly string[]
   readonly stepsPerRun: number
+  /** A fixed behavior, whose steps are compared in addition to those of the random runs. */
+  readonly witness?: Witness
 }
 
 const matchesIn = (
@@ -47,13 +51,21 @@ const weightOf = (action: string): number => {
 const raftModel = (voters: string, options: string): string => `
   Value = {"x", "y"}  ClientId = {1, 2, 3}  SequenceNum = {1, 2}  MaxSessions = 2
   InitialVoters = ${voters}  VoterSets = {{"s1"}, {"s2", "s3"}, {"s1", "s2", "s3"}}
-  Options = {${options.replace(/\w+/g, '"$&"')}}`
+  Options = {${options.replace(/\w+/g, '"$&"')}}  AnyMessage = {}  AnyEntry = {}  AnyNumber = {}`
 
-const raft = (): Subject => {
+/** Returns each disjunct of `Deviate`, keyed by the name of its action followed by "Step". */
+const deviations = (): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    matchesIn('AnyDeviation.tla', 'Deviate', /\\\/ (.* :\s+(\w+)\(.*)/g).map(
+      ([, disjunct = '', name = '']) => [`${name}Step`, disjunct.replace(/\s+/g, ' ')],
+    ),
+  )
+
+export const raft = (): Subject => {
   const actions = matchesIn('Raft.tla', 'Next', /\\\/ (.* (\w+)\(.*)/g).map(
     ([, disjunct = '', name = '']) => ({
       name: `${name}Step`,
-      formula: `(${disjunct}) /\\ Record`,
+      formula: `(${disjunct}) /\\ Record /\\ UNCHANGED pastLeaders`,
       weight: weightOf(name),
     }),
   )
@@ -62,11 +74,12 @@ const raft = (): Subject => {
     signature: RAFT,
     formulas: {
       ...Object.fromEntries(actions.map(({ name, formula }) => [name, formula])),
+      ...deviations(),
       IsStep: 'SafetyNext',
     },
     actions,
-    definitions: '',
-    init: 'SafetyInit',
+    definitions: PRINCIPLES_WITNESS.definitions,
+    init: 'PrinciplesInit',
     next: 'IsStep',
     models: [
       raftModel(all, 'Compaction, ClientSessions, AsynchronousStorage'),
@@ -78,6 +91,7 @@ const raft = (): Subject => {
       ),
     ],
     stepsPerRun: 250,
+    witness: PRINCIPLES_WITNESS,
   }
 }
 
@@ -134,8 +148,8 @@ export const formulasOf = ({ signature, formulas }: Subject): readonly string[] 
 export const moduleNameOf = ({ signature }: Subject): string => `Compared${signature.namespace}`
 
 /** Returns a TLA+ module that defines a subject's formulas and actions, and a record of its constants. */
-export const moduleOf = (subject: Subject): string => {
-  const { signature, formulas, actions, definitions } = subject
+const moduleOf = (subject: Subject): string => {
+  const { signature, formulas, actions, definitions, witness } = subject
   const named = {
     ...formulas,
     ...Object.fromEntries(actions.map(({ name, formula }) => [name, formula])),
@@ -146,7 +160,18 @@ export const moduleOf = (subject: Subject): string => {
     `EXTENDS ${signature.root}`,
     definitions,
     ...Object.entries(named).map(([name, formula]) => `${name} == ${formula}`),
+    ...(witness?.steps ?? []).map((step, k) => `WitnessStep${k} == ${step}`),
     `ConstantValues == [${constants.join(', ')}]`,
     '====',
   ].join('\n')
+}
+
+/** Returns the given modules together with the subject's own. */
+export const sourceOf = (original: ModuleSource, subject: Subject): ModuleSource => {
+  const root = moduleNameOf(subject)
+  return {
+    ...original,
+    read: (name) =>
+      name === root ? { file: `${root}.tla`, text: moduleOf(subject) } : original.read(name),
+  }
 }

@@ -20,7 +20,9 @@ export const main = async (args: readonly string[]): Promise<number> => {
   })
   if (names.length > 0 && !values.mutants)
     return reportError('Usage: npm run verify -- proof [--mutants [NAME...]]')
-  const known = proofMutants.map(({ name }) => name)
+  const source = await specificationSource()
+  const all = values.mutants ? proofMutants(source) : []
+  const known = all.map(({ name }) => name)
   const unknown = names.find((name) => !known.includes(name))
   if (unknown !== undefined)
     return reportError(`Unknown mutant "${unknown}". Choose from: ${known.join(', ')}`)
@@ -28,7 +30,6 @@ export const main = async (args: readonly string[]): Promise<number> => {
   exitOnSignals()
   const lake = await findLake()
   if (isLeft(lake)) return reportError(lake.left)
-  const source = await specificationSource()
   const problem = writeTranslation(source, PROOF_DIRECTORY)
   if (problem !== undefined) return reportError(problem)
 
@@ -39,7 +40,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (status !== 0) return 1
 
   if (values.mutants) {
-    const mutants = proofMutants.filter(({ name }) => names.length === 0 || names.includes(name))
+    const mutants = all.filter(({ name }) => names.length === 0 || names.includes(name))
     return (await proofRejects(source, mutants, lake.right)) ? 0 : 1
   }
   process.stderr.write('comparing the translation with the model checker ...\n')

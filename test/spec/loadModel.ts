@@ -27,7 +27,7 @@ export type Edit = (file: string, text: string) => string
 const unedited: Edit = (_, text) => text
 
 const textOf = (file: string): string | undefined => {
-  for (const directory of [models, rules, liveness, spec]) {
+  for (const directory of [models, rules, liveness, spec, join(spec, 'proof')]) {
     try {
       return readFileSync(join(directory, file), 'utf8')
     } catch {

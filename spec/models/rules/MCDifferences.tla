@@ -37,6 +37,12 @@ ChangeBeforeLearningOfCommit ==
   JointCommitted \o Elect(2, <<"s3", "s1">>)
     \o Create("s3", 2, Append(InJoint, Change(2, WithoutS2)))
 
+CommitUnderPreviousConfiguration ==
+  Replicated(One) \o Create("s1", 1, Append(One, Change(1, Leaving))) \o Decide("s1", 1, 1)
+
+RepeatedConfiguration ==
+  Elect(1, <<"s1", "s2">>) \o Create("s1", 1, <<Change(1, AllServers), Change(1, AllServers)>>)
+
 VoteInEarlierTerm == Votes(2, <<"s2">>) \o Elect(1, <<"s1", "s2">>)
 
 LeaderLowersCommitIndex ==
@@ -49,9 +55,6 @@ LeaderLowersCommitIndex ==
 InheritedEntryOnEveryServer ==
   Replicated(One) \o Elect(2, <<"s1", "s2">>)
     \o Ack("s1", 2, One) \o Ack("s2", 2, One) \o Store("s3", 2, One) \o Decide("s1", 2, 1)
-
-CommitUnderPreviousConfiguration ==
-  Replicated(One) \o Create("s1", 1, Append(One, Change(1, Leaving))) \o Decide("s1", 1, 1)
 
 FollowerCommitsFirst == Replicated(One) \o Learn("s2", 1, 1)
 
@@ -69,9 +72,6 @@ VoteAfterLeaderArrives ==
     \o Receive("s3", 1, One) \o VoteFor("s3", 1, "s1")
 
 UncontradictedEntry == Receive("s1", 1, One)
-
-RepeatedConfiguration ==
-  Elect(1, <<"s1", "s2">>) \o Create("s1", 1, <<Change(1, AllServers), Change(1, AllServers)>>)
 
 AbandonedJointConfiguration ==
   JointCommitted \o Create("s1", 1, Append(InJoint, Change(1, AllServers)))

@@ -6,7 +6,7 @@ import Raft.Frame
 append a configuration are in `Raft/Membership.lean`.
 -/
 open Tla Classical
-open Rules (Log lastTerm update Advances EndsWithConfiguration)
+open Rules (Log lastTerm update Advances EndsWithChange)
 noncomputable section
 namespace Raft
 variable [Sorts] [Constants] {s s' : State} {a a' : Rules.State} {i : Node} {v : ServerState}
@@ -26,32 +26,34 @@ def ServerState.elected (v : ServerState) (i : Node) : ServerState :=
 def ReachesWithoutCommit (a : Rules.State) (i : Node) (v : ServerState) : Prop :=
   ∃ a', Advances i a a' ∧ ValidServer a' i v ∧ a'.leaderCommit = a.leaderCommit
 
-/-- Every configuration entry of `x` has an index of at most `n`. -/
+/-- Every change of the configuration in `x` has an index of at most `n`. -/
 def AllChangesWithin (x : Log) (n : Nat) : Prop :=
-  ∀ p, p <+: x → EndsWithConfiguration p → p.length ≤ n
+  ∀ p, p <+: x → EndsWithChange p → p.length ≤ n
 
 /-- The conditions under which leader `i`, in state `v`, may append `entry`. -/
 structure MayAppendEntry (a : Rules.State) (i : Node) (v : ServerState) (entry : Entry) : Prop where
   role : v.role = "Leader"
   term : entry.term = v.currentTerm
-  change : IsConfigurationEntry entry → a.MayAppendConfiguration v.currentTerm entry.configuration
-  applied : IsConfigurationEntry entry → ConfigurationAppliedLate →
+  change : EndsWithChange (a.log i ++ [entry]) →
+    a.MayAppendConfiguration v.currentTerm entry.configuration
+  applied : EndsWithChange (a.log i ++ [entry]) → ConfigurationAppliedLate →
     AllChangesWithin (a.log i) v.lastApplied
 
 /-- A leader may always append an entry of its term that is not a configuration. -/
 theorem MayAppendEntry.of_no_configuration (role : v.role = "Leader")
     (term : entry.term = v.currentTerm) (plain : entry.configuration? = none) :
     MayAppendEntry a i v entry := by
-  have noChange : ¬ IsConfigurationEntry entry := by simp [IsConfigurationEntry, domain, plain]
+  have noChange : ¬ EndsWithChange (a.log i ++ [entry]) := by
+    simp [endsWithChange_append, IsConfigurationEntry, domain, plain]
   exact ⟨role, term, (absurd · noChange), (absurd · noChange)⟩
 
 private theorem earlierChangesWithin_append {x n} (old : EarlierChangesWithin x n)
-    (change : IsConfigurationEntry entry → AllChangesWithin x n) :
+    (change : EndsWithChange (x ++ [entry]) → AllChangesWithin x n) :
     EarlierChangesWithin (x ++ [entry]) n := by
   intro p q before within distinct pEnds qEnds
   rcases List.prefix_concat_iff.1 within with rfl | shorter
   · have inOldLog := (List.prefix_concat_iff.1 before).resolve_left distinct
-    exact change (endsWithConfiguration_append.1 qEnds) p inOldLog pEnds
+    exact change qEnds p inOldLog pEnds
   · exact old p q before shorter distinct pEnds qEnds
 
 /-- A leader appends an entry. -/

@@ -3,10 +3,11 @@ import Raft.Refinement
 # The latest configuration in a log
 
 Raft finds the latest configuration with `SelectLastInSeq`, the refinement with
-`configurationAfter`, and the safety rules with `IsLatestConfiguration`. The three agree.
+`configurationAfter`, and the safety rules with `IsLatestConfiguration`, which skips the entries that
+only repeat a configuration. All three find the same configuration.
 -/
 open Tla Classical
-open Rules (Log EndsWithConfiguration IsLatestConfiguration)
+open Rules (Log EndsWithChange IsLatestConfiguration)
 noncomputable section
 namespace Raft
 
@@ -43,38 +44,72 @@ theorem selectLast_drop {α : Type} {l : List α} {n p} :
 
 variable [Sorts] [Constants] {x y g : Log} {entry : Entry} {n : Nat}
 
-theorem endsWithConfiguration_append :
-    EndsWithConfiguration (x ++ [entry]) ↔ IsConfigurationEntry entry := by
-  have last : app (x ++ [entry]) (x.length + 1) = entry := by simp [app]
-  rw [Rules.endsWithConfiguration_iff (List.prefix_refl _) (by simp), List.length_append,
-    List.length_singleton, last]
+private theorem app_last : app (x ++ [entry]) (x.length + 1) = entry := by simp [app]
+
+private theorem selectLast_eq :
+    selectLast x IsConfigurationEntry = Rules.LatestConfigurationIndex x x.length := by
+  induction x using induction_from_end with
+  | nil => exact (Nat.le_zero.1 (Rules.latestConfigurationIndex_spec [] 0).1).symm
+  | append x entry ih =>
+    rw [selectLast_append, ih, List.length_append, List.length_singleton,
+      Rules.latestConfigurationIndex_succ, app_last,
+      Rules.latestConfigurationIndex_prefix (List.prefix_append x [entry]) (Nat.le_refl _)]
+    rfl
+
+theorem selectLast_le : selectLast x IsConfigurationEntry ≤ x.length :=
+  selectLast_eq ▸ (Rules.latestConfigurationIndex_spec x _).1
+
+theorem le_selectLast (pos : 1 ≤ n) (le : n ≤ x.length) (h : IsConfigurationEntry (app x n)) :
+    n ≤ selectLast x IsConfigurationEntry :=
+  selectLast_eq ▸ (Rules.latestConfigurationIndex_spec x _).2 n pos le h
+
+private theorem configurationAfter_append : configurationAfter (x ++ [entry]) =
+    if IsConfigurationEntry entry then entry.configuration else configurationAfter x := by
+  simp [configurationAfter]
+
+theorem configurationAfter_eq :
+    configurationAfter x = Rules.ConfigurationAt x (selectLast x IsConfigurationEntry) := by
+  induction x using induction_from_end with
+  | nil => rfl
+  | append x entry ih =>
+    rw [configurationAfter_append, selectLast_append]
+    split
+    · simp [Rules.ConfigurationAt, app_last]
+    · rw [ih, selectLast_eq, Rules.configurationAt_prefix (List.prefix_append x [entry])
+        (Nat.le_refl _), Rules.latestConfigurationIndex_prefix (List.prefix_append x [entry])
+        (Nat.le_refl _)]
+
+theorem endsWithChange_append : EndsWithChange (x ++ [entry]) ↔
+    IsConfigurationEntry entry ∧ entry.configuration ≠ configurationAfter x := by
+  rw [Rules.endsWithChange_iff (List.prefix_refl _) (by simp), List.length_append,
+    List.length_singleton, Rules.IsChange, app_last, minus_eq (Nat.le_add_left 1 _),
+    Nat.add_sub_cancel, ← Rules.configurationAt_prefix (List.prefix_append x [entry]) (Nat.le_refl _),
+    ← selectLast_eq, ← configurationAfter_eq]
   rfl
 
-private theorem latest_spec (x : Log) : ∃ g, IsLatestConfiguration x g ∧
-    selectLast x IsConfigurationEntry = g.length ∧
-    configurationAfter x = Rules.configurationOf g := by
+private theorem latest_spec (x : Log) :
+    ∃ g, IsLatestConfiguration x g ∧ configurationAfter x = Rules.configurationOf g := by
   induction x using induction_from_end with
-  | nil => exact ⟨[], ⟨List.nil_prefix, .inl rfl, fun _ isPrefix _ => isPrefix⟩, rfl, rfl⟩
+  | nil => exact ⟨[], ⟨List.nil_prefix, .inl rfl, fun _ isPrefix _ => isPrefix⟩, rfl⟩
   | append x entry ih =>
-    by_cases change : IsConfigurationEntry entry
-    · have ends := (endsWithConfiguration_append (x := x)).2 change
-      refine ⟨x ++ [entry], ⟨List.prefix_refl _, ends, fun _ isPrefix _ => isPrefix⟩, ?_, ?_⟩
-      · simp [selectLast_append, change]
-      · simp [configurationAfter, change, Rules.configurationOf, Rules.ConfigurationAt, app]
-    · obtain ⟨g, ⟨within, ends, longest⟩, index, configuration⟩ := ih
-      refine ⟨g, ⟨within.trans (List.prefix_append _ _), ends, fun q isPrefix qEnds => ?_⟩, ?_, ?_⟩
-      · rcases List.prefix_concat_iff.1 isPrefix with rfl | shorter
-        · exact absurd (endsWithConfiguration_append.1 qEnds) change
-        · exact longest q shorter qEnds
-      · simp [selectLast_append, change, index]
-      · simp [← configuration, configurationAfter, change]
+    rw [configurationAfter_append]
+    by_cases change : EndsWithChange (x ++ [entry])
+    · refine ⟨x ++ [entry], ⟨List.prefix_refl _, change, fun _ isPrefix _ => isPrefix⟩, ?_⟩
+      simp [(endsWithChange_append.1 change).1, Rules.configurationOf, Rules.ConfigurationAt,
+        app_last]
+    · obtain ⟨g, ⟨within, ends, longest⟩, configuration⟩ := ih
+      refine ⟨g, ⟨within.trans (List.prefix_append _ _), ends, fun q isPrefix qEnds => ?_⟩, ?_⟩
+      · exact longest q ((List.prefix_concat_iff.1 isPrefix).resolve_left (change <| · ▸ qEnds))
+          qEnds
+      · rw [endsWithChange_append] at change
+        grind
 
 theorem exists_latestConfiguration (x : Log) : ∃ g, IsLatestConfiguration x g :=
   (latest_spec x).imp fun _ => And.left
 
 /-- Every configuration entry of `x` is at or before the latest one. -/
 theorem prefix_of_latest (latest : IsLatestConfiguration x g) (isPrefix : y <+: x)
-    (ends : EndsWithConfiguration y) : y <+: g :=
+    (ends : EndsWithChange y) : y <+: g :=
   latest.2.2 y isPrefix ends
 
 private theorem latest_unique (first : IsLatestConfiguration x g)
@@ -82,14 +117,16 @@ private theorem latest_unique (first : IsLatestConfiguration x g)
   prefix_antisymm (prefix_of_latest second first.1 first.2.1)
     (prefix_of_latest first second.1 second.2.1)
 
-theorem selectLast_of_latest (latest : IsLatestConfiguration x g) :
-    selectLast x IsConfigurationEntry = g.length := by
-  obtain ⟨_, other, index, _⟩ := latest_spec x
-  rw [index, latest_unique latest other]
+theorem length_le_selectLast (latest : IsLatestConfiguration x g) :
+    g.length ≤ selectLast x IsConfigurationEntry := by
+  by_cases empty : g = []
+  · simp [empty]
+  exact le_selectLast (List.length_pos_iff.2 empty) latest.1.length_le
+    ((Rules.endsWithChange_iff latest.1 empty).1 latest.2.1).IsConfigurationEntry
 
 theorem configurationAfter_of_latest (latest : IsLatestConfiguration x g) :
     configurationAfter x = Rules.configurationOf g := by
-  obtain ⟨_, other, _, configuration⟩ := latest_spec x
+  obtain ⟨_, other, configuration⟩ := latest_spec x
   rw [configuration, latest_unique latest other]
 
 /-- Truncating a log after its latest configuration entry does not change the configuration. -/

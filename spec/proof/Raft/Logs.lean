@@ -92,24 +92,36 @@ theorem entriesUpTo_eq (le : k ≤ (a.log i).length) :
     List.drop_take]
 
 /-- `LatestConfigurationIndex` is 0 if the latest configuration entry has been compacted. -/
-theorem latestConfigurationIndex_eq {g} (le : k ≤ (a.log i).length)
-    (latest : IsLatestConfiguration ((a.log i).take k) g) :
-    LatestConfigurationIndex s i k = if g.length ≤ LastIncluded s i then 0 else g.length := by
-  rw [LatestConfigurationIndex, V.entriesUpTo_eq le, selectLast_drop, selectLast_of_latest latest]
+private theorem latestConfigurationIndex_eq (le : k ≤ (a.log i).length) :
+    LatestConfigurationIndex s i k =
+      if selectLast ((a.log i).take k) IsConfigurationEntry ≤ LastIncluded s i then 0
+      else selectLast ((a.log i).take k) IsConfigurationEntry := by
+  rw [LatestConfigurationIndex, V.entriesUpTo_eq le, selectLast_drop]
   split <;> split <;> omega
+
+/-- The latest change has been compacted, or is at or before the latest configuration entry. -/
+theorem latest_le {g} (le : k ≤ (a.log i).length)
+    (latest : IsLatestConfiguration ((a.log i).take k) g) :
+    g.length ≤ LastIncluded s i ∨ g.length ≤ LatestConfigurationIndex s i k := by
+  have := length_le_selectLast latest
+  rw [V.latestConfigurationIndex_eq le]
+  split <;> omega
 
 theorem latestConfiguration_eq (known : LastIncluded s i ≤ k) (le : k ≤ (a.log i).length) :
     LatestConfiguration s i k = configurationAfter ((a.log i).take k) := by
-  obtain ⟨g, latest⟩ := exists_latestConfiguration ((a.log i).take k)
-  rw [LatestConfiguration, V.latestConfigurationIndex_eq le latest,
-    configurationAfter_of_latest latest]
-  by_cases compacted : g.length ≤ LastIncluded s i
-  · rw [if_pos compacted, if_pos rfl, ← configurationAfter_take_of_latest latest compacted,
+  rw [LatestConfiguration, V.latestConfigurationIndex_eq le]
+  by_cases compacted : selectLast ((a.log i).take k) IsConfigurationEntry ≤ LastIncluded s i
+  · obtain ⟨g, latest⟩ := exists_latestConfiguration ((a.log i).take k)
+    rw [if_pos compacted, if_pos rfl, configurationAfter_of_latest latest,
+      ← configurationAfter_take_of_latest latest
+        (Nat.le_trans (length_le_selectLast latest) compacted),
       List.take_take, Nat.min_eq_left known]
     exact congrArg Snapshot.configuration V.snapshot_eq_take
-  · have within := latest.1.trans (List.take_prefix _ _)
-    rw [if_neg compacted, if_neg (by omega), V.entryAt_eq (by omega) within.length_le,
-      ← Rules.configurationOf_eq within, Rules.ConfigurationAt, if_neg (by omega)]
+  · have within := selectLast_le (x := (a.log i).take k)
+    have := length_take le
+    rw [if_neg compacted, if_neg (by omega), V.entryAt_eq (by omega) (by omega),
+      configurationAfter_eq, Rules.ConfigurationAt, if_neg (by omega),
+      app_prefix (List.take_prefix k _) (by omega) within]
 
 /-- The configuration that the server uses. -/
 theorem configurationOf_eq : ConfigurationOf s i = configurationAfter
@@ -141,7 +153,7 @@ theorem changesApplied_of_mayCampaign (h : MayCampaign s i) (late : Configuratio
   have := (prefix_of_latest latest committed pEnds).length_le
   have applied : LatestConfigurationIndex s i (s.commitIndex i) ≤ s.lastApplied i :=
     h.ConfigurationAppliedLate_LatestConfigurationIndex late
-  rw [V.latestConfigurationIndex_eq (by omega) latest] at applied
-  split at applied <;> omega
+  have := V.latest_le (by omega) latest
+  omega
 
 end ValidServer

@@ -167,25 +167,57 @@ theorem lastTerm_take {k} (pos : 1 ≤ k) (le : k ≤ a.length) :
 
 /-! ## Configurations -/
 
-/-- Log `p` ends in a configuration entry, or is empty and stands for the initial configuration. -/
-def EndsWithConfiguration (p : Log) := p = [] ∨ IsConfigurationEntry (app p p.length)
+/--
+Log `p` ends in a change of the configuration, or is empty and stands for the initial configuration.
+From here on, a "configuration" of a log is such an entry, and never one that only repeats it.
+-/
+def EndsWithChange (p : Log) := p = [] ∨ IsChange p p.length
 
-/-- The configuration that `p` ends with, given `EndsWithConfiguration p`. -/
+/-- The configuration that `p` ends with, given `EndsWithChange p`. -/
 def configurationOf (p : Log) := ConfigurationAt p p.length
 
 /-- `g` is the latest configuration in log `x`. -/
 def IsLatestConfiguration (x g : Log) :=
-  g <+: x ∧ EndsWithConfiguration g ∧ ∀ q, q <+: x → EndsWithConfiguration q → q <+: g
+  g <+: x ∧ EndsWithChange g ∧ ∀ q, q <+: x → EndsWithChange q → q <+: g
 
 /-- `a` is the latest configuration before the last entry of `b`. -/
 def IsPreviousConfiguration (b a : Log) :=
-  a <+: b ∧ a ≠ b ∧ EndsWithConfiguration a ∧
-    ∀ q, q <+: b → EndsWithConfiguration q → q <+: a ∨ q = b
+  a <+: b ∧ a ≠ b ∧ EndsWithChange a ∧
+    ∀ q, q <+: b → EndsWithChange q → q <+: a ∨ q = b
 
-theorem endsWithConfiguration_iff (h : p <+: a) (nonempty : p ≠ []) :
-    EndsWithConfiguration p ↔ IsConfigurationEntry (app a p.length) := by
-  rw [← app_prefix h (List.length_pos_iff.2 nonempty) (Nat.le_refl _)]
-  simp [EndsWithConfiguration, nonempty]
+theorem latestConfigurationIndex_spec (a : Log) (n) : LatestConfigurationIndex a n ≤ n ∧
+    ∀ k, 1 ≤ k → k ≤ n → IsConfigurationEntry (app a k) → k ≤ LatestConfigurationIndex a n := by
+  unfold LatestConfigurationIndex
+  generalize indexes : (_ ∪ _ : Set Nat) = S
+  have ⟨mem, maximal⟩ := setMax_spec (S := S) (by simp [← indexes]) n (by grind)
+  exact ⟨by grind, fun k pos le entry => maximal k (indexes ▸ .inr ⟨⟨pos, le⟩, entry⟩)⟩
+
+theorem latestConfigurationIndex_succ {n} : LatestConfigurationIndex a (n + 1) =
+    if IsConfigurationEntry (app a (n + 1)) then n + 1 else LatestConfigurationIndex a n := by
+  have ⟨le, maximal⟩ := latestConfigurationIndex_spec a (n + 1)
+  split
+  next entry => exact Nat.le_antisymm le (maximal _ (by omega) (Nat.le_refl _) entry)
+  refine congrArg SetMax (Set.ext ?_)
+  grind
+
+theorem latestConfigurationIndex_prefix {n} (h : p <+: a) (le : n ≤ p.length) :
+    LatestConfigurationIndex p n = LatestConfigurationIndex a n := by
+  refine congrArg (fun S => SetMax (_ ∪ S)) (Set.ext fun k => and_congr_right fun ⟨pos, _⟩ => ?_)
+  simp only [app_prefix h pos (by omega)]
+
+/-- The configuration as of index `n` depends only on the first `n` entries. -/
+theorem configurationAt_prefix {n} (h : p <+: a) (le : n ≤ p.length) :
+    ConfigurationAt p (LatestConfigurationIndex p n) =
+      ConfigurationAt a (LatestConfigurationIndex a n) := by
+  have := (latestConfigurationIndex_spec a n).1
+  rw [latestConfigurationIndex_prefix h le]
+  exact ite_congr rfl (fun _ => rfl) fun _ => by rw [app_prefix h (by omega) (by omega)]
+
+theorem endsWithChange_iff (h : p <+: a) (nonempty : p ≠ []) :
+    EndsWithChange p ↔ IsChange a p.length := by
+  have pos := List.length_pos_iff.2 nonempty
+  simp only [EndsWithChange, nonempty, false_or, IsChange, minus_eq pos,
+    app_prefix h pos (Nat.le_refl _), configurationAt_prefix h (Nat.sub_le _ 1)]
 
 theorem configurationOf_eq (h : p <+: a) : ConfigurationAt a p.length = configurationOf p := by
   unfold configurationOf ConfigurationAt
@@ -193,32 +225,32 @@ theorem configurationOf_eq (h : p <+: a) : ConfigurationAt a p.length = configur
   · rfl
   · rw [app_prefix h (by omega) (Nat.le_refl _)]
 
-/-- `LatestConfigurationIndex` finds the latest configuration in a prefix. -/
+/-- `LatestChangeIndex` finds the latest configuration in a prefix. -/
 theorem latest_index_spec (h : p <+: a) :
-    ∃ g, IsLatestConfiguration p g ∧ LatestConfigurationIndex a p.length = g.length := by
+    ∃ g, IsLatestConfiguration p g ∧ LatestChangeIndex a p.length = g.length := by
   have ⟨mem, maximal⟩ := setMax_spec
     (S := (setOf fun x => x = 0) ∪
-      filter (range 1 p.length) fun k => IsConfigurationEntry (app a k))
+      filter (range 1 p.length) fun k => IsChange a k)
     (by simp) p.length (by grind)
-  change LatestConfigurationIndex a p.length ∈ _ at mem
-  change ∀ m, _ → m ≤ LatestConfigurationIndex a p.length at maximal
-  generalize LatestConfigurationIndex a p.length = k at *
+  change LatestChangeIndex a p.length ∈ _ at mem
+  change ∀ m, _ → m ≤ LatestChangeIndex a p.length at maximal
+  generalize LatestChangeIndex a p.length = k at *
   obtain ⟨g, hg, rfl⟩ : ∃ g, g <+: p ∧ g.length = k :=
     ⟨p.take k, List.take_prefix k p, length_take (by grind)⟩
   refine ⟨g, ⟨hg, ?_, fun q hq isConfiguration => prefix_of_shorter hq hg ?_⟩, rfl⟩
   · by_cases empty : g = []
     · exact .inl empty
     simp [empty] at mem
-    exact (endsWithConfiguration_iff (hg.trans h) empty).2 mem.2
+    exact (endsWithChange_iff (hg.trans h) empty).2 mem.2
   · by_cases empty : q = []
     · simp [empty]
     exact maximal _ (.inr ⟨⟨List.length_pos_iff.2 empty, hq.length_le⟩,
-      (endsWithConfiguration_iff (hq.trans h) empty).1 isConfiguration⟩)
+      (endsWithChange_iff (hq.trans h) empty).1 isConfiguration⟩)
 
-/-- `LatestConfigurationIndex` finds the previous configuration if it starts one index earlier. -/
+/-- `LatestChangeIndex` finds the previous configuration if it starts one index earlier. -/
 theorem previous_index_spec (h : p <+: a) (nonempty : p ≠ []) :
     ∃ g, IsPreviousConfiguration p g ∧
-      LatestConfigurationIndex a (minus p.length 1) = g.length := by
+      LatestChangeIndex a (minus p.length 1) = g.length := by
   have pos := List.length_pos_iff.2 nonempty
   have shorter := List.dropLast_prefix p
   have length : p.dropLast.length = p.length - 1 := by simp

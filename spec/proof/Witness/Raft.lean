@@ -20,6 +20,9 @@ scoped instance raftConstants : Raft.Constants where
   SequenceNum := ∅
   MaxSessions := 1
   Options := setOf fun option => option = "SingleServerChanges" ∨ option = "Compaction"
+  AnyMessage := ∅
+  AnyEntry := ∅
+  AnyNumber := ∅
 
 @[local simp] private theorem mem_options {option} :
     option ∈ Options ↔ option = "SingleServerChanges" ∨ option = "Compaction" := Iff.rfl
@@ -55,6 +58,7 @@ private theorem Occurs.step {s s'} (h : Occurs s) (next : Next s s') : Occurs s'
 /-! ## The states -/
 
 @[local simp] private def initial : State where
+  pastLeaders := ∅
   messages := NoMessages
   currentTerm _ := 0
   votedFor _ := nil

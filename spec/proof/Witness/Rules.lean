@@ -51,13 +51,13 @@ scoped instance ruleConstants : Rules.Constants where
   simp [IsQuorum, IsMajority, IsJoint, show InitialConfiguration = ⟨onlyS1, ∅, ∅⟩ from rfl,
     inter_onlyS1 h]
 
-private theorem no_configuration {k} (pos : 1 ≤ k) (le : k ≤ 1) :
-    ¬ IsConfigurationEntry (app [entry] k) := by
-  simp [Nat.le_antisymm le pos, IsConfigurationEntry, domain]
+private theorem no_change {k} (pos : 1 ≤ k) (le : k ≤ 1) :
+    ¬ IsChange [entry] k := by
+  simp [Nat.le_antisymm le pos, IsChange, IsConfigurationEntry, domain]
 
-private theorem latest_eq_zero {x n} (h : ∀ k, 1 ≤ k → k ≤ n → ¬ IsConfigurationEntry (app x k)) :
-    LatestConfigurationIndex x n = 0 := by
-  unfold LatestConfigurationIndex
+private theorem latest_eq_zero {x n} (h : ∀ k, 1 ≤ k → k ≤ n → ¬ IsChange x k) :
+    LatestChangeIndex x n = 0 := by
+  unfold LatestChangeIndex
   generalize indexes : (_ ∪ _ : Set Nat) = S
   have := (setMax_spec (S := S) (by simp [← indexes]) n (by grind)).1
   grind
@@ -73,11 +73,11 @@ private theorem vote : AnyStep initial voted :=
   ⟨s1, mem_univ, 1, rfl, by simp⟩
 
 private theorem elect : AnyStep voted elected := by
-  have latest : LatestConfigurationIndex [] 0 = 0 := latest_eq_zero (by omega)
+  have latest : LatestChangeIndex [] 0 = 0 := latest_eq_zero (by omega)
   have noChanges (change) : change ∉ NewChanges voted elected s1 1 := by
     rintro ⟨k, appended, _⟩
-    have : ¬ (1 ≤ k ∧ k ≤ 1 ∧ IsConfigurationEntry (app [entry] k)) :=
-      fun ⟨pos, le, h⟩ => no_configuration pos le h
+    have : ¬ (1 ≤ k ∧ k ≤ 1 ∧ IsChange [entry] k) :=
+      fun ⟨pos, le, h⟩ => no_change pos le h
     exact this (by simpa [and_assoc] using appended)
   have single {k} (pos : 1 ≤ k) (le : k ≤ 1) : app [entry] k = entry := by
     rw [Nat.le_antisymm le pos, app_one]
@@ -87,10 +87,13 @@ private theorem elect : AnyStep voted elected := by
   grind
 
 private theorem commit : AnyStep elected committed := by
-  have latest : LatestConfigurationIndex [entry] 1 = 0 := latest_eq_zero fun _ => no_configuration
+  have latest : LatestChangeIndex [entry] 1 = 0 := latest_eq_zero fun _ => no_change
   simp only [entry] at latest
+  have byQuorum : CommitQuorum elected committed s1 := fun t ⟨(term : t = 1), _⟩ =>
+    ⟨1, by simp [term], by simp [term, subSeq, latest]⟩
   refine ⟨s1, mem_univ, 1, rfl, ?_⟩
-  simp [latest]
+  simp only [FollowsRules, byQuorum]
+  simp
   grind
 
 /-- In some behavior that follows the rules, a leader is elected and commits an entry. -/

@@ -28,9 +28,15 @@ const play = async (script: string, overrides = '') => {
   return { isComplete, trace: toTrace(readRun(model, states)) }
 }
 
+for (const script of ['CommitUnderPreviousConfiguration', 'RepeatedConfiguration'])
+  test(`${script} is allowed by both the specification and the monitor`, async (t) => {
+    const { isComplete, trace } = await play(script, CHANGES)
+    t.true(isComplete)
+    t.deepEqual(reportedRules(trace), [])
+  })
+
 const ONLY_THE_RULES_FORBID = [
   { script: 'InheritedEntryOnEveryServer', rule: 'CommitOwnTerm' },
-  { script: 'CommitUnderPreviousConfiguration', rule: 'CommitQuorum', constants: CHANGES },
   { script: 'FollowerCommitsFirst', rule: 'CommitIndexBound' },
   { script: 'CommitIndexPastLog', rule: 'CommitIndexBound' },
   { script: 'LoserOverstatesLog', rule: 'CandidateLogClaim' },
@@ -42,7 +48,6 @@ const ONLY_THE_RULES_FORBID = [
   },
   { script: 'VoteAfterLeaderArrives', rule: 'ElectionRestriction' },
   { script: 'UncontradictedEntry', rule: 'EntriesFromLeader' },
-  { script: 'RepeatedConfiguration', rule: 'OneChangeAtATime', constants: CHANGES },
   { script: 'AbandonedJointConfiguration', rule: 'ChangeAfterOwnCommit', constants: CHANGES },
 ]
 

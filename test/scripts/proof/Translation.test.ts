@@ -145,7 +145,7 @@ test('conjuncts that only their position tells apart get no name', (t) => {
 test('swapping two conjuncts of a Raft action changes no name', (t) => {
   const namesIn = (files: ReadonlyMap<string, string>) =>
     files.get('RaftConjuncts.lean')?.match(/def \S+/g) ?? []
-  const [swapped = []] = proofMutants
+  const [swapped = []] = proofMutants(source)
     .slice(0, 1)
     .map((swap) => namesIn(translateSpecification(mutated(source, swap))))
   const original = namesIn(translateSpecification(source))

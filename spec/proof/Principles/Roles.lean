@@ -1,0 +1,95 @@
+import Principles.History
+/-! # Principles 2 to 5: progress, stepping down, campaigning and appending -/
+open Tla Classical
+open Rules (Advances EndsWithChange)
+noncomputable section
+namespace Raft
+variable [Sorts] [Constants] {s s' : State} {a : Rules.State} {i j : Node} {n k t : Nat}
+
+private theorem IsReplica.weaken (h : IsReplica a t j n) (le : k ≤ n) : IsReplica a t j k :=
+  h.imp (Nat.le_trans le) fun ⟨c, committed, length⟩ =>
+    ⟨c.take k, committed.mono (Nat.le_refl _) (List.take_prefix _ _), length_take (length ▸ le)⟩
+
+namespace Tracks
+
+theorem setProgress {next} (T : Tracks s a)
+    (h : SetProgress s s' i j n next) : Justified a s s' := by
+  have V := T.refines.server i
+  refine .of_update (v := { s.server i with matchIndex := except (s.matchIndex i) j n })
+    (.refl T.refines.invariant) { V with matchIndex := fun leads peer other => ?_ }
+    (.of_eq h.messages') (by only_changes h i [])
+  obtain ⟨old, (found : (s.matchIndex i).get peer = some old), replica⟩ :=
+    V.matchIndex leads peer other
+  by_cases same : peer = j
+  · subst same
+    exact ⟨n, by simp [except, found],
+      replica.weaken (by simpa [app, found] using h.matched_matchIndex)⟩
+  · exact ⟨old, by simp [except, same, found], replica⟩
+
+theorem resign {heard} (T : Tracks s a) (h : Resign s s' i t heard) : Justified a s s' := by
+  have I := T.refines.invariant
+  have V := (T.refines.server i).set_follower NoVotes (NoMatchIndex i)
+  by_cases later : s.currentTerm i < t
+  · exact .of_update (.raiseTerm I (V.currentTerm ▸ Nat.le_of_lt later)) (V.adopt_term I rfl later)
+      (.of_eq h.messages') (by only_changes h i [later, nil])
+  · obtain rfl : t = s.currentTerm i := Nat.le_antisymm (Nat.le_of_not_lt later) h.currentTerm
+    exact .of_update (.refl I) V (.of_eq h.messages') (by only_changes h i [])
+
+private theorem changesApplied (T : Tracks s a) (h : MayStand s i) :
+    ConfigurationAppliedLate → EarlierChangesWithin (a.log i) (s.lastApplied i) :=
+  have V := T.refines.server i
+  V.coversEarlierChanges h.CoversEarlierChanges V.indexes.1
+
+theorem campaign {told} (T : Tracks s a) (h : Campaign s s' i told) : Justified a s s' :=
+  T.refines.beginElection h.BeginElection (T.changesApplied h.MayStand) fun _ => .of_eq h.messages'
+
+theorem preCampaign (T : Tracks s a) (h : PreCampaign s s' i) : Justified a s s' :=
+  .of_update (v := { s.server i with role := "PreCandidate", votesGranted := setOf (· = i) })
+    (.refl T.refines.invariant)
+    { T.refines.server i with
+      candidate := by simp
+      votesGranted := by simp
+      leader := by simp
+      matchIndex := by simp
+      changesApplied := fun late _ => T.changesApplied h.MayStand late }
+    (.of_eq h.messages') (by only_changes h i [])
+
+private theorem mayAppendConfiguration {new} (T : Tracks s a) (role : s.role i = "Leader")
+    (h : MayChangeTo s i new) : a.MayAppendConfiguration (s.currentTerm i) new := by
+  have V := T.refines.server i
+  obtain ⟨g, latest⟩ := exists_latestConfiguration (a.log i)
+  have committed := V.committed.mono (Nat.le_refl _)
+    (List.prefix_take_iff.2 ⟨latest.1, (V.latest_committed h.LatestIsCommitted latest).1⟩)
+  have overlap := h.servers_Server
+  have exclusive := h.ConfigurationAppliedLate_IsJoint
+  rw [V.configurationOf_eq_latest h.LatestIsCommitted, configurationAfter_of_latest latest]
+    at overlap exclusive
+  refine ⟨not_not_intro h.MembershipMayChange, g, (V.leader role).2 ▸ latest, committed,
+    fun A _ old quorum => Rules.intersects_quorum (overlap A mem_subsets old) quorum,
+    fun early joint => (if_pos joint).mp (exclusive early), fun early simple => ?_⟩
+  exact Or.imp (fun ⟨positive, ownTerm⟩ => V.leaderCommit_pos T.refines.invariant positive ownTerm)
+    (fun stricter Q => stricter Q mem_subsets) ((if_neg simple).mp (exclusive early))
+
+theorem appendAnyEntry {entry} (T : Tracks s a) (h : AppendAnyEntry s s' i entry) :
+    Justified a s s' := by
+  have V := T.refines.server i
+  have mayChange (change : EndsWithChange (a.log i ++ [entry])) :
+      MayChangeTo s i entry.configuration := by
+    obtain ⟨isConfiguration, differs⟩ := endsWithChange_append.1 change
+    have ordered := V.indexes_ordered
+    refine (h.IsConfigurationEntry_entry isConfiguration).resolve_left ?_
+    rwa [V.lastIndex_eq, V.latestConfiguration_eq (by omega) (Nat.le_refl _), List.take_length]
+  have may : MayAppendEntry a i (s.server i) entry := {
+    role := h.role_Leader
+    term := h.entry_term
+    change := fun change => T.mayAppendConfiguration h.role_Leader (mayChange change)
+    applied := fun change late p within ends =>
+      have ⟨_, latest⟩ := exists_latestConfiguration (a.log i)
+      Nat.le_trans (prefix_of_latest latest within ends).length_le
+        ((V.latest_committed (mayChange change).LatestIsCommitted latest).2 late) }
+  refine (V.appendEntry T.refines.invariant may).justified h.messages' h.snapshot' ?_
+    fun j other => ?_
+  · simp_step h [h.WriteLog.stored_at, ServerState.appendEntry, append]
+  · simp_step h [h.WriteLog.stored_at, other]
+
+end Tracks

@@ -1,0 +1,69 @@
+import Principles.Commits
+import Principles.Logs
+import Principles.Messages
+import Principles.Roles
+/-! # The induction over a behavior of Raft with the principles -/
+open Tla Classical
+namespace Raft
+variable [Sorts] [Constants] {s s' : State} {a : Rules.State} {run : Nat → State}
+
+/-- Every principle is justified. One without a lemma would remain as an unsolved goal. -/
+private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s s' := by
+  simp only [Deviate, or_imp, forSome_iff, forall_exists_index, and_imp]
+  and_intros
+  all_goals
+    intros
+    rename_i action
+  all_goals try with_reducible first
+    | exact T.sendEntries ‹_› action
+    | exact T.sendSnapshot ‹_› action
+    | exact T.sendElectionMessage action
+    | exact T.respond action
+    | exact T.respondToLeader ‹_› action
+    | exact T.setProgress action
+    | exact T.resign action
+    | exact T.campaign action
+    | exact T.preCampaign action
+    | exact T.appendAnyEntry action
+    | exact T.commitByQuorum action
+    | exact T.learnCommitIndex ‹_› action
+    | exact T.forgetCommitIndex action
+    | exact T.copyEntries ‹_› action
+    | exact T.discardConflicting ‹_› action
+    | exact T.snapshotAt action
+
+private theorem Tracks.next (T : Tracks s a) (assumptions : Assumptions)
+    (step : PrinciplesNext s s') : Justified a s s' :=
+  step.Next_Deviate.elim (T.refines.next assumptions) T.deviate
+
+private theorem PrinciplesSpec.next_or_stutters (spec : PrinciplesSpec run) (n) :
+    PrinciplesNext (run n) (run (n + 1)) ∨ run (n + 1) = run n := by
+  refine (spec.2 n).imp_right ?_
+  cases run n
+  cases run (n + 1)
+  simp +contextual only [implies_true]
+
+/-- The invariant holds in every reachable state. -/
+theorem PrinciplesSpec.tracks (spec : PrinciplesSpec run) (assumptions : Assumptions) (n) :
+    ∃ a, Tracks (run n) a := by
+  induction n with
+  | zero =>
+    have init : PrinciplesInit (run 0) := spec.1
+    exact ⟨emptyHistory, .init init.SafetyInit.Init, .init init.SafetyInit,
+      by simp [init.pastLeaders]⟩
+  | succ n ih =>
+    rcases spec.next_or_stutters n with step | same
+    · obtain ⟨a, T⟩ := ih
+      obtain ⟨i, a', J⟩ := T.next assumptions step
+      exact ⟨a', T.refines.step J, T.records.step T.refines J step.Record,
+        fun l past => (T.leader (step.pastLeaders' ▸ past)).advance J.advances⟩
+    · exact same ▸ ih
+
+theorem PrinciplesSpec.leaderAppendOnly (spec : PrinciplesSpec run) (assumptions : Assumptions) :
+    LeaderAppendOnly run := by
+  refine fun n => (spec.2 n).imp (fun step i _ ⟨⟨before, after⟩, sameTerm⟩ => ?_)
+    (by simp +contextual only [and_self, implies_true])
+  obtain ⟨a, T⟩ := spec.tracks assumptions n
+  obtain ⟨j, a', J⟩ := T.next assumptions step
+  have kept := T.refines.leaderKeepsLog J before after sameTerm
+  exact ⟨kept.length_le, (subSeq_take kept.length_le).trans (take_of_prefix kept)⟩
