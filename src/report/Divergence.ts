@@ -129,14 +129,18 @@ const showMissingSendHint = (reason: Reason): readonly string[] =>
  * Suggests how to log a witness, which receives placeholders instead of commands. The checker
  * cannot distinguish a placeholder from a corrupted command.
  */
-const showWitnessHint = (server: string, reason: Reason): readonly string[] =>
-  reason._tag === 'NeverSent' &&
-  reason.differences?.length === 1 &&
-  reason.differences[0]?.field === 'entries'
+const showWitnessHint = (server: string, reason: Reason): readonly string[] => {
+  const [only, another] = reason._tag === 'NeverSent' ? (reason.differences ?? []) : []
+  if (only?.field !== 'entries' || another !== undefined || !only.observed.includes('"value"'))
+    return []
+  const termsIn = (entries: string) => entries.match(/(?<=term(":| \|-> ))\d+/g) ?? []
+  const received = termsIn(only.observed)
+  return termsIn(only.expected).every((term, k) => term === received[k])
     ? [
         `If ${server} is a witness that receives entries without their commands, omit "value" from those entries.`,
       ]
     : []
+}
 
 /**
  * Formats the server's state before the deviating line. Variables that still have their initial

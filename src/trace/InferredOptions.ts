@@ -1,25 +1,30 @@
 /**
  * Infers the options that an implementation uses from the actions, messages, and state in its
- * trace. Used when the header has no `options` field.
+ * trace, and from the header's `membership`.
  */
 import { type ActionName, actions } from '../raft/Actions.ts'
-import type { Options, OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Server.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
-import { ACTIONS, namesOf, OPTIONS, type TraceLine } from './RaftTrace.ts'
+import { namesOf, OPTIONS, type TraceHeader, type TraceLine } from './RaftTrace.ts'
 
-/** For each action that requires one particular option, the name of that option. */
-const optionByAction = new Map(
-  ACTIONS.flatMap((name): readonly (readonly [ActionName, OptionName])[] => {
-    const { requires = [] }: { readonly requires?: readonly (keyof Options)[] } = actions[name]
-    const [only, another] = requires
-    return only === undefined || another !== undefined ? [] : [[name, only]]
-  }),
-)
+const NONE: readonly OptionName[] = []
+
+/**
+ * Returns the options that enable an action, any one of which is enough. A step-down is no evidence of
+ * CheckQuorum, because that option also makes servers disregard vote requests.
+ */
+const optionsFor = (name: ActionName): readonly OptionName[] =>
+  name === 'QuorumContactLapsed' ? NONE : (actions[name].requires ?? NONE)
+
+/** The options of which at least one is in use. The last is assumed if no other is inferred. */
+type Evidence = OptionName | readonly OptionName[]
+
+const MEMBERSHIP_CHANGES = ['JointConsensus', 'SingleServerChanges'] as const
 
 const sameServers = (a: readonly string[] = [], b: readonly string[] = []): boolean =>
   a.toSorted().join() === b.toSorted().join()
 
-function* inEntries(entries: readonly ObservedEntry[]): Iterable<OptionName> {
+function* inEntries(entries: readonly ObservedEntry[]): Iterable<Evidence> {
   for (const { value, clientId, registration, configuration } of entries) {
     if (value === null) yield 'LeaderNoOp'
     if (clientId !== undefined || registration !== undefined) yield 'ClientSessions'
@@ -28,20 +33,22 @@ function* inEntries(entries: readonly ObservedEntry[]): Iterable<OptionName> {
   }
 }
 
-function* inMessage(message: ObservedMessage): Iterable<OptionName> {
+function* inMessage(message: ObservedMessage): Iterable<Evidence> {
   if (!('type' in message)) return
-  const option = optionByAction.get(`Handle${message.type}`)
-  if (option !== undefined) yield option
+  yield optionsFor(`Handle${message.type}`)
   if ('conflictIndex' in message && (message.conflictIndex ?? 0) > 0) yield 'ConflictHint'
   yield* inEntries(message.entries ?? [])
 }
 
-function* inState(state: ObservedState): Iterable<OptionName> {
-  const { log, logTail, snapshot, durableIndex, lastLogIndex, transferTarget } = state
+function* inState(state: ObservedState): Iterable<Evidence> {
+  const { log, logTail, snapshot, durableIndex, transferTarget } = state
   const entries = log ?? logTail?.entries ?? []
   yield* inEntries(entries)
   if ((snapshot?.lastIncludedIndex ?? 0) > 0) yield 'Compaction'
-  if (durableIndex !== undefined && durableIndex < (lastLogIndex ?? 0)) yield 'AsynchronousStorage'
+  const first = logTail?.from ?? (snapshot?.lastIncludedIndex ?? 0) + 1
+  const last = state.lastLogIndex ?? state.logLength ?? first - 1 + entries.length
+  if (durableIndex !== undefined && durableIndex < last) yield 'AsynchronousStorage'
+  if (state.heardFromLeader === true) yield optionsFor('LeaderContactLapsed')
   if ((transferTarget ?? null) !== null) yield 'LeadershipTransfer'
   if ((state.readRound ?? 0) > 0) yield 'ReadIndex'
   const latest = entries.findLast(({ configuration }) => configuration !== undefined)
@@ -53,21 +60,19 @@ function* inState(state: ObservedState): Iterable<OptionName> {
     yield 'ConfigurationAppliedLate'
 }
 
-function* inLine(line: TraceLine): Iterable<OptionName> {
-  for (const name of namesOf(line)) {
-    const option = optionByAction.get(name)
-    if (option !== undefined) yield option
-  }
+function* inLine(line: TraceLine): Iterable<Evidence> {
+  yield* namesOf(line).map(optionsFor)
   if (line.state !== undefined) yield* inState(line.state)
   if (line.message !== undefined) yield* inMessage(line.message)
   for (const message of line.sent ?? []) yield* inMessage(message)
 }
 
-/**
- * Returns the inferred options in canonical order, adding prerequisites and resolving conflicts.
- */
-const normalize = (inferred: ReadonlySet<OptionName>): readonly OptionName[] => {
-  const all = new Set(inferred)
+/** Returns the inferred options in canonical order, adding prerequisites and resolving conflicts. */
+const normalize = (evidence: ReadonlySet<Evidence>): readonly OptionName[] => {
+  const all = new Set([...evidence].filter((each) => typeof each === 'string'))
+  const choices = [...evidence].filter((each) => typeof each !== 'string')
+  for (const either of choices.toSorted((a, b) => a.length - b.length))
+    if (!either.some((name) => all.has(name))) for (const name of either.slice(-1)) all.add(name)
   if (all.has('LeaseRead')) all.add('ReadIndex').add('CheckQuorum')
   if (all.has('JointConsensus')) all.delete('SingleServerChanges')
   if (all.has('AsynchronousStorage')) all.delete('ConfigurationAppliedLate')
@@ -81,7 +86,7 @@ export interface InferredOptions {
 
 /** Returns a collector that infers options from the trace lines passed to it. */
 export const createInferredOptions = (): InferredOptions => {
-  const inferred = new Set<OptionName>()
+  const inferred = new Set<Evidence>()
   return {
     add: (line) => {
       for (const option of inLine(line)) inferred.add(option)
@@ -89,3 +94,21 @@ export const createInferredOptions = (): InferredOptions => {
     names: () => normalize(inferred),
   }
 }
+
+/**
+ * Returns the options with ConfigurationAppliedLate if the header declares `on-apply` membership. The
+ * option is left out if the membership cannot change, and with AsynchronousStorage, which excludes it.
+ */
+export const withDeclaredMembership = (
+  options: readonly OptionName[],
+  { membership }: TraceHeader,
+): readonly OptionName[] =>
+  membership === 'on-apply' &&
+  MEMBERSHIP_CHANGES.some((name) => options.includes(name)) &&
+  !options.includes('AsynchronousStorage')
+    ? OPTIONS.filter((name) => name === 'ConfigurationAppliedLate' || options.includes(name))
+    : options
+
+/** Returns true if a line changes the membership or shows a configuration entry. */
+export const showsMembershipChange = (line: TraceLine): boolean =>
+  [...inLine(line)].flat().some((name) => MEMBERSHIP_CHANGES.some((each) => each === name))

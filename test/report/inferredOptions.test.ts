@@ -29,13 +29,16 @@ test('simulated runs conform when their options are omitted from the header', as
       [],
       `seed ${seed}`,
     )
-    const { safety, conformance, explanation } = await checkTrace(
+    const { verdict, safety, conformance, explanation } = await checkTrace(
       [headerText(plain), ...lines.map(lineText)].join('\n'),
     )
     const isUndetected = mayBeUndetected.some(
       (name) => options.includes(name) && !shown.names().includes(name),
     )
-    t.true(conformance === 'conforms' || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
+    // Without CheckQuorum, a step-down is a benign deviation.
+    const stepsDown = options.includes('CheckQuorum') && !shown.names().includes('CheckQuorum')
+    const passes = stepsDown ? verdict === 'passed' : conformance === 'conforms'
+    t.true(passes || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
     t.is(safety, 'no violation found', `seed ${seed}`)
   }
   // Every option must be inferred at least once, except ClientSessions and CatchUp. These runs use
@@ -57,7 +60,12 @@ test('a single trace line is enough to infer an option', (t) => {
   t.deepEqual(shownBy({ action: 'StartRound' }), ['CatchUp'])
   t.deepEqual(shownBy({ state: { log: [{ term: 1, clientId: 1 }] } }), ['ClientSessions'])
   t.deepEqual(shownBy({ action: 'ServeLeaseRead' }), ['CheckQuorum', 'ReadIndex', 'LeaseRead'])
-  t.deepEqual(shownBy({ action: 'AddLearner' }), [])
+  t.deepEqual(shownBy({ action: 'AddLearner' }), ['SingleServerChanges'])
+  t.deepEqual(shownBy({ actions: ['AddLearner', 'ChangeConfiguration'] }), ['JointConsensus'])
+  t.deepEqual(shownBy({ action: 'LeaderContactLapsed' }), ['CheckQuorum'])
+  t.deepEqual(shownBy({ actions: ['LeaderContactLapsed', 'BecomePreCandidate'] }), ['PreVote'])
+  t.deepEqual(shownBy({ action: 'QuorumContactLapsed' }), [])
+  t.deepEqual(shownBy({ state: { durableIndex: 0, log: [{}] } }), ['AsynchronousStorage'])
 })
 
 test('an initial state is rejected if it omits a variable that an inferred option requires', async (t) => {

@@ -19,13 +19,16 @@ import { actionOf, nameOf } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { resynchronize } from './Resynchronize.ts'
 
-/** Returns the number of logged fields and messages that a path fails to match. */
-const distance = (line: TraceLine, { mismatches }: SearchNode): number =>
+/**
+ * Returns the number of logged fields and messages that a path fails to match. A restart that the line does
+ * not name counts for more than one field, because it resets enough of them to fit by chance.
+ */
+const distance = (line: TraceLine, { actions, mismatches }: SearchNode): number =>
   mismatches.reduce(
     (sum, mismatch) =>
       sum +
       (mismatch._tag === 'OtherState' ? stateDifferences(mismatch.of, line.state ?? {}).length : 1),
-    0,
+    actions.includes('Restart') && !namesOf(line).includes('Restart') ? 1.5 : 0,
   )
 
 /** Returns the path with the fewest mismatches, or undefined if the line's input is not enabled. */

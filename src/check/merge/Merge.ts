@@ -18,8 +18,7 @@
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { nameOf } from '../deviations/DeviationNames.ts'
-import { assignBlame, type BlockedServer, whyNotLeader } from './Blame.ts'
-import { textOf } from '../observed/Records.ts'
+import { assignBlame, type BlockedServer, describeBlocked, waitingForEnded } from './Blame.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
 import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
 
@@ -79,6 +78,8 @@ export interface MergeOptions {
   readonly accept?: readonly string[]
   /** True if benign deviations fail the run, so they must be as certain as unexplained ones. */
   readonly strict?: boolean
+  /** The servers whose logs may end before their last steps. */
+  readonly mayEndEarly?: readonly string[]
   readonly limits?: MergeLimits
   /** Called once all lines are checked. Resolves to true to read the logs again. */
   readonly waitForMore?: () => Promise<boolean>
@@ -89,6 +90,9 @@ interface MergeState {
   readonly onLine: MergeOptions['onLine']
   /** The accepted deviations, and the benign ones that the run is known to have. */
   readonly expected: Set<string>
+  readonly mayEndEarly: readonly string[]
+  /** The blamed lines that a step after the end of another log could explain. */
+  readonly excused: WeakSet<CheckedLine>
   readonly cursors: readonly LogCursor[]
   readonly limits: MergeLimits
   readonly heuristic: MergeHeuristic
@@ -298,19 +302,7 @@ const lookAhead = async (
     if (next !== undefined) read.push(next)
   }
   ahead.unshift(...read.reverse())
-  const { messages, reasons } = checker.lookAhead(line.line)
-  const wasSent = messages > 0
-  const views = checker.views(log.server)
-  return {
-    server: log.server,
-    line,
-    term: Math.min(...views.map(({ currentTerm }) => currentTerm)),
-    roles: views.map(({ role }) => textOf(role)),
-    later: ahead.slice(0, -1).reverse(),
-    reachedEnd: next === undefined,
-    wasSent,
-    reasons: wasSent ? reasons() : whyNotLeader(checker, line),
-  }
+  return describeBlocked(checker, line, ahead.slice(0, -1).reverse(), next === undefined)
 }
 
 /** Chooses the line at fault when no server can advance, and returns the result of `checkHead`. */
@@ -319,10 +311,17 @@ const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const looked = await Promise.all(
     cursors.map((cursor) => lookAhead(checker, cursor, limits.lines)),
   )
-  const { server, cycle } = assignBlame(looked.flatMap((stuck) => stuck ?? []))
-  const cursor = cursors.find(({ log }) => log.server === server) as LogCursor
+  const blocked = looked.flatMap((stuck) => stuck ?? [])
+  const cursorOf = (server: string) => cursors.find(({ log }) => log.server === server) as LogCursor
+  const waiting = waitingForEnded(checker, blocked, run.mayEndEarly)
+  if (waiting[0] !== undefined && waiting.length === blocked.length)
+    return checkHead(run, cursorOf(waiting[0].server), (checked) => {
+      run.excused.add(checked)
+      return checked
+    })
+  const { server, cycle } = assignBlame(blocked.filter((one) => !waiting.includes(one)))
   const reason = { _tag: 'Circle', waits: cycle } as const
-  return checkHead(run, cursor, (checked) => {
+  return checkHead(run, cursorOf(server), (checked) => {
     const { divergence } = checked
     if (cycle.length === 0 || divergence === undefined) return checked
     const unexplained = [{ name: nameOf(reason), reason }]
@@ -372,24 +371,23 @@ const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void =>
   for (const cursor of run.cursors) cursor.waiting = null
 }
 
-/** Turns a deviation into a stop, because an interleaving that was not tried might avoid it. */
-const asStop = (
-  { limits, forgotten }: MergeState,
-  { divergence: nearest, ...checked }: CheckedLine,
-): CheckedLine => ({
-  ...checked,
-  benign: [],
-  suspicious: [],
-  stop: {
-    server: checked.line.server,
-    line: checked.number,
+const LOG_MAY_END_EARLY = {
+  reason: 'this line may depend on a step that another server took after its last logged line',
+  remedy: 'log every server until the end of the run, and declare "complete":["steps"]',
+}
+
+/** Returns the reason why a deviation may be avoidable, or undefined if it is certain. */
+const doubtAbout = ({ limits, forgotten, choices, excused }: MergeState, last: CheckedLine) => {
+  if (excused.has(last)) return LOG_MAY_END_EARLY
+  if (!forgotten && choices.length === 0) return undefined
+  return {
     reason: forgotten
       ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
       : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
     remedy: 'log every field of each message, or write a single trace file for all servers',
-    ...(nearest && { nearest }),
-  },
-})
+    ...(last.divergence && { nearest: last.divergence }),
+  }
+}
 
 /** Backtracks after a failed interleaving, or settles on the best one. Returns false to stop. */
 const handleFailure = (run: MergeState, strict: boolean): boolean => {
@@ -402,11 +400,12 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
     return true
   }
   const { last } = furthest
-  const isUncertain =
-    (run.forgotten || choices.length > 0) &&
-    !isExpected(run, strict ? last : { ...last, benign: [] })
-  settleOn(run, isUncertain ? { ...furthest, last: asStop(run, last) } : furthest)
-  return !isUncertain
+  const isTolerated = isExpected(run, strict ? last : { ...last, benign: [] })
+  const doubt = isTolerated ? undefined : doubtAbout(run, last)
+  const stop = doubt && { server: last.line.server, line: last.number, ...doubt }
+  const settled = stop ? { ...last, benign: [], suspicious: [], divergence: undefined, stop } : last
+  settleOn(run, { ...furthest, last: settled })
+  return stop === undefined
 }
 
 /**
@@ -418,12 +417,15 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
-  { onLine, accept = [], strict = false, limits = mergeLimits, waitForMore }: MergeOptions,
+  options: MergeOptions,
 ): Promise<void> => {
+  const { onLine, accept, strict = false, limits = mergeLimits, waitForMore } = options
   const run: MergeState = {
     checker,
     onLine,
     expected: new Set(accept),
+    mayEndEarly: options.mayEndEarly ?? [],
+    excused: new WeakSet(),
     cursors: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,
     heuristic: createMergeHeuristic(),

@@ -7,7 +7,7 @@ import type { Lines } from '../../trace/lines.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/read.ts'
 import type { RunFile, RunFiles } from './perServerRun.ts'
-import type { SkippedLine } from './skippedEvents.ts'
+import type { SkippedLine } from './obstacles.ts'
 import { type InputProblem, openSource } from './TraceSources.ts'
 
 export interface FileReader extends RunFile {

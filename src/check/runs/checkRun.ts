@@ -6,13 +6,20 @@ import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/
 import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import { createInferredOptions } from '../../trace/InferredOptions.ts'
+import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
 import type { ProgressResult } from '../progress/ProgressResult.ts'
 import { createProgressTracker } from '../progress/ProgressTracker.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
+import {
+  missingLines,
+  type Obstacle,
+  obstacleIn,
+  type SkippedLine,
+  stopAtObstacle,
+} from './obstacles.ts'
 import { searchInCausalOrder } from './outOfOrder.ts'
 import { locate, type RunFiles } from './perServerRun.ts'
 import { openRun, readInStep, type RunReader } from './RunReader.ts'
@@ -22,7 +29,6 @@ import {
   type RunSearchOptions,
   type SearchDetails,
 } from './searchRun.ts'
-import { excuseSkippedEvents, type SkippedLine } from './skippedEvents.ts'
 import { createTolerantMonitor } from './tolerantMonitor.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
@@ -64,7 +70,7 @@ export interface CheckedRun extends Partial<SearchDetails> {
 /** Returns the compiled specification for a header. */
 export type SpecForHeader = (header: TraceHeader) => Promise<CompiledSpec>
 
-/** Returns the header with the options that its lines imply, and with the caller's names added. */
+/** Returns the header with the options that it and its lines imply, and with the caller's names added. */
 const resolveHeader = async (
   { header, files }: RunFiles,
   options: RunOptions,
@@ -73,11 +79,12 @@ const resolveHeader = async (
   if (header.options === undefined)
     for (const { source } of files)
       for await (const { line } of scanLines(source)) inferred.add(line)
+  const implied = withDeclaredMembership(header.options ?? inferred.names(), header)
   const accept = [...new Set([...(header.accept ?? []), ...(options.accept ?? [])])]
   const waive = [...new Set([...(header.waive ?? []), ...(options.waive ?? [])])]
   return {
     ...header,
-    ...(inferred.names().length > 0 && { options: inferred.names() }),
+    ...(implied.length > 0 && { options: implied }),
     ...(accept.length > 0 && { accept }),
     ...(waive.length > 0 && { waive }),
   }
@@ -182,9 +189,11 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
   const { upTo = Infinity } = options
   const tracker = createProgressTracker(run.header)
   let events = 0
+  let obstacle: Obstacle | undefined
   const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
     const at = { file, line: number }
     monitor.add(line, at)
+    obstacle ??= obstacleIn(run.header, { line, number })
     if (number <= upTo) tracker.add(line, at)
     options.onProgress?.(++events)
   }
@@ -206,7 +215,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
     : ignored
-  return E.as(second, { safety, progress: tracker.result(), ...ignored.right })
+  return E.as(second, { safety, progress: tracker.result(), obstacle, ...ignored.right })
 }
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
@@ -232,7 +241,7 @@ const hasEnded = (search: RunSearch | undefined): boolean =>
 
 /** Returns the result of a search, or of a second one if the lines were only out of order. */
 const resultOfSearch = async (
-  { files }: RunFiles,
+  { header, files }: RunFiles,
   search: RunSearch,
   newSearch: () => RunSearch,
 ) => {
@@ -241,7 +250,9 @@ const resultOfSearch = async (
   // The analysis of leadership needs the lines in the order of the file.
   if (failure === undefined || files.length > 1 || result.leadership !== undefined) return result
   const reordered = await searchInCausalOrder(files[0].source, search, newSearch)
-  return reordered === undefined ? result : { ...reordered.result(), reorderedAt: failure.first }
+  if (reordered === undefined) return result
+  if (!reordered.tally.hasStopped()) return { ...reordered.result(), reorderedAt: failure.first }
+  return header.order === 'per-server' ? reordered.result() : result
 }
 
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
@@ -276,8 +287,8 @@ export const checkRun = async (
   const [{ source }, another] = run.files
   if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
-  const conformance =
-    searched && excuseSkippedEvents(searched.conformance, run, skipped, policy.strict)
+  const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
+  const conformance = searched && stopAtObstacle(searched.conformance, run, obstacle, policy.strict)
   return E.right({
     ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...searched },
     ...(conformance && { conformance }),

@@ -24,7 +24,7 @@ const splitByServer = async (source: TraceSource) => {
  * several threads or processes write to one file, a receive can be logged before the matching send,
  * so the lines are split by server and merged in causal order.
  *
- * Returns the new search if it passes, and undefined otherwise.
+ * Returns the new search unless it fails too.
  */
 export const searchInCausalOrder = async (
   source: TraceSource,
@@ -35,7 +35,7 @@ export const searchInCausalOrder = async (
   if (source.peek !== undefined || !reasons.some(({ _tag }) => _tag === 'NeverSent'))
     return undefined
   const logs = await splitByServer(source)
-  if (logs === undefined || logs.size < 2) return undefined
+  if (logs === undefined) return undefined
   const search = newSearch()
   const { tally } = search
   await search.merge(
@@ -47,5 +47,5 @@ export const searchInCausalOrder = async (
       }
     }),
   )
-  return tally.firstFailure() === undefined && !tally.hasStopped() ? search : undefined
+  return tally.firstFailure() === undefined ? search : undefined
 }

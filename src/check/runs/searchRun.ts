@@ -110,6 +110,8 @@ export const createRunSearch = (
         onLine,
         accept: header.accept ?? [],
         strict: options.strict === true,
+        // Growing files are read again until they have every line that precedes a logged receive.
+        mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
         ...(waitForMore && { waitForMore }),
       }),
     result: () => ({

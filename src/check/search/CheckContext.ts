@@ -58,6 +58,8 @@ export interface CheckContext extends PrincipleContext {
    * that it receives afterward.
    */
   readonly logsMessages: ReadonlySet<string>
+  /** For each server whose lease has lapsed, the servers that have responded to it since then. */
+  readonly leaseRenewers: ReadonlyMap<string, readonly string[]>
 }
 
 export const createCheckContext = (
@@ -99,6 +101,7 @@ export const createCheckContext = (
     inFlightUnknown: header.inFlight === 'unknown',
     mayPredateTrace,
     logsMessages: new Set(),
+    leaseRenewers: new Map(),
   }
 }
 

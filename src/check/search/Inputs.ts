@@ -19,6 +19,7 @@ import {
   takeSnapshot,
   type SearchMove,
 } from './Moves.ts'
+import { underLease } from './HeartbeatLeases.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
@@ -150,6 +151,26 @@ const serve = (
 }
 
 /**
+ * Handles an AppendEntries request. With AsynchronousStorage, the specification responds at once, for the
+ * entries that are already durable. A follower that finishes its write before it responds behaves as if
+ * that response were lost, the write completed, and the request arrived again. If the line does not
+ * show the response's matchIndex, both are possible.
+ */
+const handleAppendEntries = (search: LineSearch, node: SearchNode, m: FunctionValue) => {
+  const name = 'HandleAppendEntriesRequest'
+  const atOnce = receive(search, node, name, m)
+  const { line, context } = search
+  const isShown = line.sent?.some((one) => 'matchIndex' in one) === true
+  if (!context.options.AsynchronousStorage || isShown) return atOnce
+  const { state } = context.run(name, [m], node.state) ?? node
+  const view = context.viewOf(state, node.server)
+  if (view.stored.length === 1 || view.log === node.view.log) return atOnce
+  const disk = context.vocabulary.interner.sequence([view.stored.last])
+  const written = context.assign({ ...node, state, view }, 'stored', disk)
+  return [...atOnce, ...receive(search, written, name, m)]
+}
+
+/**
  * Returns the nodes reached by taking the action `name`, with parameters inferred from the line.
  * For an action that handles a message, `m` is that message.
  */
@@ -164,8 +185,13 @@ export const takeNamedAction = (
     case 'TakeSnapshot':
       return takeSnapshot(search, node)
     case 'ServeRead':
-    case 'ServeLeaseRead':
       return serve(search, node, name)
+    case 'ServeLeaseRead':
+      return underLease(search, node, name, (leased) => serve(search, leased, name))
+    case 'LeaseLapsed':
+      return underLease(search, node, name, (leased) => attempt(search, leased, name))
+    case 'HandleAppendEntriesRequest':
+      return m === undefined ? [] : handleAppendEntries(search, node, m)
     case 'ClientRequest':
       return clientRequest(search, node)
     case 'SessionRequest':

@@ -1,7 +1,7 @@
 /** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
 import { beforeLine, endLine } from '../principles/Alternatives.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { isSend, namesOf } from '../../trace/RaftTrace.ts'
 import { anyInput, takeNamedAction } from './Inputs.ts'
@@ -18,7 +18,7 @@ import {
 } from './Moves.ts'
 import { withNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
-import { type Mismatch, type SearchNode, withMismatch } from './Path.ts'
+import { mergeEquivalent, type Mismatch, type SearchNode, withMismatch } from './Path.ts'
 import { handlerOf, typeOf } from './Received.ts'
 import { stepFrom, type LineSearch } from './CheckContext.ts'
 import { attempt, deviate, receive, sendDeviating } from './Take.ts'
@@ -196,17 +196,29 @@ const matchState = (search: LineSearch, node: SearchNode): readonly SearchNode[]
   return search.tolerates === 'anything' ? [withMismatch(node, mismatch)] : []
 }
 
-/** Takes one action from a line's `actions` list. A send or ApplyEntry may repeat several times. */
+/** Returns true if the send at position `k` is listed again before any action other than a send. */
+const isListedAgain = (actions: readonly ActionName[], k: number): boolean => {
+  const again = actions.findIndex((name, at) => at > k && name === actions[k])
+  return again > k && actions.slice(k, again).every(isSend)
+}
+
+/**
+ * Takes the action at position `k` of a line's `actions` list. A send or ApplyEntry may repeat. Consecutive
+ * sends commute, so only the last occurrence of a send among them has to repeat.
+ */
 const takeRepeatedly = (
   search: LineSearch,
   start: SearchNode,
   name: ActionName,
+  k: number,
   m: Message,
 ): readonly SearchNode[] => {
   if (name === 'ApplyEntry') return applyListedEntries(search, start)
   const reached = [...takeNamedAction(search, start, name, m)]
-  if (isSend(name) && start.unmatchedSends !== undefined)
-    for (const node of reached) reached.push(...takeNamedAction(search, node, name, m))
+  const { actions = [], sent } = search.line
+  if (!isSend(name) || sent === undefined || isListedAgain(actions, k)) return reached
+  for (let last = reached.slice(); last.length > 0; reached.push(...last))
+    last = [...mergeEquivalent(chain(last, (node) => takeNamedAction(search, node, name, m)))]
   return reached
 }
 
@@ -233,20 +245,9 @@ const finalCommitAt = ({ line: { actions = [], state } }: LineSearch, k: number)
     ? state?.commitIndex
     : undefined
 
-const isPlain = ({ sent, deviations, mismatches }: SearchNode): boolean =>
-  sent.length + deviations.length + mismatches.length === 0
-
-/** Drops each plain node that has the same state as an earlier plain node. */
-const withoutDuplicates = (nodes: readonly SearchNode[]): readonly SearchNode[] =>
-  nodes.filter(
-    (node) =>
-      !isPlain(node) ||
-      nodes.find((first) => isPlain(first) && sameState(first.state, node.state)) === node,
-  )
-
 /**
- * Takes the actions in the line's `actions` list, in order. Paths that differ only in unlogged commits meet
- * at AdvanceCommitIndex, and are merged there so that the committed entries are applied only once.
+ * Takes the actions in the line's `actions` list, in order. Paths that meet after a commit or a send are
+ * merged, because their number would otherwise grow exponentially with the length of the list.
  */
 const takeListedActions = (
   search: LineSearch,
@@ -257,9 +258,9 @@ const takeListedActions = (
     (nodes, name, k) => {
       const N = finalCommitAt(search, k)
       const reached = chain(nodes, (node) =>
-        N === undefined ? takeRepeatedly(search, node, name, m) : attempt(search, node, name, N),
+        N === undefined ? takeRepeatedly(search, node, name, k, m) : attempt(search, node, name, N),
       )
-      return name === 'AdvanceCommitIndex' ? withoutDuplicates(reached) : reached
+      return name === 'AdvanceCommitIndex' || isSend(name) ? mergeEquivalent(reached) : reached
     },
     starts.map((start) => inferEarlierApply(search, start)),
   )
@@ -271,7 +272,7 @@ const handleMessage = (
   m: FunctionValue,
 ): readonly SearchNode[] => {
   const handle = (at: SearchNode): readonly SearchNode[] =>
-    receive(search, at, handlerOf(typeOf(m)), m)
+    takeNamedAction(search, at, handlerOf(typeOf(m)), m)
   const isNamed = search.line.action === 'UpdateTerm'
   if (!isNamed && !hasHigherTerm(m, node)) return handle(node)
   const taken = receive(search, node, 'UpdateTerm', m)

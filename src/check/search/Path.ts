@@ -165,6 +165,31 @@ export const withMismatch = (node: SearchNode, mismatch: Mismatch): SearchNode =
   mismatches: [...node.mismatches, mismatch],
 })
 
+const sameItems = <T>(a: readonly T[] = [], b: readonly T[] = []): boolean =>
+  a.length === b.length && a.every((item, k) => item === b[k])
+
+/** Merges the nodes from which the same paths continue. The remaining node has the sends of all. */
+export const mergeEquivalent = (nodes: readonly SearchNode[]): readonly SearchNode[] => {
+  const kept: SearchNode[] = []
+  for (const node of nodes) {
+    const at = kept.findIndex(
+      (known) =>
+        sameItems(known.unmatchedSends, node.unmatchedSends) &&
+        sameItems(known.deviations, node.deviations) &&
+        sameItems(known.mismatches, node.mismatches) &&
+        sameState(known.state, node.state),
+    )
+    const known = kept[at]
+    if (known === undefined) kept.push(node)
+    else
+      kept[at] = {
+        ...known,
+        sent: [...known.sent, ...node.sent.filter((m) => !known.sent.includes(m))],
+      }
+  }
+  return kept
+}
+
 /** Returns the node with one of its server's variables replaced, without evaluating an action. */
 export type Assign = (
   node: SearchNode,

@@ -6,6 +6,7 @@ import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { trackLease } from '../search/HeartbeatLeases.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { createLineSearch } from '../search/CheckContext.ts'
@@ -137,6 +138,7 @@ export const acceptLine = (
   const i = context.vocabulary.server(line.server)
   if (lookaheadCache.size > 0) lookaheadCache.clear()
   links?.received(received, number)
+  if (context.options.LeaseRead) trackLease(context, line)
   if (line.message !== undefined) undo.add(logsMessages, line.server)
   const isComplete = recordSent(checkerState, line, number, nodes)
   for (const { view, actions } of nodes) {

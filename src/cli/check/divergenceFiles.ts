@@ -9,7 +9,8 @@ import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { limitsOf, MAX_PREFIX_LINES, type RunSearchOptions } from '../../check/runs/searchRun.ts'
-import { shrink, shrinkLimits } from '../../check/shrink/Shrink.ts'
+import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
+import { shrink, shrinkLimits, type ShrinkResult } from '../../check/shrink/Shrink.ts'
 import type { WrittenTrace } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
@@ -55,6 +56,8 @@ interface FailingPrefix {
   readonly header: TraceHeader
   readonly lines: readonly string[]
   readonly deviation: DeviationGroup
+  /** The safety rules that the whole run violates. */
+  readonly violated: readonly string[]
 }
 
 /** The contents of a file to write, or only a note if there is nothing to write. */
@@ -70,6 +73,7 @@ const failingPrefix = ({
   header,
   conformance,
   policy,
+  safety,
   prefix = [],
 }: CheckedRun): FailingPrefix | string => {
   const deviation = conformance?.deviations.find((each) => failsRun(each, policy.strict))
@@ -89,6 +93,7 @@ const failingPrefix = ({
         : header,
     lines: prefix,
     deviation,
+    violated: safety.violations.map(({ rule }) => rule),
   }
 }
 
@@ -97,8 +102,17 @@ const prefixOf = ({ header, lines }: FailingPrefix): Excerpt =>
     ? { note: 'the run has no events before the deviation' }
     : { header, lines: lines.slice(0, -1), note: 'from before the deviation' }
 
+const violatedIn = ({ header, lines }: ShrinkResult): readonly string[] => {
+  const monitor = createTolerantMonitor(header, header.order ?? 'causal', () => ({
+    file: '',
+    line: 1,
+  }))
+  lines.forEach((line, k) => monitor.add(line, { file: '', line: k + 2 }))
+  return monitor.finish().violations.map(({ rule }) => rule)
+}
+
 const causeOf = async (
-  { header, lines, deviation }: FailingPrefix,
+  { header, lines, deviation, violated }: FailingPrefix,
   options: RunSearchOptions,
 ): Promise<Excerpt> => {
   if (lines.length > MAX_MINIMIZED_LINES)
@@ -112,9 +126,10 @@ const causeOf = async (
   if (shrunk === undefined)
     return { note: 'the deviation does not recur when the lines are checked as a single file' }
   const caveat = `, which may not be minimal (minimization stopped after ${count(shrinkLimits.checked)} lines)`
+  // The safety monitor takes the removed steps as never having happened, which can violate further rules.
+  const isMisleading = violatedIn(shrunk).some((rule) => !violated.includes(rule))
   return {
-    // Without `mayLoseLines`, the safety monitor would conclude that the removed steps never happened.
-    header: { ...shrunk.header, mayLoseLines: true },
+    header: isMisleading ? { ...shrunk.header, mayLoseLines: true } : shrunk.header,
     lines: shrunk.lines.map(lineText),
     note: `to reproduce the deviation${shrunk.limitReached ? caveat : ''}`,
   }

@@ -167,10 +167,13 @@ test('splitting a trace into per-server files does not change the findings', asy
   for (const path of named) {
     const text = readFileSync(path, 'utf8')
     const [header = '', ...lines] = text.trimEnd().split('\n')
-    const { servers } = JSON.parse(header) as { readonly servers: readonly string[] }
+    const declared = JSON.parse(header) as TraceHeader
+    const { servers, complete = [] } = declared
+    // Without "steps", a file may end early, and a line may receive a message from after that end.
+    const ownHeader = JSON.stringify({ ...declared, complete: [...new Set([...complete, 'steps'])] })
     const logs = servers.map((server) => {
       const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
-      return [`${server}.ndjson`, [header, ...own, ''].join('\n')] as const
+      return [`${server}.ndjson`, [ownHeader, ...own, ''].join('\n')] as const
     })
     const { rule: splitRule, ...split } = await findings(Object.fromEntries(logs), '--one-run')
     const { rule, ...whole } = await findings({ 'run.ndjson': text })

@@ -3,7 +3,6 @@ import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
 
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
-const causeHeader = header.replace(/}$/, ',"mayLoseLines":true}')
 const timeout = (server: string, term: number): string =>
   `{"server":"${server}","action":"Timeout","state":{"currentTerm":${term}},"sent":[]}`
 const invalidStep = '{"server":"s1","action":"BecomeLeader","sent":[]}'
@@ -37,7 +36,7 @@ test('--cause writes a minimized trace that reproduces the deviation', async (t)
     'c',
     '--json',
   )
-  t.is(read('c'), textOf(causeHeader, timeout('s1', 1), invalidStep))
+  t.is(read('c'), textOf(header, timeout('s1', 1), invalidStep))
   t.like(JSON.parse(stdout), [{ written: [{ file: 'c', events: 2 }] }])
   const again = await check({ c: read('c') }, 'c')
   t.regex(
@@ -50,7 +49,7 @@ test('--prefix and --cause work on standard input', async (t) => {
   const { io, files } = specIo({ '-': run }, { isFile: () => Promise.resolve(false) })
   t.is(await main(['check', '-', '--prefix', 'p', '--cause', 'c'], io), 1)
   t.is(files.get('p'), run.slice(0, run.indexOf(invalidStep)))
-  t.is(files.get('c'), textOf(causeHeader, timeout('s1', 1), invalidStep))
+  t.is(files.get('c'), textOf(header, timeout('s1', 1), invalidStep))
 })
 
 test('--prefix writes nothing if the first event deviates', async (t) => {
@@ -70,10 +69,7 @@ test('--prefix and --cause merge per-server files into one trace', async (t) => 
     s2: textOf(header, `${response},"state":{"votedFor":"s3"}}`),
     s3: textOf(header, timeout('s3', 1)),
   }
-  const mergedHeader = header.replace(
-    /}$/,
-    ',"mayLoseLines":true,"complete":[],"order":"per-server"}',
-  )
+  const mergedHeader = header.replace(/}$/, ',"complete":[],"order":"per-server"}')
   const flags = ['--prefix', 'p', '--cause', 'c'] as const
   const { code, read } = await check(files, 's1', 's2', 's3', ...flags)
   t.is(code, 1)

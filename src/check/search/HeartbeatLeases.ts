@@ -1,0 +1,54 @@
+/**
+ * Supports leases that heartbeats renew (dissertation §6.4.1). The specification times a lease from a read
+ * round, so for a leader that has begun none, its heartbeats stand for the round. The timing of a lease is
+ * never checked here, but the safety monitor detects the stale reads that result from wrong timing.
+ */
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { CheckContext, LineSearch } from './CheckContext.ts'
+import { isLeader } from './Moves.ts'
+import type { SearchNode } from './Path.ts'
+import { mayOmitMessage, receivedBy } from './Received.ts'
+import { attempt } from './Take.ts'
+
+/** Tracks the servers that may have responded to a leader since it last logged LeaseLapsed. */
+export const trackLease = (context: CheckContext, line: TraceLine): void => {
+  const { undo, leaseRenewers } = context
+  if (namesOf(line).includes('LeaseLapsed')) return undo.set(leaseRenewers, line.server, [])
+  const known = leaseRenewers.get(line.server)
+  if (known === undefined) return
+  const received: ObservedMessage | undefined =
+    receivedBy(line) ?? (mayOmitMessage(context, line) ? {} : undefined)
+  if (received === undefined) return
+  const { type = 'AppendEntriesResponse', source } = { type: undefined, ...received }
+  if (type !== 'AppendEntriesResponse' && type !== 'InstallSnapshotResponse') return
+  undo.set(leaseRenewers, line.server, source ? [...new Set([...known, source])] : undefined)
+}
+
+/** Takes a lease action, with a read round in place of the heartbeats if the line's leader has no rounds. */
+export const underLease = (
+  search: LineSearch,
+  node: SearchNode,
+  name: 'ServeLeaseRead' | 'LeaseLapsed',
+  take: (node: SearchNode) => readonly SearchNode[],
+): readonly SearchNode[] => {
+  const { context, line, i } = search
+  const { readRound, readIndex, readAcks, leaseWindow } = node.view
+  const showsRounds = (line.state?.readRound ?? line.state?.leaseWindow) !== undefined
+  if (!isLeader(node) || readRound > 0 || showsRounds) return take(node)
+  const { interner, serverSet, servers } = context.vocabulary
+  const put = (at: SearchNode, values: Parameters<CheckContext['put']>[2]): SearchNode => {
+    const state = context.put(at.state, i, values)
+    return { ...at, state, view: context.viewOf(state, i) }
+  }
+  const renewers = context.leaseRenewers.get(line.server)
+  const acks = renewers ? serverSet(renewers) : interner.set(servers)
+  // A lease can lapse before the leader may serve reads, and after the leader has given it up.
+  const begun =
+    name === 'LeaseLapsed'
+      ? [put(node, { leaseWindow: interner.string('Open') })]
+      : attempt(search, node, 'BeginReadRound')
+  return begun
+    .flatMap(({ state, view }) => take(put({ ...node, state, view }, { readAcks: acks })))
+    .map((taken) => put(taken, { readRound, readIndex, readAcks, leaseWindow }))
+}

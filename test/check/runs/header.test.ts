@@ -1,0 +1,182 @@
+/** Checks that correct runs pass with no more than their header, and that their faulty variants fail. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { main } from '../../../src/cli/program.ts'
+import { specIo } from '../../cli/specIo.ts'
+
+const CASES = 'test/check/runs/cases'
+
+type Files = Readonly<Record<string, string>>
+type Edit = (text: string) => string
+
+const read = (name: string): string => readFileSync(`${CASES}/${name}.ndjson`, 'utf8')
+
+const trace = (name: string, ...edits: readonly Edit[]): Files => ({
+  run: edits.reduce((text, edit) => edit(text), read(name)),
+})
+
+const replacing =
+  (from: string | RegExp, to: string): Edit =>
+  (text) => {
+    const edited = text.replace(from, to)
+    if (edited === text) throw new Error(`the trace does not contain ${String(from)}`)
+    return edited
+  }
+
+const declaring = (fields: string): Edit => replacing('"version":1', `"version":1,${fields}`)
+
+const appending =
+  (...lines: readonly object[]): Edit =>
+  (text) =>
+    text + lines.map((line) => `${JSON.stringify(line)}\n`).join('')
+
+const endingEarly = (edit: Edit = (text) => text): Files => ({
+  a: edit(read('file-ends-early/a')),
+  b: edit(read('file-ends-early/b')),
+})
+
+const inOneFile = (edit: Edit): Files => ({
+  run: edit(read('file-ends-early/a')) + read('file-ends-early/b').replace(/.*\n/, ''),
+})
+
+const lapse = { server: 's1', action: 'LeaseLapsed' }
+const leaseRead = { server: 's1', action: 'ServeLeaseRead' }
+const acknowledgment = {
+  server: 's1',
+  message: { type: 'AppendEntriesResponse', source: 's2', term: 1, success: true, matchIndex: 1 },
+}
+
+/** A title, the files of a run, the exit code, and a pattern that the report must or must not match. */
+type Case = readonly [title: string, files: Files, code: number, has?: RegExp, lacks?: RegExp]
+
+const cases: readonly Case[] = [
+  ['lines may be lost', trace('may-lose-lines'), 3, /lines may be missing/],
+  ['no lines may be lost', trace('may-lose-lines', replacing(',"mayLoseLines":true', '')), 1],
+  ['a file may end early', endingEarly(), 3, /^a:5: conformance: inconclusive/],
+  ['no file may end early', endingEarly(declaring('"complete":["steps"]')), 1],
+  [
+    'a file ends in a later term than the missing message',
+    {
+      ...endingEarly(),
+      b: appending({ server: 'b', action: 'Timeout' })(read('file-ends-early/b')),
+    },
+    1,
+    /AppendEntriesResponse/,
+  ],
+  ['concatenated files may end early', inOneFile(declaring('"order":"per-server"')), 3],
+  ['a file in causal order lacks a send', inOneFile((text) => text), 1],
+
+  ['on-apply membership', trace('on-apply'), 0],
+  [
+    'on-apply membership with a list of options',
+    trace('on-apply', declaring('"options":["SingleServerChanges"]')),
+    0,
+  ],
+  [
+    'on-append membership that is applied late',
+    trace('on-apply', replacing('on-apply', 'on-append')),
+    1,
+  ],
+  [
+    'on-apply membership with asynchronous storage',
+    trace('on-apply', declaring('"options":["SingleServerChanges","AsynchronousStorage"]')),
+    3,
+    /does not describe "on-apply"/,
+  ],
+  ['a learner without a list of options', trace('learner'), 0],
+  ['a step-down without stickiness', trace('step-down'), 0],
+
+  ['asynchronous storage without matchIndex', trace('async-without-match-index'), 0],
+  [
+    'asynchronous storage without matchIndex and with lost lines',
+    trace(
+      'async-without-match-index',
+      declaring('"logMayLoseTail":true'),
+      appending({
+        ...{ server: 'a', action: 'Restart' },
+        state: { currentTerm: 1, votedFor: 'a', lastLogIndex: 2, lastLogTerm: 1 },
+      }),
+    ),
+    0,
+  ],
+  [
+    'a response without matchIndex before the write',
+    trace(
+      'async-without-match-index',
+      replacing(/("role":"Follower","commitIndex":0,"lastLogIndex":1)/, '$1,"durableIndex":0'),
+    ),
+    1,
+  ],
+
+  ['a lease from heartbeats', trace('lease-from-heartbeats'), 0],
+  [
+    'a renewed lease',
+    trace('lease-from-heartbeats', appending(lapse, acknowledgment, leaseRead)),
+    0,
+  ],
+  ['a read after the lease lapsed', trace('lease-from-heartbeats', appending(lapse, leaseRead)), 1],
+  [
+    'a lease read on a follower',
+    trace('lease-from-heartbeats', appending({ ...leaseRead, server: 's2' })),
+    1,
+  ],
+  [
+    'a lease read before the first commit',
+    trace(
+      'lease-from-heartbeats',
+      replacing(/\{"server":"s1","action":"AppendEntries".*/s, ''),
+      appending(leaseRead),
+    ),
+    1,
+  ],
+
+  ['a long list of actions', trace('wide-actions-list'), 0],
+  [
+    'a long list of actions without sends',
+    trace('wide-actions-list', replacing(/"sent":.*\],"actions"/, '"actions"')),
+    0,
+  ],
+  [
+    'a long list of actions with too few sends',
+    trace('wide-actions-list', replacing('"actions":[', '"actions":["InstallSnapshot",')),
+    1,
+  ],
+  ['followers that fetch', trace('fetch'), 3, /fetch entries\.\n.*--safety-only/, /deviat/],
+
+  [
+    'a step-down that clears the vote',
+    trace('step-down-clears-vote'),
+    1,
+    /VoteRetention/,
+    /Restart|persists/,
+  ],
+  [
+    'responses that carry the last position',
+    trace('response-with-last-position', replacing(/,"success":\w+,"matchIndex":\d/g, '')),
+    0,
+  ],
+
+  [
+    'an entry whose term changes in transit',
+    trace(
+      'learner',
+      replacing('"entries":[{"term":1,"value":"x=1"}]},', '"entries":[{"term":2,"value":"x=1"}]},'),
+    ),
+    1,
+    /entries/,
+    /witness/,
+  ],
+
+  // Each of these runs has the schedule of a public bug, and the behavior of its fix.
+  ...readdirSync(CASES)
+    .filter((file) => file.startsWith('fixed-'))
+    .map((file): Case => [file, trace(file.replace('.ndjson', '')), 0]),
+]
+
+for (const [title, files, code, has = /safety/, lacks] of cases)
+  test(`${title}: exit code ${code}`, async (t) => {
+    const { io, stdout, stderr } = specIo(files)
+    t.is(await main(['check', ...Object.keys(files)], io), code, stdout() + stderr())
+    t.regex(stdout(), has)
+    if (lacks !== undefined) t.notRegex(stdout(), lacks)
+  })
