@@ -40,14 +40,21 @@ function* inMessage(message: ObservedMessage): Iterable<Evidence> {
   yield* inEntries(message.entries ?? [])
 }
 
+const hasPendingWrite = (state: ObservedState): boolean => {
+  const { log = [], logTail, snapshot, durableIndex = Infinity } = state
+  const { from, entries } = logTail ?? {
+    from: (snapshot?.lastIncludedIndex ?? 0) + 1,
+    entries: log,
+  }
+  return durableIndex < (state.lastLogIndex ?? state.logLength ?? from - 1 + entries.length)
+}
+
 function* inState(state: ObservedState): Iterable<Evidence> {
-  const { log, logTail, snapshot, durableIndex, transferTarget } = state
+  const { log, logTail, snapshot, transferTarget } = state
   const entries = log ?? logTail?.entries ?? []
   yield* inEntries(entries)
   if ((snapshot?.lastIncludedIndex ?? 0) > 0) yield 'Compaction'
-  const first = logTail?.from ?? (snapshot?.lastIncludedIndex ?? 0) + 1
-  const last = state.lastLogIndex ?? state.logLength ?? first - 1 + entries.length
-  if (durableIndex !== undefined && durableIndex < last) yield 'AsynchronousStorage'
+  if (hasPendingWrite(state)) yield 'AsynchronousStorage'
   if (state.heardFromLeader === true) yield optionsFor('LeaderContactLapsed')
   if ((transferTarget ?? null) !== null) yield 'LeadershipTransfer'
   if ((state.readRound ?? 0) > 0) yield 'ReadIndex'

@@ -68,11 +68,14 @@ const CHUNK_RANGES = [
 ] as const
 
 /** Tries the snapshots that the leader has had, starting with the newest. */
-const trueSnapshot = ({ context, state, view }: PartialStep, m: Addressed, leader: LeaderState) => {
+const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
+  const { context, server, state, view } = step
   const { vocabulary, evaluate, terms } = context
   const found = [
     ...(terms.get(leader.server, leader.term)?.snapshots ?? []),
-    ...(view.currentTerm === leader.term ? [view.snapshot as FunctionValue] : []),
+    ...(server === leader.server && view.currentTerm === leader.term
+      ? [view.snapshot as FunctionValue]
+      : []),
   ]
     .filter((taken) => numberAt(taken, 'lastIncludedIndex') > 0)
     .flatMap((taken) => {
@@ -189,10 +192,50 @@ const usualNameOf = (step: PartialStep, message: FunctionValue): SafeDeviation |
   )
 }
 
+/** The number of indexes that an acknowledgment without a matchIndex can stand for. */
+const MAX_ACKNOWLEDGED = 100
+
+/**
+ * Returns the true messages that `logged` can stand for. An acknowledgment without a matchIndex may respond
+ * to any earlier request, so it stands for each durable index that the server has not yet acknowledged.
+ */
+const trueMessages = (step: PartialStep, logged: ObservedMessage): readonly FunctionValue[] => {
+  const { context, server, view } = step
+  const known = context.terms.get(server, view.currentTerm)?.acknowledged ?? -1
+  const top = durableIndex(view)
+  const length = Math.min(Math.max(1, top - known), MAX_ACKNOWLEDGED)
+  const versions =
+    logged.success === true && logged.matchIndex === undefined
+      ? Array.from({ length }, (_, k) => ({ ...logged, matchIndex: top - k }))
+      : [logged]
+  return versions.flatMap((each) => trueMessage(step, each) ?? [])
+}
+
 /** Sends a logged message that no action of Raft sends. Returns undefined if it is not true. */
 export const sendFreely = (step: PartialStep, logged: ObservedMessage): PartialStep | undefined => {
-  const message = trueMessage(step, logged)
-  return message && named(sending(step, message), usualNameOf(step, message) || 'message-unusual')
+  const sends = trueMessages(step, logged)
+  const [first] = sends
+  const sent = after(step, { state: step.state, sends })
+  return first && named(sent, usualNameOf(step, first) || 'message-unusual')
+}
+
+/**
+ * Sends the last chunk of the snapshot that `request` carries whole, if the step's line receives it without
+ * an offset. A leader that does not wait for responses sends that chunk where Raft sends the whole snapshot.
+ */
+export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
+  const { context, line } = step
+  const isWhole = field(request, 'data') && field(request, 'done') && field(request, 'offset') === 0
+  if (!isWhole || line.message?.offset !== undefined) return undefined
+  const [source, term] = [fieldOf(request, 'source'), numberAt(request, 'term')]
+  const m = {
+    ...line.message,
+    ...{ type: 'InstallSnapshotRequest', source: textOf(source), dest: line.server, term },
+    ...{ lastIncludedIndex: numberAt(request, 'lastIncludedIndex'), offset: 1 },
+  } as Addressed
+  const leader = pastLeader(context, source, term)
+  const outcome = leader && trueSnapshot(step, m, leader)
+  return outcome && named(after(step, outcome), 'snapshot-sent-freely')
 }
 
 /** Names an unlogged request by a leader that has kept the entries that its snapshot covers. */

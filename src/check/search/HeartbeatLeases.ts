@@ -11,6 +11,9 @@ import type { SearchNode } from './Path.ts'
 import { mayOmitMessage, receivedBy } from './Received.ts'
 import { attempt } from './Take.ts'
 
+/** The types of the messages that can renew a lease. A message without a logged type can too. */
+const RENEWING: readonly unknown[] = ['AppendEntriesResponse', 'InstallSnapshotResponse', undefined]
+
 /** Tracks the servers that may have responded to a leader since it last logged LeaseLapsed. */
 export const trackLease = (context: CheckContext, line: TraceLine): void => {
   const { undo, leaseRenewers } = context
@@ -20,8 +23,8 @@ export const trackLease = (context: CheckContext, line: TraceLine): void => {
   const received: ObservedMessage | undefined =
     receivedBy(line) ?? (mayOmitMessage(context, line) ? {} : undefined)
   if (received === undefined) return
-  const { type = 'AppendEntriesResponse', source } = { type: undefined, ...received }
-  if (type !== 'AppendEntriesResponse' && type !== 'InstallSnapshotResponse') return
+  const { type, source } = { type: undefined, ...received }
+  if (!RENEWING.includes(type)) return
   undo.set(leaseRenewers, line.server, source ? [...new Set([...known, source])] : undefined)
 }
 

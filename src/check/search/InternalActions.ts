@@ -180,7 +180,8 @@ const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
   const isHidden = sent === undefined || sent.some((one) => !('matchIndex' in one))
   if (m !== undefined) return typeOf(m) === 'AppendEntriesRequest' && isHidden
   const names = namesOf(line)
-  return names.length === 0 || names.includes('Restart')
+  const acknowledges = isHidden && sent?.some((one) => one.success) === true
+  return acknowledges || names.length === 0 || names.includes('Restart')
 }
 
 /**

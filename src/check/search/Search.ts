@@ -21,11 +21,19 @@ import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { lastChunkInstead } from '../principles/Messages.ts'
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
 import { type CandidateMessage, candidateMessages, mayOmitMessage, receivedBy } from './Received.ts'
-import { createLineSearch, rootNode, type Tolerance, type CheckContext } from './CheckContext.ts'
+import {
+  createLineSearch,
+  type LineSearch,
+  rootNode,
+  stepFrom,
+  type Tolerance,
+  type CheckContext,
+} from './CheckContext.ts'
 
 export interface LineSearchResult {
   /** The end nodes of the matching paths, one per resulting state. Subsumed states are omitted. */
@@ -137,6 +145,20 @@ const unloggedMessages = (
     ? candidateMessages(createLineSearch(context, line, limit), { dest: line.server }, [])
     : []
 
+/** Adds the last chunk of each candidate that is a whole snapshot, if the line shows no offset. */
+const withLastChunks = (
+  search: LineSearch,
+  [start]: readonly SearchNode[],
+  candidates: readonly CandidateMessage[],
+): readonly CandidateMessage[] =>
+  candidates.flatMap((candidate) => {
+    const step = start && lastChunkInstead(stepFrom(search, start), candidate.message)
+    const [message] = step?.sends ?? []
+    return step && message
+      ? [candidate, { ...candidate, message, deviations: step.deviations }]
+      : [candidate]
+  })
+
 /** Returns the start node with the deviations that receiving `candidate` implies. */
 const receiving = (
   start: SearchNode,
@@ -176,7 +198,8 @@ export const searchLine = (
   const observed = receivedBy(line)
   const starts = states.map((state) => rootNode(search, state))
   const views = starts.map(({ view }) => view)
-  const found = observed === undefined ? [] : candidateMessages(search, observed, views)
+  const sent = observed === undefined ? [] : candidateMessages(search, observed, views)
+  const found = tolerates === 'nothing' ? sent : withLastChunks(search, starts, sent)
   const messages: readonly (CandidateMessage | undefined)[] =
     observed === undefined
       ? [undefined, ...(unlogged?.messages ?? unloggedMessages(context, line, limit))]

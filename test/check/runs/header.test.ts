@@ -130,6 +130,13 @@ const cases: readonly Case[] = [
     1,
   ],
 
+  ['a streamed snapshot without offsets', trace('streamed-snapshot'), 0],
+  [
+    'a snapshot that is installed before its last chunk',
+    trace('streamed-snapshot', replacing(/"done":true/g, '"done":false')),
+    1,
+  ],
+
   ['a long list of actions', trace('wide-actions-list'), 0],
   [
     'a long list of actions without sends',
@@ -150,6 +157,7 @@ const cases: readonly Case[] = [
     /VoteRetention/,
     /Restart|persists/,
   ],
+  ['an ignored response', trace('ignored-response'), 1, /matchIndex/, /known bug|lowers|maximum/],
   [
     'responses that carry the last position',
     trace('response-with-last-position', replacing(/,"success":\w+,"matchIndex":\d/g, '')),

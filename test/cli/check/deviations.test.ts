@@ -1,6 +1,7 @@
 /** Tests how `check` reports runs that deviate from the paper or are logged in an unusual way. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
+import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
 import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './runCheck.ts'
 
 const omitsOwnVote = traceOf(RUNS.unexplained)
@@ -170,7 +171,10 @@ test('splitting a trace into per-server files does not change the findings', asy
     const declared = JSON.parse(header) as TraceHeader
     const { servers, complete = [] } = declared
     // Without "steps", a file may end early, and a line may receive a message from after that end.
-    const ownHeader = JSON.stringify({ ...declared, complete: [...new Set([...complete, 'steps'])] })
+    const ownHeader = JSON.stringify({
+      ...declared,
+      complete: [...new Set([...complete, 'steps'])],
+    })
     const logs = servers.map((server) => {
       const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
       return [`${server}.ndjson`, [ownHeader, ...own, ''].join('\n')] as const
