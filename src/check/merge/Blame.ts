@@ -184,7 +184,7 @@ const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason
 }
 
 /** Returns the lowest currentTerm among a server's possible states. */
-const lowestTerm = (checker: Checker, server: string): number =>
+export const lowestTerm = (checker: Checker, server: string): number =>
   Math.min(...checker.views(server).map(({ currentTerm }) => currentTerm))
 
 /** Describes the server that is blocked at `line`. */
@@ -203,30 +203,4 @@ export const describeBlocked = (
     roles: checker.views(server).map(({ role }) => textOf(role)),
     reasons: wasSent ? reasons() : whyNotLeader(checker, line),
   }
-}
-
-/**
- * Returns the blocked servers that may be waiting for a message that was sent after the end of its
- * sender's log, followed by the servers that are waiting for those.
- *
- * @param mayEndEarly The servers whose logs may end before their last steps.
- */
-export const waitingForEnded = (
-  checker: Checker,
-  blocked: readonly BlockedServer[],
-  mayEndEarly: readonly string[],
-): readonly BlockedServer[] => {
-  const senders = mayEndEarly.filter((id) => blocked.every(({ server }) => server !== id))
-  const waiting = new Set<BlockedServer>()
-  // `senders` grows during the loop. A server never sends a message of an earlier term than its own.
-  for (const sender of senders)
-    for (const one of blocked) {
-      const { message, state } = one.line.line
-      const { source = sender, term = state?.currentTerm ?? Infinity } = message ?? {}
-      const isTooOld = term < Math.max(1, lowestTerm(checker, sender))
-      if (waiting.has(one) || source !== sender || isTooOld) continue
-      waiting.add(one)
-      senders.push(one.server)
-    }
-  return [...waiting]
 }

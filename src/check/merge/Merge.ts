@@ -18,7 +18,8 @@
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { nameOf } from '../deviations/DeviationNames.ts'
-import { assignBlame, type BlockedServer, describeBlocked, waitingForEnded } from './Blame.ts'
+import { assignBlame, type BlockedServer, describeBlocked } from './Blame.ts'
+import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
 import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
 
@@ -90,9 +91,7 @@ interface MergeState {
   readonly onLine: MergeOptions['onLine']
   /** The accepted deviations, and the benign ones that the run is known to have. */
   readonly expected: Set<string>
-  readonly mayEndEarly: readonly string[]
-  /** The blamed lines that a step after the end of another log could explain. */
-  readonly excused: WeakSet<CheckedLine>
+  readonly ended: EndedLogs
   readonly cursors: readonly LogCursor[]
   readonly limits: MergeLimits
   readonly heuristic: MergeHeuristic
@@ -259,6 +258,10 @@ const rankCandidates = (
  */
 const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | undefined => {
   if (run.cursors.every(({ ahead }) => ahead.length === 0)) return 'done'
+  const hasLines = (id: string) =>
+    run.cursors.some((c) => c.log.server === id && c.ahead.length > 0)
+  for (const { ahead } of run.cursors)
+    for (const { line } of ahead.slice(-1)) run.ended.noteGuess(line, hasLines)
   const [first, another] = rankCandidates(run, 'nothing')
   // A search that reached its limit may succeed once the other servers have sent more messages.
   if (first === undefined || first.limitReached) {
@@ -313,12 +316,9 @@ const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   )
   const blocked = looked.flatMap((stuck) => stuck ?? [])
   const cursorOf = (server: string) => cursors.find(({ log }) => log.server === server) as LogCursor
-  const waiting = waitingForEnded(checker, blocked, run.mayEndEarly)
+  const waiting = run.ended.waiting(blocked)
   if (waiting[0] !== undefined && waiting.length === blocked.length)
-    return checkHead(run, cursorOf(waiting[0].server), (checked) => {
-      run.excused.add(checked)
-      return checked
-    })
+    return checkHead(run, cursorOf(waiting[0].server), run.ended.excuse)
   const { server, cycle } = assignBlame(blocked.filter((one) => !waiting.includes(one)))
   const reason = { _tag: 'Circle', waits: cycle } as const
   return checkHead(run, cursorOf(server), (checked) => {
@@ -371,14 +371,9 @@ const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void =>
   for (const cursor of run.cursors) cursor.waiting = null
 }
 
-const LOG_MAY_END_EARLY = {
-  reason: 'this line may depend on a step that another server took after its last logged line',
-  remedy: 'log every server until the end of the run, and declare "complete":["steps"]',
-}
-
 /** Returns the reason why a deviation may be avoidable, or undefined if it is certain. */
-const doubtAbout = ({ limits, forgotten, choices, excused }: MergeState, last: CheckedLine) => {
-  if (excused.has(last)) return LOG_MAY_END_EARLY
+const doubtAbout = ({ limits, forgotten, choices, ended }: MergeState, last: CheckedLine) => {
+  if (ended.isExcused(last)) return LOG_MAY_END_EARLY
   if (!forgotten && choices.length === 0) return undefined
   return {
     reason: forgotten
@@ -424,8 +419,7 @@ export const checkLogs = async (
     checker,
     onLine,
     expected: new Set(accept),
-    mayEndEarly: options.mayEndEarly ?? [],
-    excused: new WeakSet(),
+    ended: createEndedLogs(checker, options.mayEndEarly ?? []),
     cursors: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,
     heuristic: createMergeHeuristic(),

@@ -39,6 +39,9 @@ const inOneFile = (edit: Edit): Files => ({
   run: edit(read('file-ends-early/a')) + read('file-ends-early/b').replace(/.*\n/, ''),
 })
 
+const linesOf = (server: string, text: string): string =>
+  text.replaceAll(new RegExp(`^\\{"server":"(?!${server}").*\n`, 'gm'), '')
+
 const lapse = { server: 's1', action: 'LeaseLapsed' }
 const leaseRead = { server: 's1', action: 'ServeLeaseRead' }
 const acknowledgment = {
@@ -62,6 +65,13 @@ const cases: readonly Case[] = [
     },
     1,
     /AppendEntriesResponse/,
+  ],
+  [
+    'a file ends before a response that an earlier one resembles',
+    Object.fromEntries(
+      ['a', 'b', 'c'].map((server) => [server, linesOf(server, read('async-file-ends-early'))]),
+    ),
+    3,
   ],
   ['concatenated files may end early', inOneFile(declaring('"order":"per-server"')), 3],
   ['a file in causal order lacks a send', inOneFile((text) => text), 1],
