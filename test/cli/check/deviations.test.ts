@@ -164,7 +164,6 @@ test('splitting a trace into per-server files does not change the findings', asy
   const named = traces.filter((path) =>
     /(?<!trace-log|microraft-0\.9-own-vote)\.ndjson$/.test(path),
   )
-  const needingOrder: string[] = []
   for (const path of named) {
     const text = readFileSync(path, 'utf8')
     const [header = '', ...lines] = text.trimEnd().split('\n')
@@ -179,15 +178,9 @@ test('splitting a trace into per-server files does not change the findings', asy
       const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
       return [`${server}.ndjson`, [ownHeader, ...own, ''].join('\n')] as const
     })
-    const { rule: splitRule, ...split } = await findings(Object.fromEntries(logs), '--one-run')
-    const { rule, ...whole } = await findings({ 'run.ndjson': text })
-    t.deepEqual(split, whole, path)
-    if (splitRule !== rule) needingOrder.push(`${path}: ${rule}, split: ${splitRule ?? 'none'}`)
+    const split = await findings(Object.fromEntries(logs), '--one-run')
+    t.deepEqual(split, await findings({ 'run.ndjson': text }), path)
   }
-  // Only the order of lines proves that a commit came too early.
-  t.deepEqual(needingOrder, [
-    'traces/libraries/pysyncobj-0.3.11-169.ndjson: CommitOwnTerm, split: none',
-  ])
   t.true(named.length > 20)
 })
 
