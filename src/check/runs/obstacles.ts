@@ -1,5 +1,5 @@
 /**
- * Recognizes runs that the search cannot judge from some line on, because lines may be missing or because
+ * Recognizes runs that the search cannot check from some line on, because lines may be missing or because
  * the specification does not describe the implementation. A mismatch is then no evidence of a bug.
  */
 import type { TraceLocation } from '../../safety/Findings.ts'

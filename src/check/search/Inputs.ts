@@ -161,7 +161,7 @@ const handleAppendEntries = (search: LineSearch, node: SearchNode, m: FunctionVa
   const atOnce = receive(search, node, name, m)
   const { line, context } = search
   const isShown = line.sent?.some((one) => 'matchIndex' in one) === true
-  if (!context.options.AsynchronousStorage || (isShown && atOnce.length > 0)) return atOnce
+  if (!context.options.AsynchronousStorage || isShown) return atOnce
   const { state } = context.run(name, [m], node.state) ?? node
   const view = context.viewOf(state, node.server)
   if (view.stored.length === 1 || view.log === node.view.log) return atOnce
