@@ -7,6 +7,7 @@ import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
+import type { SafeDeviation } from './Deviations.ts'
 import { hasRole, named, type PartialStep, take } from './Step.ts'
 
 type ServerSets = Readonly<Record<'voters' | 'newVoters' | 'learners', readonly Value[]>>
@@ -50,19 +51,33 @@ export const repeatedConfiguration = (step: PartialStep): Value => entryWith(ste
 const noOp = ({ context: { vocabulary }, view }: PartialStep): Value =>
   vocabulary.entry(view.currentTerm, vocabulary.nil)
 
-export const appendUsual = (step: PartialStep, entry: Value): PartialStep | undefined =>
-  take(step, 'entry-appended', 'AppendAnyEntry', step.server, entry)
+/** The guard of a membership change tries every set of servers, so it is evaluated only up to this size. */
+const MAX_SERVERS_IN_CHANGE = 12
+
+/** Appends an entry under the given name. */
+export const appendEntry = (
+  step: PartialStep,
+  entry: Value,
+  name: SafeDeviation = 'entry-appended',
+) => {
+  const isChange =
+    field(entry as FunctionValue, 'configuration') !== undefined &&
+    entry !== repeatedConfiguration(step)
+  return isChange && step.context.vocabulary.servers.length > MAX_SERVERS_IN_CHANGE
+    ? undefined
+    : take(step, name, 'AppendAnyEntry', step.server, entry)
+}
 
 /** Appends each of the usual entries that fits the line or, if none does, the entry that the line shows. */
 const append = (step: PartialStep, usual: readonly Value[]): readonly PartialStep[] => {
-  const { context, server } = step
+  const { context } = step
   const shown = nextEntryShown(step) ?? {}
   const appended = [...new Set(usual)]
     .filter((entry) => matchesEntry(entry, shown))
-    .flatMap((entry) => appendUsual(step, entry) ?? [])
+    .flatMap((entry) => appendEntry(step, entry) ?? [])
   if (appended.length > 0 || !isCompleteEntry(shown)) return appended
   const entry = context.vocabulary.observedEntry(shown)
-  return [take(step, 'entry-appended-without-cause', 'AppendAnyEntry', server, entry) ?? []].flat()
+  return [appendEntry(step, entry, 'entry-appended-without-cause') ?? []].flat()
 }
 
 /** Returns the configuration that a membership action asks for. */

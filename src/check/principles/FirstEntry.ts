@@ -5,7 +5,7 @@ import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { createLineSearch, rootNode, stepFrom } from '../search/CheckContext.ts'
 import { type CheckerState, statesOf } from '../state/CheckerState.ts'
 import type { SafeDeviation } from './Deviations.ts'
-import { appendUsual, repeatedConfiguration } from './Entries.ts'
+import { appendEntry, repeatedConfiguration } from './Entries.ts'
 import { hasRole } from './Step.ts'
 
 /**
@@ -30,7 +30,7 @@ export const inferFirstEntry = (
       termOfEntry(view, lastIndex(view)) !== term
     if (!isNewLeader || lastIndex(view) !== prevLogIndex) return []
     const entry = repeatedConfiguration(step)
-    return (matchesEntry(entry, first) ? appendUsual(step, entry) : undefined) ?? []
+    return (matchesEntry(entry, first) ? appendEntry(step, entry) : undefined) ?? []
   })
   for (const step of extended) {
     context.sent.keepLog(search.i, term, context.fullLogOf(step))

@@ -93,17 +93,22 @@ const fitsRequest = ({ view }: PartialStep, m: FunctionValue, response: Function
 }
 
 /**
- * Returns true if a follower rejects a valid request that it needs in order to repair its log: a new
- * snapshot, or a request that starts before entries from an earlier term. A follower that is merely busy
- * rejects other requests too, but one that rejects these may never catch up.
+ * Returns true if a follower that rejects a valid request may never catch up. A busy follower rejects
+ * whatever arrives for a moment. One with a bug keeps rejecting the same request, or rejects those that it
+ * needs to repair its log: a new snapshot, or a request that starts before entries from an earlier term.
  */
-const delaysRepair = ({ state, view }: PartialStep, m: FunctionValue, expected: PartialStep) => {
+const mayStayBehind = (step: PartialStep, m: FunctionValue, expected: PartialStep) => {
+  const { context, server, state, view } = step
   if (!expected.sends.some(isGranted)) return false
   if (typeOf(m) === 'InstallSnapshotRequest') return expected.state !== state
   const position = positionOf(m) ?? Infinity
-  const isCovered = lastIncluded(view) > 0 && position <= lastIncluded(view)
+  if (lastIncluded(view) > 0 && position <= lastIncluded(view)) return false
+  const { rejections = [] } = context.terms.get(server, view.currentTerm) ?? {}
   const hasOldTail = termOfEntry(view, lastIndex(view)) !== view.currentTerm
-  return !isCovered && position < lastIndex(view) && hasOldTail
+  return (
+    rejections.filter((each) => each === position).length > 1 ||
+    (position < lastIndex(view) && hasOldTail)
+  )
 }
 
 const nameOfResponse = (
@@ -119,7 +124,7 @@ const nameOfResponse = (
     (name) => step.view[name] !== before.view[name],
   )
   if (hasActed || typeOf(response) === 'InstallSnapshotResponse') return 'message-unusual'
-  return delaysRepair(before, m, expected) ? 'message-ignored' : 'request-rejected'
+  return mayStayBehind(before, m, expected) ? 'message-ignored' : 'request-rejected'
 }
 
 /** Sends the true response that `logged` describes. */

@@ -21,7 +21,7 @@ export interface LeaderState {
 
 /** Returns true if the leader compacted the entry at `index` before the trace began. */
 export const isUnknownAt = ({ log }: LeaderState, index: number): boolean =>
-  index <= log.length && termAt(log, index) < 0
+  index >= 1 && index <= log.length && termAt(log, index) < 0
 
 /** Converts a leader's state to the argument `leader`. */
 export const asArgument = ({ vocabulary }: PrincipleContext, leader: LeaderState): Value =>
@@ -54,30 +54,33 @@ export const currentLeader = ({ context, view }: PartialStep): LeaderState | und
     .find((leader) => leader !== undefined)
 
 /**
- * Returns the leaders that have committed index `n`. A server that had committed `n` itself proves that
- * there was such a leader, even if the trace does not show it, and stands in for that leader. With
- * asynchronous storage it cannot, because a crash may have brought back other entries.
+ * Returns the leaders that have committed index `n`. If the trace starts in the middle of a run, or omits
+ * a commit, it may not show them. The server's own commit then proves that there was one. It stands in
+ * for that leader with the entries that are known to be committed, or with its log if it has just
+ * restarted and a crash cannot have changed that log.
  *
- * @param ownCommit the highest commitIndex that the server has had
+ * @param beforeRestart the server's commitIndex before a restart in this step, or else 0
  */
 export const leadersThatCommitted = (
   step: PartialStep,
   n: number,
-  ownCommit: number,
+  beforeRestart: number,
 ): readonly LeaderState[] => {
-  const { context, server, view } = step
-  if (n <= ownCommit && !context.options.AsynchronousStorage)
-    return [
-      {
-        server,
-        term: view.currentTerm,
-        log: context.fullLogOf(step),
-        commitIndex: n,
-        readRound: 0,
-      },
-    ]
-  return context.vocabulary.servers.flatMap((leader) =>
-    [...context.terms.of(leader)]
+  const { context, line, server, view } = step
+  const { options, terms, vocabulary } = context
+  const standIn = (log: SequenceValue) => ({
+    server,
+    term: view.currentTerm,
+    log,
+    commitIndex: n,
+    readRound: 0,
+  })
+  if (n <= beforeRestart && !options.AsynchronousStorage && line.diskLost !== true)
+    return [standIn(context.fullLogOf(step))]
+  const committed = context.committed()
+  if (n <= Math.min(terms.highestCommit(server), committed.length)) return [standIn(committed)]
+  return vocabulary.servers.flatMap((leader) =>
+    [...terms.of(leader)]
       .filter(([, { commitIndex }]) => commitIndex >= n)
       .flatMap(([term]) => pastLeader(context, leader, term) ?? []),
   )

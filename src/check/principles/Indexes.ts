@@ -98,7 +98,7 @@ const commitShownBy = (step: PartialStep, m: FunctionValue): number => {
  * Raises commitIndex to the logged value or, if there is none, to the highest value that the server has
  * had or that a snapshot shows. A commitIndex that a leader logs is its own commit, and needs a quorum.
  *
- * @param before the commitIndex before the line's last action, which is not on record yet
+ * @param before the commitIndex before a restart in this step, which is not on record yet
  */
 export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefined => {
   const { context, line, server, view, received } = step
@@ -112,7 +112,7 @@ export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefi
   if (n <= view.commitIndex) return undefined
   const name = n <= Math.max(own, shown) ? 'commit-index-learned' : 'commit-index-unverified'
   if (name === 'commit-index-unverified' && !step.maySuspect) return undefined
-  for (const leader of leadersThatCommitted(step, n, own)) {
+  for (const leader of leadersThatCommitted(step, n, before)) {
     const learned = take(step, name, 'LearnCommitIndex', server, asArgument(context, leader), n)
     if (learned !== undefined) return learned
   }

@@ -43,6 +43,8 @@ const trueEntries = ({ context, state }: PartialStep, m: Addressed, leader: Lead
   const { prevLogIndex, leaderCommit = leader.commitIndex, readRound = leader.readRound } = m
   const count = m.entries?.length ?? 0
   if (prevLogIndex === undefined || prevLogIndex + count > log.length) return undefined
+  if (isUnknownAt(leader, prevLogIndex) || (count > 0 && isUnknownAt(leader, prevLogIndex + 1)))
+    return undefined
   // An unknown entry may be a membership change, which leaderCommit would have to cover.
   if (
     context.options.ConfigurationAppliedLate &&
@@ -159,16 +161,21 @@ export const trueMessage = (
 export const sending = (step: PartialStep, message: FunctionValue): PartialStep =>
   after(step, { state: step.state, sends: [message] })
 
-/** Returns true if the specification would send the same request, but only to a voter. */
+/**
+ * Returns true if a true request for a vote or pre-vote differs from Raft's only in its recipient, or in
+ * being sent by a thread that has outlived the candidacy.
+ */
 const isOwnVoteRequest = (step: PartialStep, request: FunctionValue): boolean => {
   const { view } = step
-  const isPreVote = textOf(fieldOf(request, 'type')) === 'PreVoteRequest'
+  if (textOf(fieldOf(request, 'type')) === 'RequestVoteRequest') {
+    const isCurrent = hasRole(step, 'Candidate') && field(request, 'term') === view.currentTerm
+    return !isCurrent || field(request, 'leadershipTransfer') === view.leadershipTransfer
+  }
   return (
-    hasRole(step, isPreVote ? 'PreCandidate' : 'Candidate') &&
-    field(request, 'term') === view.currentTerm + (isPreVote ? 1 : 0) &&
+    hasRole(step, 'PreCandidate') &&
+    field(request, 'term') === view.currentTerm + 1 &&
     field(request, 'lastLogIndex') === lastIndex(view) &&
-    field(request, 'lastLogTerm') === termOfEntry(view, lastIndex(view)) &&
-    (isPreVote || field(request, 'leadershipTransfer') === view.leadershipTransfer)
+    field(request, 'lastLogTerm') === termOfEntry(view, lastIndex(view))
   )
 }
 
@@ -252,8 +259,7 @@ const usualNameOfResponse = (
     const grant = vocabulary.withObservedFields(response, { voteGranted: true })
     return grant !== undefined && sent.has(grant) && 'request-rejected'
   }
-  if (record.acknowledged < 0 || ((field(response, 'readRound') ?? 0) as number) > record.readRound)
-    return false
+  if (record.acknowledged < 0) return false
   if (field(response, 'success') === false) return 'request-rejected'
   const acknowledged = acknowledgedBy(response)
   return (
@@ -284,6 +290,8 @@ export const sendEarlier = (
   const record = context.terms.get(server, m.term)
   if (record?.unloggedSender === undefined) return undefined
   if ((m.prevLogIndex ?? 0) + (m.entries?.length ?? 0) > record.lastSendableIndex) return undefined
+  // The leader may have begun a later read round only after the sender had left the term.
+  if ((m.readRound ?? 0) > record.readRound) return undefined
   const isVoteRequest = m.type === 'RequestVoteRequest'
   const state = (isVoteRequest ? record.asCandidate : undefined) ?? record.unloggedSender
   const step: PartialStep = {

@@ -63,6 +63,8 @@ export interface PrincipleContext {
   readonly terms: TermRecords
   /** Returns a server's log, including the entries that its snapshot covers. */
   readonly fullLogOf: (server: ServerInLine) => SequenceValue
+  /** Returns the longest prefix of the log that is certain to be committed. */
+  readonly committed: () => SequenceValue
 }
 
 /** A step under construction, which is to match `line`. */

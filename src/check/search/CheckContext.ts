@@ -65,7 +65,7 @@ export interface CheckContext extends PrincipleContext {
 export const createCheckContext = (
   spec: CompiledSpec,
   header: TraceHeader,
-  fullLogOf: CheckContext['fullLogOf'],
+  logs: Pick<PrincipleContext, 'fullLogOf' | 'committed'>,
 ): CheckContext => {
   const { interner, specification } = spec
   const options = optionsNamed(header.options ?? [])
@@ -88,7 +88,7 @@ export const createCheckContext = (
     put: createPut(spec),
     run: createRunAction(spec),
     evaluate: spec.evaluate,
-    fullLogOf,
+    ...logs,
     terms: createTermRecords(undo, vocabulary.servers),
     assign: createAssign(spec, viewOf),
     groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),

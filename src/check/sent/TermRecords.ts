@@ -17,6 +17,8 @@ export interface TermRecord {
   readonly acknowledged: number
   /** True if the server has accepted or rejected a request from the leader of the term. */
   readonly hasResponded: boolean
+  /** The prevLogIndex of the last two requests, if the server has rejected them. */
+  readonly rejections: readonly number[]
   /** The server's latest state after a line that does not log its sends, if there is such a line. */
   readonly unloggedSender: State | undefined
   /** The highest last log index after a line that does not log its sends. */
@@ -45,6 +47,8 @@ export interface TermRecords {
   readonly highestCommit: (server: Value) => number
   readonly recordState: (reached: ServerState, omitsSends: boolean) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
+  /** Call this once per line. */
+  readonly recordResponse: (server: Value, line: TraceLine) => void
   /** @param handledTerm the term of the message that the sender was handling, if it is known */
   readonly recordSend: (message: FunctionValue, handledTerm?: number) => void
   /** Returns the values that garbage collection must keep. */
@@ -87,6 +91,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       hasResponded: false,
       unloggedSender: undefined,
       lastSendableIndex: 0,
+      rejections: [],
       preVoters: [],
       snapshots: [],
       asLeader: undefined,
@@ -129,6 +134,13 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const record = recordOf(server, view.currentTerm)
       if (!record.preVoters.includes(voter))
         undo.assign(record, 'preVoters', [...record.preVoters, voter])
+    },
+    recordResponse: (server, { message: { term = 0, prevLogIndex } = {}, sent }) => {
+      const record = of(server).get(term)
+      if (record === undefined || prevLogIndex === undefined) return
+      if (sent?.some(({ success }) => success === false))
+        undo.assign(record, 'rejections', [...record.rejections.slice(-1), prevLogIndex])
+      else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
     },
     recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)

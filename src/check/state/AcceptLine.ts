@@ -47,6 +47,7 @@ const recordSent = (
   const byLength =
     nodes.length > 1 ? nodes.toSorted((a, b) => lastIndex(a.view) - lastIndex(b.view)) : nodes
   for (const node of byLength) terms.recordState(node, line.sent === undefined)
+  terms.recordResponse(i, line)
   for (const node of nodes) {
     const log = fullLogOrPlaceholders(checkerState, node)
     const take = (message: FunctionValue): void => {

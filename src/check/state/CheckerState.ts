@@ -85,9 +85,10 @@ export const createCheckerState = (
   limits: CheckLimits,
 ): CheckerState => {
   const { interner } = spec
-  const context = createCheckContext(spec, header, (node) =>
-    fullLogOrPlaceholders(checkerState, node),
-  )
+  const context = createCheckContext(spec, header, {
+    fullLogOf: (node) => fullLogOrPlaceholders(checkerState, node),
+    committed: () => checkerState.committed,
+  })
   const { vocabulary } = context
   const initial = spec.initialStates()
   const serverStarts = initialStatesFromHeader(spec, context, header, limits.states)

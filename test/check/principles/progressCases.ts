@@ -29,6 +29,7 @@ const OVERTAKEN = [
   receive(first, [accepted(first, 1)]),
   ...replicate(both),
 ]
+const REFUSAL = receive(both, [rejected(both)])
 const lateResponse = (matchIndex: number) =>
   receive(accepted(first, 1), [], { matchIndex: { s2: matchIndex } })
 
@@ -63,6 +64,12 @@ export const PROGRESS_CASES = {
         nearMiss: [receive(both, [rejected(both)], { lastLogIndex: 2 })],
       },
       {
+        variant: 'but not three times in a row',
+        before: [...PROPOSED, send(both)],
+        benign: [REFUSAL, REFUSAL],
+        nearMiss: [REFUSAL, REFUSAL, REFUSAL],
+      },
+      {
         variant: 'unless its log needs repair',
         before: [...PROPOSED, act('s3', 'Timeout'), ...elect(voteRequest('s3', 's2', 2))],
         benign: [
@@ -90,9 +97,15 @@ export const PROGRESS_CASES = {
       },
     ],
   },
-  'vote requested from a non-voter': {
+  'vote requested from a non-voter, or late': {
     benign: ['vote-requested-freely'],
     cases: [
+      {
+        variant: 'after the election',
+        before: PROPOSED,
+        benign: [act('s1', 'RequestVote', {}, [voteRequest('s1', 's3', 1)])],
+        nearMiss: [act('s1', 'RequestVote', {}, [voteRequest('s1', 's3', 1, [2, 1])])],
+      },
       {
         header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
         before: [],

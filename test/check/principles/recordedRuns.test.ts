@@ -98,3 +98,14 @@ test('accepting a suspicious name does not admit the same step if it is unsafe',
     ['AppendEntriesResponse.matchIndex-higher'],
   )
 })
+
+for (const [trace, title] of Object.entries({
+  'unknown-entries-sent': 'sending entries that were compacted before the trace began',
+  'commit-of-discarded-state': 'recovering a commitIndex that only a discarded possible state had',
+  'read-round-from-the-future':
+    'confirming a read round that began after the follower left the term',
+}))
+  test(`history does not justify ${title}`, async (t) => {
+    const { conformance } = await checkedRunOf(traceOf(trace))
+    t.true(conformance?.deviations.some(({ kind }) => kind === 'unexplained'))
+  })

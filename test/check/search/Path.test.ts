@@ -19,7 +19,10 @@ test('an action that raises a TLA+ evaluation error is treated as not enabled', 
   const { domain } = initial[place] as FunctionValue
   const state = initial.with(place, machine.interner.fn(domain, [1]))
   const search = createLineSearch(
-    createCheckContext(machine, header, ({ view }) => view.log),
+    createCheckContext(machine, header, {
+      fullLogOf: ({ view }) => view.log,
+      committed: () => machine.interner.empty,
+    }),
     { server: 's1' },
     1,
   )
