@@ -1,11 +1,11 @@
 /**
  * Mutants of the checkers themselves. Each weakens one check in `conform`, the search, the safety
- * monitor, the catalog or the verdict, and names the test that must fail as a result.
+ * monitor, the principles or the verdict, and names the test that must fail as a result.
  */
 import type { SourceMutant } from './SourceMutant.ts'
 
 const OBSERVATION = 'check/observed/Observation'
-const ADAPTER = 'cli/replay/adapter'
+const VERDICTS = 'cli/check/verdicts'
 const snapshots = [
   OBSERVATION,
   'snapshot comparison covers the term, session fields and state machine state',
@@ -103,31 +103,31 @@ export const checkerMutants: readonly SourceMutant[] = [
   },
   {
     name: 'OverstatedMatchIndexIsBenign',
-    file: 'check/principles/ActionVariants',
-    passage: "matchIndex < numberAt(response, 'matchIndex')",
-    replacement: 'Number.isFinite(matchIndex)',
-    test: [ADAPTER, 'overstating matchIndex is an unexplained deviation'],
+    file: 'check/principles/Handlers',
+    passage: 'acknowledgedBy(response) <= accepted',
+    replacement: 'true',
+    test: ['check/deviations/recordedTraces', 'ack-beyond-request is safe*'],
   },
   {
     name: 'StaleVoteIsBenign',
-    file: 'check/principles/ActionVariants',
-    passage: "context.evaluate('UpToDate', [request, server], state) === true",
+    file: 'check/principles/Handlers',
+    passage: "context.evaluate('UpToDate', [m, server], state) === true",
     replacement: 'true',
-    test: [ADAPTER, 'granting a pre-vote for a stale log is an unexplained deviation'],
+    test: ['check/deviations/DeviationNames', 'the bug PreVoteForAnyLog is reported*'],
   },
   {
     name: 'AnyWaiverWaivesAll',
     file: 'check/Verdict',
     passage: 'waive.includes(rule)',
     replacement: 'waive.length > 0',
-    test: [ADAPTER, 'neither accepting its deviation nor waiving another rule hides a violation'],
+    test: [VERDICTS, 'the exit codes for a violation with a waiver of another rule*'],
   },
   {
     name: 'StrictIgnored',
     file: 'check/ConformanceResult',
     passage: '(strict || ',
     replacement: '(',
-    test: [ADAPTER, 'a benign deviation fails a run only with --strict, unless it is accepted'],
+    test: [VERDICTS, 'the exit codes for a benign deviation*'],
   },
   {
     name: 'EndsWithAllGone',

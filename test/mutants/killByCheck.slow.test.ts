@@ -26,7 +26,6 @@ const multiStep = [
   'TwoVotesInOneTerm',
   'VoteWithoutLogCheck',
   'ConflictStays',
-  'MatchIndexGoesBack',
   'OldTermCommittedByCounting',
   'VoteForgottenAtRestart',
   'VoteNotOnDisk',
@@ -40,6 +39,13 @@ for (const name of multiStep) {
     t.like(await killByCheck(mutant, mutant.replaces), { _tag: 'Killed' })
   })
 }
+
+test('MatchIndexGoesBack passes with a benign deviation', async (t) => {
+  const mutant = mutants.find(({ name }) => name === 'MatchIndexGoesBack') ?? t.fail('no mutant')
+  const { _tag, detail } = await killByCheck(mutant, mutant.replaces, 3)
+  t.is(_tag, 'Survived')
+  t.regex(detail, /benign: .*match-index-lowered/)
+})
 
 test('of the mutants that only apply entries or respond incorrectly, traces reveal three', async (t) => {
   const applying = mutants.filter(({ breaks }) => breaks === 'application')

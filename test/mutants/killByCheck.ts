@@ -84,7 +84,7 @@ const checkSimulation = async (config: SimulationConfig, faulty: Rules) => {
   return run.check()
 }
 
-/** Returns the most serious violation and the first unexplained deviation, where they exist. */
+/** Returns the most serious violation and the first failing deviation, where they exist. */
 const findingsOf = ({ safety, conformance }: CheckedRun) => {
   const [violation] = safety.violations
   const deviation = conformance?.deviations.find((each) => failsRun(each))

@@ -36,6 +36,11 @@ const EXIT_CODES = [
     traceOf(RUNS.lostVote, { waive: ['VoteRetention'] }),
     [1, 1, 0],
   ],
+  [
+    'a violation with a waiver of another rule',
+    traceOf(RUNS.lostVote, { accept: ['Restart.votedFor-cleared'], waive: ['ApplyOrder'] }),
+    [1, 1, 1],
+  ],
   ['inconclusive safety', showsNoTerm, [3, 3, 3]],
   [
     'inconclusive safety and an unexplained deviation',
