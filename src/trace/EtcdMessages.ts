@@ -38,10 +38,11 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
     case 'MsgHeartbeat':
       // An etcd heartbeat has no prevLogIndex and carries min(matchIndex, commitIndex). That is
       // equivalent to an empty AppendEntries request at matchIndex with the leader's commitIndex.
+      // A lower value shows that the leader has reset matchIndex, as it does for a server that rejoins.
       return {
         type: 'AppendEntriesRequest',
         ...envelope,
-        prevLogIndex: sender.match,
+        prevLogIndex: m.commit < sender.commit ? Math.min(sender.match, m.commit) : sender.match,
         entries: [],
         leaderCommit: m.commit === Math.min(sender.match, sender.commit) ? sender.commit : m.commit,
       }
