@@ -196,13 +196,12 @@ const inconclusiveReasonOf = (
 
 /**
  * Searches with the suspicious deviations too, and keeps only the paths that need no more of them than
- * the best one. An interrupted line is excluded, because the crash may explain it.
+ * the best one.
  */
 const searchSuspicious = (
   checkerState: CheckerState,
   line: TraceLine,
 ): LineSearchResult | undefined => {
-  if (line.interrupted === true) return undefined
   const found = search(checkerState, line, 'suspicious')
   const suspicions = ({ deviations }: SearchNode) => deviations.filter(isSuspicious)
   const ranked = found.nodes.toSorted((a, b) => suspicions(a).length - suspicions(b).length)
@@ -220,9 +219,13 @@ const searchSuspicious = (
  */
 const searchAgain = (
   checkerState: CheckerState,
-  line: TraceLine,
+  numbered: NumberedLine,
   exact: LineSearchResult,
 ): LineSearchResult => {
+  const { line } = numbered
+  const isExcusedByCrash = (): boolean =>
+    line.interrupted === true &&
+    compareWithClosest(checkerState, numbered, exact.mismatches).divergence.unexplained.length === 0
   // A command without an index may belong to an unlogged entry, so it is no evidence of a deviation.
   if (checkerState.unknownCommands.isAmbiguous(line)) return exact
   if (mayReceiveFromOtherLog(checkerState, line, exact.mismatches)) return exact
@@ -230,7 +233,7 @@ const searchAgain = (
     searchBenign(checkerState, line) ??
     (inconclusiveReasonOf(checkerState, line, exact) && exact) ??
     searchWithFreeNextIndex(checkerState, line) ??
-    searchSuspicious(checkerState, line) ??
+    (isExcusedByCrash() ? undefined : searchSuspicious(checkerState, line)) ??
     exact
   )
 }
@@ -270,7 +273,7 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
   const exact = search(checkerState, line, 'nothing')
   const isExact = exact.nodes.length > 0
   const inferred = isExact ? NONE : inferFirstEntry(checkerState, line)
-  const found = isExact ? exact : searchAgain(checkerState, line, exact)
+  const found = isExact ? exact : searchAgain(checkerState, numbered, exact)
   const reason = inconclusiveReasonOf(checkerState, line, found)
   if (reason !== undefined) return { stop: stop(reason) }
 

@@ -66,8 +66,9 @@ const ONLY_PARTIAL_STEPS = {
  * Returns true if a crash explains everything about a line that the specification does not match.
  * The specification's steps are atomic, so only the safety monitor can check such a line.
  */
-const isPartial = ({ line, divergence, benign }: CheckedLine): boolean =>
+const isPartial = ({ line, divergence, benign, suspicious }: CheckedLine): boolean =>
   line.interrupted === true &&
+  suspicious.length === 0 &&
   (divergence === undefined
     ? benign.length > 0 && namesOf(line).includes('Restart')
     : divergence.unexplained.length === 0)
