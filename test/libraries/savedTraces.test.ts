@@ -1,24 +1,25 @@
 /** Pins the result of every saved trace of a released library. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { checkedRunOf, findingsOf } from '../check/testTraces.ts'
+import { checkedRunOf } from '../check/testTraces.ts'
 
 const DIRECTORY = 'traces/libraries'
 
 /**
- * The violated safety rules of each trace, followed by its unexplained deviations that the header
- * does not accept. A trace with neither passes: it is correct, or shows a liveness bug that
+ * The violated safety rules of each trace, followed by its suspicious and unexplained deviations.
+ * A trace with neither passes: it is correct, or shows a liveness bug that
  * only `fuzz` detects.
  */
 const FINDINGS: Readonly<Record<string, readonly string[]>> = {
-  'etcd-3.5.0': ['HandleAppendEntriesResponse.nextIndex-lower at 90'],
+  'etcd-3.5.0': ['next-index-out-of-range at 90'],
   'etcd-3.7.0-trace-log': [],
   'gaggle-2.1.4-conflict': ['LogMatching', 'HandleAppendEntriesRequest.log-different at 30'],
   'gaggle-2.1.4-heartbeat': [
     'StateMachineSafety',
     'AcknowledgedEntriesHeld',
-    'AppendEntriesResponse.matchIndex-higher at 29',
-    'HandleAppendEntriesRequest.commitIndex-higher at 29',
+    'AppendEntriesResponse.matchIndex-higher at 35',
+    'HandleAppendEntriesRequest.commitIndex-higher at 35',
+    'acknowledged-beyond-request at 29',
   ],
   'gaggle-2.1.4-quorum-too-large': [],
   'hashicorp-1.8.0-deposed-leader': ['AppendEntries.disabled-by-role at 169'],
@@ -49,7 +50,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher at 12',
   ],
   'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
-  'pysyncobj-0.3.11-167': ['HandleAppendEntriesResponse.nextIndex-lower at 35'],
+  'pysyncobj-0.3.11-167': ['next-index-out-of-range at 35'],
   'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
   'pysyncobj-0.3.12-restart': [
     'TermMonotonicity',
@@ -91,7 +92,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesRequest.sent-unexpectedly at 19',
     'HandleRequestVoteResponse.log-longer at 19',
   ],
-  'raft-rs-0.7.0': ['HandleAppendEntriesResponse.nextIndex-lower at 152'],
+  'raft-rs-0.7.0': ['next-index-out-of-range at 152'],
   'raftos-0.2.6-half-is-a-majority': [
     'ElectionSafety',
     'ElectionQuorum',
@@ -133,12 +134,10 @@ test('every saved trace of a library has a pinned result', (t) => {
 
 for (const [name, findings] of Object.entries(FINDINGS))
   test(`${name} has its pinned result`, async (t) => {
-    const text = readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8')
-    const checked = await checkedRunOf(text)
-    const { accept = [] } = JSON.parse(text.slice(0, text.indexOf('\n'))) as { accept?: string[] }
-    const deviations = findingsOf(checked).unexplained.filter(
-      (finding) => !accept.some((accepted) => finding.startsWith(`${accepted} at `)),
-    )
+    const checked = await checkedRunOf(readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8'))
+    const deviations = (checked.conformance?.deviations ?? [])
+      .filter(({ kind }) => kind !== 'benign')
+      .map(({ name, first }) => `${name} at ${first.line}`)
     const rules = checked.safety.violations.map(({ rule }) => rule)
     t.deepEqual([...rules, ...deviations.toSorted()], findings)
     t.is(checked.verdict, findings.length === 0 ? 'passed' : 'failed')

@@ -28,7 +28,7 @@ const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: repro
 
 /** The first symptoms of a server that uses another configuration than the latest one in its log. */
 const WRONG_CONFIGURATION =
-  /^(omitted-Become(Candidate|Leader)|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.(.*\+)?configuration-different.*|Handle(PreVote|RequestVote)Response\..*role-(Candidate|Leader).*)$/
+  /^(omitted-Become(Candidate|Leader)|campaigned-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.(.*\+)?configuration-different.*|Handle(PreVote|RequestVote)Response\..*role-(Candidate|Leader).*)$/
 
 export const bugs: readonly LibraryBug[] = [
   {
@@ -73,7 +73,8 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/recv_append_entries.c:128',
     status: `No report found. The line is unchanged, but since 0.17.1 a new leader first sends a barrier entry (${commit('29bb302')}), and the reproducer passes on 0.18.1.`,
     // The monitor takes an acknowledgment as evidence of the follower's log when it checks a vote.
-    pattern: /^(AcknowledgedEntriesHeld|ElectionRestriction)$/,
+    pattern:
+      /^(AcknowledgedEntriesHeld|ElectionRestriction|AppendEntriesResponse\.matchIndex-higher)$/,
     condition: acknowledgesOwnEnd,
     galleryTests: ['AcknowledgesItsLastIndex'],
     ...reported('stale-entries-acknowledged'),
@@ -86,7 +87,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/recv_append_entries.c:39-55',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(AcknowledgedEntries(Held|Durable)|AppendEntriesResponse\.(matchIndex-higher\+)?success-true)$/,
+      /^(AcknowledgedEntries(Held|Durable)|message-unusual|AppendEntriesResponse\.(matchIndex-higher\+)?success-true)$/,
     condition: acceptsStaleRequest,
     ...reported('rejection-reads-as-success'),
   },
@@ -110,7 +111,7 @@ export const bugs: readonly LibraryBug[] = [
       'The term changes during the write, and the new leader counts the response for its own entries. We observed the loss of an acknowledged write.',
     code: 'src/replication.c:839, 908',
     status: `Fixed in 0.17.1 (${commit('35479fc')})`,
-    pattern: /^(AcknowledgedEntriesHeld|AppendEntriesResponse\.sent-unexpectedly)$/,
+    pattern: /^(AcknowledgedEntriesHeld|message-unusual|AppendEntriesResponse\.sent-unexpectedly)$/,
     condition: acknowledgesEarlierWrite,
     reproduce: reproducer('earlier-write-acknowledged'),
   },
@@ -214,7 +215,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/election.c:198-201, src/recv_request_vote.c:58-64, src/tick.c:26-43',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(stuck|RequestVoteResponse\.(sent-unexpectedly|term-lower.*)|HandleRequestVoteRequest\.currentTerm-lower.*)$/,
+      /^(stuck|message-(ignored|unusual)|RequestVoteResponse\.(sent-unexpectedly|term-lower.*)|HandleRequestVoteRequest\.currentTerm-lower.*)$/,
     condition: (run) => waitsForNonVoter(run) || nonVoterKeepsLeader(run),
     galleryTests: ['LearnerDoesNotVote', 'RemovedServerStandsNoMore'],
     reproduce: reproducer('promoted-server-abstains'),

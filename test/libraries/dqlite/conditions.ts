@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
-import { namesOf } from '../../../src/trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {
   denialsWithoutLeader,
   indexedLog,
@@ -45,6 +45,14 @@ const inEvidence =
       inFailedStep(holds)({ ...run, lines: run.lines.slice(0, end) }),
     )
   }
+
+/** Returns true if the last line denies a pre-vote, or requests votes with the flag of a transfer. */
+export const deniesPreVoteOrKeepsFlag = (lines: readonly TraceLine[]): boolean =>
+  (lines.at(-1)?.sent ?? []).some(
+    (m) =>
+      m.leadershipTransfer === true ||
+      ('type' in m && m.type === 'PreVoteResponse' && m.voteGranted === false),
+  )
 
 export const votesForTransferTarget = inFailedStep(({ line, before }, run) => {
   const candidate = receivedAs(line, 'RequestVoteRequest')?.source

@@ -1,35 +1,21 @@
 import { because, type Library } from '../runner/Library.ts'
 import { bugs } from './bugs.ts'
 import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
+import { deniesPreVoteOrKeepsFlag } from './conditions.ts'
 
 const accepted = {
+  'acknowledged-beyond-request':
+    'A follower acknowledges its whole log. The name covers this only if the leader has those entries. The other case is [a safety bug](reports/dqlite-stale-entries-acknowledged.md).',
   ...because(
-    'A leader commits only when a quorum has its whole stored log, which delays commits. Version 0.17.1 commits sooner.',
-    'AdvanceCommitIndex.commitIndex-lower',
+    'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need. A leader commits only when a quorum has its whole stored log. Version 0.17.1 commits sooner.',
+    'commit-index-behind',
+    'commit-index-unverified',
   ),
-  ...because(
-    'A follower acknowledges its whole log, which is harmless if the leader has those entries. The other case is [a safety bug](reports/dqlite-stale-entries-acknowledged.md).',
-    'AppendEntriesResponse.matchIndex-higher',
-  ),
-  ...because(
-    'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need.',
-    'HandleAppendEntriesRequest.commitIndex-lower',
-    'HandleInstallSnapshotRequest.commitIndex-lower',
-    'CompleteWrite.commitIndex-higher+lastApplied-higher',
-    'TakeSnapshot.commitIndex-higher+lastApplied-higher',
-  ),
-  'RequestVoteRequest.leadershipTransfer-true':
-    'A candidate that times out keeps the flag of a leadership transfer. This can only depose a leader.',
-  ...because(
-    'A denied pre-vote has the term of the request instead of the voter’s term. This is safe, because a pre-vote binds no server. A run in which it prevents every election is reported as a bug.',
-    'PreVoteResponse.term-lower',
-    'PreVoteResponse.term-higher',
-  ),
-  'PreVoteResponse.voteGranted-false':
-    'A follower denies pre-votes until its own timer fires, even if a leadership transfer has ended its leader’s term.',
+  'message-unusual':
+    'A denied pre-vote has the term of the request instead of the voter’s term, and a candidate that times out keeps the flag of a leadership transfer. The name is accepted only for these messages. A run in which the term prevents every election is reported as a bug.',
   ...because(
     'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
-    'HandleAppendEntriesResponse.nextIndex-lower',
+    'next-index-out-of-range',
     'RefusalBelowMatchIndex',
   ),
   CommitsWhatItHolds:
@@ -69,6 +55,7 @@ export const dqlite: Library = {
     'The libuv backend does not run, because it uses real files, sockets and timers. Disk operations never fail.',
   ],
   accepted,
+  acceptedIf: { 'message-unusual': deniesPreVoteOrKeepsFlag },
   bugs,
   build: async () => ({ adapter: await buildAdapter() }),
 }

@@ -39,10 +39,8 @@ export const dragonboat: Library = {
     'The search gives only inputs that the specification allows, because it could not check the steps after any other input. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
   ],
   accepted: {
-    'HandleAppendEntriesResponse.nextIndex-lower': STALE_REJECTION,
+    'next-index-out-of-range': STALE_REJECTION,
     RefusalBelowMatchIndex: STALE_REJECTION,
-    'AbortTransfer.role-Follower':
-      'One timer ends a transfer and checks the quorum, so a leader can step down in the same step.',
   },
   bugs: [
     {

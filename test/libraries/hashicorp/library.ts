@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { run } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkFiles } from '../runner/CheckOutput.ts'
+import { receivedAs, sendsTimeoutNow } from '../runner/FailedStep.ts'
 import { compileGo, withRecorder } from '../runner/go.ts'
 import { because, issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
 import { mergeTraces } from '../runner/mergeTraces.ts'
@@ -64,35 +65,37 @@ const restoresCommittedLogs = (lines: readonly TraceLine[]): boolean => {
   return commitIndex > (snapshot?.lastIncludedIndex ?? 0)
 }
 
+/** Returns true if no leader has appended a configuration entry in the last line's term. */
+const hasNoChangeInTerm = (lines: readonly TraceLine[]): boolean =>
+  !lines
+    .flatMap(({ state }) => state?.logTail?.entries ?? [])
+    .some(({ term, configuration }) => configuration && term === lines.at(-1)?.state?.currentTerm)
+
+const CANDIDATE_STAYS = 'HandleInstallSnapshotRequest.role-Candidate'
+
 const accepted: Library['accepted'] = {
-  'ClientRequest.log-different':
-    'A membership change that has no effect still appends an entry, which repeats the configuration.',
-  'RemoveServer.log-different':
-    '`DemoteVoter` turns a voter into a learner in one step. It changes the quorum like a removal.',
-  'QuorumContactLapsed.disabled':
+  'stepped-down-without-cause':
     'A sole voter steps down without adopting the higher term in the response of a nonvoter.',
   ...because(
-    'A follower deletes conflicting entries and stores the new ones in separate writes. The deleted entries were not committed.',
-    'Restart.log-shorter',
-    'Restart.configuration-different+log-shorter',
+    'TimeoutNow has no term, so the target starts an election in its own next term, even if the request is late or the target is behind. A former leader can still send the request.',
+    'campaigned-without-cause',
+    'message-unusual',
   ),
-  ...because(
-    'A former leader can still send a snapshot under its old term. A snapshot has only committed entries.',
-    'InstallSnapshot.disabled-by-role',
-    'InstallSnapshotRequest.never-sent',
-    'InstallSnapshotRequest.done-true+term-lower',
-  ),
-  ...because(
-    'TimeoutNow has no term, so the target starts an election in its own next term, even if the request is late or the target is behind. Any server may do that.',
-    'TransferLeadership.disabled-by-role',
-    'HandleTimeoutNowRequest.currentTerm-higher',
-    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate',
-    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-different',
-    'HandleTimeoutNowRequest.currentTerm-higher+role-Candidate+votedFor-set',
-    'HandleTimeoutNowRequest.currentTerm-lower',
-    'RequestVoteRequest.sent-unexpectedly',
-    'RequestVoteRequest.term-lower',
-  ),
+  [CANDIDATE_STAYS]:
+    'A candidate keeps its role when it installs a snapshot from the leader of its term. That is outside the proof, because a membership change in the snapshot could let it win too. The name is accepted only if the term has had no such change. For a pre-candidate, the step is safe and is named `campaigned-without-cause`.',
+}
+
+const acceptedIf: Library['acceptedIf'] = {
+  'stepped-down-without-cause': (lines) => lines.at(-1)?.action === 'QuorumContactLapsed',
+  'campaigned-without-cause': (lines) =>
+    lines
+      .slice(-1)
+      .some(
+        (line) =>
+          receivedAs(line, 'TimeoutNowRequest') ?? receivedAs(line, 'InstallSnapshotRequest'),
+      ),
+  'message-unusual': sendsTimeoutNow,
+  [CANDIDATE_STAYS]: hasNoChangeInTerm,
 }
 
 export const hashicorp: Library = {
@@ -127,6 +130,7 @@ export const hashicorp: Library = {
     'Disks crash, but do not return I/O errors. The library continues after most failed writes, and the specification has no step for one.',
   ],
   accepted,
+  acceptedIf,
   bugs: [
     {
       title: 'A heartbeat changes the term while the main goroutine acts on the old one',
@@ -136,7 +140,7 @@ export const hashicorp: Library = {
       code: 'raft.go:320-385, 1449, 1480-1485',
       status: issueLink('hashicorp/raft', 695),
       pattern:
-        /^((BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.success-true\+term-lower)$/,
+        /^(message-unusual|(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.success-true\+term-lower)$/,
       traceCondition: racesWithHeartbeat,
       report: 'hashicorp-fast-path',
       reproduce: reproducer('FastPath', 'fast-path'),
@@ -149,7 +153,7 @@ export const hashicorp: Library = {
       code: 'replication.go:570-583',
       status: `No report found. ${issueLink('hashicorp/raft', 74)} mentions that the goroutine keeps running.`,
       pattern:
-        /^((AppendEntries|InstallSnapshot)\.disabled(-by-(role|nextIndex))?|AppendEntriesRequest\..*term-lower)$/,
+        /^((AppendEntries|InstallSnapshot)\.disabled(-by-(role|nextIndex))?|(AppendEntries|InstallSnapshot)Request\..*term-lower)$/,
       traceCondition: sendsOldTerm,
       report: 'hashicorp-deposed-leader',
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
@@ -205,7 +209,7 @@ export const hashicorp: Library = {
         "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. Those entries usually match the leader's. With five voters, the default settings and only network faults, we observed a follower that applied an uncommitted command. That needs a snapshot, a leader change and about nine minutes of retries.",
       code: 'raft.go:1589-1596',
       status: 'No report found',
-      pattern: /^HandleAppendEntriesRequest\.commitIndex-higher$/,
+      pattern: /^(commit-index-unverified|HandleAppendEntriesRequest\.commitIndex-higher)$/,
       report: 'hashicorp-commit-bound',
       reproduce: reproducer('CommitBound', 'commit-bound'),
     },

@@ -70,7 +70,7 @@ export const openraft: Library = {
   ],
   accepted: {
     'AppendNewConfiguration.configuration-different+log-different':
-      'On request, a leader leaves a committed joint configuration for the old voters, or for the joint configuration of another change. The line has only that entry. Going back is safe only without the first bug that we found.',
+      'On request, a leader leaves a committed joint configuration for the old voters, or for the joint configuration of another change. The line has only that entry. Going back is outside the proof, because it is unsafe together with the rule that any leader may complete the change. That is the first bug that we found.',
   },
   bugs: [
     {

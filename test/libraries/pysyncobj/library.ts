@@ -43,7 +43,8 @@ const bugs: readonly LibraryBug[] = [
       'Responses carry no term, so one that arrives after its recipient is reelected sets matchIndex or nextIndex for the new log. We observed a lost write with five servers.',
     code: 'syncobj.py:1070-1082',
     status: NO_REPORT,
-    pattern: /^(AcknowledgedEntriesHeld$|HandleAppendEntriesResponse\..*(match|next)Index-higher)/,
+    pattern:
+      /^(AcknowledgedEntriesHeld$|next-index-out-of-range$|HandleAppendEntriesResponse\..*(match|next)Index-higher)/,
     condition: conditions.countsEarlierResponse,
     galleryTests: ['ResponseOfAnEarlierTermCounts'],
     report: 'pysyncobj-stale-response',
@@ -56,7 +57,8 @@ const bugs: readonly LibraryBug[] = [
       'A follower with uncommitted entries applies them when the first chunk of a snapshot arrives. We observed a successful response for a write that no other server stored.',
     code: 'syncobj.py:1032-1033',
     status: NO_REPORT,
-    pattern: /^(StateMachineSafety$|HandleInstallSnapshotRequest\.commitIndex-higher)/,
+    pattern:
+      /^(StateMachineSafety$|commit-index-unverified$|HandleInstallSnapshotRequest\.commitIndex-higher)/,
     condition: conditions.commitsOnChunk,
     galleryTests: ['ChunkCommits'],
     report: 'pysyncobj-chunk-commits',
@@ -70,7 +72,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1022-1025',
     status: NO_REPORT,
     pattern:
-      /^(AcknowledgedEntriesKept$|HandleInstallSnapshotRequest\..*(log-shorter|lastApplied-lower))/,
+      /^(AcknowledgedEntriesKept$|commit-index-behind$|HandleInstallSnapshotRequest\..*(log-shorter|lastApplied-lower))/,
     condition: conditions.installsStaleSnapshot,
     report: 'pysyncobj-stale-snapshot',
     reproduce: reproducer('stale_snapshot'),

@@ -36,10 +36,7 @@ export const raftIo: Library = {
   },
   alwaysUses: { PreVote: 'Every election timeout starts a pre-vote (`src/node.rs:753`).' },
   restrictions: ['The optional `WalLog` storage and wire framing are not used.'],
-  accepted: {
-    'InstallSnapshotResponse.lastIncludedIndex-higher':
-      'A follower responds to a stale snapshot with the index of its own, which is committed.',
-  },
+  accepted: {},
   bugs: [
     {
       title: 'A leader changes the membership before committing an entry from its term',
@@ -71,7 +68,7 @@ export const raftIo: Library = {
         'A probe is delayed until its sender has restarted and been elected again. We observed a stale read.',
       code: 'src/node.rs:1432',
       status: 'No report found',
-      pattern: /^AppendEntriesResponse\.readRound-higher$/,
+      pattern: /^(message-unusual|AppendEntriesResponse\.readRound-higher)$/,
       condition: echoesStaleProbe,
       report: 'raft-io-stale-probe',
       reproduce: reproducer('stale_probe'),
@@ -107,7 +104,8 @@ export const raftIo: Library = {
         'A leader is elected with entries that it does not know to be committed. We observed that its followers forget all learners.',
       code: 'src/node.rs:888',
       status: 'No report found',
-      pattern: /^(AppendEntriesRequest\.sent-unexpectedly|HandleRequestVoteResponse\.log-longer)$/,
+      pattern:
+        /^(entry-appended-without-cause|AppendEntriesRequest\.sent-unexpectedly|HandleRequestVoteResponse\.log-longer)$/,
       condition: noOpOmitsLearners,
       report: 'raft-io-learner-dropped',
       reproduce: reproducer('learner_dropped'),
@@ -130,7 +128,7 @@ export const raftIo: Library = {
         'A follower receives an old batch with a higher commit index. We found no harmful effect.',
       code: 'src/node.rs:1532, 1582',
       status: 'No report found',
-      pattern: /^HandleAppendEntriesRequest\.commitIndex-lower$/,
+      pattern: /^(commit-index-behind|HandleAppendEntriesRequest\.commitIndex-lower)$/,
       condition: commitsOnlyTheRequest,
       galleryTests: ['CommitIndexFallsToTheRequest'],
       report: 'raft-io-commit-index-decreases',
@@ -144,7 +142,7 @@ export const raftIo: Library = {
       code: 'src/node.rs:1343',
       status: 'No report found',
       pattern:
-        /^(RequestVoteRequest\.sent-unexpectedly|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate.*)$/,
+        /^(campaigned-without-cause|RequestVoteRequest\.sent-unexpectedly|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate.*)$/,
       condition: countsFormerVoter,
       reproduce: reproducer('removed_pre_vote'),
     },

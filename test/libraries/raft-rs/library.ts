@@ -1,3 +1,4 @@
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from '../etcd/removedLeader.ts'
 import { cargoReproducer } from '../runner/cargo.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
@@ -5,8 +6,12 @@ import { cargoBuild } from '../runner/tools.ts'
 
 const STALE_REJECTION = `A delayed rejection can lower \`nextIndex\` to \`matchIndex\` or below, and the leader only resends entries (${issueLink('tikv/raft-rs', 555)}). It was fixed in December 2024, after this release.`
 
-const COMMIT_BY_VOTE =
-  'A candidate steps down if a vote request shows that a membership change is committed (`maybe_commit_by_vote`). It keeps its term and its vote.'
+/** Returns true if the last line receives a vote or pre-vote request, and keeps its server's term. */
+const keepsTermOnVoteRequest = (lines: readonly TraceLine[]): boolean => {
+  const own = lines.filter(({ server, state }) => state && server === lines.at(-1)?.server)
+  const [before, after] = own.slice(-2).map(({ state }) => state?.currentTerm)
+  return lines.at(-1)?.message?.lastLogIndex !== undefined && before === after
+}
 
 export const raftRs: Library = {
   id: 'raft-rs',
@@ -35,14 +40,13 @@ export const raftRs: Library = {
     'Election priorities, group commit, `request_snapshot` and the demotion of voters are not tested, because the specification has no actions for them.',
   ],
   accepted: {
-    'HandleAppendEntriesResponse.nextIndex-lower': STALE_REJECTION,
-    'HandleRequestVoteRequest.role-Follower': COMMIT_BY_VOTE,
-    'HandlePreVoteRequest.role-Follower': COMMIT_BY_VOTE,
-    'HandleAppendEntriesResponse.transferTarget-cleared':
-      'One response can make a leader send `MsgTimeoutNow`, apply the removal of its recipient, and abandon the transfer (`post_conf_change`). A leader may abandon a transfer at any time.',
+    'next-index-out-of-range': STALE_REJECTION,
+    'stepped-down-without-cause':
+      'A candidate steps down if a vote request shows that a membership change is committed (`maybe_commit_by_vote`). It keeps its term and its vote.',
     RefusalBelowMatchIndex: STALE_REJECTION,
     AnswerFromBeforeTheRemovalCounts: `This is harmful only if a removed server rejoins under its old ID with an empty disk (${issueLink('tikv/raft-rs', 571)}).`,
   },
+  acceptedIf: { 'stepped-down-without-cause': keepsTermOnVoteRequest },
   bugs: [
     {
       title: 'A sole voter sends entries before its new term is persisted',

@@ -12,7 +12,7 @@ import {
 } from './causes.ts'
 
 const NO_REPORT = 'No report found in the pull requests; we did not search the JIRA project'
-const SINGLE_MODE_FAILURES = ['BecomeCandidate.disabled', 'BecomeLeader.disabled', 'ElectionQuorum']
+const SINGLE_MODE_FAILURES = ['BecomeLeader.disabled', 'ElectionQuorum']
 const SNAPSHOT_CONFIGURATION = 'HandleInstallSnapshotRequest.configuration-different'
 
 export const ratis: Library = {
@@ -45,22 +45,18 @@ export const ratis: Library = {
     'The pipelined log appender of the gRPC transport, snapshots of several chunks, snapshot notifications, leases and priorities are not used.',
   ],
   accepted: {
-    'Server.role-Follower':
-      'A candidate becomes a follower when its requests are denied or fail, or when it repeats a vote. The name covers no other change of state, so it keeps its term and its vote.',
+    'campaigned-without-cause':
+      'A server that is not a voter starts a campaign, and shuts down before it sends a request. A sole voter that is adding a second one needs no pre-vote from it.',
     ...because(
-      'A server that is not a voter starts a campaign, and shuts down before it sends a request.',
-      'BecomePreCandidate.disabled-by-heardFromLeader',
-      'BecomePreCandidate.disabled-by-commitIndex',
-      'Timeout.disabled-by-commitIndex',
-    ),
-    ...because(
-      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. These names are accepted only in that configuration.',
+      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. The proof requires a quorum of both sides of a joint configuration. These names are accepted only in that configuration.',
       ...SINGLE_MODE_FAILURES,
     ),
     [SNAPSHOT_CONFIGURATION]:
-      "A snapshot request carries the leader's latest configuration, so a follower can use a configuration before it has the entry. The previous one is committed, and their quorums overlap. The name is accepted only if the request is up to date.",
+      "A snapshot request carries the leader's latest configuration, so a follower can use a configuration before it has the entry. The previous one is committed, and their quorums overlap. The proof assumes that a server takes its configuration from its own log or snapshot. The name is accepted only if the request is up to date.",
   },
   acceptedIf: {
+    'campaigned-without-cause': (lines) =>
+      lines.at(-1)?.action !== 'BecomeCandidate' || winsInSingleMode(lines),
     ...Object.fromEntries(SINGLE_MODE_FAILURES.map((name) => [name, winsInSingleMode])),
     [SNAPSHOT_CONFIGURATION]: adoptsConfigurationEarly,
   },

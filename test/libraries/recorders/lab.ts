@@ -58,19 +58,6 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     seed: 25,
   },
   {
-    name: 'match-falls',
-    what: 'a stale response lowers matchIndex',
-    errors: [
-      [
-        'max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))',
-        'args.PrevLogIndex + len(args.Entries)',
-      ],
-    ],
-    pattern: /HandleAppendEntriesResponse.matchIndex-lower/,
-    design: FULL_DESIGN,
-    seed: 1,
-  },
-  {
     name: 'old-term-counted',
     what: 'a leader commits an entry from an earlier term by counting replicas',
     errors: [[' && rf.entry(n).Term == rf.currentTerm; n--', '; n--']],
@@ -97,7 +84,7 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     errors: [
       ['args.LastIncludedIndex > rf.commitIndex', 'args.LastIncludedIndex >= rf.lastIncludedIndex'],
     ],
-    pattern: /HandleInstallSnapshotRequest.commitIndex-lower/,
+    pattern: /commit-index-behind|HandleInstallSnapshotRequest.commitIndex-lower/,
     design: FULL_DESIGN,
     seed: 17,
   },
@@ -157,12 +144,13 @@ const TEST_RESULTS: Readonly<Record<string, TestResult>> = {
     passes: false,
     expectedOutput: 'HandleAppendEntriesRequest.votedFor-cleared',
   },
-  'match-falls': {
-    env: ['RAFT_CHECK_FLAGS=--accept HandleAppendEntriesResponse.matchIndex-lower'],
-    passes: true,
-    expectedOutput: 'safety: no violation found',
-  },
 }
+
+/** Lets a stale response lower matchIndex. That is benign, so it fails only with `--strict`. */
+const MATCH_FALLS: Replacement = [
+  'max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))',
+  'args.PrevLogIndex + len(args.Entries)',
+]
 
 export const lab: RecorderSuite = {
   name: 'lab',
@@ -193,6 +181,11 @@ export const lab: RecorderSuite = {
           'a vote that a helper goroutine receives': /"HandleRequestVoteResponse"/,
         },
       },
+      clusterOf('match-falls', [await buildLab('match-falls', [MATCH_FALLS]), ...FULL_DESIGN], {
+        env: ['RAFT_CHECK_FLAGS=--strict'],
+        passes: false,
+        expectedOutput: 'match-index-lowered',
+      }),
     ]
     for (const { name, errors, design = [], ...bug } of INJECTED_BUGS) {
       const command = [await buildLab(name, errors), ...design]

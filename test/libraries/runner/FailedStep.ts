@@ -35,6 +35,9 @@ export const receivedAs = (
   type: string,
 ): ObservedMessage | undefined => ('type' in message && message.type === type ? message : undefined)
 
+export const sendsTimeoutNow = (lines: readonly TraceLine[]): boolean =>
+  (lines.at(-1)?.sent ?? []).some((m) => 'type' in m && m.type === 'TimeoutNowRequest')
+
 /** Returns the entries after a server's snapshot, with their indexes. */
 export const indexedLog = ({
   log = [],

@@ -81,11 +81,14 @@ export interface Library {
   readonly alwaysUses?: Partial<Record<OptionName, string>>
   /** The requests and faults that the harness avoids, each with its reason. */
   readonly restrictions: readonly string[]
-  /** For each accepted deviation or gallery symptom, the reason why it is harmless. */
+  /**
+   * For each accepted deviation or gallery symptom, the reason why we accept it. The reason for an
+   * unexplained deviation also says why the step is outside the proof.
+   */
   readonly accepted: Readonly<Record<string, string>>
   /**
-   * For a threaded library, the names in `accepted` that are harmless only if their first occurrence
-   * meets a condition like `traceCondition`. They can include safety rules.
+   * The names in `accepted` that are harmless only under a condition like `traceCondition`. It must hold
+   * at every occurrence. For a threaded library, only the first one is tested, and a name can be a safety rule.
    */
   readonly acceptedIf?: Readonly<Record<string, (lines: readonly TraceLine[]) => boolean>>
   readonly bugs: readonly LibraryBug[]

@@ -1,8 +1,16 @@
+import { readFileSync } from 'node:fs'
 import test from 'ava'
+import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { checkedRunOf } from '../../check/testTraces.ts'
 import { openraft } from '../openraft/library.ts'
 import { sofaJraft } from '../sofa-jraft/library.ts'
-import { attributedTraceFailure } from './attribution.ts'
-import type { Library } from './Library.ts'
+import { attributedFailure, attributedTraceFailure } from './attribution.ts'
+import type { Library, LibraryBug } from './Library.ts'
+
+const specFor = createSpecCache(await raftSpecification())
 
 /** Returns the name under which a search would count a deviation at a line of a saved trace. */
 const attribute = (library: Library, trace: string, name: string, line: number) =>
@@ -42,4 +50,62 @@ test('a harmless failure needs its condition, and hides neither a bug nor a safe
   t.is(nameOf(150, []), 'other-cause-of-BecomeLeader.disabled')
   t.is(nameOf(50, ['Restart.log-different', 'ServeRead.disabled']), 'ServeRead.disabled')
   t.is(nameOf(50, [], ['ElectionSafety']), 'ElectionSafety')
+})
+
+test('a harmless suspicious deviation hides no later failure', (t) => {
+  const deviations = ['message-unusual', 'Restart.log-different'].map((name) => ({
+    ...{ name, kind: 'suspicious', accepted: false, first: { line: 50 } },
+  }))
+  const file = 'traces/libraries/sofa-jraft-1.4.1-joint-read.ndjson'
+  const nameIf = (isHarmless: boolean) =>
+    attributedTraceFailure(
+      { ...sofaJraft, acceptedIf: { 'message-unusual': () => isHarmless } },
+      { file, deviations, violations: [] },
+    )
+  t.is(nameIf(true), 'Restart.log-different')
+  t.is(nameIf(false), 'other-cause-of-message-unusual')
+})
+
+const bugWith = (pattern: RegExp, condition: (run: RunResult) => boolean): LibraryBug => ({
+  ...{ title: '', losesData: false, details: '', code: '', status: '', pattern, condition },
+  reproduce: () => Promise.reject(new Error('not run')),
+})
+
+test('a failure with the name of a known bug is unexplained unless it meets the condition', (t) => {
+  const library = { ...sofaJraft, bugs: [bugWith(/^crash$/, ({ scheduled }) => scheduled === 1)] }
+  const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
+  const failure = { kind: 'crash', message: '', stderr: '' } as const
+  const nameAfter = (scheduled: number) =>
+    attributedFailure(
+      library,
+      { header, lines: [], scheduled, hasRecovered: false, failure },
+      specFor(header),
+    )
+  t.is(nameAfter(1), 'crash')
+  t.is(nameAfter(2), 'other-cause-of-crash')
+})
+
+test('a run of an adapter fails at any occurrence of an accepted name that misses its condition', async (t) => {
+  const name = 'acknowledged-beyond-request'
+  const text = readFileSync('traces/deviations/ack-beyond-request.ndjson', 'utf8')
+  const [header, ...once] = text
+    .trim()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line)) as [TraceHeader, ...TraceLine[]]
+  const lines = [...once, ...once.slice(-1), ...once.slice(-1)]
+  const { safety, conformance } = await checkedRunOf([header, ...lines])
+  const results = { safety, ...(conformance && { conformance }) }
+  const nameUpTo = (limit: number) =>
+    attributedFailure(
+      {
+        ...sofaJraft,
+        acceptedIf: { [name]: ({ length }) => length <= limit },
+        bugs: [bugWith(/^acknowledged/, (run) => run.lines.length === once.length + 1)],
+      },
+      { header, lines, scheduled: lines.length, hasRecovered: true, results },
+      specFor(header),
+    )
+  t.is(nameUpTo(lines.length), undefined)
+  t.is(nameUpTo(once.length), name)
+  t.is(nameUpTo(0), `other-cause-of-${name}`)
 })

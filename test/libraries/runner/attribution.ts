@@ -3,6 +3,9 @@
  * the run misses the condition of every bug that the name suggests, or meets one that makes it harmless.
  */
 import { failureName, type RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { createChecker } from '../../../src/check/Checker.ts'
+import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
+import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import { type CheckFailures, failuresOf, linesThrough } from './CheckOutput.ts'
 import type { Library, LibraryBug } from './Library.ts'
 
@@ -17,9 +20,32 @@ export const isExplained = (library: Library, name: string): boolean =>
   name.startsWith(HARMLESS) ||
   (!name.startsWith(OTHER_CAUSE) && bugsMatching(library, name).length > 0)
 
+/** Returns a run through the first line on which a deviation misses its condition in `acceptedIf`. */
+const firstUnaccepted = ({ acceptedIf = {} }: Library, run: RunResult, spec: CompiledSpec) => {
+  if (!run.results?.conformance?.deviations.some(({ name }) => name in acceptedIf)) return undefined
+  // The results of a run locate only the first line of each deviation.
+  const checker = createChecker(spec, run.header)
+  for (const [k, line] of run.lines.entries()) {
+    const { suspicious, divergence, stop } = checker.advance({ line, number: k + 2 })
+    if (stop !== undefined) break
+    const lines = run.lines.slice(0, k + 1)
+    const names = [...suspicious, ...(divergence?.unexplained ?? []).map(({ name }) => name)]
+    const name = names.find((each) => acceptedIf[each]?.(lines) === false)
+    if (name !== undefined) return { name, run: { ...run, lines } }
+  }
+  return undefined
+}
+
 /** Returns the name for a run of an adapter, or undefined if the run did not fail. */
-export const attributedFailure = (library: Library, run: RunResult): string | undefined => {
-  const name = failureName(run)
+export const attributedFailure = (
+  library: Library,
+  whole: RunResult,
+  spec: CompiledSpec,
+): string | undefined => {
+  const { name, run } = firstUnaccepted(library, whole, spec) ?? {
+    name: failureName(whole),
+    run: whole,
+  }
   if (name === undefined) return undefined
   const bugs = bugsMatching(library, name)
   return bugs.length === 0 || bugs.some(({ condition }) => condition?.(run) ?? true)
@@ -29,7 +55,8 @@ export const attributedFailure = (library: Library, run: RunResult): string | un
 
 /**
  * Returns the name for a checked trace, or undefined if the trace did not fail. A harmless failure
- * can cause further deviations, so only a known bug or a violated safety rule takes its place.
+ * that is outside the proof can cause further deviations, so only a known bug or a violated safety rule
+ * takes its place.
  */
 export const attributedTraceFailure = (
   library: Library,
@@ -46,7 +73,9 @@ export const attributedTraceFailure = (
     const hasCondition = name in acceptedIf || bugsMatching(library, name).length > 0
     return hasCondition && !isKnownBug(name) ? OTHER_CAUSE + name : name
   }
-  const [first, ...later] = failuresOf(output)
+  const [first, ...later] = failuresOf(output).filter(
+    (name) => !(isSafeDeviation(name) && isHarmless(name)),
+  )
   if (first === undefined) return undefined
   if (!isHarmless(first)) return attribute(first)
   const others = later.filter((name) => !isHarmless(name))

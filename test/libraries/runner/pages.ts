@@ -93,7 +93,7 @@ const harnessSection = (library: Library): string => {
     `### ${name}`,
     `[Library](${url}), [harness](../../test/libraries/${id}). ${harness}`,
     ...list('Restrictions', restrictions),
-    ...list('Harmless deviations', itemsByReason(accepted)),
+    ...list('Accepted deviations', itemsByReason(accepted)),
     ...list('Features that the library lacks', itemsByReason(lacks)),
     ...list('Options that are always on', itemsByReason(alwaysUses)),
   ].join('\n\n')

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { attributedFailure } from './attribution.ts'
+import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
+import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
 import { LIBRARIES } from './libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'
 import { generatedParts, RESULTS_PAGES, withResults } from './pages.ts'
@@ -88,25 +88,22 @@ test('every failure and gallery symptom needs an explanation', (t) => {
   )
 })
 
-test('a failure with the name of a known bug is unexplained unless it meets the condition', (t) => {
-  const condition = ({ scheduled }: RunResult): boolean => scheduled === 1
-  const library = { ...toy, bugs: [{ ...forgetsVote, pattern: /^crash$/, condition }] }
-  const crash = { kind: 'crash', message: '', stderr: '' } as const
-  const nameAfter = (scheduled: number) =>
-    attributedFailure(library, {
-      ...{ header: { format: 'raft-trace', version: 1, servers: ['s1'] }, lines: [], scheduled },
-      ...{ hasRecovered: false, failure: crash },
-    })
-  t.is(nameAfter(1), 'crash')
-  t.is(nameAfter(2), 'other-cause-of-crash')
-})
-
 test('a bug that is recognized by a stuck cluster or a crash also has a condition', (t) => {
   const vague = LIBRARIES.flatMap(({ bugs }) => bugs).filter(
     ({ pattern }) => pattern?.test('stuck') === true || pattern?.test('crash') === true,
   )
   t.true(vague.length > 0)
   for (const { title, condition } of vague) t.truthy(condition, title)
+})
+
+test('the harnesses accept at most ten unexplained names, and say why each is outside the proof', (t) => {
+  const accepted = LIBRARIES.flatMap((library) => Object.entries(library.accepted))
+  const unexplained = accepted.filter(
+    ([name]) => !isSafeDeviation(name) && !gallery.some((each) => each.name === name),
+  )
+  t.true(unexplained.length <= 10, `${unexplained.length} names`)
+  for (const [name, reason] of unexplained) t.regex(reason, /\bproof\b/, name)
+  for (const [name] of accepted) t.false(isSafeDeviation(name) && !isSuspicious(name), name)
 })
 
 const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(library) }))

@@ -62,9 +62,14 @@ const RECORDED_RUNS = 6
 /** Returns the directory that holds the traces of a library's last search. */
 export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 'traces', id)
 
-const acceptedDeviations = ({ accepted, acceptedIf = {} }: Library): readonly string[] =>
+/** Returns the names to accept. `check` must report a conditional one for a threaded library. */
+const acceptedDeviations = ({
+  accepted,
+  acceptedIf = {},
+  isThreaded,
+}: Library): readonly string[] =>
   Object.keys(accepted).filter(
-    (name) => !(name in acceptedIf) && !gallery.some((test) => test.name === name),
+    (name) => !(isThreaded && name in acceptedIf) && !gallery.some((test) => test.name === name),
   )
 
 /**
@@ -125,7 +130,7 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
       const run = orThrow(await executeRun(harness, plans.next().value))
       if ('refused' in run) continue
       const { header, lines, results } = run
-      const failure = attributedFailure(library, run)
+      const failure = attributedFailure(library, run, specFor(header))
       const path = addRun(search, {
         events: lines.length,
         actions: results?.conformance?.coverage.actions ?? {},

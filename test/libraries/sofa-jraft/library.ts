@@ -2,6 +2,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { sendsTimeoutNow } from '../runner/FailedStep.ts'
 import type { Library, ThreadedHarness } from '../runner/Library.ts'
 import { mavenProject } from '../runner/maven.ts'
 import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/tools.ts'
@@ -123,10 +124,14 @@ export const sofaJraft: Library = {
     'A learner is removed before it becomes a voter, because `ConfigurationEntry.isValid` rejects a direct promotion.',
   ],
   accepted: {
-    'TimeoutNowRequest.sent-unexpectedly':
+    'message-unusual':
       'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
-    'UpdateTerm.disabled-by-currentTerm':
+    'stepped-down-without-cause':
       'A leader adopts the term of a TimeoutNow response, which the specification lacks. A server may move to a later term at any time.',
+  },
+  acceptedIf: {
+    'message-unusual': sendsTimeoutNow,
+    'stepped-down-without-cause': (lines) => lines.at(-1)?.action === 'UpdateTerm',
   },
   bugs: [
     {
@@ -148,7 +153,7 @@ export const sofaJraft: Library = {
         'A node restarts with a joint configuration whose new side has one voter. If it then leads, a follower can apply an entry that a later leader replaces, and the state machines diverge (observed). The search also counts restarts with a stable configuration of one voter under this bug, although we saw no damage from those.',
       code: 'NodeImpl.java:1138-1143',
       status: 'No report found',
-      pattern: /^Restart\.commitIndex-higher$/,
+      pattern: /^(commit-index-unverified|Restart\.commitIndex-higher)$/,
       traceCondition: restartsWithOneVoter,
       report: 'sofa-jraft-uncommitted-apply',
       reproduce: reproducer('UncommittedApply'),

@@ -284,8 +284,14 @@ func (w *watcher) onRequestSent(request Object) {
 		// Sending TimeoutNow is the only visible part of a leadership transfer, so record the
 		// transfer as starting and ending here.
 		target := request["dest"].(string)
-		w.record(Object{"action": "TransferLeadership", "args": Object{"j": target}}, with(Object{"term": w.term}, request))
-		if w.role == "Leader" && slices.Contains(votersOf(w.configuration()), target) {
+		request = with(Object{"term": w.term}, request)
+		if w.role != "Leader" {
+			// The goroutine of a transfer can outlive its leader's role.
+			w.record(Object{}, request)
+			return
+		}
+		w.record(Object{"action": "TransferLeadership", "args": Object{"j": target}}, request)
+		if slices.Contains(votersOf(w.configuration()), target) {
 			w.record(Object{"action": "AbortTransfer"})
 		}
 	}

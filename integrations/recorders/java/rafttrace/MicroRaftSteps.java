@@ -22,11 +22,8 @@ import java.util.function.Function;
 
 /** Translates the steps of a MicroRaft server into trace lines. */
 final class MicroRaftSteps {
-    private static final List<String> HARMLESS_DEVIATIONS = List.of(
-            // A learner requests pre-votes when it starts, but ignores the responses.
-            "BecomePreCandidate.disabled-by-commitIndex",
-            // A follower does not respond to a snapshot that ends before its commitIndex.
-            "InstallSnapshotResponse.not-sent");
+    /** A learner requests pre-votes when it starts, but ignores the responses. */
+    private static final List<String> HARMLESS_DEVIATIONS = List.of("campaigned-without-cause");
 
     private final RaftState state;
     private final RaftLog log;
