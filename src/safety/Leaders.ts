@@ -7,7 +7,7 @@ import { assuming, check, count, type Evidence, unsettle } from './Findings.ts'
 import { type ConfigurationFact, contentOf, logOf, recordOwnFrom } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
-import { appliesLate, checkQuorum, commitConfigurations } from './Quorums.ts'
+import { appliesLate, checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { MEMBERSHIP_RULES, type SafetyRule } from './Rules.ts'
 import { atLeast, knownLess } from './Unknown.ts'
 import { addsQuorum, quorumsOverlap, sameVoters, showVoters } from './Voters.ts'
@@ -62,7 +62,12 @@ const checkPriorCommit = (
   checkQuorum(monitor, {
     rule,
     key: `${rule} in ${term}`,
-    configurations: commitConfigurations(monitor, term, { index: commit.index, length }, undefined),
+    configurations: possibleConfigurations(
+      monitor,
+      term,
+      { index: commit.index, length },
+      undefined,
+    ),
     ...acknowledgmentsOf(monitor, server, commit),
     describe: (servers, voters) =>
       `${evidence()[0]} Only ${servers} can have stored entry ${commit.index}, which is not a quorum of the voters ${voters}.`,

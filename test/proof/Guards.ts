@@ -1,7 +1,7 @@
-/** Derives one mutant of `spec/Principles.tla` for each guard, in which that guard always holds. */
+/** Derives mutants of `spec/Principles.tla` in which a guard always holds. */
 import { RAFT } from '../../scripts/proof/Signatures.ts'
 import { load, type ModuleSource } from '../../scripts/proof/Translation.ts'
-import { type Expr, sourceText } from '../../src/tla/Embedding.ts'
+import type { Expr } from '../../src/tla/Embedding.ts'
 import type { ProofMutant } from './Mutants.ts'
 
 /**
@@ -19,38 +19,67 @@ const NOT_FOR_SAFETY: Readonly<Record<string, readonly string[]>> = {
   MayStand: ['role[i] # "Leader"'],
 }
 
-/** Returns the conjuncts that do not mention the next state, looking into each implication. */
-const guardsIn = (node: Expr): readonly Expr[] => {
-  if (node.kind === 'Let') return guardsIn(node.body)
-  if (node.kind === 'And') return node.items.flatMap(guardsIn)
-  const conclusion = node.kind === 'Builtin' && node.operator === '=>' ? node.args[1] : undefined
-  if (conclusion?.kind === 'And') return guardsIn(conclusion)
-  return node.level < 2 ? [node] : []
+interface Guard {
+  /** The definition and the guard's position in it, as in `Resign.1`. */
+  readonly name: string
+  /** The text of the module before the guard. */
+  readonly before: string
+  /** The text of the guard, with its line breaks and comments. */
+  readonly text: string
+  readonly isUsed: boolean
 }
 
 const isConjunction = (node: Expr): boolean =>
   node.kind === 'And' || (node.kind === 'Let' && isConjunction(node.body))
 
-/** Returns the mutants, each named after its definition and the guard's position: `Resign.1`. */
-export const guardMutants = (source: ModuleSource): readonly ProofMutant[] => {
+const guardsOf = (source: ModuleSource, module: string): readonly Guard[] => {
   const specification = load(source, RAFT)
-  const lines = source.read('Principles')?.text.split('\n') ?? []
+  const lines = module.split('\n')
+  const textBefore = (line: number, column: number): string =>
+    [...lines.slice(0, line - 1), lines[line - 1]?.slice(0, column - 1)].join('\n')
+  const isForReads = ({ span }: Expr): boolean => lines[span.line - 1]?.endsWith('* Reads') === true
+  /** Returns the conjuncts that do not mention the next state, including those after a `=>`. */
+  const conjuncts = (node: Expr): readonly Expr[] => {
+    if (node.kind === 'Let') return conjuncts(node.body)
+    if (node.kind === 'And') return node.items.flatMap(conjuncts)
+    const conclusion = node.kind === 'Builtin' && node.operator === '=>' ? node.args[1] : undefined
+    if (conclusion?.kind === 'And' && !isForReads(node)) return conjuncts(conclusion)
+    return node.level < 2 ? [node] : []
+  }
   return [...specification.definitions.values()]
-    .filter(({ module, body }) => module === 'Principles' && isConjunction(body))
+    .filter((definition) => definition.module === 'Principles' && isConjunction(definition.body))
     .flatMap(({ name, body }) =>
-      guardsIn(body).map(({ span }, k) => {
-        const guard = sourceText(specification, span)
-        const line = lines[span.line - 1] ?? ''
-        // The passage starts with the module, so it occurs only once.
-        const before = [...lines.slice(0, span.line - 1), line.slice(0, span.column - 1)].join('\n')
+      conjuncts(body).map((node, k) => {
+        const { line, column, endLine, endColumn } = node.span
+        const before = textBefore(line, column)
+        const text = textBefore(endLine, endColumn).slice(before.length)
         return {
           name: `${name}.${k + 1}`,
-          module: 'Principles.tla',
-          passage: before + guard,
-          // The guard keeps its column and its words, so the other conjuncts keep their names.
-          replacement: `${before}TRUE \\/ (\n${' '.repeat(span.column - 1)}${guard})`,
-          isHarmless: line.endsWith('\\* Reads') || NOT_FOR_SAFETY[name]?.includes(guard) === true,
+          before,
+          text,
+          isUsed: !isForReads(node) && NOT_FOR_SAFETY[name]?.includes(text) !== true,
         }
       }),
     )
+}
+
+/** Makes a guard true. It keeps its column and its words, so other conjuncts keep their names. */
+const withoutGuard = (module: string, { before, text }: Guard): string => {
+  const indent = ' '.repeat(before.length - before.lastIndexOf('\n') - 1)
+  return `${before}TRUE \\/ (\n${indent}${text})${module.slice(before.length + text.length)}`
+}
+
+/** Returns a harmless mutant without all unused guards, and one mutant for each other guard. */
+export const guardMutants = (source: ModuleSource): readonly ProofMutant[] => {
+  const passage = source.read('Principles')?.text ?? ''
+  const guards = guardsOf(source, passage)
+  const without = (name: string, removed: readonly Guard[]): ProofMutant => ({
+    ...{ name, module: 'Principles.tla', passage },
+    replacement: removed.reduceRight(withoutGuard, passage),
+  })
+  const unused = guards.filter(({ isUsed }) => !isUsed)
+  return [
+    { ...without('UnusedGuards', unused), isHarmless: true },
+    ...guards.filter(({ isUsed }) => isUsed).map((guard) => without(guard.name, [guard])),
+  ]
 }

@@ -89,13 +89,15 @@ export const thin = (
     steps: !cut && lossRate === 0,
     received: keepsMessages && lossRate === 0,
   }
-  // A declaration that is still true is optional, so it is sometimes dropped too.
+  // A declaration that is still true is optional, so it is sometimes dropped too. The
+  // exception is on-apply, without which ChangeAfterOwnCommit applies.
   const { membership, complete = [], ...rest } = full.header
   const header = {
     ...rest,
     complete: complete.filter((name) => holds[name] && dice.chance(0.8)),
     order: split ? 'per-server' : dice.pick(['real-time', 'real-time', 'causal'] as const),
-    ...(membership !== undefined && dice.chance(0.7) && { membership }),
+    ...(membership !== undefined &&
+      (dice.chance(0.7) || membership === 'on-apply') && { membership }),
     ...(lossRate > 0 && { mayLoseLines: true }),
   } as const
   return { header, lines, cut }
