@@ -62,7 +62,8 @@ export const SAFE_DEVIATIONS = {
   },
   'vote-requested-freely': {
     principle: 1,
-    summary: 'A server asks a non-voter for its vote or pre-vote, or asks as part of another step.',
+    summary:
+      'A server asks a non-voter for its vote or pre-vote, or asks as part of another step, even after its candidacy has ended.',
   },
   'vote-granted-freely': {
     principle: 1,
@@ -167,6 +168,11 @@ export const SAFE_DEVIATIONS = {
     summary:
       'A server recovers its commitIndex after a restart, or learns of a commit from a vote message, a snapshot, or a request that ends earlier.',
   },
+  'commit-index-delayed': {
+    principle: 7,
+    summary:
+      'A follower does not follow leaderCommit until it reaches an entry from the current term.',
+  },
   'leader-resumed': {
     principle: 7,
     summary: 'A leader that restarts with its whole log keeps leading its term.',
@@ -181,7 +187,7 @@ export const SAFE_DEVIATIONS = {
     principle: 7,
     summary: 'A server lowers commitIndex or lastApplied, or does not follow leaderCommit.',
     suggests:
-      'a commitIndex that is overwritten instead of raised. The server may apply entries twice, or never',
+      'a commitIndex that is overwritten instead of raised, which applies entries twice, or one that is stuck',
   },
 
   'log-repaired': {

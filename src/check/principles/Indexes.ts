@@ -127,9 +127,15 @@ export const adoptLowerCommit: Extension = (step) => {
   const { line, view } = step
   const { commitIndex = view.commitIndex, lastApplied = Math.min(view.lastApplied, commitIndex) } =
     line.state ?? {}
-  return commitIndex < view.commitIndex || lastApplied < view.lastApplied
-    ? forget(step, 'commit-index-behind', commitIndex, lastApplied)
-    : undefined
+  if (commitIndex >= view.commitIndex && lastApplied >= view.lastApplied) return undefined
+  const before = viewAtStart(step)
+  const waitsForOwnTerm =
+    commitIndex >= before.commitIndex &&
+    lastApplied >= before.lastApplied &&
+    view.snapshot === before.snapshot &&
+    termOfEntry(view, view.commitIndex) !== view.currentTerm
+  const name = waitsForOwnTerm ? 'commit-index-delayed' : 'commit-index-behind'
+  return forget(step, name, commitIndex, lastApplied)
 }
 
 /**

@@ -269,6 +269,16 @@ const usualNameOfResponse = (
   )
 }
 
+/** Fills in the source of a leader's request, which some implementations do not put in their messages. */
+const withSource = (
+  { vocabulary, terms }: PrincipleContext,
+  m: ObservedMessage,
+): ObservedMessage => {
+  if (m.source !== undefined || (m.prevLogIndex ?? m.lastIncludedTerm) === undefined) return m
+  const source = textOf(vocabulary.servers.find((i) => terms.get(i, m.term ?? 0)?.asLeader))
+  return source === undefined ? m : { ...m, source }
+}
+
 /** Returns true if a leader's request starts above matchIndex, but not at nextIndex. */
 const movesNextIndex = ({ view }: PartialStep, request: FunctionValue): boolean => {
   const first = ((field(request, 'prevLogIndex') ?? -1) as number) + 1
@@ -283,8 +293,9 @@ const movesNextIndex = ({ view }: PartialStep, request: FunctionValue): boolean 
  */
 export const sendEarlier = (
   { context, maySuspect }: Pick<PartialStep, 'context' | 'maySuspect'>,
-  m: ObservedMessage,
+  received: ObservedMessage,
 ): PartialStep | undefined => {
+  const m = withSource(context, received)
   if (!isAddressed(m)) return undefined
   const server = context.vocabulary.server(m.source)
   const record = context.terms.get(server, m.term)

@@ -8,6 +8,7 @@ import {
   COMMITTED,
   elect,
   entry,
+  omitSends,
   PROPOSED,
   receive,
   rejected,
@@ -30,6 +31,15 @@ const OVERTAKEN = [
   ...replicate(both),
 ]
 const REFUSAL = receive(both, [rejected(both)])
+const inherited = { ...announcement, term: 2 }
+/** s1 leads the next term too, and s2 does not commit the entries from the first one. */
+const DELAYED = [
+  act('s1', 'Restart', { commitIndex: 2 }),
+  ...elect(voteRequest('s1', 's2', 2, [2, 1])),
+  send(inherited),
+  receive(inherited, [accepted(inherited, 2)], { commitIndex: 0 }),
+]
+const withoutSource = ({ source: _, ...request }: ReturnType<typeof append>) => request
 const lateResponse = (matchIndex: number) =>
   receive(accepted(first, 1), [], { matchIndex: { s2: matchIndex } })
 
@@ -81,19 +91,29 @@ export const PROGRESS_CASES = {
     ],
   },
   'commitIndex behind leaderCommit': {
-    benign: [],
+    benign: ['commit-index-delayed', 'commit-index-learned'],
     suspicious: ['commit-index-behind'],
     cases: [
       {
         before: [...COMMITTED, send(announcement)],
-        benign: [],
+        benign: DELAYED,
         nearMiss: [receive(announcement, [accepted(announcement, 2)], { commitIndex: 1 })],
       },
       {
         variant: 'after a delayed request',
         before: ANNOUNCED,
-        benign: [],
+        benign: [act('s2', 'Restart'), ...DELAYED],
         nearMiss: [receive(both, [accepted(both, 2)], { commitIndex: 0 })],
+      },
+    ],
+  },
+  'request without a source': {
+    benign: ['next-index-moved'],
+    cases: [
+      {
+        before: omitSends('s1', PROPOSED),
+        benign: [{ server: 's2', message: withoutSource(append('s2', [1, 1])) }],
+        nearMiss: [{ server: 's2', message: withoutSource(append('s2', [1, 1], [], 1)) }],
       },
     ],
   },
