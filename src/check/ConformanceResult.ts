@@ -34,7 +34,7 @@ export interface ConformanceResult {
   readonly coverage: CoverageReport
   /** The number of received messages that were assumed to have been sent before the trace began. */
   readonly messagesBeforeTrace: number
-  /** The number of interrupted steps that match no step of the specification, and are not deviations. */
+  /** The number of interrupted steps and lost disks that match no step of the specification, and are not deviations. */
   readonly partialSteps: number
   /** The largest number of possible states that any server had at one time. */
   readonly mostStates: number
@@ -64,10 +64,10 @@ const ONLY_PARTIAL_STEPS = {
 
 /**
  * Returns true if a crash explains everything about a line that the specification does not match.
- * The specification's steps are atomic, so only the safety monitor can check such a line.
+ * The specification has atomic steps and no disk loss, so only the safety monitor can check such a line.
  */
 const isPartial = ({ line, divergence, benign, suspicious }: CheckedLine): boolean =>
-  line.interrupted === true &&
+  (line.interrupted === true || line.diskLost === true) &&
   suspicious.length === 0 &&
   (divergence === undefined
     ? benign.length > 0 && namesOf(line).includes('Restart')

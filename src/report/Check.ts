@@ -179,7 +179,9 @@ export const showNotes = ({
         ]),
     ...(partialSteps === 0
       ? []
-      : [`Checked only against the safety rules: ${plural(partialSteps, 'interrupted step')}`]),
+      : [
+          `Checked only against the safety rules: ${plural(partialSteps, 'step')} with a crash or a lost disk`,
+        ]),
     ...showSkipped(skipped),
     ...(conformance === undefined ? showImpossible(impossibleAt) : []),
     ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),

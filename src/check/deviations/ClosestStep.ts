@@ -1,4 +1,6 @@
 /** Handles a line that neither Raft nor a benign deviation allows. */
+import { at, type FunctionValue, type SetValue } from '../../tla/Embedding.ts'
+import { fieldOf } from '../observed/Records.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { LOG_FIELDS, stateDifferences } from '../observed/Observation.ts'
@@ -121,6 +123,19 @@ const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
   return isAboutState && names.includes('Restart')
 }
 
+/**
+ * Returns true if a line declares that a server lost its disk after its removal was committed. That is how
+ * operators replace a server, whereas the disk of a member is something that Raft relies on.
+ */
+const wipesRemovedServer = ({ context, committed }: CheckerState, line: TraceLine): boolean => {
+  if (line.diskLost !== true) return false
+  const index = context.evaluate('LastConfigurationIn', [committed]) as number
+  if (index === 0) return false
+  const configuration = fieldOf(at(committed, index) as FunctionValue, 'configuration')
+  const members = context.evaluate('Members', [configuration]) as SetValue
+  return !members.items.includes(context.vocabulary.server(line.server))
+}
+
 /** A line's differences from the closest valid step, and the end of that step. */
 export interface Comparison {
   readonly divergence: Divergence
@@ -151,12 +166,16 @@ export const compareWithClosest = (
     differences: [],
   }
   const all = differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)]
+  const isWiped =
+    wipesRemovedServer(checkerState, line) && (line.state?.role ?? 'Follower') === 'Follower'
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
-    all.filter((reason) => !isDueToCrash(line, reason)),
+    all.filter(
+      (reason) => !isDueToCrash(line, reason) && !(isWiped && reason._tag === 'OtherState'),
+    ),
   )
   return { divergence, closest }
 }

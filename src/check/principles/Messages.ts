@@ -103,7 +103,7 @@ const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
 const trueResponse = ({ context, state, view }: PartialStep, m: Addressed) => {
   const { vocabulary } = context
   const { success = true, matchIndex = success ? durableIndex(view) : 0 } = m
-  const response = vocabulary.response({ ...m, success, matchIndex } as ObservedMessage)
+  const response = vocabulary.response({ ...m, success, matchIndex })
   const leader = pastLeader(context, vocabulary.server(m.dest), m.term)
   return (
     context.run('Respond', [response], state) ??

@@ -52,6 +52,8 @@ const acknowledgment = {
 /** A title, the files of a run, the exit code, and a pattern that the report must or must not match. */
 type Case = readonly [title: string, files: Files, code: number, has?: RegExp, lacks?: RegExp]
 
+const REJOIN = readFileSync('test/check/progress/rejoin-fixed.ndjson', 'utf8')
+
 const cases: readonly Case[] = [
   ['lines may be lost', trace('may-lose-lines'), 3, /lines may be missing/],
   ['no lines may be lost', trace('may-lose-lines', replacing(',"mayLoseLines":true', '')), 1],
@@ -183,6 +185,19 @@ const cases: readonly Case[] = [
     1,
     /entries/,
     /witness/,
+  ],
+
+  [
+    'a removed server that rejoins with an empty disk',
+    { 'run.ndjson': REJOIN },
+    0,
+    /1 step with a crash or a lost disk/,
+  ],
+  [
+    'a voter that loses its disk',
+    { 'run.ndjson': REJOIN.replace('"s3","action":"Restart"', '"s2","action":"Restart"') },
+    1,
+    /unexplained: Restart/,
   ],
 
   // Each of these runs has the schedule of a public bug, and the behavior of its fix.
