@@ -82,6 +82,11 @@ const thinned = (line: TraceLine, drops: Drops): TraceLine => {
   }
 }
 
+/** A wrong guess at an unlogged entry can make a correct step look like a benign deviation. */
+const FALSE_NOTES: Readonly<Record<string, readonly string[]>> = {
+  'seed 47, 33 percent of values': ['vote-requested-freely'],
+}
+
 const RUNS = 48
 const runs = Array.from({ length: RUNS }, (_, k) => ({ seed: k + 1, ...runOf(k + 1) }))
 
@@ -90,15 +95,20 @@ for (const [percent, conforming] of [
   [33, 0.5],
   [50, 0.2],
 ] as const)
-  test(`no run deviates with ${percent} percent of its fields omitted`, async (t) => {
+  test(`no run fails with ${percent} percent of its fields omitted`, async (t) => {
     const check = createTraceChecker(await raftSpecification())
     let conforms = 0
     for (const { seed, header, lines } of runs)
       for (const perField of [true, false]) {
         const drops = dropping(seed, percent, perField)
-        const { conformance } = check({ header, lines: lines.map((line) => thinned(line, drops)) })
+        const { conformance, checked } = check({
+          header,
+          lines: lines.map((line) => thinned(line, drops)),
+        })
         if (conformance === 'conforms') conforms++
-        t.not(conformance, 'deviates', `seed ${seed}, ${perField ? 'fields' : 'values'}`)
+        const name = `seed ${seed}, ${percent} percent of ${perField ? 'fields' : 'values'}`
+        t.is(checked?.divergence, undefined, name)
+        t.deepEqual(checked?.benign ?? [], FALSE_NOTES[name] ?? [], name)
       }
     t.true(conforms >= conforming * 2 * RUNS, `only ${conforms} of ${2 * RUNS} runs conform`)
   })

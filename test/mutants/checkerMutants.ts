@@ -90,8 +90,8 @@ export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'HalfIsAQuorum',
     file: 'safety/Voters',
-    passage: '.length * 2 > ids.length',
-    replacement: '.length * 2 >= ids.length',
+    passage: '* 2 > ids.length',
+    replacement: '* 2 >= ids.length',
     test: ['safety/Voters', 'isQuorum agrees with brute force*'],
   },
   {
