@@ -38,7 +38,7 @@ export const SAFE_DEVIATIONS = {
     principle: 0,
     summary: 'A server does not act on a message that calls for a change.',
     suggests:
-      'a handler that returns too early. The cluster stalls if the server ignores every retry too',
+      'a handler that returns too early. One ignored message is like a lost one, but ignoring all of its kind can stall the cluster',
   },
   'response-missing': {
     principle: 0,
