@@ -66,7 +66,7 @@ const guardsOf = (source: ModuleSource, module: string): readonly Guard[] => {
 /** Makes a guard true. It keeps its column and its words, so other conjuncts keep their names. */
 const withoutGuard = (module: string, { before, text }: Guard): string => {
   const indent = ' '.repeat(before.length - before.lastIndexOf('\n') - 1)
-  return `${before}TRUE \\/ (\n${indent}${text})${module.slice(before.length + text.length)}`
+  return `${before}(TRUE \\/ (\n${indent}${text}))${module.slice(before.length + text.length)}`
 }
 
 /** Returns a harmless mutant without all unused guards, and one mutant for each other guard. */

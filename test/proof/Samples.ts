@@ -11,7 +11,7 @@ import {
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import { corruptStep, type StatePair } from './corrupt.ts'
 import { formulasOf, moduleNameOf, type Subject } from './Subjects.ts'
-import type { Witness } from './Witness.ts'
+import type { ScriptedBehavior } from './Witness.ts'
 
 export interface Sample {
   readonly model: CompiledSpec
@@ -103,7 +103,7 @@ const walk = (
 }
 
 /** Returns the steps of a witness. Throws if one of them is not enabled. */
-export const stepsOf = (model: CompiledSpec, { steps }: Witness): readonly StatePair[] => {
+export const stepsOf = (model: CompiledSpec, { steps }: ScriptedBehavior): readonly StatePair[] => {
   let state = model.initialStates()[0] as State
   return steps.map((formula, k) => {
     const [before, [after]] = [state, model.action(`WitnessStep${k}`).run([], state)]

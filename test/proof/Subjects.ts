@@ -2,7 +2,7 @@
 import { type ModuleSignature, RAFT, RULES } from '../../scripts/proof/Signatures.ts'
 import type { ModuleSource } from '../../scripts/proof/Translation.ts'
 import { moduleText } from '../spec/loadModel.ts'
-import { PRINCIPLES_WITNESS, type Witness } from './Witness.ts'
+import { PRINCIPLES_WITNESS, type ScriptedBehavior } from './Witness.ts'
 
 export interface Subject {
   readonly signature: ModuleSignature
@@ -23,7 +23,7 @@ export interface Subject {
   readonly models: readonly string[]
   readonly stepsPerRun: number
   /** A fixed behavior, whose steps are compared in addition to those of the random runs. */
-  readonly witness?: Witness
+  readonly witness?: ScriptedBehavior
 }
 
 const matchesIn = (

@@ -1,6 +1,6 @@
 /** A behavior of `spec/proof/AnyDeviation.tla` that takes every action of `spec/Principles.tla`. */
 
-export interface Witness {
+export interface ScriptedBehavior {
   /** The constants of the model, in the syntax of a configuration file. */
   readonly constants: string
   /** Definitions that the constants and the steps refer to. */
@@ -50,7 +50,7 @@ const STEPS = [
   'DiscardConflicting("s1", StateOf("s2"), 1)',
 ]
 
-export const PRINCIPLES_WITNESS: Witness = {
+export const PRINCIPLES_WITNESS: ScriptedBehavior = {
   constants: `
     Value = {"x", "y"}  ClientId = {}  SequenceNum = {}  MaxSessions = 1  VoterSets = {}
     InitialVoters = {"s1", "s2", "s3"}  Options = {"SingleServerChanges", "Compaction"}

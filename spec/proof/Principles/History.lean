@@ -1,7 +1,7 @@
 import Generated.PrinciplesConjuncts
 import Raft.Safety
 /-!
-# What the guards of the principles mean
+# The meaning of the guards
 
 The guards compare a server's log with a present or past state of a leader. This file restates them
 in terms of the history `a` of the safety rules.
