@@ -52,7 +52,7 @@ const guardsOf = (source: ModuleSource, module: string): readonly Guard[] => {
       conjuncts(body).map((node, k) => {
         const { line, column, endLine, endColumn } = node.span
         const before = textBefore(line, column)
-        const text = textBefore(endLine, endColumn).slice(before.length)
+        const text = textBefore(endLine, endColumn).slice(before.length).trimEnd()
         return {
           name: `${name}.${k + 1}`,
           before,
