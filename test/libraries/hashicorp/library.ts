@@ -2,7 +2,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { run } from '../../../scripts/running/Process.ts'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkFiles } from '../runner/CheckOutput.ts'
 import { receivedAs, sendsTimeoutNow } from '../runner/FailedStep.ts'
 import { compileGo, withRecorder } from '../runner/go.ts'
@@ -165,7 +165,8 @@ export const hashicorp: Library = {
         "The server restarts with a vote for an earlier term's candidate, and repeats it without comparing logs. With PreVote disabled, we observed a lost write. A candidate can also crash before it stores its own vote, which is harmless.",
       code: 'raft.go:1721-1728, 2153-2161',
       status: `${issueLink('hashicorp/raft', 661)} reports the separate writes.`,
-      pattern: /^Restart\.votedFor-(set|different|cleared)$/,
+      pattern: /^(stepped-down-without-cause|Restart\.votedFor-(set|different|cleared))$/,
+      traceCondition: (lines) => lines.slice(-1).flatMap(namesOf).includes('Restart'),
       report: 'hashicorp-torn-vote',
       reproduce: reproducer('TornVote', 'torn-vote'),
     },
