@@ -101,3 +101,11 @@ test('a partial write does not deviate if the restart also recovers its applied 
   const result = await check(...COMMITTED, campaign(request), crash)
   t.like(result, { conformance: 'conforms', partialSteps: 1 })
 })
+
+test('a safe message that a crash does not excuse keeps its suspicious name', async (t) => {
+  const sent = [{ type: 'TimeoutNowRequest', source: 's2', dest: 's1', term: 1 }] as const
+  const lines = [{ server: 's2', sent, interrupted: true }, act('s2', 'Restart')]
+  t.like(await check(...ELECTED, ...lines), {
+    deviations: [{ name: 'message-unusual', kind: 'suspicious' }],
+  })
+})
