@@ -359,14 +359,8 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
     )
     return fuzzOn(respond, ['run.ndjson', ...flags], { 'run.ndjson': `${lines.join('\n')}\n` })
   }
-  t.regex(
-    (await understates()).stdout,
-    /: no bug found\n[^]*benign +entries-sent-freely\n/,
-  )
-  t.regex(
-    (await understates('--strict')).stdout,
-    /\(benign: entries-sent-freely\)[^]* --strict /,
-  )
+  t.regex((await understates()).stdout, /: no bug found\n[^]*benign +entries-sent-freely\n/)
+  t.regex((await understates('--strict')).stdout, /\(benign: entries-sent-freely\)[^]* --strict /)
   t.like(await understates('--strict', '--accept', 'entries-sent-freely'), { code: 0 })
 })
 
