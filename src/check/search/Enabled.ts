@@ -79,6 +79,8 @@ const canTake = (
   const byName = (node: SearchNode) => takeNamedAction(search, node, action, m).length > 0
   if (m !== undefined)
     return deliver(search, start, m, action, inputContext).length > 0 ? 'always' : 'never'
+  // A lease without a read round exists only if heartbeats renew it, which an adapter need not do.
+  if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0) return 'never'
   if (!dependsOnApplied.has(action))
     return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
   if (attempt(search, start, action).length > 0) return 'always'
