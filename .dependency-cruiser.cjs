@@ -22,7 +22,7 @@ const LAYERS = [
 const CHECK_LAYERS = [
   'observed',
   'sent',
-  'catalog',
+  'principles',
   'search',
   'state',
   'reasons',

@@ -13,7 +13,7 @@
  * message it receives. If each server writes its own trace file, the files are merged by
  * backtracking (`merge/`). The checker does not retain past lines, and it does not check safety.
  */
-import { noteFreeNextIndex, searchWithFreeNextIndex } from './principles/FreeNextIndex.ts'
+import { noteFreeNextIndex, searchWithFreeNextIndex } from './state/FreeNextIndex.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
@@ -61,7 +61,7 @@ import {
   viewsOf,
 } from './state/CheckerState.ts'
 import { type ElectionView, electionViewsOf } from './state/ElectionView.ts'
-import { inferFirstEntry } from './principles/FirstEntry.ts'
+import { inferFirstEntry } from './state/FirstEntry.ts'
 import { loadInitialStates } from './state/LoadInitialStates.ts'
 
 /** The result of checking one line. It conforms if `benign`, `divergence` and `stop` are empty. */

@@ -212,6 +212,9 @@ export const SAFE_DEVIATIONS = {
 /** The name of a step that is proved safe but is not a step of Raft. */
 export type SafeDeviation = keyof typeof SAFE_DEVIATIONS
 
+/** The deviation after which the search lets leaders choose nextIndex without a second attempt. */
+export const NEXT_INDEX_MOVED: SafeDeviation = 'next-index-moved'
+
 export const isSafeDeviation = (name: string): name is SafeDeviation =>
   Object.hasOwn(SAFE_DEVIATIONS, name)
 

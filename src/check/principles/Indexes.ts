@@ -18,6 +18,7 @@ import {
   asArgument,
   currentLeader,
   isUnknownAt,
+  type LeaderState,
   leadersThatCommitted,
   replayed,
 } from './History.ts'
@@ -31,28 +32,33 @@ export const setNextIndex = (step: PartialStep, j: Value, next: number) => {
     : undefined
 }
 
-/** Adopts the logged progress of peer `j`. */
+/** Returns the index that the step's message acknowledges if it is from peer `j`, or else -1. */
+const acknowledgedFrom = ({ received }: PartialStep, j: Value): number =>
+  received && fieldOf(received, 'source') === j ? acknowledgedBy(received) : -1
+
+const nameOfLowerMatch = (step: PartialStep, j: Value, matched: number): SafeDeviation => {
+  if (matched === acknowledgedFrom(step, j) || !serversIn(step, 'Members', step.start).includes(j))
+    return 'match-index-lowered'
+  const hasFallen = matched < peerIndex(viewAtStart(step).matchIndex, j)
+  return hasFallen ? 'match-index-forgotten' : 'message-ignored'
+}
+
+/** Adopts the logged progress of peer `j`. An unlogged matchIndex falls if nextIndex follows a late response. */
 const adoptProgress = (step: PartialStep, j: Value): PartialStep | undefined => {
-  const { line, server, view, received } = step
+  const { line, server, view } = step
   const id = textOf(j) ?? ''
-  const [oldMatch, oldNext] = [peerIndex(view.matchIndex, j), peerIndex(view.nextIndex, j)]
-  const acknowledged = received && fieldOf(received, 'source') === j ? acknowledgedBy(received) : -1
+  const oldMatch = peerIndex(view.matchIndex, j)
+  const acknowledged = acknowledgedFrom(step, j)
   const next = line.state?.nextIndex?.[id]
   const followsResponse = acknowledged >= 0 && next === acknowledged + 1
   const matched =
     line.state?.matchIndex?.[id] ?? (followsResponse ? Math.min(acknowledged, oldMatch) : oldMatch)
-  const set = (name: SafeDeviation, to: number) =>
-    take(step, name, 'SetProgress', server, j, matched, to)
-  if (matched === oldMatch)
-    return next === undefined || next === oldNext
-      ? undefined
-      : (setNextIndex(step, j, next) ?? set('next-index-out-of-range', next))
-  const isInRange = next === undefined || (next > matched && next <= lastIndex(view) + 1)
-  if (!isInRange) return set('next-index-out-of-range', next)
-  if (matched === acknowledged || !serversIn(step, 'Members', step.start).includes(j))
-    return set('match-index-lowered', next ?? matched + 1)
-  const hasFallen = matched < peerIndex(viewAtStart(step).matchIndex, j)
-  return set(hasFallen ? 'match-index-forgotten' : 'message-ignored', next ?? matched + 1)
+  if (matched === oldMatch && (next === undefined || next === peerIndex(view.nextIndex, j)))
+    return undefined
+  const to = next ?? matched + 1
+  const set = (name: SafeDeviation) => take(step, name, 'SetProgress', server, j, matched, to)
+  if (to <= matched || to > lastIndex(view) + 1) return set('next-index-out-of-range')
+  return set(matched === oldMatch ? 'next-index-moved' : nameOfLowerMatch(step, j, matched))
 }
 
 export const adoptLoggedProgress: Extension = (step) => {
@@ -165,34 +171,53 @@ const withWritesDone = (step: PartialStep): PartialStep => {
   return written === undefined ? step : withWritesDone(written)
 }
 
+const nameOfRepair = (isUsual: boolean): SafeDeviation =>
+  isUsual ? 'log-repaired' : 'log-changed-without-cause'
+
+/** Deletes the entries after `last`, which is usual in a crash, and where a request has just been rejected. */
+const discardAfter = (step: PartialStep, leader: LeaderState, last: number, crashed: boolean) => {
+  const { context, server, received, sends } = step
+  if (isUnknownAt(leader, last + 1)) return undefined
+  const isRejected = sends.some((response) => field(response, 'success') === false)
+  const isAtConflict =
+    isRejected && received !== undefined && field(received, 'prevLogIndex') === last + 1
+  const name = nameOfRepair(crashed || isAtConflict)
+  return take(step, name, 'DiscardConflicting', server, asArgument(context, leader), last)
+}
+
+const copyThrough = (step: PartialStep, leader: LeaderState, last: number, isUsual: boolean) => {
+  const { context, server, view } = step
+  if (isUnknownAt(leader, lastIncluded(view) + 1)) return undefined
+  const commit = Math.min(view.commitIndex, leader.commitIndex, last)
+  return take(
+    step,
+    nameOfRepair(isUsual),
+    'CopyEntries',
+    server,
+    asArgument(context, leader),
+    last,
+    commit,
+  )
+}
+
 /**
  * Moves a follower's log to the logged length, by deleting conflicting entries or copying the leader's.
  *
  * @param before the server's variables before the line's last action
  */
 export const repairLog = (step: PartialStep, before: ServerView): PartialStep | undefined => {
-  const { context, line, server, view, received, sends } = step
+  const { line, view } = step
+  const { lastLogTerm, logTail } = line.state ?? {}
   const last = observedLastIndex(line.state, lastIncluded(view)) ?? lastIndex(view)
-  const term = line.state?.lastLogTerm ?? line.state?.logTail?.entries.at(-1)?.term
-  const isSame =
-    last === lastIndex(view) && (term === undefined || term === termOfEntry(view, last))
-  const leader = isSame ? undefined : currentLeader(step)
+  const term = lastLogTerm ?? logTail?.entries.at(-1)?.term
+  const endsAlike = (log: ServerView): boolean =>
+    term === undefined || term === termOfEntry(log, last)
+  const leader = last === lastIndex(view) && endsAlike(view) ? undefined : currentLeader(step)
   if (leader === undefined) return undefined
   const crashed = namesOf(line).includes('Restart')
-  const isRejected = sends.some((response) => field(response, 'success') === false)
-  const nameIf = (isUsual: boolean) => (isUsual ? 'log-repaired' : 'log-changed-without-cause')
-  const isAtConflict = isRejected && received && field(received, 'prevLogIndex') === last + 1
-  const wasWriting = crashed && termOfEntry(before, last) === (term ?? termOfEntry(before, last))
-  const history = asArgument(context, leader)
-  const discardName = nameIf(crashed || isAtConflict === true)
-  const copyName = nameIf(wasWriting && last <= lastIndex(before))
+  const wasWriting = crashed && last <= lastIndex(before) && endsAlike(before)
   const repaired =
-    (isUnknownAt(leader, last + 1)
-      ? undefined
-      : take(step, discardName, 'DiscardConflicting', server, history, last)) ??
-    (isUnknownAt(leader, lastIncluded(view) + 1)
-      ? undefined
-      : take(step, copyName, 'CopyEntries', server, history, last, 0))
+    discardAfter(step, leader, last, crashed) ?? copyThrough(step, leader, last, wasWriting)
   return repaired && crashed ? withWritesDone(repaired) : repaired
 }
 

@@ -74,6 +74,20 @@ export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): strin
     ? message.source
     : undefined
 
+const EMPTY_RECORD: TermRecord = {
+  commitIndex: 0,
+  readRound: 0,
+  acknowledged: -1,
+  hasResponded: false,
+  unloggedSender: undefined,
+  lastSendableIndex: 0,
+  rejections: [],
+  preVoters: [],
+  snapshots: [],
+  asLeader: undefined,
+  asCandidate: undefined,
+}
+
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
     servers.map((server) => [server, new Map()]),
@@ -84,19 +98,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     const ofServer = of(server)
     const known = ofServer.get(term)
     if (known !== undefined) return known
-    const record = {
-      commitIndex: 0,
-      readRound: 0,
-      acknowledged: -1,
-      hasResponded: false,
-      unloggedSender: undefined,
-      lastSendableIndex: 0,
-      rejections: [],
-      preVoters: [],
-      snapshots: [],
-      asLeader: undefined,
-      asCandidate: undefined,
-    }
+    const record = { ...EMPTY_RECORD }
     undo.set(ofServer, term, record)
     return record
   }

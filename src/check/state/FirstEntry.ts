@@ -3,10 +3,10 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesEntry } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { createLineSearch, rootNode, stepFrom } from '../search/CheckContext.ts'
-import { type CheckerState, statesOf } from '../state/CheckerState.ts'
-import type { SafeDeviation } from './Deviations.ts'
-import { appendEntry, repeatedConfiguration } from './Entries.ts'
-import { hasRole } from './Step.ts'
+import { type CheckerState, statesOf } from './CheckerState.ts'
+import type { SafeDeviation } from '../principles/Deviations.ts'
+import { appendEntry, repeatedConfiguration } from '../principles/Entries.ts'
+import { hasRole } from '../principles/Step.ts'
 
 /**
  * Appends a configuration entry to a leader's log if `line` receives that entry as the first of the

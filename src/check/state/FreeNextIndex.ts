@@ -7,8 +7,8 @@ import { withDeviations } from '../search/Path.ts'
 import { receivedBy } from '../search/Received.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
 import { recordPossibleSends } from '../search/UnloggedSends.ts'
-import { type CheckerState, save, statesOf } from '../state/CheckerState.ts'
-import type { SafeDeviation } from './Deviations.ts'
+import { type CheckerState, save, statesOf } from './CheckerState.ts'
+import { NEXT_INDEX_MOVED, type SafeDeviation } from '../principles/Deviations.ts'
 
 const freeNextIndex = ({ context, unloggedSendsRecorded }: CheckerState): void => {
   context.undo.assign(context, 'isNextIndexFree', true)
@@ -21,7 +21,7 @@ export const noteFreeNextIndex = (
   checkerState: CheckerState,
   deviations: readonly SafeDeviation[],
 ): void => {
-  if (!checkerState.context.isNextIndexFree && deviations.includes('next-index-moved'))
+  if (!checkerState.context.isNextIndexFree && deviations.includes(NEXT_INDEX_MOVED))
     freeNextIndex(checkerState)
 }
 
@@ -53,6 +53,6 @@ export const searchWithFreeNextIndex = (
   })
   if (found.nodes.length === 0) checkpoint.restore()
   checkpoint.release()
-  const nodes = found.nodes.map((node) => withDeviations(node, ['next-index-moved']))
+  const nodes = found.nodes.map((node) => withDeviations(node, [NEXT_INDEX_MOVED]))
   return nodes.length === 0 ? undefined : { ...found, nodes }
 }
