@@ -1,5 +1,5 @@
 ------------------------------ MODULE Principles ------------------------------
-(* What an implementation may safely do in addition to the actions of Raft.    *)
+(* The steps that an implementation may safely take besides those of Raft.     *)
 (* Each principle is one or more small actions, whose guards are what the      *)
 (* safety argument needs. One step of an implementation may combine several.   *)
 (* For example, a server rejects a valid request by DropMessage and Respond.   *)

@@ -146,7 +146,7 @@ export const SAFE_DEVIATIONS = {
   'entry-appended-without-cause': {
     principle: 5,
     summary:
-      'A leader appends an entry that nobody asked for, or changes the membership while it should wait.',
+      'A leader appends an entry that no client asked for, or changes the membership while it should wait.',
     suggests: 'a request that is lost or altered, or a missing check before a membership change',
   },
 

@@ -18,7 +18,14 @@ import {
 import { acknowledgedBy, type TermRecord } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { asArgument, isUnknownAt, type LeaderState, ownLeadership, pastLeader } from './History.ts'
-import { after, hasRole, named, type PartialStep, type PrincipleContext } from './Step.ts'
+import {
+  after,
+  hasRole,
+  named,
+  type PartialStep,
+  type PrincipleContext,
+  viewAtStart,
+} from './Step.ts'
 
 /** A logged message whose type, source, destination and term are known. */
 type Addressed = ObservedMessage & {
@@ -168,8 +175,11 @@ export const sending = (step: PartialStep, message: FunctionValue): PartialStep 
 const isOwnVoteRequest = (step: PartialStep, request: FunctionValue): boolean => {
   const { view } = step
   if (textOf(fieldOf(request, 'type')) === 'RequestVoteRequest') {
-    const isCurrent = hasRole(step, 'Candidate') && field(request, 'term') === view.currentTerm
-    return !isCurrent || field(request, 'leadershipTransfer') === view.leadershipTransfer
+    if (!hasRole(step, 'Candidate')) return true
+    // The step that starts an election has no reason to ask about an earlier one.
+    if (field(request, 'term') !== view.currentTerm)
+      return viewAtStart(step).currentTerm === view.currentTerm
+    return field(request, 'leadershipTransfer') === view.leadershipTransfer
   }
   return (
     hasRole(step, 'PreCandidate') &&

@@ -119,7 +119,14 @@ export const PROGRESS_CASES = {
   },
   'vote requested from a non-voter, or late': {
     benign: ['vote-requested-freely'],
+    suspicious: ['message-unusual'],
     cases: [
+      {
+        variant: 'during the next election',
+        before: [act('s1', 'Timeout')],
+        benign: [act('s1', 'Timeout'), act('s1', 'RequestVote', {}, [voteRequest('s1', 's3', 1)])],
+        nearMiss: [act('s1', 'Timeout', {}, [voteRequest('s1', 's3', 1)])],
+      },
       {
         variant: 'after the election',
         before: PROPOSED,
