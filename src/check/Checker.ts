@@ -60,6 +60,7 @@ import {
   sweep,
   viewsOf,
 } from './state/CheckerState.ts'
+import { completeCountedWrites } from './state/CountedWrites.ts'
 import { type ElectionView, electionViewsOf } from './state/ElectionView.ts'
 import { inferFirstEntry } from './state/FirstEntry.ts'
 import { loadInitialStates } from './state/LoadInitialStates.ts'
@@ -138,10 +139,11 @@ export interface Checker {
   readonly save: () => CheckerCheckpoint
 }
 
-/** Uses the entries that a line shows to fill in details that earlier lines omitted. */
+/** Uses a line to fill in details that earlier lines omitted. */
 const learnFrom = (checkerState: CheckerState, line: TraceLine): void => {
   learnCommands(checkerState, line)
   narrowLeaderStates(checkerState, line)
+  completeCountedWrites(checkerState, line)
 }
 
 /** Searches for paths that match a line, starting from the server's possible states. */

@@ -1,5 +1,7 @@
 /** Handles a line that neither Raft nor a benign deviation allows. */
 import { at, type FunctionValue, type SetValue } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
+import { lastIndex } from '../observed/ServerView.ts'
 import { fieldOf } from '../observed/Records.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -127,14 +129,33 @@ const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
  * Returns true if a line declares that a server lost its disk after its removal was committed. That is how
  * operators replace a server, whereas the disk of a member is something that Raft relies on.
  */
-const wipesRemovedServer = ({ context, committed }: CheckerState, line: TraceLine): boolean => {
+const wipesRemovedServer = (checkerState: CheckerState, line: TraceLine): boolean => {
+  const { context, committed, states } = checkerState
   if (line.diskLost !== true) return false
-  const index = context.evaluate('LastConfigurationIn', [committed]) as number
-  if (index === 0) return false
-  const configuration = fieldOf(at(committed, index) as FunctionValue, 'configuration')
-  const members = context.evaluate('Members', [configuration]) as SetValue
-  return !members.items.includes(context.vocabulary.server(line.server))
+  const { evaluate, viewOf, vocabulary } = context
+  const isMember = (configuration: Value): boolean =>
+    (evaluate('Members', [configuration]) as SetValue).items.includes(
+      vocabulary.server(line.server),
+    )
+  const removal = evaluate('LastConfigurationIn', [committed]) as number
+  if (removal === 0 || isMember(fieldOf(at(committed, removal) as FunctionValue, 'configuration')))
+    return false
+  const hasRejoined = (i: Value, state: State): boolean => {
+    const end = [i, lastIndex(viewOf(state, i))]
+    const index = evaluate('LatestConfigurationIndex', end, state) as number
+    return index > removal && isMember(evaluate('LatestConfiguration', end, state))
+  }
+  return ![...states].some(([i, possible]) => possible.some((state) => hasRejoined(i, state)))
 }
+
+const LOSSES: readonly string[] = ['lower', 'shorter', 'cleared']
+
+/** Returns true if a state differs from the expected one only in having lost something. */
+const isLoss = (reason: Reason): boolean =>
+  reason._tag === 'OtherState' &&
+  reason.differences.every(
+    ({ field, direction }) => field === 'configuration' || LOSSES.includes(direction),
+  )
 
 /** A line's differences from the closest valid step, and the end of that step. */
 export interface Comparison {
@@ -166,16 +187,13 @@ export const compareWithClosest = (
     differences: [],
   }
   const all = differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)]
-  const isWiped =
-    wipesRemovedServer(checkerState, line) && (line.state?.role ?? 'Follower') === 'Follower'
+  const isWiped = wipesRemovedServer(checkerState, line)
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
-    all.filter(
-      (reason) => !isDueToCrash(line, reason) && !(isWiped && reason._tag === 'OtherState'),
-    ),
+    all.filter((reason) => !isDueToCrash(line, reason) && !(isWiped && isLoss(reason))),
   )
   return { divergence, closest }
 }

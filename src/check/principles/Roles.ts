@@ -14,7 +14,7 @@ const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
 }
 
 /** The actions during which a timer may end a server's role. */
-const TIMER_ACTIONS: readonly ActionName[] = ['QuorumContactLapsed', 'AbortTransfer']
+const TIMER_ACTIONS: readonly ActionName[] = ['QuorumContactLapsed', 'AbortTransfer', 'LeaseLapsed']
 
 const hasReasonToResign = (step: PartialStep, term: number): boolean => {
   const { context, line, server, state, view, received } = step

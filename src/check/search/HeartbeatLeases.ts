@@ -14,19 +14,24 @@ import { attempt } from './Take.ts'
 /** The types of the messages that can renew a lease. A message without a logged type can too. */
 const RENEWING: readonly unknown[] = ['AppendEntriesResponse', 'InstallSnapshotResponse', undefined]
 
-/** Tracks the servers that may have responded to a leader since it last logged LeaseLapsed. */
-export const trackLease = (context: CheckContext, line: TraceLine): void => {
-  const { undo, leaseRenewers } = context
-  if (namesOf(line).includes('LeaseLapsed')) return undo.set(leaseRenewers, line.server, [])
-  const known = leaseRenewers.get(line.server)
-  if (known === undefined) return
+/**
+ * Returns the servers that may have responded to the leader of `term` since it last logged LeaseLapsed,
+ * including on this line. Returns undefined if any server may have.
+ */
+const renewersAfter = (context: CheckContext, line: TraceLine, term: number) => {
+  if (namesOf(line).includes('LeaseLapsed')) return []
+  const known = context.leaseRenewers.get(line.server)
   const received: ObservedMessage | undefined =
     receivedBy(line) ?? (mayOmitMessage(context, line) ? {} : undefined)
-  if (received === undefined) return
-  const { type, source } = { type: undefined, ...received }
-  if (!RENEWING.includes(type)) return
-  undo.set(leaseRenewers, line.server, source ? [...new Set([...known, source])] : undefined)
+  if (known === undefined || received === undefined) return known
+  const { type, source, voteGranted } = { type: undefined, ...received }
+  if (!RENEWING.includes(type) || voteGranted !== undefined || (received.term ?? term) !== term)
+    return known
+  return source === undefined ? undefined : [...new Set([...known, source])]
 }
+
+export const trackLease = (context: CheckContext, line: TraceLine, term: number): void =>
+  context.undo.set(context.leaseRenewers, line.server, renewersAfter(context, line, term))
 
 /** Takes a lease action, with a read round in place of the heartbeats if the line's leader has no rounds. */
 export const underLease = (
@@ -44,7 +49,7 @@ export const underLease = (
     const state = context.put(at.state, i, values)
     return { ...at, state, view: context.viewOf(state, i) }
   }
-  const renewers = context.leaseRenewers.get(line.server)
+  const renewers = name === 'LeaseLapsed' ? [] : renewersAfter(context, line, node.view.currentTerm)
   const acks = renewers ? serverSet(renewers) : interner.set(servers)
   // A lease can lapse before the leader may serve reads, and after the leader has given it up.
   const begun =

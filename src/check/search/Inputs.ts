@@ -15,6 +15,7 @@ import {
   chain,
   commitEachIndex,
   isLeader,
+  isListedTwice,
   sendsBy,
   takeSnapshot,
   type SearchMove,
@@ -61,11 +62,14 @@ const lastIndexAfter = ({ line }: LineSearch, { view }: SearchNode): number | un
 
 /**
  * Takes ClientRequest until the log reaches its logged length, and at least once. Many
- * implementations append a batch of commands in one step.
+ * implementations append a batch of commands in one step. A line that lists the action several times lists each command.
  */
 const clientRequest: SearchMove = (search, node) => {
   const missing = (lastIndexAfter(search, node) ?? 0) - lastIndex(node.view)
-  const isBatch = search.line.args?.v === undefined && missing <= search.budget.left
+  const isBatch =
+    search.line.args?.v === undefined &&
+    !isListedTwice(search, 'ClientRequest') &&
+    missing <= search.budget.left
   let reached = oneRequest(search, node)
   for (let n = 1; isBatch && n < missing && reached.length > 0; n++)
     reached = chain(reached, (next) => oneRequest(search, next))

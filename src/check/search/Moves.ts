@@ -93,7 +93,7 @@ export const commitEachIndex: SearchMove = (search, node) => {
  * Returns true if the line lists an action more than once. The logged values then do not describe
  * every occurrence of the action.
  */
-const isListedTwice = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
+export const isListedTwice = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
   actions.indexOf(name) < actions.lastIndexOf(name)
 
 /** Advances commitIndex to the logged value, or to every possible value if that is unknown. */

@@ -15,7 +15,12 @@ import {
 import type { Mismatch } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { staleAckThreshold, inferAcknowledgment, matchingResponses } from './Responses.ts'
+import {
+  acknowledgesLostEntries,
+  staleAckThreshold,
+  inferAcknowledgment,
+  matchingResponses,
+} from './Responses.ts'
 import type { LineSearch, CheckContext } from './CheckContext.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../trace/Variables.ts'
@@ -267,8 +272,14 @@ const deliverableMessages = (
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly CandidateMessage[] => {
-  const found = matchingMessages(search, observed, views)
-  const { links } = search.context
+  const { context } = search
+  const { links, options } = context
+  const matching = matchingMessages(search, observed, views)
+  const isGuessed = options.AsynchronousStorage && observed.matchIndex === undefined
+  const kept = isGuessed
+    ? matching.filter(({ message }) => !acknowledgesLostEntries(context, message))
+    : matching
+  const found = kept.length > 0 ? kept : matching
   if (links === undefined) return found
   const late = found.map(({ message }) => links.overtaken(message))
   const deliverable = found.filter((_, k) => late[k] === undefined)

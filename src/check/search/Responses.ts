@@ -83,6 +83,18 @@ export const exceedsLog = (
   !sent.isDivergent(message)
 
 /**
+ * Returns true if a response acknowledges entries that its sender has since lost in a crash. It then
+ * comes from a possible state in which they were durable, which the restart has ruled out.
+ */
+export const acknowledgesLostEntries = (
+  { terms }: CheckContext,
+  message: FunctionValue,
+): boolean => {
+  const record = terms.get(fieldOf(message, 'source'), fieldOf(message, 'term') as number)
+  return ((field(message, 'matchIndex') ?? 0) as number) > (record?.lastIndex ?? Infinity)
+}
+
+/**
  * Infers a response's `success` and `matchIndex` from a line that logs an increase in the leader's
  * matchIndex for the sender. Returns undefined if there is nothing to infer.
  */

@@ -15,12 +15,16 @@ export interface TermRecord {
   readonly readRound: number
   /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
   readonly acknowledged: number
+  /** The matchIndex that the leader certainly has for the server, if its responses omit that field. */
+  readonly counted: number
   /** True if the server has accepted or rejected a request from the leader of the term. */
   readonly hasResponded: boolean
   /** The prevLogIndex of the last two requests, if the server has rejected them. */
   readonly rejections: readonly number[]
   /** The server's latest state after a line that does not log its sends, if there is such a line. */
   readonly unloggedSender: State | undefined
+  /** The last log index after the server's latest line in the term. */
+  readonly lastIndex: number
   /** The highest last log index after a line that does not log its sends. */
   readonly lastSendableIndex: number
   /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
@@ -47,6 +51,7 @@ export interface TermRecords {
   readonly highestCommit: (server: Value) => number
   readonly recordState: (reached: ServerState, omitsSends: boolean) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
+  readonly recordCounted: (server: Value, term: number, matchIndex: number) => void
   /** Call this once per line. */
   readonly recordResponse: (server: Value, line: TraceLine) => void
   /** @param handledTerm the term of the message that the sender was handling, if it is known */
@@ -74,12 +79,17 @@ export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): strin
     ? message.source
     : undefined
 
+/** The fields that only grow. */
+type Maximum = 'commitIndex' | 'readRound' | 'acknowledged' | 'counted' | 'lastSendableIndex'
+
 const EMPTY_RECORD: TermRecord = {
   commitIndex: 0,
   readRound: 0,
   acknowledged: -1,
+  counted: 0,
   hasResponded: false,
   unloggedSender: undefined,
+  lastIndex: 0,
   lastSendableIndex: 0,
   rejections: [],
   preVoters: [],
@@ -102,11 +112,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     undo.set(ofServer, term, record)
     return record
   }
-  const raise = (
-    record: TermRecord,
-    key: 'commitIndex' | 'readRound' | 'acknowledged' | 'lastSendableIndex',
-    to: number,
-  ) => {
+  const raise = (record: TermRecord, key: Maximum, to: number) => {
     if (to > record[key]) undo.assign(record, key, to)
   }
   const highestCommit = (server: Value): number => commits.get(server) ?? 0
@@ -122,6 +128,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       raise(record, 'commitIndex', view.commitIndex)
       raise(record, 'readRound', view.readRound)
       raiseCommit(server, view.commitIndex)
+      if (record.lastIndex !== lastIndex(view)) undo.assign(record, 'lastIndex', lastIndex(view))
       if (omitsSends) undo.assign(record, 'unloggedSender', state)
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
@@ -136,6 +143,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const record = recordOf(server, view.currentTerm)
       if (!record.preVoters.includes(voter))
         undo.assign(record, 'preVoters', [...record.preVoters, voter])
+    },
+    recordCounted: (server, term, matchIndex) => {
+      if (matchIndex > 0) raise(recordOf(server, term), 'counted', matchIndex)
     },
     recordResponse: (server, { message: { term = 0, prevLogIndex } = {}, sent }) => {
       const record = of(server).get(term)

@@ -21,6 +21,7 @@ import {
   fullLogOrPlaceholders,
   type CheckerState,
 } from './CheckerState.ts'
+import { recordCounted } from './CountedWrites.ts'
 import { updateAmbiguousTerms } from './AmbiguousTerms.ts'
 
 /** Returns true unless `message` is from an earlier term or role of the node's server. */
@@ -139,7 +140,8 @@ export const acceptLine = (
   const i = context.vocabulary.server(line.server)
   if (lookaheadCache.size > 0) lookaheadCache.clear()
   links?.received(received, number)
-  if (context.options.LeaseRead) trackLease(context, line)
+  if (context.options.LeaseRead) trackLease(context, line, nodes[0]?.view.currentTerm ?? 0)
+  if (context.options.AsynchronousStorage) recordCounted(context, line, nodes)
   if (line.message !== undefined) undo.add(logsMessages, line.server)
   const isComplete = recordSent(checkerState, line, number, nodes)
   for (const { view, actions } of nodes) {

@@ -200,6 +200,32 @@ const cases: readonly Case[] = [
     /unexplained: Restart/,
   ],
 
+  [
+    'a server that loses its disk after it has rejoined',
+    trace('rejoined-voter-wiped'),
+    1,
+    /unexplained: Restart/,
+  ],
+  [
+    'a crash that loses an entry after the leader has counted it',
+    trace('async-acknowledged-entry-lost'),
+    1,
+    /Restart.log-shorter/,
+  ],
+  [
+    'a leader that counts an entry after a crash has lost it',
+    trace('async-acknowledged-entry-lost', replacing(/(.*\n)(.*\n)$/, '$2$1')),
+    1,
+    /commitIndex-higher/,
+  ],
+  ['a line that lists ClientRequest twice', trace('two-requests'), 0],
+  [
+    'a lapsed lease and a response from an earlier term',
+    trace('stale-response-renews-lease'),
+    1,
+    /ServeLeaseRead.disabled/,
+  ],
+
   // Each of these runs has the schedule of a public bug, and the behavior of its fix.
   ...readdirSync(CASES)
     .filter((file) => file.startsWith('fixed-'))

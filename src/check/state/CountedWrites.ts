@@ -1,0 +1,51 @@
+/**
+ * With AsynchronousStorage, a response without a logged matchIndex leaves open whether the follower had
+ * completed its write. If the leader's lines then show that it counted the entries, the write must have
+ * been complete, and a crash of the follower cannot lose them.
+ */
+import type { State } from '../../tla/Tla.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { durableIndex, peerIndex } from '../observed/ServerView.ts'
+import type { CheckContext } from '../search/CheckContext.ts'
+import { isLeader } from '../search/Moves.ts'
+import type { SearchNode } from '../search/Path.ts'
+import { type CheckerState, statesOf } from './CheckerState.ts'
+
+/** Records the matchIndex that a leader certainly has for the sender of a line's message. */
+export const recordCounted = (
+  { vocabulary, terms }: CheckContext,
+  { server, message: { source = server, matchIndex } = {} }: TraceLine,
+  nodes: readonly SearchNode[],
+): void => {
+  const [first] = nodes
+  if (!first || source === server || matchIndex !== undefined || !nodes.every(isLeader)) return
+  const j = vocabulary.server(source)
+  const counted = Math.min(...nodes.map(({ view }) => peerIndex(view.matchIndex, j)))
+  terms.recordCounted(j, first.view.currentTerm, counted)
+}
+
+/** Completes the writes that a leader has counted, if the line restarts its server. */
+export const completeCountedWrites = (checkerState: CheckerState, line: TraceLine): void => {
+  const { context, states, fullLogs } = checkerState
+  if (!context.options.AsynchronousStorage || !namesOf(line).includes('Restart')) return
+  const i = context.vocabulary.server(line.server)
+  const complete = (state: State): State => {
+    const view = context.viewOf(state, i)
+    const isBehind = durableIndex(view) < (context.terms.get(i, view.currentTerm)?.counted ?? 0)
+    const next = isBehind ? context.run('CompleteWrite', [i], state) : undefined
+    return next === undefined ? state : complete(next.state)
+  }
+  const after = new Map(
+    statesOf(checkerState, line.server).map((state) => [state, complete(state)]),
+  )
+  if ([...after].every(([state, completed]) => state === completed)) return
+  context.undo.set(states, i, [...after.values()])
+  checkerState.lookaheadCache.clear()
+  const logs = fullLogs.get(i)
+  if (logs !== undefined)
+    context.undo.set(
+      fullLogs,
+      i,
+      new Map(Array.from(logs, ([state, log]) => [after.get(state) ?? state, log])),
+    )
+}
