@@ -4,6 +4,9 @@
  */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
+import { type FieldDifference, LOG_FIELDS } from '../observed/Observation.ts'
+import { textOf } from '../observed/Records.ts'
+import { durableIndex, termOfEntry } from '../observed/ServerView.ts'
 import { type BlockedServer, lowestTerm } from './Blame.ts'
 
 export const LOG_MAY_END_EARLY = {
@@ -16,17 +19,82 @@ export interface EndedLogs {
   readonly waiting: (blocked: readonly BlockedServer[]) => readonly BlockedServer[]
   /**
    * Notes a line that does not identify its message. If a missing step could have sent that message, the
-   * checker may match another one instead, so a leader's state is in doubt for the rest of its term.
+   * checker may match another one instead. That puts a leader's record of its followers in doubt for the
+   * rest of its term, or a follower's entries if the line does not show them.
    */
   readonly noteGuess: (line: TraceLine, hasLines: (server: string) => boolean) => void
-  readonly excuse: (checked: CheckedLine) => CheckedLine
+  /** Excuses the line of a waiting server, unless no other message could make it match. */
+  readonly excuse: (waiting: BlockedServer, checked: CheckedLine) => CheckedLine
   readonly isExcused: (checked: CheckedLine) => boolean
+}
+
+const ELECTION_FIELDS = ['currentTerm', 'term', 'votedFor']
+
+/** The fields of a follower's state and messages that depend on the entries that it received. */
+const ENTRY_FIELDS = [...LOG_FIELDS, 'success', 'matchIndex']
+
+const differencesOf = ({ divergence }: CheckedLine): readonly FieldDifference[] =>
+  (divergence?.unexplained ?? []).flatMap(({ reason }) =>
+    reason._tag === 'OtherState' || reason._tag === 'SendsOther' ? reason.differences : [],
+  )
+
+/** Returns true if a line receives an AppendEntries request without showing which entries it has. */
+const omitsEntries = ({ message = {} }: TraceLine): boolean =>
+  'type' in message &&
+  message.type === 'AppendEntriesRequest' &&
+  (message.entries === undefined || message.prevLogIndex === undefined)
+
+/** Returns true if a field may depend on what the line omits from the message that it receives. */
+const dependsOnOmitted = (line: TraceLine, { field }: FieldDifference): boolean => {
+  const { message = {}, state } = line
+  if (!('type' in message) || message.term === undefined || message.source === undefined)
+    return true
+  // A candidate's log does not change, so all of its requests in a term are the same.
+  if (message.type === 'RequestVoteRequest') return false
+  if (message.type === 'AppendEntriesResponse') return !ELECTION_FIELDS.includes(field)
+  if (message.type !== 'AppendEntriesRequest') return true
+  if (field === 'commitIndex')
+    return (state?.commitIndex ?? 0) <= (message.leaderCommit ?? Infinity)
+  return ENTRY_FIELDS.includes(field) ? omitsEntries(line) : !ELECTION_FIELDS.includes(field)
+}
+
+/** Returns true if a server loses a stored entry of its current term, which no message can cause. */
+const losesCurrentEntry = ({ line: { state = {} }, before }: CheckedLine): boolean =>
+  state.currentTerm !== undefined &&
+  before().every(
+    (view) =>
+      (state.lastLogIndex ?? Infinity) < durableIndex(view) &&
+      termOfEntry(view, durableIndex(view)) === state.currentTerm,
+  )
+
+/** Returns true if a field of a leader may depend on its matchIndex, nextIndex or commitIndex. */
+const dependsOnProgress = (checked: CheckedLine, difference: FieldDifference): boolean => {
+  const { field, observed, direction } = difference
+  const { state, sent = [] } = checked.line
+  if (field === 'leaderCommit') return observed === String(state?.commitIndex ?? observed)
+  if (field === 'prevLogTerm')
+    return (
+      differencesOf(checked).some((other) => other.field === 'prevLogIndex') ||
+      !sent.some((message) => 'prevLogIndex' in message)
+    )
+  // A leader appends an entry when it commits a joint configuration.
+  return LOG_FIELDS.includes(field) ? direction !== 'shorter' : !ELECTION_FIELDS.includes(field)
+}
+
+/** Returns the term in which a line's server may be the leader, or undefined if it is not. */
+const leaderTermOf = ({ line: { state }, before }: CheckedLine): number | undefined => {
+  const leader = before().find(({ role }) => textOf(role) === 'Leader')
+  const isLeader = state?.role === undefined ? leader !== undefined : state.role === 'Leader'
+  return isLeader ? (state?.currentTerm ?? leader?.currentTerm) : undefined
 }
 
 /** @param mayEndEarly The servers whose logs may end before their last steps. */
 export const createEndedLogs = (checker: Checker, mayEndEarly: readonly string[]): EndedLogs => {
   const excused = new WeakSet<CheckedLine>()
   const termsInDoubt = new Map<string, number>()
+  const entriesInDoubt = new Set<string>()
+  const dependsOnEntries = ({ server }: TraceLine, { field }: FieldDifference): boolean =>
+    entriesInDoubt.has(server) && (field === 'commitIndex' || ENTRY_FIELDS.includes(field))
   // A server sends no message from an earlier term than its own, and none in term 0.
   const maySendLater = (sender: string, { message, state }: TraceLine): boolean => {
     const { source = sender, term = state?.currentTerm ?? Infinity } = message ?? {}
@@ -48,16 +116,27 @@ export const createEndedLogs = (checker: Checker, mayEndEarly: readonly string[]
     noteGuess: (line, hasLines) => {
       const { source = '', term } = line.message ?? {}
       const hasEnded = mayEndEarly.includes(source) && !hasLines(source)
-      if (term !== undefined && hasEnded && maySendLater(source, line))
-        termsInDoubt.set(line.server, term)
+      if (term === undefined || !hasEnded || !maySendLater(source, line)) return
+      termsInDoubt.set(line.server, term)
+      const showsEntries = Object.keys(line.state ?? {}).some((key) => LOG_FIELDS.includes(key))
+      if (omitsEntries(line) && !showsEntries) entriesInDoubt.add(line.server)
     },
-    excuse: (checked) => {
-      excused.add(checked)
+    excuse: ({ wasSent }, checked) => {
+      const { line } = checked
+      const mayDiffer = (one: FieldDifference) =>
+        dependsOnOmitted(line, one) || dependsOnEntries(line, one)
+      const mayMatch = !wasSent || differencesOf(checked).every(mayDiffer)
+      if (mayMatch && !losesCurrentEntry(checked)) excused.add(checked)
       return checked
     },
-    isExcused: (checked) =>
-      excused.has(checked) ||
-      (checked.line.state?.role === 'Leader' &&
-        checked.line.state.currentTerm === (termsInDoubt.get(checked.line.server) ?? -1)),
+    isExcused: (checked) => {
+      if (excused.has(checked)) return true
+      const { line } = checked
+      const differences = differencesOf(checked)
+      const term = termsInDoubt.get(line.server)
+      return term !== undefined && term === leaderTermOf(checked)
+        ? differences.every((one) => dependsOnProgress(checked, one))
+        : differences.length > 0 && differences.every((one) => dependsOnEntries(line, one))
+    },
   }
 }

@@ -317,8 +317,9 @@ const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const blocked = looked.flatMap((stuck) => stuck ?? [])
   const cursorOf = (server: string) => cursors.find(({ log }) => log.server === server) as LogCursor
   const waiting = run.ended.waiting(blocked)
-  if (waiting[0] !== undefined && waiting.length === blocked.length)
-    return checkHead(run, cursorOf(waiting[0].server), run.ended.excuse)
+  const [first] = waiting
+  if (first !== undefined && waiting.length === blocked.length)
+    return checkHead(run, cursorOf(first.server), (checked) => run.ended.excuse(first, checked))
   const { server, cycle } = assignBlame(blocked.filter((one) => !waiting.includes(one)))
   const reason = { _tag: 'Circle', waits: cycle } as const
   return checkHead(run, cursorOf(server), (checked) => {

@@ -249,7 +249,7 @@ const resultOfSearch = async (
   const failure = search.tally.firstFailure()
   // The analysis of leadership needs the lines in the order of the file.
   if (failure === undefined || files.length > 1 || result.leadership !== undefined) return result
-  const reordered = await searchInCausalOrder(files[0].source, search, newSearch)
+  const reordered = await searchInCausalOrder(files[0].source, header, search, newSearch)
   if (reordered === undefined) return result
   if (!reordered.tally.hasStopped()) return { ...reordered.result(), reorderedAt: failure.first }
   return header.order === 'per-server' ? reordered.result() : result

@@ -1,4 +1,5 @@
 /** Handles a trace that deviates only because its lines were written out of causal order. */
+import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import type { RunSearch } from './searchRun.ts'
 import { scanLines, type TraceSource } from './TraceSources.ts'
@@ -22,18 +23,20 @@ const splitByServer = async (source: TraceSource) => {
 /**
  * Searches a trace again if its first failure is a received message that was never sent. When
  * several threads or processes write to one file, a receive can be logged before the matching send,
- * so the lines are split by server and merged in causal order.
+ * so the lines are split by server and merged in causal order. If the header declares that only each
+ * server's own lines are in order, any failure may be due to the order.
  *
  * Returns the new search unless it fails too.
  */
 export const searchInCausalOrder = async (
   source: TraceSource,
+  { order }: TraceHeader,
   failed: RunSearch,
   newSearch: () => RunSearch,
 ): Promise<RunSearch | undefined> => {
   const reasons = failed.tally.firstFailure()?.divergence?.reasons ?? []
-  if (source.peek !== undefined || !reasons.some(({ _tag }) => _tag === 'NeverSent'))
-    return undefined
+  const mayBeOutOfOrder = order === 'per-server' || reasons.some(({ _tag }) => _tag === 'NeverSent')
+  if (source.peek !== undefined || !mayBeOutOfOrder) return undefined
   const logs = await splitByServer(source)
   if (logs === undefined) return undefined
   const search = newSearch()

@@ -42,6 +42,9 @@ const inOneFile = (edit: Edit): Files => ({
 const linesOf = (server: string, text: string): string =>
   text.replaceAll(new RegExp(`^\\{"server":"(?!${server}").*\n`, 'gm'), '')
 
+const perServer = (name: string, edit: Edit = (text) => text): Files =>
+  Object.fromEntries(['a', 'b', 'c'].map((server) => [server, linesOf(server, edit(read(name)))]))
+
 const lapse = { server: 's1', action: 'LeaseLapsed' }
 const leaseRead = { server: 's1', action: 'ServeLeaseRead' }
 const acknowledgment = {
@@ -70,10 +73,52 @@ const cases: readonly Case[] = [
   ],
   [
     'a file ends before a response that an earlier one resembles',
-    Object.fromEntries(
-      ['a', 'b', 'c'].map((server) => [server, linesOf(server, read('async-file-ends-early'))]),
-    ),
+    perServer('async-file-ends-early'),
     3,
+  ],
+  [
+    'a leader without logged state may have received a missing response',
+    perServer('response-without-match-index', replacing(/,"state":\{.*?\}/g, '')),
+    3,
+  ],
+  [
+    'concatenated files end before a response that an earlier one resembles',
+    trace('response-without-match-index', declaring('"order":"per-server"')),
+    3,
+  ],
+  [
+    'a missing response cannot explain a wrong prevLogTerm',
+    perServer('response-without-match-index', replacing('"prevLogTerm":1', '"prevLogTerm":0')),
+    1,
+    /prevLogTerm-lower/,
+  ],
+  [
+    'a missing response cannot explain a leaderCommit above the commit index',
+    perServer('response-without-match-index', replacing('"leaderCommit":1', '"leaderCommit":2')),
+    1,
+    /leaderCommit-higher/,
+  ],
+  [
+    'a missing request cannot explain the loss of an entry of the current term',
+    perServer(
+      'response-without-match-index',
+      appending({ server: 'b', state: { currentTerm: 1, lastLogIndex: 0 } }),
+    ),
+    1,
+    /^b:4: conformance: deviates/m,
+  ],
+  ['a follower may have received missing entries', perServer('request-without-entries'), 3],
+  [
+    'missing entries cannot explain a commit index above leaderCommit',
+    perServer(
+      'request-without-entries',
+      replacing(
+        '"leaderCommit":1},"state":{',
+        '"leaderCommit":1},"state":{"commitIndex":2,"lastLogIndex":2,',
+      ),
+    ),
+    1,
+    /commitIndex-higher/,
   ],
   ['concatenated files may end early', inOneFile(declaring('"order":"per-server"')), 3],
   ['a file in causal order lacks a send', inOneFile((text) => text), 1],
