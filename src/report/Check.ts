@@ -162,7 +162,7 @@ export const showNotes = ({
           `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
         ]
       : []),
-    ...(reorderedAt === undefined
+    ...(reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [
           `Line ${reorderedAt.line} receives a message before it is sent, so the search reordered the lines of different servers.`,
