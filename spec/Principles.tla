@@ -32,7 +32,7 @@ Agrees(i, leader, n) ==
   /\ TermAt(i, n) = TermIn(leader.log, n)
 
 \* TRUE if all configuration entries after the first n entries of x have one configuration.
-\* With ConfigurationAppliedLate, a server must never fall two changes behind its own log.
+\* With ConfigurationAppliedLate, a log must never hold two uncommitted membership changes.
 CoversEarlierChanges(x, n) ==
   ConfigurationAppliedLate =>
     LET latest == LastConfigurationIn(x) IN
