@@ -137,7 +137,8 @@ SetProgress(i, j, matched, next) ==
                  candidateVars, snapshotOffset, roundEnd, transferTarget, readVars>>
 
 -----------------------------------------------------------------------------
-(* 3. Become a follower at any time, in the current term or in any later one.  *)
+(* 3. Become a follower at any time, in the current term or in any later one,  *)
+(*    and vote for that term's leader once it is elected.                      *)
 
 \* The argument heard is TRUE if server i now believes that there is a leader.
 Resign(i, t, heard) ==
@@ -147,6 +148,14 @@ Resign(i, t, heard) ==
   /\ votedFor'    = [votedFor    EXCEPT ![i] = IF t > currentTerm[i] THEN Nil ELSE @]
   /\ BecomeFollower(i, heard)
   /\ UNCHANGED <<messages, logVars, snapshotVars, commitVars>>
+
+\* Server i records the leader of its term as its vote, whatever their logs, and even if it
+\* has voted for another server. It may then grant that leader's late request. The vote decides
+\* nothing in any configuration, because the leader is never a candidate in that term again.
+VoteForLeader(i, leader) ==
+  /\ leader.term = currentTerm[i]
+  /\ votedFor' = [votedFor EXCEPT ![i] = leader.server]
+  /\ UNCHANGED <<messages, currentTerm, logVars, snapshotVars, commitVars, roleVars>>
 
 -----------------------------------------------------------------------------
 (* 4. Start an election or a pre-vote at any time, even as a non-voter.        *)
@@ -179,16 +188,18 @@ MembershipMayChange == JointConsensus \/ SingleServerChanges
 \* condition keeps leaders of different terms from making competing changes. It is not
 \* needed with ConfigurationAppliedLate, where only a committed change takes effect.
 MayChangeTo(i, configuration) ==
-  LET old == ConfigurationOf(i) IN
+  LET old    == ConfigurationOf(i)
+      voters == Voters(old) \cup Voters(configuration)
+  IN
   /\ MembershipMayChange
   /\ LatestIsCommitted(i)
-  /\ \A servers \in SUBSET Server :
-       IsQuorum(servers, old) => ~IsQuorum(Server \ servers, configuration)
+  /\ \A servers \in SUBSET voters :
+       IsQuorum(servers, old) => ~IsQuorum(voters \ servers, configuration)
   /\ ~ConfigurationAppliedLate =>
        IF IsJoint(old)
        THEN configuration.voters = old.newVoters /\ ~IsJoint(configuration)
        ELSE \/ commitIndex[i] > 0 /\ TermAt(i, commitIndex[i]) = currentTerm[i]
-            \/ \A servers \in SUBSET Server :
+            \/ \A servers \in SUBSET voters :
                  IsQuorum(servers, configuration) => IsQuorum(servers, old)
 
 AppendAnyEntry(i, entry) ==

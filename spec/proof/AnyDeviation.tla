@@ -44,6 +44,7 @@ Deviate ==
   \/ \E m \in AnyMessage, leader \in LeaderStates : RespondToLeader(m, leader)
   \/ \E i, j \in Server, matched, next \in AnyNumber : SetProgress(i, j, matched, next)
   \/ \E i \in Server, t \in AnyNumber, heard \in {TRUE, FALSE} : Resign(i, t, heard)
+  \/ \E i \in Server, leader \in LeaderStates : VoteForLeader(i, leader)
   \/ \E i \in Server, toldByLeader \in {TRUE, FALSE} : Campaign(i, toldByLeader)
   \/ \E i \in Server : PreCampaign(i)
   \/ \E i \in Server, entry \in AnyEntry : AppendAnyEntry(i, entry)

@@ -38,7 +38,7 @@ const STEPS = [
   'LearnCommitIndex("s2", StateOf("s1"), 1)',
   'ApplyEntry("s2")',
   'SnapshotAt("s2", 1, Replicated(1))',
-  // s2 wins term 2 with the vote of s3, and s1 discards the removal.
+  // s2 wins term 2 with the vote of s3, and s1 discards the removal and votes for s2.
   'Campaign("s2", FALSE)',
   'RequestVote("s2", "s3")',
   'Resign("s3", 2, FALSE)',
@@ -48,6 +48,7 @@ const STEPS = [
   'AppendAnyEntry("s2", CommandIn(2))',
   'Resign("s1", 2, TRUE)',
   'DiscardConflicting("s1", StateOf("s2"), 1)',
+  'VoteForLeader("s1", StateOf("s2"))',
 ]
 
 export const PRINCIPLES_WITNESS: ScriptedBehavior = {

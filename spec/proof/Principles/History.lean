@@ -68,14 +68,15 @@ theorem committedEntries_eq : CommittedEntries s = s.committedLog :=
 
 /-- The history `a` justifies a present or past state of a leader. -/
 structure ValidLeader (a : Rules.State) (l : LeaderState) : Prop where
-  elected : a.HasLeader l.term
+  leads : (l.term, l.server) ∈ a.leaders
   log : l.log <+: a.leaderLog l.term
   within : l.commitIndex ≤ l.log.length
   committed : a.Committed l.term (l.log.take l.commitIndex)
 
+theorem ValidLeader.elected (L : ValidLeader a l) : a.HasLeader l.term := ⟨_, L.leads⟩
+
 theorem ValidLeader.advance (L : ValidLeader a l) (A : Advances i a a') : ValidLeader a' l :=
-  ⟨L.elected.imp fun _ => A.leaders _, L.log.trans (A.leaderLog _), L.within,
-    A.committed L.committed⟩
+  ⟨A.leaders _ L.leads, L.log.trans (A.leaderLog _), L.within, A.committed L.committed⟩
 
 theorem ValidLeader.committed_take (L : ValidLeader a l) (le : n ≤ l.commitIndex) :
     a.Committed l.term (l.log.take n) :=
@@ -105,7 +106,7 @@ theorem leader (known : l ∈ LeaderStates s) : ValidLeader a l := by
   have V := T.refines.server i
   have ⟨leads, own⟩ := V.leader role
   simp only [T.wholeLog_eq]
-  exact ⟨⟨i, leads⟩, own ▸ List.prefix_refl _, V.indexes.2.2, V.committed⟩
+  exact ⟨leads, own ▸ List.prefix_refl _, V.indexes.2.2, V.committed⟩
 
 /-- By Log Matching, `Agrees` tells whether a server has all of a leader's first `n` entries. -/
 theorem agrees_iff (L : ValidLeader a l) (known : LastIncluded s i ≤ n) (le : n ≤ l.log.length) :

@@ -10,6 +10,25 @@ private theorem IsReplica.weaken (h : IsReplica a t j n) (le : k ≤ n) : IsRepl
   h.imp (Nat.le_trans le) fun ⟨c, committed, length⟩ =>
     ⟨c.take k, committed.mono (Nat.le_refl _) (List.take_prefix _ _), length_take (length ▸ le)⟩
 
+/-- Whether a set is a quorum depends only on the voters in it. -/
+private theorem isQuorum_congr {A B : Set Node} {K} (same : ∀ j, j ∈ Voters K → (j ∈ A ↔ j ∈ B)) :
+    IsQuorum A K ↔ IsQuorum B K := by
+  have old : A ∩ K.voters = B ∩ K.voters :=
+    Set.ext fun j => and_congr_left fun voter => same j (.inl voter)
+  have new : A ∩ K.newVoters = B ∩ K.newVoters :=
+    Set.ext fun j => and_congr_left fun voter => same j (.inr voter)
+  simp only [IsQuorum, IsMajority, old, new]
+
+/-- The conditions of `MayChangeTo` extend from the sets of voters to all sets of servers. -/
+private theorem of_voters {K L} {P : Prop → Prop → Prop → Prop}
+    (h : ∀ A, A ∈ subsets (Voters K ∪ Voters L) →
+      P (IsQuorum A K) (IsQuorum A L) (IsQuorum ((Voters K ∪ Voters L) \ A) L)) (A : Set Node) :
+    P (IsQuorum A K) (IsQuorum A L) (IsQuorum (univ \ A) L) := by
+  have within := h (A ∩ (Voters K ∪ Voters L)) fun _ => And.right
+  rwa [isQuorum_congr (B := A) (K := K) (by simp +contextual),
+    isQuorum_congr (A := A ∩ _) (B := A) (K := L) (by simp +contextual),
+    isQuorum_congr (A := _ \ _) (B := univ \ A) (by simp +contextual)] at within
+
 namespace Tracks
 
 theorem setProgress {next} (T : Tracks s a)
@@ -34,6 +53,16 @@ theorem resign {heard} (T : Tracks s a) (h : Resign s s' i t heard) : Justified 
       (.of_eq h.messages') (by only_changes h i [later, nil])
   · obtain rfl : t = s.currentTerm i := Nat.le_antisymm (Nat.le_of_not_lt later) h.currentTerm
     exact .of_update (.refl I) V (.of_eq h.messages') (by only_changes h i [])
+
+/-- The history does not change, because no candidate can count this vote. -/
+theorem voteForLeader {l} (T : Tracks s a) (known : l ∈ LeaderStates s)
+    (h : VoteForLeader s s' i l) : Justified a s s' :=
+  have term : l.term = (s.server i).currentTerm := h.leader_term
+  .of_update (v := { s.server i with votedFor := some l.server }) (.refl T.refines.invariant)
+    { T.refines.server i with
+      notVoted := nofun
+      voted := fun _ vote => .inr (Option.some.inj vote ▸ term ▸ (T.leader known).leads) }
+    (.of_eq h.messages') (by only_changes h i [])
 
 private theorem changesApplied (T : Tracks s a) (h : MayStand s i) :
     ConfigurationAppliedLate → EarlierChangesWithin (a.log i) (s.lastApplied i) :=
@@ -60,15 +89,16 @@ private theorem mayAppendConfiguration {new} (T : Tracks s a) (role : s.role i =
   obtain ⟨g, latest⟩ := exists_latestConfiguration (a.log i)
   have committed := V.committed.mono (Nat.le_refl _)
     (List.prefix_take_iff.2 ⟨latest.1, (V.latest_committed h.LatestIsCommitted latest).1⟩)
-  have overlap := h.servers_Server
+  have overlap := h.servers_voters
   have exclusive := h.ConfigurationAppliedLate_IsJoint
   rw [V.configurationOf_eq_latest h.LatestIsCommitted, configurationAfter_of_latest latest]
     at overlap exclusive
   refine ⟨not_not_intro h.MembershipMayChange, g, (V.leader role).2 ▸ latest, committed,
-    fun A _ old quorum => Rules.intersects_quorum (overlap A mem_subsets old) quorum,
+    fun A _ old => Rules.intersects_quorum
+      (of_voters (P := fun old _ rest => old → ¬ rest) overlap A old),
     fun early joint => (if_pos joint).mp (exclusive early), fun early simple => ?_⟩
   exact Or.imp (fun ⟨positive, ownTerm⟩ => V.leaderCommit_pos T.refines.invariant positive ownTerm)
-    (fun stricter Q => stricter Q mem_subsets) ((if_neg simple).mp (exclusive early))
+    (of_voters (P := fun old new _ => new → old)) ((if_neg simple).mp (exclusive early))
 
 theorem appendAnyEntry {entry} (T : Tracks s a) (h : AppendAnyEntry s s' i entry) :
     Justified a s s' := by

@@ -22,6 +22,7 @@ private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s
     | exact T.respondToLeader ‹_› action
     | exact T.setProgress action
     | exact T.resign action
+    | exact T.voteForLeader ‹_› action
     | exact T.campaign action
     | exact T.preCampaign action
     | exact T.appendAnyEntry action

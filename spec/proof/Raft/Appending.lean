@@ -126,7 +126,7 @@ theorem ValidServer.elected {K} (V : ValidServer a i v) (I : Rules.Invariant a)
   exact {
     currentTerm := V.currentTerm
     notVoted := V.notVoted
-    voted := V.voted
+    voted := fun c vote => (V.voted c vote).imp_right .inl
     ledTerms := fun t led =>
       led.elim (V.ledTerms t) fun now => Nat.le_of_eq (congrArg Prod.fst now)
     logTerm := V.logTerm

@@ -21,6 +21,10 @@ theorem voted_advance {t c} (h : a.votes t j ≠ nil ∧ (a.votes t j).candidate
     (A : Advances i a a') : a'.votes t j ≠ nil ∧ (a'.votes t j).candidate = c :=
   A.votes t j h.1 ▸ h
 
+theorem MayReportVote.advance {t c} (h : MayReportVote a t j c) (A : Advances i a a') :
+    MayReportVote a' t j c :=
+  h.imp (voted_advance · A) (A.leaders _)
+
 theorem Recoverable.advance {x} (h : Recoverable a j x) (I : Rules.Invariant a)
     (A : Advances i a a') (term : a.currentTerm j ≤ a'.currentTerm j)
     (same : ∀ t, a'.acknowledged t j = a.acknowledged t j) : Recoverable a' j x :=
@@ -31,7 +35,7 @@ theorem ValidMessage.advance {m} (M : ValidMessage a m) (A : Advances i a a') :
   voteRequest type :=
     have ⟨positive, vote⟩ := M.voteRequest type
     ⟨positive, (A.votes _ _ (vote ▸ Rules.ballot_ne_nil)).trans vote⟩
-  voteResponse type granted := voted_advance (M.voteResponse type granted) A
+  voteResponse type granted := (M.voteResponse type granted).advance A
   appendRequest type :=
     have ⟨⟨l, leads⟩, ⟨c, committed, length⟩, p, within, rest⟩ := M.appendRequest type
     ⟨⟨l, A.leaders _ leads⟩, ⟨c, A.committed committed, length⟩, p, within.trans (A.leaderLog _),
@@ -51,7 +55,7 @@ theorem ValidServer.advance (V : ValidServer a j v) (I : Rules.Invariant a) (A :
   have led t (leads : (t, j) ∈ a'.leaders) := (A.otherLeaders j t other leads).1
   { currentTerm := term.trans V.currentTerm
     notVoted := votes _ ▸ V.notVoted
-    voted := votes _ ▸ V.voted
+    voted := fun c vote => (V.voted c vote).advance A
     ledTerms := fun t leads => V.ledTerms t (led t leads)
     logTerm := log ▸ V.logTerm
     candidate := fun role => log ▸ votes _ ▸ (V.candidate role).imp_left (mt (led _))
