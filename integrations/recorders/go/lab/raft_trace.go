@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -69,6 +70,8 @@ type server struct {
 	layout   string        // the cached result of keepsDummy
 	snapshot *message      // the last InstallSnapshot request
 
+	sentTerms sync.Map // the terms for which markAsSender has been called
+
 	mu      sync.Mutex
 	replies []*message // replies whose effect has not shown yet, oldest first
 }
@@ -83,7 +86,7 @@ type message struct {
 	source       int
 	goroutine    string // the ID of the goroutine that made the call
 	acknowledged int64  // the last index that the reply acknowledges, or -1
-	recorded     bool   // whether the trace already has the reply, in a step that shows no effect
+	needsEffect  bool   // whether only a step that shows an effect may still record the reply
 }
 
 // maxReplies limits the replies that a server remembers. The oldest ones count as lost.
@@ -149,11 +152,15 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 		time.Sleep(100 * time.Millisecond) // like a lost request, so that a retry loop does not spin
 		return false
 	}
+	kind := rpcKind(method)
+	if isRecorded && kind != "" && kind != "RequestVote" {
+		caller.(*server).markAsSender(number(reflect.ValueOf(args), "term"))
+	}
 	ok := e.call(method, args, reply)
 	if !isRecorded || !ok {
 		return ok
 	}
-	if kind := rpcKind(method); kind != "" {
+	if kind != "" {
 		caller.(*server).receive(e, newReply(kind, reflect.ValueOf(args), reflect.ValueOf(reply)))
 	} else {
 		warnOnce("the RPC %s is unknown, so it is not recorded; %s", method, addName)
@@ -188,8 +195,38 @@ func newRequest(kind string, args reflect.Value) *message {
 	}
 	if source := findField(args, "source"); source.IsValid() {
 		m.fields["source"] = serverID(int(intValue(source)))
+	} else if kind == "RequestVote" {
+		warnOnce("cannot find the field for source in %v, so it is not checked; %s", args.Type(), addName)
 	}
 	return m
+}
+
+// markAsSender notes that the server sends requests as the leader of a term. Nothing in the labs
+// needs leaderId, so a solution may omit it or leave it unset. The note is a file, since servers
+// may be separate processes.
+func (s *server) markAsSender(term int64) {
+	if _, done := s.sentTerms.Load(term); !done {
+		path := s.senderPath(term, serverID(s.me))
+		must(os.MkdirAll(path, 0o777))
+		s.sentTerms.Store(term, true)
+	}
+}
+
+func (s *server) senderPath(term int64, id interface{}) string {
+	return filepath.Join(s.run, "leaders", fmt.Sprint(term, "-", id))
+}
+
+// findSender sets the source of a leader's request, unless it already names a leader of its term.
+func (s *server) findSender(request *message) {
+	hasSent := func(id interface{}) bool {
+		_, err := os.Stat(s.senderPath(request.term, id))
+		return err == nil
+	}
+	for i := 0; i < len(s.peers) && !hasSent(request.fields["source"]); i++ {
+		if hasSent(serverID(i)) {
+			request.fields["source"] = serverID(i)
+		}
+	}
 }
 
 // newReply converts a reply. The paper's replies do not say which request they belong to, so the
@@ -201,9 +238,11 @@ func newReply(kind string, args, reply reflect.Value) *message {
 	term, _ := m.fields["term"].(int64)
 	m.term = larger(term, number(args, "term"))
 	m.fields["term"] = m.term
-	if m.fields["success"] == true {
+	if kind == "AppendEntries" && m.fields["success"] != false && m.term == number(args, "term") {
 		m.acknowledged = larger(intValue(mustFindField(args, "prevLogIndex"))+int64(newEntries(args).Len()), 0)
-		m.fields["matchIndex"] = m.acknowledged
+		if m.fields["success"] == true {
+			m.fields["matchIndex"] = m.acknowledged
+		}
 	} else if kind == "InstallSnapshot" {
 		index, done := number(args, "lastIncludedIndex"), m.term == number(args, "term")
 		m.fields["lastIncludedIndex"], m.fields["done"] = index, done
@@ -349,8 +388,13 @@ func (s *server) logTail(now state, entries reflect.Value, whole bool) Object {
 func (s *server) record() {
 	id, before := goroutineID(), s.last
 	var request *message
-	if found, ok := requests.LoadAndDelete(id); ok && found.(*message).fields["source"] != serverID(s.me) {
-		request = found.(*message)
+	if found, ok := requests.LoadAndDelete(id); ok {
+		if request = found.(*message); request.fields["type"] != "RequestVoteRequest" {
+			s.findSender(request)
+		}
+		if request.fields["source"] == serverID(s.me) {
+			request = nil
+		}
 	}
 	now, entries := s.readState()
 	now.role = s.effectiveRole(now, request)
@@ -416,6 +460,12 @@ func (s *server) isKilled() bool {
 func (s *server) receive(end *ClientEnd, reply *message) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// If the outcome is unknown, as with an enum, record the reply only if it raises matchIndex. The
+	// checker then verifies that the follower accepted the request.
+	isUnknown := reply.fields["type"] == "AppendEntriesResponse" && reply.fields["success"] == nil
+	if isUnknown && reply.acknowledged >= 0 && fieldPath(s.raft.Type(), "matchIndex") != nil {
+		reply.fields["success"], reply.fields["matchIndex"], reply.needsEffect = true, reply.acknowledged, true
+	}
 	for i, peer := range s.peers {
 		if peer == end && i != s.me {
 			reply.source, reply.fields["source"] = i, serverID(i)
@@ -463,7 +513,7 @@ func (s *server) takeReplies(goroutine string, before, now state) (taken []*mess
 		return false
 	}
 	takeAll := func(matches func(*message) bool) {
-		for take(func(m *message) bool { return !m.recorded && m.term == now.term && matches(m) }) {
+		for take(func(m *message) bool { return !m.needsEffect && m.term == now.term && matches(m) }) {
 		}
 	}
 	var own *message
@@ -497,9 +547,9 @@ func (s *server) takeReplies(goroutine string, before, now state) (taken []*mess
 	}
 	// The goroutine's own reply counts as handled if it needs no visible effect. It stays in
 	// s.replies in case a later step shows one, which the checker treats as a duplicate.
-	if len(taken) == 0 && own != nil && !own.recorded && own.term <= before.term {
+	if len(taken) == 0 && own != nil && !own.needsEffect && own.term <= before.term {
 		if now.matchIndex == nil || own.term < now.term || own.acknowledged <= now.matchIndex[own.source] {
-			own.recorded, taken = true, []*message{own}
+			own.needsEffect, taken = true, []*message{own}
 		}
 	}
 	return taken

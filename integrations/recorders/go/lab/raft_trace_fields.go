@@ -18,7 +18,7 @@ import (
 
 // fieldNames maps each name in Figures 2 and 13 of the Raft paper to the names that a solution may
 // use for it, separated by spaces. Case and underscores are ignored, and "idx" stands for "index".
-// A field may also be in a nested struct, such as rf.log.entries.
+// A field may also have one of the prefixes, or be in a nested struct, such as rf.log.entries.
 var fieldNames = map[string]string{
 	// Fields of the Raft struct.
 	"me":             "me",
@@ -26,17 +26,19 @@ var fieldNames = map[string]string{
 	"persister":      "persister",
 	"dead":           "dead",
 	"currentTerm":    "currentTerm curTerm term",
-	"votedFor":       "votedFor voteFor",
-	"role":           "role state status raftState serverState currentState currentRole isLeader",
+	"votedFor":       "votedFor voteFor votedTo voteTo",
+	"role":           "role state status identity isLeader",
 	"log":            "log logs entries logEntries tailLog",
 	"commitIndex":    "commitIndex committedIndex committed",
 	"lastApplied":    "lastApplied lastAppliedIndex applied",
-	"matchIndex":     "matchIndex matchIndexes",
-	"snapshot.index": "lastIncludedIndex lastIncludeIndex lastSnapshotIndex snapshotLastIndex snapLastIndex snapshotIndex",
-	"snapshot.term":  "lastIncludedTerm lastIncludeTerm lastSnapshotTerm snapshotLastTerm snapLastTerm snapshotTerm",
+	"matchIndex":     "matchIndex matchIndexes matchIndices matchedIndex match",
+	"snapshot.index": "lastIncludedIndex lastIncludeIndex lastSnapshotIndex snapshotLastIndex snapLastIndex snapshotIndex snapshotLastIncludedIndex",
+	"snapshot.term":  "lastIncludedTerm lastIncludeTerm lastSnapshotTerm snapshotLastTerm snapLastTerm snapshotTerm snapshotLastIncludedTerm",
+	// The field of a struct that tracks one follower, such as rf.progress[i].
+	"peer.matchIndex": "matchIndex matchedIndex match",
 	// Fields of a log entry.
 	"entry.term":  "term",
-	"entry.index": "index logIndex commandIndex",
+	"entry.index": "index",
 	"entry.value": "command cmd",
 	// RPC handlers, matched by any part of the method name.
 	"RequestVote":     "RequestVote",
@@ -44,20 +46,23 @@ var fieldNames = map[string]string{
 	"InstallSnapshot": "InstallSnapshot",
 	// Fields of RPC arguments and replies.
 	"term":              "term",
-	"source":            "candidateId leaderId leaderIndex from",
-	"lastLogIndex":      "lastLogIndex",
-	"lastLogTerm":       "lastLogTerm",
-	"voteGranted":       "voteGranted",
-	"prevLogIndex":      "prevLogIndex preLogIndex",
-	"prevLogTerm":       "prevLogTerm preLogTerm",
+	"source":            "candidateId candidateIndex candidate leaderId leaderIndex leader from id me",
+	"lastLogIndex":      "lastLogIndex lastIndex",
+	"lastLogTerm":       "lastLogTerm lastTerm",
+	"voteGranted":       "voteGranted granted",
+	"prevLogIndex":      "prevLogIndex preLogIndex prevIndex",
+	"prevLogTerm":       "prevLogTerm preLogTerm prevTerm",
 	"entries":           "entries logEntries logs",
-	"leaderCommit":      "leaderCommit leaderCommitIndex",
-	"success":           "success",
-	"lastIncludedIndex": "lastIncludedIndex lastIncludeIndex",
-	"lastIncludedTerm":  "lastIncludedTerm lastIncludeTerm",
+	"leaderCommit":      "leaderCommit commitIndex committedIndex",
+	"success":           "success succeeded accepted",
+	"lastIncludedIndex": "lastIncludedIndex lastIncludeIndex snapshotIndex",
+	"lastIncludedTerm":  "lastIncludedTerm lastIncludeTerm snapshotTerm",
 	// Fields of RPCs that are not checked: the snapshot's contents and the hints in a rejection.
-	"unchecked": "data snapshot snapshotData offset done xTerm xIndex xLen conflictTerm conflictIndex",
+	"unchecked": "data snapshot snapshotData offset done xTerm xIndex xLen conflictTerm conflictIndex to",
 }
+
+// prefixes lists the words that may precede a name, as in LeaderTerm or currentRole.
+const prefixes = "current raft server node peer leader candidate follower log entry command reply"
 
 // messageFields lists the fields of each message type in the trace format.
 var messageFields = map[string][]string{
@@ -122,13 +127,30 @@ func (s *server) readState() (state, reflect.Value) {
 	now.commitIndex, now.lastApplied = progress("commitIndex"), progress("lastApplied")
 	if match := findField(s.raft, "matchIndex"); match.IsValid() && now.role == "Leader" {
 		now.matchIndex = make([]int64, len(s.peers))
-		for i := 0; i < len(s.peers) && i < match.Len(); i++ {
+		for i := range s.peers {
 			if i != s.me {
-				now.matchIndex[i] = larger(intValue(match.Index(i)), 0)
+				now.matchIndex[i] = matchIndexOf(match, i)
 			}
 		}
 	}
 	return now, entries
+}
+
+// matchIndexOf returns a peer's matchIndex from a slice or map of numbers, or of structs.
+func matchIndexOf(all reflect.Value, peer int) int64 {
+	var match reflect.Value
+	if all.Kind() == reflect.Map {
+		match = all.MapIndex(reflect.ValueOf(peer).Convert(all.Type().Key()))
+	} else if peer < all.Len() {
+		match = all.Index(peer)
+	}
+	if match = reflect.Indirect(match); match.Kind() == reflect.Struct {
+		match = findField(match, "peer.matchIndex")
+	}
+	if !match.IsValid() {
+		return 0
+	}
+	return larger(intValue(match), 0)
 }
 
 // readLog returns the bounds of the log and the slice of its entries after the snapshot. In many
@@ -292,9 +314,13 @@ func rpcKind(method string) string {
 func encodeMessage(messageType string, content reflect.Value) (encoded, unknown Object) {
 	content = reflect.Indirect(content)
 	encoded, unknown = Object{"type": messageType}, Object{}
-	known := fieldNames["source"] + " " + fieldNames["unchecked"]
+	isKnown := map[int]bool{}
+	for _, name := range append([]string{"source"}, messageFields[messageType]...) {
+		if path := fieldPath(content.Type(), name); path != nil {
+			isKnown[path[0]] = true
+		}
+	}
 	for _, name := range messageFields[messageType] {
-		known += " " + fieldNames[name]
 		if field := findField(content, name); !field.IsValid() {
 			warnOnce("cannot find the field for %s in %v, so it is not checked; %s", name, content.Type(), addName)
 		} else if name == "entries" {
@@ -305,9 +331,9 @@ func encodeMessage(messageType string, content reflect.Value) (encoded, unknown 
 			encoded[name] = larger(intValue(field), 0)
 		}
 	}
-	known = normalize(" " + known + " ")
+	unchecked := normalize(" " + fieldNames["unchecked"] + " ")
 	for i := 0; i < content.NumField(); i++ {
-		if field := content.Type().Field(i); !field.Anonymous && !strings.Contains(known, " "+normalize(field.Name)+" ") {
+		if field := content.Type().Field(i); !isKnown[i] && !strings.Contains(unchecked, " "+normalize(field.Name)+" ") {
 			warnOnce("%v.%s is unknown, so it is not checked; %s", content.Type(), field.Name, addName)
 			unknown[field.Name] = Command([]byte(fmt.Sprint(content.Field(i))))
 		}
@@ -344,36 +370,77 @@ func findField(in reflect.Value, name string) reflect.Value {
 func fieldPath(in reflect.Type, name string) []int {
 	path, cached := fieldPaths.Load(fieldKey{in, name})
 	if !cached {
-		path = searchField(in, name, true)
+		path = searchField(in, name)
 		fieldPaths.Store(fieldKey{in, name}, path)
 	}
 	return path.([]int)
 }
 
-// searchField returns the indexes that lead to a field, or nil if there is none. If nested is true,
-// it also searches the struct's fields that are structs from the same package.
-func searchField(in reflect.Type, name string, nested bool) []int {
-	in = pointee(in)
-	if in.Kind() != reflect.Struct {
+// searchField returns the indexes that lead to a field, or nil if there is none. It tries the
+// struct's own fields, then those of its nested structs, and then a slice of any name.
+func searchField(in reflect.Type, name string) []int {
+	if in = pointee(in); in.Kind() != reflect.Struct {
 		return nil
 	}
-	for _, alias := range strings.Fields(fieldNames[name]) {
-		for i := 0; i < in.NumField(); i++ {
-			if normalize(in.Field(i).Name) == normalize(alias) && canHold(in.Field(i).Type, name) {
-				return []int{i}
+	if i := ownField(in, name, ""); i >= 0 {
+		return []int{i}
+	}
+	// An ApplyMsg that waits for delivery has fields such as SnapshotIndex, but is not state.
+	isPart := func(t reflect.Type) bool {
+		return t.Kind() == reflect.Struct && t.PkgPath() == in.PkgPath() && t.Name() != "ApplyMsg"
+	}
+	for i := 0; i < in.NumField(); i++ {
+		if inner := pointee(in.Field(i).Type); isPart(inner) {
+			if j := ownField(inner, name, in.Field(i).Name); j >= 0 {
+				return []int{i, j}
 			}
 		}
 	}
-	for i := 0; nested && i < in.NumField(); i++ {
-		inner := pointee(in.Field(i).Type)
-		// An ApplyMsg that waits for delivery has fields such as SnapshotIndex, but is not state.
-		if inner.PkgPath() == in.PkgPath() && inner.Name() != "ApplyMsg" {
-			if path := searchField(inner, name, false); path != nil {
-				return append([]int{i}, path...)
+	for i := 0; i < in.NumField(); i++ {
+		t := in.Field(i).Type
+		if holdsStructsFor(t, name) {
+			return []int{i}
+		}
+		for j := 0; isPart(pointee(t)) && j < pointee(t).NumField(); j++ {
+			if holdsStructsFor(pointee(t).Field(j).Type, name) {
+				return []int{i, j}
 			}
 		}
 	}
 	return nil
+}
+
+// ownField returns the index of the struct's field for name, or -1. The name of the field that holds
+// the struct may be part of that name, so Snapshot.Index matches "snapshotIndex".
+func ownField(in reflect.Type, name, outer string) int {
+	for _, prefix := range append([]string{""}, strings.Fields(prefixes)...) {
+		for _, alias := range strings.Fields(fieldNames[name]) {
+			for i := 0; i < in.NumField(); i++ {
+				field, wanted := in.Field(i), normalize(prefix+alias)
+				matches := normalize(field.Name) == wanted || normalize(outer+field.Name) == wanted
+				if matches && canHold(field.Type, name) {
+					return i
+				}
+			}
+		}
+	}
+	return -1
+}
+
+// holdsStructsFor reports whether the elements of t show that it is the log or holds matchIndex.
+func holdsStructsFor(t reflect.Type, name string) bool {
+	has := func(field string) bool { return fieldPath(t.Elem(), field) != nil }
+	switch name {
+	case "log", "entries":
+		return t.Kind() == reflect.Slice && has("entry.term") && has("entry.value")
+	case "matchIndex":
+		return isPerPeer(t) && has("peer.matchIndex")
+	}
+	return false
+}
+
+func isPerPeer(t reflect.Type) bool {
+	return t.Kind() == reflect.Slice || t.Kind() == reflect.Map && t.Key().ConvertibleTo(int64Type)
 }
 
 // canHold reports whether a field of type t can be the one that the paper calls name.
@@ -384,7 +451,7 @@ func canHold(t reflect.Type, name string) bool {
 	case "peers", "log", "entries":
 		return t.Kind() == reflect.Slice
 	case "matchIndex":
-		return t.Kind() == reflect.Slice && t.Elem().ConvertibleTo(int64Type)
+		return isPerPeer(t) && t.Elem().ConvertibleTo(int64Type)
 	case "role", "voteGranted", "success":
 		return kind == reflect.Bool || kind == reflect.String || t.ConvertibleTo(int64Type)
 	default:

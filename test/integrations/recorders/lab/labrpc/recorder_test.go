@@ -70,6 +70,32 @@ func TestReplyAcknowledgesTheNewEntriesInTheRequestsTerm(t *testing.T) {
 	}
 }
 
+func TestMatchIndexLayouts(t *testing.T) {
+	type progress struct{ next, match int }
+	for _, raft := range []any{
+		&struct{ matchIndex map[int]int }{map[int]int{1: 7}},
+		&struct{ trackers []progress }{[]progress{{}, {8, 7}}},
+		&struct{ trackers map[int]*progress }{map[int]*progress{1: {8, 7}}},
+	} {
+		all := findField(reflect.ValueOf(raft).Elem(), "matchIndex")
+		if matchIndexOf(all, 0) != 0 || matchIndexOf(all, 1) != 7 {
+			t.Errorf("%T: want matchIndex 0 and 7", raft)
+		}
+	}
+}
+
+func TestSenderIsFoundWithoutLeaderID(t *testing.T) {
+	run, peers := t.TempDir(), make([]*ClientEnd, 3)
+	(&server{run: run, me: 1}).markAsSender(2)
+	(&server{run: run, me: 2}).markAsSender(3)
+	for _, args := range []any{&struct{ LeaderTerm int }{3}, &struct{ Term, LeaderId int }{3, 0}} {
+		request := newRequest("InstallSnapshot", reflect.ValueOf(args))
+		if (&server{run: run, peers: peers}).findSender(request); request.fields["source"] != "s2" {
+			t.Errorf("%T: got %v, want source s2", args, request.fields)
+		}
+	}
+}
+
 type Echo struct{}
 
 func (*Echo) Ping(args, reply *plain) { *reply = *args }
