@@ -16,13 +16,18 @@ import type {
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { trueMessage } from '../principles/Messages.ts'
 import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
-import { matchesState, type Observable } from '../observed/Observation.ts'
+import { matchesState } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { reconstructMessage } from '../search/Received.ts'
-import { type CheckContext, createLineSearch, stepFrom } from '../search/CheckContext.ts'
+import {
+  type CheckContext,
+  createLineSearch,
+  observable,
+  stepFrom,
+} from '../search/CheckContext.ts'
 
 export interface ResyncedState {
   readonly node: SearchNode
@@ -373,10 +378,9 @@ export const resynchronize = (
   const { context } = checkerState
   const { server, view, sent } = nearest
   const logged = withSentEntries(nearest, line)
-  const of: Observable = { view, configuration: () => context.configurations.of(nearest) }
   const before = context.viewOf(nearest.start, server)
   const closest = () => ({ before, view, fullLog: fullLogAt(checkerState, nearest) })
-  const state = matchesState(of, logged)
+  const state = matchesState(observable(context, nearest), logged)
     ? nearest.state
     : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))
   const node = { ...nearest, state, view: context.viewOf(state, server) }

@@ -35,9 +35,6 @@ export const termAt = (log: SequenceValue, index: number): number =>
 /** The term and index of a log's last entry. Both are 0 if the log is empty. */
 export type LogEnd = readonly [term: number, index: number]
 
-export const logEndOf = (log: SequenceValue): LogEnd =>
-  log.length === 0 ? [0, 0] : [termAt(log, log.length), log.length]
-
 /**
  * Returns true if a log ending at `end` is at least as up-to-date as one ending at `other`
  * (§5.4.1).

@@ -9,6 +9,7 @@ import { createUndoLog, type UndoLog } from '../UndoLog.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { Observable } from '../observed/Observation.ts'
 import { createPut, createView, type Put, type ServerView } from '../observed/ServerView.ts'
 import { createVocabulary } from '../observed/Vocabulary.ts'
 import { preTraceMessages, type MayPredateTrace } from '../sent/InFlight.ts'
@@ -16,7 +17,7 @@ import { createLinks, type Links } from '../sent/Links.ts'
 import { createSentMessages } from '../sent/SentMessages.ts'
 import { groupIgnoring, type GroupStates } from './StateGroups.ts'
 import { createConfigurations, type Configurations } from './Configurations.ts'
-import { createAssign, createRunAction, type Assign, type Budget, type SearchNode } from './Path.ts'
+import { createRunAction, type Budget, type SearchNode } from './Path.ts'
 
 const isMembershipFixed = (options: Options): boolean =>
   !options.JointConsensus && !options.SingleServerChanges
@@ -38,7 +39,8 @@ export interface CheckContext extends PrincipleContext {
    * shown this benign deviation, so that later lines need no second search.
    */
   readonly isNextIndexFree: boolean
-  readonly assign: Assign
+  /** Returns the node with some of its server's variables replaced, without evaluating an action. */
+  readonly assign: (node: SearchNode, values: Parameters<Put>[2]) => SearchNode
   /**
    * Groups states that differ only in `heardFromLeader` and `stored`, which can change unlogged.
    */
@@ -71,6 +73,7 @@ export const createCheckContext = (
   const options = optionsNamed(header.options ?? [])
   const vocabulary = createVocabulary(interner, header.servers, options)
   const viewOf = createView(specification)
+  const put = createPut(spec)
   const undo = createUndoLog()
   const sent = createSentMessages(
     undo,
@@ -85,12 +88,15 @@ export const createCheckContext = (
     isNextIndexFree: false,
     vocabulary,
     viewOf,
-    put: createPut(spec),
+    put,
     run: createRunAction(spec),
     evaluate: spec.evaluate,
     ...logs,
     terms: createTermRecords(undo, vocabulary.servers),
-    assign: createAssign(spec, viewOf),
+    assign: (node, values) => {
+      const state = put(node.state, node.server, values)
+      return { ...node, state, view: viewOf(state, node.server) }
+    },
     groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),
     configurations: createConfigurations(spec),
     sent,
@@ -143,6 +149,12 @@ export const createLineSearch = (
   commandSource,
   i: context.vocabulary.server(line.server),
   budget: { left: limit, mismatches: [] },
+})
+
+/** Returns the parts of a node's server that a line can log. */
+export const observable = ({ configurations }: CheckContext, node: SearchNode): Observable => ({
+  view: node.view,
+  configuration: () => configurations.of(node),
 })
 
 const NONE: readonly never[] = []

@@ -6,23 +6,12 @@ import { lastIndex } from '../observed/ServerView.ts'
 export interface Configurations {
   /** Returns the effective configuration of the node's server. */
   readonly of: (node: Pick<SearchNode, 'server' | 'state'>) => Value
-  /** Returns true if `servers` is a quorum in the effective configuration of the node's server. */
-  readonly isQuorum: (
-    node: Pick<SearchNode, 'server' | 'state'>,
-    servers: readonly Value[],
-  ) => boolean
   /** Returns true if the latest configuration in the server's log is a joint configuration (§6). */
   readonly isJointIn: (node: Pick<SearchNode, 'server' | 'state' | 'view'>) => boolean
 }
 
-export const createConfigurations = ({ evaluate, interner }: CompiledSpec): Configurations => ({
+export const createConfigurations = ({ evaluate }: CompiledSpec): Configurations => ({
   of: ({ server, state }) => evaluate('ConfigurationOf', [server], state),
-  isQuorum: ({ server, state }, servers) =>
-    evaluate(
-      'IsQuorum',
-      [interner.set(servers), evaluate('ConfigurationOf', [server], state)],
-      state,
-    ) === true,
   isJointIn: ({ server, state, view }) => {
     const latest = evaluate('LatestConfiguration', [server, lastIndex(view)], state)
     return evaluate('IsJoint', [latest]) === true

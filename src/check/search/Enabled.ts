@@ -10,7 +10,13 @@ import { chain, commitEachIndex } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { SearchNode } from './Path.ts'
 import { candidateMessages, handlerOf, typeOf } from './Received.ts'
-import { createLineSearch, rootNode, type LineSearch, type CheckContext } from './CheckContext.ts'
+import {
+  createLineSearch,
+  observable,
+  rootNode,
+  type LineSearch,
+  type CheckContext,
+} from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
 import { closure, contactVariants } from './InternalActions.ts'
 
@@ -127,10 +133,7 @@ export const enabledness = (
   const nodes = states
     .map((state) => rootNode(search, state))
     .flatMap((root) => (hidesActions ? closure(search, root) : [root]))
-    .filter((node) => {
-      const configuration = () => context.configurations.of(node)
-      return matchesState({ view: node.view, configuration }, inputContext.reportedState)
-    })
+    .filter((node) => matchesState(observable(context, node), inputContext.reportedState))
   const results = new Set(nodes.map((node) => canTake(search, node, input, m, inputContext)))
   const [only] = results
   if (only === undefined) return 'never'

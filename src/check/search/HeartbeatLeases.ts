@@ -40,23 +40,21 @@ export const underLease = (
   name: 'ServeLeaseRead' | 'LeaseLapsed',
   take: (node: SearchNode) => readonly SearchNode[],
 ): readonly SearchNode[] => {
-  const { context, line, i } = search
+  const { context, line } = search
   const { readRound, readIndex, readAcks, leaseWindow } = node.view
   const showsRounds = (line.state?.readRound ?? line.state?.leaseWindow) !== undefined
   if (!isLeader(node) || readRound > 0 || showsRounds) return take(node)
   const { interner, serverSet, servers } = context.vocabulary
-  const put = (at: SearchNode, values: Parameters<CheckContext['put']>[2]): SearchNode => {
-    const state = context.put(at.state, i, values)
-    return { ...at, state, view: context.viewOf(state, i) }
-  }
   const renewers = name === 'LeaseLapsed' ? [] : renewersAfter(context, line, node.view.currentTerm)
   const acks = renewers ? serverSet(renewers) : interner.set(servers)
   // A lease can lapse before the leader may serve reads, and after the leader has given it up.
   const begun =
     name === 'LeaseLapsed'
-      ? [put(node, { leaseWindow: interner.string('Open') })]
+      ? [context.assign(node, { leaseWindow: interner.string('Open') })]
       : attempt(search, node, 'BeginReadRound')
   return begun
-    .flatMap(({ state, view }) => take(put({ ...node, state, view }, { readAcks: acks })))
-    .map((taken) => put(taken, { readRound, readIndex, readAcks, leaseWindow }))
+    .flatMap(({ state, view }) =>
+      take(context.assign({ ...node, state, view }, { readAcks: acks })),
+    )
+    .map((taken) => context.assign(taken, { readRound, readIndex, readAcks, leaseWindow }))
 }

@@ -170,7 +170,7 @@ const handleAppendEntries = (search: LineSearch, node: SearchNode, m: FunctionVa
   const view = context.viewOf(state, node.server)
   if (view.stored.length === 1 || view.log === node.view.log) return atOnce
   const disk = context.vocabulary.interner.sequence([view.stored.last])
-  const written = context.assign({ ...node, state, view }, 'stored', disk)
+  const written = context.assign({ ...node, state, view }, { stored: disk })
   return [...atOnce, ...receive(search, written, name, m)]
 }
 

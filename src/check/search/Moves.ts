@@ -136,7 +136,7 @@ export const applyEntries: SearchMove = (search, start) => {
 const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
   if (goal <= first.view.lastApplied) return [first]
   if (!search.context.options.ClientSessions)
-    return attempt(search, search.context.assign(first, 'lastApplied', goal - 1), 'ApplyEntry')
+    return attempt(search, search.context.assign(first, { lastApplied: goal - 1 }), 'ApplyEntry')
   let reached: readonly SearchNode[] = [first]
   for (let index = first.view.lastApplied; index < goal && reached.length > 0; index++)
     reached = chain(reached, (node) => attempt(search, node, 'ApplyEntry'))

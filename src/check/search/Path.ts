@@ -14,8 +14,7 @@ import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import type { FieldDifference, Observable } from '../observed/Observation.ts'
-import type { ServerVariable } from '../../mapping/Projection.ts'
-import type { ServerView, ViewOf } from '../observed/ServerView.ts'
+import type { ServerView } from '../observed/ServerView.ts'
 
 /** An action with its arguments, and the state in which it was evaluated. */
 export interface ActionAttempt {
@@ -188,28 +187,4 @@ export const mergeEquivalent = (nodes: readonly SearchNode[]): readonly SearchNo
       }
   }
   return kept
-}
-
-/** Returns the node with one of its server's variables replaced, without evaluating an action. */
-export type Assign = (
-  node: SearchNode,
-  variable: Extract<ServerVariable, 'lastApplied' | 'stored'>,
-  value: Value,
-) => SearchNode
-
-/** Creates an `Assign` function. Variable positions are precomputed because this is a hot path. */
-export const createAssign = ({ interner, specification }: CompiledSpec, viewOf: ViewOf): Assign => {
-  const positionOf = (variable: string): number =>
-    specification.variables.findIndex(({ name }) => name === variable)
-  const positions = {
-    lastApplied: positionOf('lastApplied'),
-    stored: positionOf('stored'),
-  }
-  return (node, variable, value) => {
-    const position = positions[variable]
-    const ofServers = node.state[position] as FunctionValue
-    const place = ofServers.domain.items.indexOf(node.server)
-    const state = node.state.with(position, interner.replace(ofServers, place, value))
-    return { ...node, state, view: viewOf(state, node.server) }
-  }
 }

@@ -28,7 +28,7 @@ const furtherCommitted = (search: LineSearch, reached: SearchNode): readonly Sea
   const { assign, vocabulary, needsPeers } = search.context
   const { stored, matchIndex } = reached.view
   const written = () => vocabulary.interner.sequence([stored.last])
-  const node = stored.length > 1 ? assign(reached, 'stored', written()) : reached
+  const node = stored.length > 1 ? assign(reached, { stored: written() }) : reached
   const maxIndex = needsPeers
     ? Math.max(...((matchIndex as FunctionValue).values as number[]))
     : Infinity

@@ -4,8 +4,8 @@ import type { Index, ServerId, Term } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { RoleTag } from '../../trace/Variables.ts'
-import { logEndOf, field, type LogEnd, textOf } from '../observed/Records.ts'
-import { includedTerm, lastIndex } from '../observed/ServerView.ts'
+import { field, type LogEnd, textOf } from '../observed/Records.ts'
+import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { type CheckerState, statesOf } from './CheckerState.ts'
 
 export interface ElectionView {
@@ -34,9 +34,8 @@ export const electionViewsOf = (
   const server = vocabulary.server(id)
   return statesOf(checkerState, id).map((state) => {
     const view = viewOf(state, server)
-    const [term] = logEndOf(view.log)
     const configuration = configurations.of({ server, state })
-    const end: LogEnd = [view.log.length > 0 ? term : includedTerm(view), lastIndex(view)]
+    const end: LogEnd = [termOfEntry(view, lastIndex(view)) ?? 0, lastIndex(view)]
     return {
       role: textOf(view.role) as RoleTag,
       currentTerm: view.currentTerm,

@@ -1,16 +1,11 @@
 /** Initializes the checker with the initial states that match the trace header. */
 import { type FunctionValue, items, prefix } from '../../tla/Embedding.ts'
-import type { State, Value } from '../../tla/Tla.ts'
+import type { State } from '../../tla/Tla.ts'
 import type { LineLocation } from '../../trace/RaftTrace.ts'
-import {
-  matchesState,
-  stateDifferences,
-  type FieldDifference,
-  type Observable,
-} from '../observed/Observation.ts'
+import { matchesState, stateDifferences, type FieldDifference } from '../observed/Observation.ts'
 import { type CheckerState, recordCertain } from './CheckerState.ts'
 import { field } from '../observed/Records.ts'
-import type { CheckContext } from '../search/CheckContext.ts'
+import { createLineSearch, observable, rootNode } from '../search/CheckContext.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { initialFullLogs } from './InitialStates.ts'
 
@@ -36,15 +31,6 @@ export const registerUnknownCommands = (
   })
 }
 
-const observable = (
-  { viewOf, configurations }: CheckContext,
-  i: Value,
-  state: State,
-): Observable => ({
-  view: viewOf(state, i),
-  configuration: () => configurations.of({ server: i, state }),
-})
-
 /** Loads the header's initial states into the checker. Returns the first error, or undefined. */
 export const loadInitialStates = (checkerState: CheckerState): InitialStateError | undefined => {
   const { context, states, serverStarts, limits } = checkerState
@@ -54,13 +40,12 @@ export const loadInitialStates = (checkerState: CheckerState): InitialStateError
   for (const { id, server, start, states: possible } of serverStarts) {
     const at: LineLocation = { server: id, line: 1 }
     if (possible.length > limits.states) return { _tag: 'TooManyStates', at }
-    const fitting = possible.filter((state) =>
-      matchesState(observable(context, server, state), start.declared),
-    )
+    const search = createLineSearch(context, { server: id }, 0)
+    const of = (state: State) => observable(context, rootNode(search, state))
+    const fitting = possible.filter((state) => matchesState(of(state), start.declared))
     const [state] = fitting
     if (state === undefined) {
-      const nearest = observable(context, server, possible[0] ?? [])
-      const differences = stateDifferences(nearest, start.declared)
+      const differences = stateDifferences(of(possible[0] ?? []), start.declared)
       return { _tag: 'Contradicts', at, differences }
     }
     context.undo.set(states, server, fitting)
