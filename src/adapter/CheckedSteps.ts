@@ -77,22 +77,6 @@ const isStale = (timer: AdapterTimer, server: ServerId, status: ElectionView): b
   return role === 'Leader' || (!isVoter(configuration, server) && !heardFromLeader)
 }
 
-/**
- * Returns true if a voter has both denied and granted its vote since the server's last election timeout.
- * etcd-io/raft and its ports count only a voter's first response, which is the same as losing the second.
- */
-const hasConflictingVotes = (lines: readonly TraceLine[], server: ServerId): boolean => {
-  const own = lines.filter((line) => line.server === server)
-  const start = own.findLastIndex(
-    ({ action }) => action === 'Timeout' || action === 'BecomePreCandidate',
-  )
-  const sourcesOf = (isGranted: boolean) =>
-    own
-      .slice(start + 1)
-      .flatMap(({ message }) => (message?.voteGranted === isGranted ? [message.source] : []))
-  return sourcesOf(true).some((source) => sourcesOf(false).includes(source))
-}
-
 const areAlike = (statuses: readonly ElectionView[]): boolean =>
   new Set(
     statuses.map(({ role, currentTerm, end, configuration }) =>
@@ -240,9 +224,7 @@ export const createCheckedSteps = (
       const ending = checkLine(line)
       if (ending !== undefined) return ending
     }
-    const omission = findOmission(input.server, response)
-    const isElection = omission?.kind === 'omitted' && omission.action.startsWith('Become')
-    return isElection && hasConflictingVotes(lines, input.server) ? undefined : omission
+    return findOmission(input.server, response)
   }
   return {
     view,

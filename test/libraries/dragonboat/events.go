@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	pb "github.com/lni/dragonboat/v3/raftpb"
@@ -167,6 +168,10 @@ func (s *server) receive(d *adapter.Delivery, withReads bool) error {
 	}
 	if isFromLeader := m.Type == pb.Replicate || m.Type == pb.Heartbeat || m.Type == pb.InstallSnapshot; isFromLeader && m.Term >= s.disk.state.Term {
 		s.hasLostContact = false
+	}
+	// The library counts only the first response of each voter.
+	if first := s.private("votes").MapIndex(reflect.ValueOf(m.From)); m.Type == pb.RequestVoteResp && !m.Reject && m.Term == s.term() && first.IsValid() && !first.Bool() {
+		return errIgnored
 	}
 	s.request = m
 	s.Peer.Handle(m)

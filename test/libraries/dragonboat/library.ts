@@ -31,6 +31,7 @@ export const dragonboat: Library = {
     ConfigurationAppliedLate: 'A change takes effect in `ApplyConfigChange`.',
   },
   restrictions: [
+    'If a voter denies its vote and then grants it in the same campaign, the grant is lost, because the library counts only the first response.',
     'Client sessions, quiescence, the transport and the log database are outside the `raft` package, so the adapter cannot step them. Witnesses are not tested, because the specification has no server without log contents.',
     'A removed server is never added again, because such a request “will always be rejected” (`RequestAddNode`). It keeps running, although a `NodeHost` would stop it.',
     'Each update is saved in one write and before the next input, as the engine does with `SaveRaftState`.',

@@ -28,6 +28,7 @@ export const etcd: Library = {
     ProgressReset: '`initProgress` creates a new `Progress` for a server that joins.',
   },
   restrictions: [
+    'If a voter denies its vote and then grants it in the same campaign, the grant is lost, because the library counts only the first response.',
     'A server finishes every write before its next input, even with `AsyncStorageWrites`, and syncs every `HardState`. Our specification has no asynchronous term or vote, and it needs a durable `commitIndex` for configurations that take effect when applied.',
     'A snapshot is written together with its `HardState`, because `loadState` panics unless the commit index lies within the stored log.',
     'Lease-based reads are not tested. The search has no clock, and the documentation of `ReadOnlyLeaseBased` says that with unbounded clock drift, “ReadIndex is not safe”.',

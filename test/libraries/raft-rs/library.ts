@@ -31,6 +31,7 @@ export const raftRs: Library = {
     LeaderNoOp: '`become_leader` appends an empty entry.',
   },
   restrictions: [
+    'If a voter denies its vote and then grants it in the same campaign, the grant is lost, because the library counts only the first response.',
     'Each `Ready` is written before the next input, because the specification cannot combine asynchronous writes with configurations that take effect when applied. A snapshot is written together with the hard state, because `load_state` panics unless the commit index lies within the stored log.',
     'Committed entries are applied at once, because the adapter has no separate step for that. It writes the commit index first, as the documentation advises (“persisting commit index with or before applying entries”).',
     'Lease-based reads are not tested. The search has no clock, and `Config` offers them only “if you don’t care about the read consistency”.',

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -25,6 +26,13 @@ type server struct {
 	forwardsReads bool
 	// True from LeaderContactLapsed until the next request from a leader.
 	hasLostContact bool
+	// The votes and pre-votes that were denied since the server's last election timeout.
+	denials []denial
+}
+
+type denial struct {
+	kind       pb.MessageType
+	from, term uint64
 }
 
 func encode(m *pb.Message) []byte { return adapter.Must(proto.Marshal(m)) }
@@ -44,6 +52,9 @@ func (s *server) Forward(command string, leader uint64) []byte {
 }
 
 func (s *server) Handle(e *adapter.Event) object {
+	if e.Message != nil && s.reversesDenial(decode(e.Message.Note.Message)) {
+		return object{"lost": "the library counts only the first response of each voter"}
+	}
 	if err := s.perform(e); err != nil {
 		return object{"refused": err.Error()}
 	}
@@ -69,6 +80,18 @@ func (s *server) Handle(e *adapter.Event) object {
 		sent[k]["note"] = s.reads.Note(m.GetTo(), encode(m))
 	}
 	return adapter.Response(s.state(), sent, s.Disk.Machine, marks)
+}
+
+// reversesDenial reports whether m grants a vote that its sender has denied in the same campaign.
+func (s *server) reversesDenial(m *pb.Message) bool {
+	if m.GetType() != pb.MsgVoteResp && m.GetType() != pb.MsgPreVoteResp {
+		return false
+	}
+	d := denial{m.GetType(), m.GetFrom(), s.BasicStatus().GetTerm()}
+	if m.GetReject() {
+		s.denials = append(s.denials, d)
+	}
+	return !m.GetReject() && slices.Contains(s.denials, d)
 }
 
 func (s *server) restart() {
@@ -136,6 +159,7 @@ func (s *server) perform(e *adapter.Event) (err error) {
 	switch e.Action {
 	case "Timeout", "BecomePreCandidate":
 		s.Trace.Act(func() { err = s.Campaign() })
+		s.denials = nil
 	case "LeaderContactLapsed":
 		s.hasLostContact = true
 		s.SkipElectionTimeout()

@@ -225,6 +225,7 @@ impl adapter_loop::Server for Server {
             recording: Recording::open(id),
             read: Read::default(),
             reads: Reads::default(),
+            denials: vec![],
             settings,
         }
     }
@@ -234,8 +235,11 @@ impl adapter_loop::Server for Server {
         self.request(action, args)
             .map_err(|error| Stop::Refused(error.to_string()))?;
         self.process_ready(step)?;
-        if matches!(action, "Timeout" | "BecomePreCandidate") && self.recording.lines == lines {
-            return Err(Stop::Refused("the server did not campaign".into()));
+        if matches!(action, "Timeout" | "BecomePreCandidate") {
+            if self.recording.lines == lines {
+                return Err(Stop::Refused("the server did not campaign".into()));
+            }
+            self.denials.clear();
         }
         Ok(())
     }
@@ -249,6 +253,15 @@ impl adapter_loop::Server for Server {
         let (kind, term) = (message.msg_type, message.term);
         if kind == MessageType::MsgAppend {
             message.entries.truncate(items(&encoded["entries"]).len());
+        }
+        // The library counts only the first response of each voter.
+        if let MessageType::MsgRequestVoteResponse | MessageType::MsgRequestPreVoteResponse = kind {
+            let vote = (kind, message.from, self.node.raft.term);
+            if message.reject {
+                self.denials.push(vote);
+            } else if self.denials.contains(&vote) {
+                return Err(Stop::Lost);
+            }
         }
         // The recorder omits heartbeat responses, but they confirm reads.
         let is_recorded = kind != MessageType::MsgHeartbeatResponse;

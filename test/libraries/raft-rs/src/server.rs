@@ -25,6 +25,8 @@ pub struct Server {
     pub recording: Recording,
     pub read: Read,
     pub reads: Reads,
+    /// The type, sender and local term of each denied vote since the last election timeout.
+    pub denials: Vec<(MessageType, u64, u64)>,
     pub settings: Settings,
 }
 
