@@ -254,7 +254,7 @@ const findingsOf = (
   const suspicious = deviations.filter(isSuspicious)
   if (suspicious.length === 0) return { benign: deviations }
   const { divergence } = compareWithClosest(checkerState, numbered, mismatches)
-  const reasons = divergence.unexplained.map(({ reason }) => reason)
+  const reasons = [...new Set(divergence.unexplained.map(({ reason }) => reason))]
   return {
     benign: deviations.filter((name) => !isSuspicious(name)),
     ...{ suspicious, mismatches, divergence: { ...divergence, reasons, unexplained: [] } },

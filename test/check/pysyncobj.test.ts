@@ -28,7 +28,7 @@ test('bakwc/PySyncObj#169: a leader commits an entry from an earlier term by cou
 
 test('PySyncObj through 0.3.15 loses currentTerm and votedFor on restart', async (t) => {
   const { failures, violations } = await findingsIn('0.3.12-restart')
-  t.deepEqual(failures, ['Restart.currentTerm-lower+votedFor-cleared at 4'])
+  t.deepEqual(failures, ['Restart.currentTerm-lower at 4'])
   t.deepEqual(violations, ['TermMonotonicity at 4'])
 })
 
@@ -40,7 +40,10 @@ test('a PySyncObj leader raises matchIndex on a stale response, because response
 
 test('a PySyncObj follower removes entries that it knows are committed', async (t) => {
   const { failures, violations } = await findingsIn('0.3.17-removed')
-  t.deepEqual(failures, ['HandleAppendEntriesRequest.commitIndex-lower+log-shorter at 61'])
+  t.deepEqual(failures, [
+    'HandleAppendEntriesRequest.log-shorter at 61',
+    'HandleAppendEntriesRequest.commitIndex-lower at 61',
+  ])
   t.deepEqual(violations, ['AcknowledgedEntriesKept at 61'])
 })
 
@@ -58,7 +61,10 @@ test('a PySyncObj follower commits unverified entries when it receives a snapsho
 
 test('a delayed snapshot lowers the commitIndex of a PySyncObj follower', async (t) => {
   const { failures, violations } = await findingsIn('0.3.17-stale-snapshot')
-  t.deepEqual(failures, ['HandleAppendEntriesRequest.commitIndex-lower+log-shorter at 56'])
+  t.deepEqual(failures, [
+    'HandleAppendEntriesRequest.log-shorter at 56',
+    'HandleAppendEntriesRequest.commitIndex-lower at 56',
+  ])
   t.deepEqual(violations, ['AcknowledgedEntriesKept at 56'])
 })
 
@@ -70,7 +76,7 @@ test('a crash during compaction empties the log of a PySyncObj server', async (t
 
 test('a PySyncObj leader starts a membership change before the previous one is committed', async (t) => {
   const { failures, violations } = await findingsIn('0.3.17-concurrent-changes')
-  t.deepEqual(failures, ['RemoveServer.disabled-by-commitIndex+disabled-by-lastApplied at 14'])
+  t.deepEqual(failures, ['RemoveServer.disabled-by-commitIndex at 14'])
   t.deepEqual(violations, ['OneChangeAtATime at 14'])
 })
 

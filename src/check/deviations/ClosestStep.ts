@@ -19,7 +19,7 @@ import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
-import { actionOf, nameOf } from './DeviationNames.ts'
+import { actionOf, deviationNamesOf } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { resynchronize } from './Resynchronize.ts'
 
@@ -89,7 +89,9 @@ export const divergenceAt = (
   const atStart = new Map(
     showView(context.viewOf(initial[0] ?? [], context.vocabulary.server(server))),
   )
-  const named = differences.map((reason) => ({ name: nameOf(reason), reason }))
+  const named = differences.flatMap((reason) =>
+    deviationNamesOf(reason).map((name) => ({ name, reason })),
+  )
   return {
     ...{ server, line, event, before, reasons, fitting: views.length },
     asAtStart: before.filter(([name, value]) => atStart.get(name) === value).map(([name]) => name),

@@ -1,18 +1,18 @@
 /**
- * Names unexplained deviations. A name has the form `Subject.part+part`:
+ * Names unexplained deviations. A name has the form `Subject.cause`:
  *
  * - The subject is an action, a message type, or `Server` for a line that takes no action.
- * - A part is `field-direction` for each field that differs, such as `commitIndex-higher`, or one of
+ * - The cause is a field and the direction in which it differs, such as `commitIndex-higher`, or one of
  *   `CONDITIONS`. `disabled-by-field` names a variable in the false conjunct of a disabled action.
  *
- * Every differing field and its direction is in the name, so accepting one deviation does not accept
- * its opposite or a larger one.
+ * One cause has one name, however many fields it affects. Accepting the name does not accept the
+ * opposite direction, or an unrelated difference on the same line.
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'
-import { allMessageFields, messageTypes } from '../../trace/Variables.ts'
+import { allMessageFields, messageTypes, roleVariables } from '../../trace/Variables.ts'
 import { isSafeDeviation } from '../principles/Deviations.ts'
 import {
   DIRECTIONS,
@@ -40,13 +40,48 @@ export const mainAction = (actions: readonly string[]): string | undefined =>
     (name) => kindOf(name as ActionName) !== 'internal' && name !== 'LeaderContactLapsed',
   ) ?? actions.at(-1)
 
-const nameFor = (
+/** The fields that can differ, most serious first: the term, the vote, the role, and then the log. */
+const FIELDS = [
+  ...['term', 'currentTerm', 'votedFor', 'role', 'snapshot', 'log'],
+  ...[...stateFields, ...Object.keys(allMessageFields), 'type', 'source', 'dest'],
+]
+
+const ROLE_FIELDS = Object.values(roleVariables).flatMap(Object.keys)
+
+/** Maps a field, or a field with a direction, to the fields that differ as a result. */
+const CONSEQUENCES: Readonly<Record<string, readonly string[]>> = {
+  currentTerm: ['votedFor', 'role'],
+  role: ROLE_FIELDS,
+  'role-Leader': ['log-longer'],
+  log: ['configuration', 'durableIndex'],
+  snapshot: ['commitIndex', 'lastApplied'],
+  'snapshot-higher': ['log-longer'],
+  commitIndex: ['lastApplied'],
+  lastLogIndex: ['lastLogTerm'],
+  prevLogIndex: ['prevLogTerm', 'entries'],
+  success: ['matchIndex', 'conflictTerm', 'conflictIndex'],
+  lastIncludedIndex: ['lastIncludedTerm', 'configuration', 'data'],
+  offset: ['data', 'done'],
+}
+
+const causeOf = ({ field, direction }: FieldDifference): string => `${field}-${direction}`
+
+/** A lower index can explain a lower term, for example, but never a higher one. */
+const explains = (cause: FieldDifference, effect: FieldDifference): boolean =>
+  [cause.direction, effect.direction].toSorted().join() !== 'higher,lower' &&
+  [cause.field, causeOf(cause)]
+    .flatMap((key) => CONSEQUENCES[key] ?? [])
+    .some((key) => key === effect.field || key === causeOf(effect))
+
+const namesFor = (
   subject: string,
   condition: (typeof CONDITIONS)[number],
   differences: readonly FieldDifference[] = [],
-): string => {
-  const parts = differences.map(({ field, direction }) => `${field}-${direction}`)
-  return `${subject}.${[...new Set(parts)].toSorted().join('+') || condition}`
+): readonly string[] => {
+  const roots = differences
+    .filter((one) => !differences.some((other) => explains(other, one)))
+    .toSorted((a, b) => FIELDS.indexOf(a.field) - FIELDS.indexOf(b.field))
+  return (roots.length === 0 ? [condition] : roots.map(causeOf)).map((it) => `${subject}.${it}`)
 }
 
 /** Gives one name to all state fields that describe the log. Message fields keep their names. */
@@ -55,47 +90,43 @@ const asLogField = (difference: FieldDifference): FieldDifference =>
 
 const nameForDisabled = (action: string, conjunct = ''): string => {
   const words = new Set(conjunct.match(/\w+/g))
-  const parts = serverVariables
-    .filter((name) => words.has(name))
-    .map((name) => `disabled-by-${name}`)
-  return `${action}.${parts.toSorted().join('+') || 'disabled'}`
+  const variable = serverVariables.find((name) => words.has(name))
+  return `${action}.${variable === undefined ? 'disabled' : `disabled-by-${variable}`}`
 }
 
-/** Returns the name of the unexplained deviation that `reason` describes. */
-export const nameOf = (reason: Reason): string => {
+/** Returns a name for each independent cause in `reason`, most serious first. */
+export const deviationNamesOf = (reason: Reason): readonly string[] => {
   switch (reason._tag) {
     case 'NotEnabled':
-      return nameForDisabled(actionOf(reason.action), reason.conjuncts[0]?.text)
+      return [nameForDisabled(actionOf(reason.action), reason.conjuncts[0]?.text)]
     case 'NotAllowed':
-      return nameFor(reason.action, 'option-missing')
+      return namesFor(reason.action, 'option-missing')
     case 'OtherState':
-      return nameFor(
+      return namesFor(
         mainAction(reason.actions) ?? 'Server',
         'disabled',
         reason.differences.map(asLogField),
       )
     case 'SendsOther':
-      return nameFor(reason.type, 'not-sent', reason.differences)
+      return namesFor(reason.type, 'not-sent', reason.differences)
     case 'SendsMore':
-      return nameFor(typeOf(reason.observed[0]), 'sent-unexpectedly')
+      return namesFor(typeOf(reason.observed[0]), 'sent-unexpectedly')
     case 'NeverSent':
-      return nameFor(typeOf(reason.message), 'never-sent', reason.differences)
+      return namesFor(typeOf(reason.message), 'never-sent', reason.differences)
     case 'Overtaken':
-      return nameFor(typeOf(reason.message), 'out-of-order')
+      return namesFor(typeOf(reason.message), 'out-of-order')
     case 'NotAddressed':
-      return nameFor(typeOf(reason.message), 'wrong-recipient')
+      return namesFor(typeOf(reason.message), 'wrong-recipient')
     case 'NotHandled':
-      return nameFor(reason.actions[0] ?? 'Server', 'wrong-message')
+      return namesFor(reason.actions[0] ?? 'Server', 'wrong-message')
     case 'Circle':
-      return nameFor(typeOf(reason.waits[0]?.message), 'received-before-sent')
+      return namesFor(typeOf(reason.waits[0]?.message), 'received-before-sent')
   }
 }
 
 const SUBJECTS: ReadonlySet<string> = new Set([...ACTIONS, ...messageTypes, 'Message', 'Server'])
 
-const FIELDS = [...stateFields, ...Object.keys(allMessageFields), 'type', 'source', 'dest', 'term']
-
-const PARTS: ReadonlySet<string> = new Set([
+const CAUSES: ReadonlySet<string> = new Set([
   ...CONDITIONS,
   ...serverVariables.map((name) => `disabled-by-${name}`),
   ...FIELDS.flatMap((field) => DIRECTIONS.map((direction) => `${field}-${direction}`)),
@@ -103,11 +134,6 @@ const PARTS: ReadonlySet<string> = new Set([
 
 /** Returns true if `name` is a safe deviation or has the form of an unexplained deviation's name. */
 export const isDeviationName = (name: string): boolean => {
-  const [subject = '', parts = '', ...rest] = name.split('.')
-  return (
-    isSafeDeviation(name) ||
-    (SUBJECTS.has(subject) &&
-      rest.length === 0 &&
-      parts.split('+').every((part) => PARTS.has(part)))
-  )
+  const [subject = '', cause = '', ...rest] = name.split('.')
+  return isSafeDeviation(name) || (SUBJECTS.has(subject) && CAUSES.has(cause) && rest.length === 0)
 }

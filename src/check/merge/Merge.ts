@@ -17,7 +17,7 @@
  */
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
-import { nameOf } from '../deviations/DeviationNames.ts'
+import { deviationNamesOf } from '../deviations/DeviationNames.ts'
 import { assignBlame, type BlockedServer, describeBlocked } from './Blame.ts'
 import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
@@ -325,7 +325,7 @@ const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   return checkHead(run, cursorOf(server), (checked) => {
     const { divergence } = checked
     if (cycle.length === 0 || divergence === undefined) return checked
-    const unexplained = [{ name: nameOf(reason), reason }]
+    const unexplained = deviationNamesOf(reason).map((name) => ({ name, reason }))
     return { ...checked, divergence: { ...divergence, reasons: [reason], unexplained } }
   })
 }

@@ -1,7 +1,7 @@
 /** Deviation names are specific, so that accepting a harmless deviation hides no similar bug. */
 import test from 'ava'
 import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
-import { isDeviationName, nameOf } from '../../../src/check/deviations/DeviationNames.ts'
+import { deviationNamesOf, isDeviationName } from '../../../src/check/deviations/DeviationNames.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
 import { mutants } from '../../mutants/mutants.ts'
@@ -58,17 +58,11 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.role-Candidate': [restarts({ role: 'Candidate' })],
   'Restart.role-Leader': [restarts({ role: 'Leader' })],
   'Restart.heardFromLeader-true': [restarts({ heardFromLeader: true })],
-  'Restart.currentTerm-lower+log-shorter': [restarts({ lastLogIndex: 1, currentTerm: 0 })],
   'AppendEntries.matchIndex-higher': [sends({}, { matchIndex: { s2: 2, s3: 1 } })],
   'match-index-forgotten': [sends({}, { matchIndex: { s2: 0, s3: 0 } })],
   'AppendEntries.matchIndex-different': [sends({}, { matchIndex: { s2: 2, s3: 0 } })],
   'AppendEntriesRequest.leaderCommit-higher': [sends({ leaderCommit: 2 })],
-  'AppendEntriesRequest.prevLogTerm-lower+term-higher': [sends({ term: 2, prevLogTerm: 0 })],
   'AppendEntriesResponse.matchIndex-higher': [sends(), responds({ matchIndex: 3 })],
-  'AppendEntriesResponse.matchIndex-higher+term-higher': [
-    sends(),
-    responds({ term: 2, matchIndex: 3 }),
-  ],
   'response-missing': [sends(), { ...receives, sent: [] }],
   'AppendEntriesRequest.sent-unexpectedly': [
     { ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] },
@@ -102,13 +96,35 @@ for (const [name, lines] of Object.entries(examples))
     t.deepEqual(await failuresWith([name]), [])
   })
 
-test('a line with two differences fails although each is accepted on its own', async (t) => {
-  const accept = ['AppendEntries.matchIndex-higher', 'AppendEntries.heardFromLeader-true']
-  const verdictOn = async (state: object) =>
-    (await checkedRunOf([header, sends({}, state)], { accept })).verdict
-  t.not(await verdictOn({ matchIndex: { s2: 2 } }), 'failed')
-  t.not(await verdictOn({ heardFromLeader: true }), 'failed')
-  t.is(await verdictOn({ matchIndex: { s2: 2 }, heardFromLeader: true }), 'failed')
+const namesIn = async (...lines: readonly object[]) =>
+  (await checkedRunOf([header, ...lines])).conformance?.deviations.map(({ name }) => name)
+
+test('one cause has one name, however many fields it affects', async (t) => {
+  t.deepEqual(await namesIn(restarts({ votedFor: null, currentTerm: 0 })), [
+    'Restart.currentTerm-lower',
+  ])
+  t.deepEqual(await namesIn(...campaigns({ lastLogIndex: 3, lastLogTerm: 2 })), [
+    'RequestVoteRequest.lastLogIndex-higher',
+  ])
+})
+
+test('a difference in the opposite direction has its own cause', async (t) => {
+  t.deepEqual(await namesIn(...campaigns({ lastLogIndex: 1, lastLogTerm: 2 })), [
+    'RequestVoteRequest.lastLogIndex-lower',
+    'RequestVoteRequest.lastLogTerm-higher',
+  ])
+})
+
+test('a line with two causes passes only if both are accepted', async (t) => {
+  const line = restarts({ lastLogIndex: 1, currentTerm: 0 })
+  const names = ['Restart.currentTerm-lower', 'Restart.log-shorter']
+  const failuresWith = async (accept: readonly string[]) =>
+    (await checkedRunOf([header, line], { accept })).conformance?.deviations
+      .filter(({ accepted }) => !accepted)
+      .map(({ name }) => name)
+  t.deepEqual(await failuresWith([]), names)
+  t.deepEqual(await failuresWith(names.slice(0, 1)), names.slice(1))
+  t.deepEqual(await failuresWith(names), [])
 })
 
 test('a difference in the state does not hide one in a message on the same line', async (t) => {
@@ -142,7 +158,8 @@ test('a line with a benign deviation and a bug is unexplained', async (t) => {
     unexplained: ['AppendEntries.matchIndex-higher at 2'],
   })
   t.deepEqual((await findings(sends({ leaderCommit: 0, prevLogTerm: 0 }))).unexplained, [
-    'AppendEntriesRequest.leaderCommit-lower+prevLogTerm-lower at 2',
+    'AppendEntriesRequest.prevLogTerm-lower at 2',
+    'AppendEntriesRequest.leaderCommit-lower at 2',
   ])
 })
 
@@ -155,16 +172,24 @@ test('a name has a general subject or condition if the line shows no specific on
   const differences = [
     { field: 'role', expected: '', observed: '', direction: 'Follower' },
   ] as const
-  t.is(nameOf({ _tag: 'OtherState', actions: [], differences }), 'Server.role-Follower')
-  t.is(nameOf({ _tag: 'NeverSent', message: { term: 1 } }), 'Message.never-sent')
-  t.is(nameOf({ _tag: 'NotEnabled', action: 'Timeout("s1")', conjuncts: [] }), 'Timeout.disabled')
-  t.is(nameOf({ _tag: 'Circle', waits: [] }), 'Message.received-before-sent')
+  t.deepEqual(deviationNamesOf({ _tag: 'OtherState', actions: [], differences }), [
+    'Server.role-Follower',
+  ])
+  t.deepEqual(deviationNamesOf({ _tag: 'NeverSent', message: { term: 1 } }), ['Message.never-sent'])
+  t.deepEqual(deviationNamesOf({ _tag: 'NotEnabled', action: 'Timeout("s1")', conjuncts: [] }), [
+    'Timeout.disabled',
+  ])
+  t.deepEqual(deviationNamesOf({ _tag: 'Circle', waits: [] }), ['Message.received-before-sent'])
 })
 
 test('a message for another server or another handler has its own name', (t) => {
   const message = { type: 'RequestVoteRequest' } as const
-  t.is(nameOf({ _tag: 'NotAddressed', message }), 'RequestVoteRequest.wrong-recipient')
-  t.is(nameOf({ _tag: 'NotHandled', actions: ['Timeout'], message }), 'Timeout.wrong-message')
+  t.deepEqual(deviationNamesOf({ _tag: 'NotAddressed', message }), [
+    'RequestVoteRequest.wrong-recipient',
+  ])
+  t.deepEqual(deviationNamesOf({ _tag: 'NotHandled', actions: ['Timeout'], message }), [
+    'Timeout.wrong-message',
+  ])
 })
 
 test('isDeviationName takes the safe deviations and rejects malformed names', (t) => {
@@ -172,7 +197,11 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
   const malformed = [
     ...['', 'toString', 'Restart', 'Restart.', 'Reboot.currentTerm-lower', 'ElectionSafety'],
     ...['AppendEntries.nextIndex', 'Restart.currentTerm-bigger', 'Restart.epoch-lower'],
-    ...['Restart.currentTerm-lower+', 'Restart.currentTerm-lower.x', 'Timeout.disabled-by-epoch'],
+    ...[
+      'Restart.currentTerm-lower+log-shorter',
+      'Restart.currentTerm-lower.x',
+      'Timeout.disabled-by-epoch',
+    ],
   ]
   t.deepEqual(malformed.filter(isDeviationName), [])
 })

@@ -104,7 +104,7 @@ test('the monitor draws no conclusion from -1 as the position of an empty log', 
   ]
   const { violations, unexplained } = await findingsIn(lines, { complete: ['steps', 'received'] })
   t.deepEqual(violations, [])
-  t.is(unexplained[0], 'RequestVoteRequest.lastLogIndex-lower+lastLogTerm-lower at 2')
+  t.is(unexplained[0], 'RequestVoteRequest.lastLogIndex-lower at 2')
 })
 
 test('an impossible value is a deviation with one file per server', async (t) => {

@@ -20,7 +20,10 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'heartbeat-after-partly-logged-snapshot': ['snapshot-taken-freely'],
   'heartbeat-with-zero-indexes': ['entries-sent-freely'],
   'leader-snapshot-partly-logged': ['snapshot-taken-freely'],
-  'leader-truncates-log-and-votes': ['HandleRequestVoteRequest.log-shorter+votedFor-set'],
+  'leader-truncates-log-and-votes': [
+    'HandleRequestVoteRequest.votedFor-set',
+    'HandleRequestVoteRequest.log-shorter',
+  ],
   'lower-leader-commit': ['entries-sent-freely'],
   'new-server-without-configuration': ['Server.configuration-different'],
   'pre-vote-granted-despite-leader': ['vote-granted-freely'],

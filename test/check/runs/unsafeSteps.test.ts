@@ -212,16 +212,13 @@ const expected: Readonly<Record<keyof typeof unsafeTraces, readonly [string[], s
   ],
   'a server grants a vote without adopting its term': [
     ['TermMonotonicity at 3'],
-    ['HandleRequestVoteRequest.currentTerm-lower+votedFor-cleared at 3'],
+    ['HandleRequestVoteRequest.currentTerm-lower at 3'],
   ],
   'a server votes for an out-of-date log': [
     [],
     ['RequestVoteResponse.voteGranted-true at 4', 'HandleRequestVoteRequest.votedFor-set at 4'],
   ],
-  'a candidate overstates its log': [
-    [],
-    ['RequestVoteRequest.lastLogIndex-higher+lastLogTerm-higher at 3'],
-  ],
+  'a candidate overstates its log': [[], ['RequestVoteRequest.lastLogIndex-higher at 3']],
   'a server leads without votes': [[], ['Timeout.role-Leader at 2']],
   'a leader appends an entry from a later term': [
     ['LogMatching at 2'],
@@ -357,7 +354,7 @@ test('entries that a leader sends are added to its log even if no earlier line s
   ])
   t.deepEqual(findings, {
     violations: [],
-    unexplained: ['AppendEntriesRequest.prevLogIndex-higher+prevLogTerm-higher at 2'],
+    unexplained: ['AppendEntriesRequest.prevLogIndex-higher at 2'],
   })
 })
 

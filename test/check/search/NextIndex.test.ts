@@ -57,9 +57,7 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
     benign: ['next-index-moved at 8'],
   })
   const { unexplained } = await findings(...election, { ...pipelines, sent: [] }, ...receives)
-  t.deepEqual(unexplained, [
-    'AppendEntriesRequest.entries-different+prevLogIndex-higher+prevLogTerm-higher at 8',
-  ])
+  t.deepEqual(unexplained, ['AppendEntriesRequest.prevLogIndex-higher at 8'])
 })
 
 test('a nextIndex beyond the last log index plus one is suspicious', async (t) => {

@@ -28,7 +28,7 @@ const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: repro
 
 /** The first symptoms of a server that uses another configuration than the latest one in its log. */
 const WRONG_CONFIGURATION =
-  /^(omitted-Become(Candidate|Leader)|campaigned-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.(.*\+)?configuration-different.*|Handle(PreVote|RequestVote)Response\..*role-(Candidate|Leader).*)$/
+  /^(omitted-Become(Candidate|Leader)|campaigned-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.configuration-different|Handle(PreVote|RequestVote)Response\.(currentTerm-higher|role-(Candidate|Leader)))$/
 
 export const bugs: readonly LibraryBug[] = [
   {
@@ -61,7 +61,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/convert.c:167-170',
     status: `${issueLink('canonical/dqlite', 689)}, which mentions no data loss. ${STILL_OCCURS}`,
     pattern:
-      /^(ElectionSafety|LeaderAppendOnly|CommitOwnTerm|Restart\..*role-Leader.*|(Timeout|BecomePreCandidate|HandleTimeoutNowRequest)\..*(currentTerm-lower|role-Leader).*)$/,
+      /^(ElectionSafety|LeaderAppendOnly|CommitOwnTerm|Restart\.role-Leader|(Timeout|BecomePreCandidate|HandleTimeoutNowRequest)\.(currentTerm-lower|role-Leader))$/,
     condition: soleVoterKeepsTerm,
     ...reported('sole-voter-term'),
   },
@@ -87,7 +87,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/recv_append_entries.c:39-55',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(AcknowledgedEntries(Held|Durable)|message-unusual|AppendEntriesResponse\.(matchIndex-higher\+)?success-true)$/,
+      /^(AcknowledgedEntries(Held|Durable)|message-unusual|AppendEntriesResponse\.success-true)$/,
     condition: acceptsStaleRequest,
     ...reported('rejection-reads-as-success'),
   },
@@ -99,7 +99,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/replication.c:1623-1658',
     status: `${issueLink('canonical/raft', 220)}, fixed in 0.17.1 (${commit('524f735')})`,
     pattern:
-      /^(CommitOwnTerm|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher\+lastApplied-higher.*)$/,
+      /^(CommitOwnTerm|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)$/,
     condition: commitsEarlierTerm,
     galleryTests: ['OldTermCommittedByCounting'],
     reproduce: reproducer('earlier-term-committed'),
@@ -123,8 +123,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/replication.c:1523',
     status: ROLLBACK_FIXED,
     // The step also completes any pending write, which can commit entries.
-    pattern:
-      /^(SnapshotConfiguration|TakeSnapshot\.(commitIndex-higher\+lastApplied-higher\+)?snapshot-different)$/,
+    pattern: /^(SnapshotConfiguration|TakeSnapshot\.snapshot-different)$/,
     condition: snapshotsLaterConfiguration,
     galleryTests: ['LatestConfigurationCovered'],
     reproduce: reproducer('snapshot-configuration'),
@@ -203,7 +202,7 @@ export const bugs: readonly LibraryBug[] = [
       'We observed that the leader of two voters makes itself a spare, loses contact with the other, and does not step down. We infer that its clients keep waiting instead of trying another server. Commits and reads do not depend on this check.',
     code: 'src/tick.c:95-96',
     status: 'No report found. The reproducer also fails on 0.18.1, the last release.',
-    pattern: /^QuorumContactLapsed\..*role-Leader$/,
+    pattern: /^QuorumContactLapsed\.role-Leader$/,
     condition: leaderIsLeaving,
     reproduce: reproducer('demoted-leader-stays'),
   },
@@ -215,7 +214,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/election.c:198-201, src/recv_request_vote.c:58-64, src/tick.c:26-43',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(stuck|message-(ignored|unusual)|RequestVoteResponse\.(sent-unexpectedly|term-lower.*)|HandleRequestVoteRequest\.currentTerm-lower.*)$/,
+      /^(stuck|message-(ignored|unusual)|RequestVoteResponse\.(sent-unexpectedly|term-lower)|HandleRequestVoteRequest\.currentTerm-lower)$/,
     condition: (run) => waitsForNonVoter(run) || nonVoterKeepsLeader(run),
     galleryTests: ['LearnerDoesNotVote', 'RemovedServerStandsNoMore'],
     reproduce: reproducer('promoted-server-abstains'),

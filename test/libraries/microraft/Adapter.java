@@ -38,8 +38,7 @@ final class Adapter {
     private static final List<String> ACCEPTED = List.of(
             "InstallSnapshotResponse.not-sent",
             "AppendEntriesRequest.leaderCommit-higher",
-            "HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher",
-            "HandleAppendEntriesResponse.commitIndex-higher+lastApplied-higher+readIndex-lower",
+            "HandleAppendEntriesResponse.commitIndex-higher",
             "HandleAppendEntriesResponse.readIndex-lower");
 
     record Init(List<String> servers, List<String> initialVoters, List<String> options) {}

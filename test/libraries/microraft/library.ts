@@ -1,8 +1,6 @@
-import { because, type Library } from '../runner/Library.ts'
+import { type Library } from '../runner/Library.ts'
 import { buildAdapter, reproducer } from './build.ts'
 import * as conditions from './conditions.ts'
-
-const LOST_ENTRIES = ['Restart.log-shorter', 'Restart.configuration-different+log-shorter']
 
 export const microRaft: Library = {
   id: 'microraft',
@@ -40,16 +38,14 @@ export const microRaft: Library = {
   accepted: {
     'committed-by-unusual-quorum':
       'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run counts as a bug.',
-    ...because(
-      'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps. The names are accepted only if the server has led its current term, and loses only uncommitted entries from that term.',
-      ...LOST_ENTRIES,
-    ),
+    'Restart.log-shorter':
+      'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps. The name is accepted only if the server has led its current term, and loses only uncommitted entries from that term.',
     'HandleAppendEntriesResponse.readIndex-lower':
       'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The proof does not cover reads. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. Only the gallery detects a read that is served too early but is not stale.',
     AnswerFromBeforeTheRemovalCounts:
       'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
   },
-  acceptedIf: Object.fromEntries(LOST_ENTRIES.map((name) => [name, conditions.losesOwnEntries])),
+  acceptedIf: { 'Restart.log-shorter': conditions.losesOwnEntries },
   bugs: [
     {
       title: 'Half of the voters commit while the other half elects a leader',
@@ -72,7 +68,7 @@ export const microRaft: Library = {
       code: 'RaftState.java:522, 638',
       status: 'No report found',
       pattern:
-        /^(Election(Quorum|Safety)|LeaderCompleteness|campaigned-without-cause|Handle\w+VoteResponse\..*role-(Candidate|Leader).*)$/,
+        /^(Election(Quorum|Safety)|LeaderCompleteness|campaigned-without-cause|Handle\w+VoteResponse\.(currentTerm-higher|role-(Candidate|Leader)))$/,
       condition: conditions.countsOwnVote,
       galleryTests: ['RemovedServerCountsItsOwnVote'],
       report: 'microraft-own-vote',

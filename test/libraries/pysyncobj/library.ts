@@ -31,7 +31,7 @@ const bugs: readonly LibraryBug[] = [
       'A resent batch deletes the entries after it, which happens once several batches are in flight. We observed lost writes after the leader failed, with the default batch size.',
     code: 'syncobj.py:991-1004',
     status: NO_REPORT,
-    pattern: /^(AcknowledgedEntriesKept$|HandleAppendEntriesRequest\..*log-shorter)/,
+    pattern: /^(AcknowledgedEntriesKept$|HandleAppendEntriesRequest\.log-shorter)/,
     condition: conditions.truncatesWithoutConflict,
     report: 'pysyncobj-log-truncation',
     reproduce: reproducer('log_truncation'),
@@ -44,7 +44,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1070-1082',
     status: NO_REPORT,
     pattern:
-      /^(AcknowledgedEntriesHeld$|next-index-out-of-range$|HandleAppendEntriesResponse\..*(match|next)Index-higher)/,
+      /^(AcknowledgedEntriesHeld$|next-index-out-of-range$|HandleAppendEntriesResponse\.(match|next)Index-higher)/,
     condition: conditions.countsEarlierResponse,
     galleryTests: ['ResponseOfAnEarlierTermCounts'],
     report: 'pysyncobj-stale-response',
@@ -72,7 +72,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1022-1025',
     status: NO_REPORT,
     pattern:
-      /^(AcknowledgedEntriesKept$|commit-index-behind$|HandleInstallSnapshotRequest\..*(log-shorter|lastApplied-lower))/,
+      /^(AcknowledgedEntriesKept$|commit-index-behind$|HandleInstallSnapshotRequest\.((snapshot|commitIndex|lastApplied)-lower|log-shorter))/,
     condition: conditions.installsStaleSnapshot,
     report: 'pysyncobj-stale-snapshot',
     reproduce: reproducer('stale_snapshot'),

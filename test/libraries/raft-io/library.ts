@@ -142,7 +142,7 @@ export const raftIo: Library = {
       code: 'src/node.rs:1343',
       status: 'No report found',
       pattern:
-        /^(campaigned-without-cause|RequestVoteRequest\.sent-unexpectedly|HandlePreVoteResponse\.currentTerm-higher\+role-Candidate.*)$/,
+        /^(campaigned-without-cause|RequestVoteRequest\.sent-unexpectedly|HandlePreVoteResponse\.currentTerm-higher)$/,
       condition: countsFormerVoter,
       reproduce: reproducer('removed_pre_vote'),
     },

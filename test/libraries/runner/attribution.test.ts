@@ -27,7 +27,7 @@ test('a read counts as a bug of SOFAJRaft only during a membership change', (t) 
 })
 
 test('a restart counts as a bug of openraft only if it interrupted the installation of a snapshot', (t) => {
-  const name = 'Restart.log-longer+snapshot-higher'
+  const name = 'Restart.snapshot-higher'
   t.is(attribute(openraft, 'early-purge', name, 238), name)
   t.is(attribute(openraft, 'early-purge', name, 50), `other-cause-of-${name}`)
 })
