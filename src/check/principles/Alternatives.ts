@@ -23,6 +23,7 @@ import {
   campaignWithoutQuorum,
   preCampaign,
   stepDown,
+  yieldToCandidate,
 } from './Roles.ts'
 import { type ActionOutcome, after, type Extension, type PartialStep } from './Step.ts'
 
@@ -73,6 +74,7 @@ const handle: Alternative = ({ before, action, args, expected }) => {
   )
   return [
     campaignWhenTold(before, m),
+    yieldToCandidate(before, m),
     ...handled,
     ...(expected === undefined ? [] : promoteOnResponse(expected, m)),
   ]

@@ -118,7 +118,12 @@ export const SAFE_DEVIATIONS = {
   'stepped-down': {
     principle: 3,
     summary:
-      'A candidate gives up after a denied vote, a leader steps down on a timer, or a server adopts the term of a pre-vote from a server that is already in it.',
+      'A candidate gives up after a denied vote, a leader steps down on a timer or gives up its lease for a vote request, or a server adopts the term of a pre-vote from a server that is already in it.',
+  },
+  'stickiness-ignored': {
+    principle: 3,
+    summary: 'With CheckQuorum, a leader steps down for a vote request that it should disregard.',
+    suggests: 'a missing check for a current leader, which lets a removed server depose it',
   },
   'stepped-down-without-cause': {
     principle: 3,

@@ -2,7 +2,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
-import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { type Extension, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
@@ -41,6 +41,20 @@ export const stepDown: Extension = (step) => {
   if (term === step.view.currentTerm && hasRole(step, 'Follower')) return undefined
   const isUsual = hasReasonToResign(step, term)
   return resign(step, isUsual ? 'stepped-down' : 'stepped-down-without-cause', term)
+}
+
+/**
+ * Makes a leader step down for a vote request that stickiness tells it to disregard, and handle the request.
+ * That is usual with leases, which need only the followers to be sticky.
+ */
+export const yieldToCandidate = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { context, view } = step
+  const term = numberAt(m, 'term')
+  if (!hasRole(step, 'Leader') || term <= view.currentTerm) return undefined
+  if (context.evaluate('IsDisregarded', [m], step.state) === false) return undefined
+  const name = context.options.LeaseRead ? 'stepped-down' : 'stickiness-ignored'
+  const follower = resign(step, name, term)
+  return follower && take(follower, name, 'HandleRequestVoteRequest', m)
 }
 
 /** Brings the server's role and term in line with the logged ones, after its other actions. */

@@ -32,6 +32,7 @@ const inThirdTerm = voteRequest('s3', 's2', 3)
 const heartbeat = append('s2', [0, 0])
 const probe = { ...append('s2', [2, 1]), term: 2 }
 const later = voteRequest('s3', 's2', 2)
+const challenge = voteRequest('s3', 's1', 2)
 const poll = preVoteRequest('s1', 's2', 1)
 const slowPoll = preVoteRequest('s1', 's3', 1)
 const rivalPoll = preVoteRequest('s3', 's2', 1)
@@ -307,6 +308,18 @@ export const ELECTION_CASES = {
           { ...act('s1', 'RemoveServer'), args: { j: 's2' } },
           act('s1', 'QuorumContactLapsed'),
         ],
+      },
+    ],
+  },
+  'leader yields to a candidate': {
+    benign: ['stepped-down'],
+    suspicious: ['stickiness-ignored'],
+    cases: [
+      {
+        header: { options: ['CheckQuorum', 'ReadIndex', 'LeaseRead'] },
+        nearMissHeader: { options: ['CheckQuorum'] },
+        before: [...ELECTED, campaign(rival), campaign(challenge)],
+        benign: [receive(challenge, [vote(challenge, true)], { role: 'Follower', currentTerm: 2 })],
       },
     ],
   },
