@@ -1,5 +1,11 @@
 /** Handles a line that neither Raft nor a benign deviation allows. */
-import { at, type FunctionValue, type SetValue } from '../../tla/Embedding.ts'
+import {
+  at,
+  type FunctionValue,
+  prefix,
+  type SequenceValue,
+  type SetValue,
+} from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 import { fieldOf } from '../observed/Records.ts'
@@ -132,22 +138,28 @@ const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
  * operators replace a server, whereas the disk of a member is something that Raft relies on.
  */
 const wipesRemovedServer = (checkerState: CheckerState, line: TraceLine): boolean => {
-  const { context, committed, states } = checkerState
+  const { context, committed, states, isMerged } = checkerState
   if (line.diskLost !== true) return false
   const { evaluate, viewOf, vocabulary } = context
   const isMember = (configuration: Value): boolean =>
     (evaluate('Members', [configuration]) as SetValue).items.includes(
       vocabulary.server(line.server),
     )
-  const removal = evaluate('LastConfigurationIn', [committed]) as number
-  if (removal === 0 || isMember(fieldOf(at(committed, removal) as FunctionValue, 'configuration')))
-    return false
+  const lastRemovalIn = (log: SequenceValue): number => {
+    const index = evaluate('LastConfigurationIn', [log]) as number
+    if (index === 0 || !isMember(fieldOf(at(log, index) as FunctionValue, 'configuration')))
+      return index
+    return isMerged ? lastRemovalIn(prefix(log, index - 1)) : 0
+  }
+  const removal = lastRemovalIn(committed)
   const hasRejoined = (i: Value, state: State): boolean => {
     const end = [i, lastIndex(viewOf(state, i))]
     const index = evaluate('LatestConfigurationIndex', end, state) as number
     return index > removal && isMember(evaluate('LatestConfiguration', end, state))
   }
-  return ![...states].some(([i, possible]) => possible.some((state) => hasRejoined(i, state)))
+  // In a merge of per-server files, the other servers may be ahead of this line.
+  const witnesses = [...states].filter(([i]) => !isMerged || i === vocabulary.server(line.server))
+  return removal > 0 && !witnesses.some(([i, all]) => all.some((state) => hasRejoined(i, state)))
 }
 
 const LOSSES: readonly string[] = ['lower', 'shorter', 'cleared']

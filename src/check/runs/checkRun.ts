@@ -275,7 +275,8 @@ export const checkRun = async (
     return last?.line === at.line && last.file === locate(run, at).file
   }
   const spec = options.safetyOnly ? undefined : await specFor(header)
-  const newSearch = spec && (() => createRunSearch(spec, header, options, isViolationAt))
+  const ordered: TraceHeader = run.files.length > 1 ? { ...header, order: 'per-server' } : header
+  const newSearch = spec && (() => createRunSearch(spec, ordered, options, isViolationAt))
   const search = newSearch?.()
   const isDecided = (): boolean =>
     options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))

@@ -60,6 +60,8 @@ export interface CheckContext extends PrincipleContext {
    * that it receives afterward.
    */
   readonly logsMessages: ReadonlySet<string>
+  /** The servers that have logged a read round or a lease window. */
+  readonly logsRounds: ReadonlySet<string>
   /** For each server whose lease has lapsed, the servers that have responded to it since then. */
   readonly leaseRenewers: ReadonlyMap<string, readonly string[]>
 }
@@ -107,6 +109,7 @@ export const createCheckContext = (
     inFlightUnknown: header.inFlight === 'unknown',
     mayPredateTrace,
     logsMessages: new Set(),
+    logsRounds: new Set(),
     leaseRenewers: new Map(),
   }
 }

@@ -30,8 +30,13 @@ const renewersAfter = (context: CheckContext, line: TraceLine, term: number) => 
   return source === undefined ? undefined : [...new Set([...known, source])]
 }
 
-export const trackLease = (context: CheckContext, line: TraceLine, term: number): void =>
+const showsRounds = ({ state }: TraceLine): boolean =>
+  (state?.readRound ?? state?.leaseWindow) !== undefined
+
+export const trackLease = (context: CheckContext, line: TraceLine, term: number): void => {
+  if (showsRounds(line)) context.undo.add(context.logsRounds, line.server)
   context.undo.set(context.leaseRenewers, line.server, renewersAfter(context, line, term))
+}
 
 /** Takes a lease action, with a read round in place of the heartbeats if the line's leader has no rounds. */
 export const underLease = (
@@ -42,8 +47,8 @@ export const underLease = (
 ): readonly SearchNode[] => {
   const { context, line } = search
   const { readRound, readIndex, readAcks, leaseWindow } = node.view
-  const showsRounds = (line.state?.readRound ?? line.state?.leaseWindow) !== undefined
-  if (!isLeader(node) || readRound > 0 || showsRounds) return take(node)
+  const hasRounds = readRound > 0 || showsRounds(line) || context.logsRounds.has(line.server)
+  if (!isLeader(node) || hasRounds) return take(node)
   const { interner, serverSet, servers } = context.vocabulary
   const renewers = name === 'LeaseLapsed' ? [] : renewersAfter(context, line, node.view.currentTerm)
   const acks = renewers ? serverSet(renewers) : interner.set(servers)

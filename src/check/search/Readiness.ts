@@ -16,7 +16,7 @@ export type Readiness =
   | 'Ready'
   /** The line receives a message that has not been sent yet. */
   | 'Waits'
-  /** The line does not identify its received message, and a matching one may be sent later. */
+  /** The line may depend on a later step, which sends its message or removes its server. */
   | 'Open'
 
 /**
@@ -29,6 +29,7 @@ export const readinessOf = (
   line: TraceLine,
   views: () => readonly ServerView[],
 ): Readiness => {
+  if (line.diskLost === true) return 'Open'
   const observed = receivedBy(line)
   if (observed === undefined) return mayOmitMessage(context, line) ? 'Open' : 'Ready'
   // A message addressed to another server can never match, so report the line immediately.

@@ -34,6 +34,8 @@ export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, valu
  */
 export interface CheckerState {
   readonly spec: CompiledSpec
+  /** True if the order of the lines comes from merging the servers' own files. */
+  readonly isMerged: boolean
   /** True if a crash may have lost the trace lines before a Restart (`logMayLoseTail`). */
   readonly mayLoseTail: boolean
   /** The servers whose initial state is given in the trace header. */
@@ -94,6 +96,7 @@ export const createCheckerState = (
   const serverStarts = initialStatesFromHeader(spec, context, header, limits.states)
   const checkerState: CheckerState = {
     spec,
+    isMerged: header.order === 'per-server',
     mayLoseTail: header.logMayLoseTail === true,
     serverStarts,
     limits,

@@ -24,10 +24,11 @@ export const recordCounted = (
   terms.recordCounted(j, first.view.currentTerm, counted)
 }
 
-/** Completes the writes that a leader has counted, if the line restarts its server. */
+/** Completes the writes that a leader has counted, if the line shows what is durable or restarts its server. */
 export const completeCountedWrites = (checkerState: CheckerState, line: TraceLine): void => {
   const { context, states, fullLogs } = checkerState
-  if (!context.options.AsynchronousStorage || !namesOf(line).includes('Restart')) return
+  const showsDisk = line.state?.durableIndex !== undefined || namesOf(line).includes('Restart')
+  if (!context.options.AsynchronousStorage || !showsDisk) return
   const i = context.vocabulary.server(line.server)
   const complete = (state: State): State => {
     const view = context.viewOf(state, i)

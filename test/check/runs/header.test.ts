@@ -42,8 +42,11 @@ const inOneFile = (edit: Edit): Files => ({
 const linesOf = (server: string, text: string): string =>
   text.replaceAll(new RegExp(`^\\{"server":"(?!${server}").*\n`, 'gm'), '')
 
+const perServerOf = (text: string, servers = ['s1', 's2', 's3']): Files =>
+  Object.fromEntries(servers.map((server) => [server, linesOf(server, text)]))
+
 const perServer = (name: string, edit: Edit = (text) => text): Files =>
-  Object.fromEntries(['a', 'b', 'c'].map((server) => [server, linesOf(server, edit(read(name)))]))
+  perServerOf(edit(read(name)), ['a', 'b', 'c'])
 
 const lapse = { server: 's1', action: 'LeaseLapsed' }
 const leaseRead = { server: 's1', action: 'ServeLeaseRead' }
@@ -56,6 +59,7 @@ const acknowledgment = {
 type Case = readonly [title: string, files: Files, code: number, has?: RegExp, lacks?: RegExp]
 
 const REJOIN = readFileSync('test/check/progress/rejoin-fixed.ndjson', 'utf8')
+const VOTER_WIPED = REJOIN.replace('"s3","action":"Restart"', '"s2","action":"Restart"')
 
 const cases: readonly Case[] = [
   ['lines may be lost', trace('may-lose-lines'), 3, /lines may be missing/],
@@ -173,6 +177,12 @@ const cases: readonly Case[] = [
   ],
   ['a read after the lease lapsed', trace('lease-from-heartbeats', appending(lapse, leaseRead)), 1],
   [
+    'a lease read without a round, by a leader that logs its rounds',
+    trace('lease-from-heartbeats', appending({ server: 's1', state: { readRound: 0 } }, leaseRead)),
+    1,
+    /ServeLeaseRead.disabled/,
+  ],
+  [
     'a lease read on a follower',
     trace('lease-from-heartbeats', appending({ ...leaseRead, server: 's2' })),
     1,
@@ -238,12 +248,10 @@ const cases: readonly Case[] = [
     0,
     /1 step with a crash or a lost disk/,
   ],
-  [
-    'a voter that loses its disk',
-    { 'run.ndjson': REJOIN.replace('"s3","action":"Restart"', '"s2","action":"Restart"') },
-    1,
-    /unexplained: Restart/,
-  ],
+  ['a removed server that rejoins, with one file per server', perServerOf(REJOIN), 0],
+  ['a voter that loses its disk, with one file per server', perServerOf(VOTER_WIPED), 1],
+  ['a wipe after a rejoin, with one file per server', perServer('rejoined-voter-wiped'), 1],
+  ['a voter that loses its disk', { 'run.ndjson': VOTER_WIPED }, 1, /unexplained: Restart/],
 
   [
     'a server that loses its disk after it has rejoined',
@@ -256,6 +264,15 @@ const cases: readonly Case[] = [
     trace('async-acknowledged-entry-lost'),
     1,
     /Restart.log-shorter/,
+  ],
+  [
+    'a follower that has not written an entry that the leader has counted',
+    trace(
+      'async-acknowledged-entry-lost',
+      replacing(/"Restart".*/, '"Timeout","state":{"lastLogIndex":1,"durableIndex":0}}'),
+    ),
+    1,
+    /durableIndex-lower/,
   ],
   [
     'a leader that counts an entry after a crash has lost it',
