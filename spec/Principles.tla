@@ -23,6 +23,7 @@ EXTENDS Raft
 Prefix(x, n)           == SubSeq(x, 1, n)
 TermIn(x, k)           == IF k = 0 THEN 0 ELSE x[k].term
 LastConfigurationIn(x) == SelectLastInSeq(x, IsConfigurationEntry)
+MembershipMayChange    == JointConsensus \/ SingleServerChanges
 
 \* TRUE if server i has the leader's entry at index n, and so all earlier ones too (§5.3).
 Agrees(i, leader, n) ==
@@ -110,7 +111,8 @@ Respond(m) ==
   /\ UNCHANGED serverVars
 
 \* A server acknowledges any durable entries that the leader of its term has too, and
-\* confirms any read round that this leader has begun.
+\* confirms any read round that this leader has begun. It may acknowledge a snapshot that it
+\* has not installed, because the leader has already committed those entries.
 RespondToLeader(m, leader) ==
   LET i == m.source
       n == AcknowledgedIn(m)
@@ -118,7 +120,9 @@ RespondToLeader(m, leader) ==
   /\ m.type \in {"AppendEntriesResponse", "InstallSnapshotResponse"}
   /\ m.term = currentTerm[i]
   /\ m.term = leader.term
-  /\ n <= commitIndex[i] \/ (n <= DurableIndex(i) /\ Agrees(i, leader, n))
+  /\ \/ n <= commitIndex[i]
+     \/ n <= DurableIndex(i) /\ Agrees(i, leader, n)
+     \/ n <= leader.commitIndex /\ m.type = "InstallSnapshotResponse"
   /\ m.type = "AppendEntriesResponse" /\ m.readRound > 0 =>                           \* Reads
        m.readRound <= leader.readRound /\ (LeaseRead => heardFromLeader[i])
   /\ Send(m)
@@ -158,7 +162,8 @@ VoteForLeader(i, leader) ==
   /\ UNCHANGED <<messages, currentTerm, logVars, snapshotVars, commitVars, roleVars>>
 
 -----------------------------------------------------------------------------
-(* 4. Start an election or a pre-vote at any time, even as a non-voter.        *)
+(* 4. Start an election or a pre-vote at any time, even as a non-voter, or     *)
+(*    remain a candidate in an election that is lost.                          *)
 
 MayStand(i) ==
   /\ role[i] # "Leader"
@@ -179,10 +184,21 @@ PreCampaign(i) ==
   /\ leadershipTransfer' = [leadershipTransfer EXCEPT ![i] = FALSE]
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars, leaderVars>>
 
+\* Server i is a candidate again after it has followed the leader of its term. It cannot win,
+\* unless the leader's entries give it a configuration with other quorums.
+ResumeCampaign(i, leader) ==
+  /\ MayStand(i)
+  /\ ~MembershipMayChange
+  /\ leader.term = currentTerm[i]
+  /\ leader.server # i
+  /\ votedFor[i] = i
+  /\ role'         = [role         EXCEPT ![i] = "Candidate"]
+  /\ votesGranted' = [votesGranted EXCEPT ![i] = {i}]
+  /\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars, heardFromLeader,
+                 leadershipTransfer, leaderVars>>
+
 -----------------------------------------------------------------------------
 (* 5. As leader, append any entry of the current term.                         *)
-
-MembershipMayChange == JointConsensus \/ SingleServerChanges
 
 \* TRUE if leader i may append the given configuration. The learners do not matter. The last
 \* condition keeps leaders of different terms from making competing changes. It is not

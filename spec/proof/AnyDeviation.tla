@@ -47,6 +47,7 @@ Deviate ==
   \/ \E i \in Server, leader \in LeaderStates : VoteForLeader(i, leader)
   \/ \E i \in Server, toldByLeader \in {TRUE, FALSE} : Campaign(i, toldByLeader)
   \/ \E i \in Server : PreCampaign(i)
+  \/ \E i \in Server, leader \in LeaderStates : ResumeCampaign(i, leader)
   \/ \E i \in Server, entry \in AnyEntry : AppendAnyEntry(i, entry)
   \/ \E i \in Server, n, asOf \in AnyNumber : CommitByQuorum(i, n, asOf)
   \/ \E i \in Server, leader \in LeaderStates, n \in AnyNumber : LearnCommitIndex(i, leader, n)

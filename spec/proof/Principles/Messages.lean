@@ -64,10 +64,8 @@ theorem sendElectionMessage (T : Tracks s a) (h : SendElectionMessage s s' m) :
   refine ⟨fun type => ?request, fun type granted => ?response, ?_, ?_, ?_, ?_⟩
   case request =>
     have request := h.type_RequestVoteRequest type
-    obtain ⟨_, vote, older⟩ := V.candidate (show s.role m.source = _ by select_conjunct request)
-    rw [Rules.lastTermAndIndex_eq, ← V.lastTerm_eq, ← V.lastIndex_eq] at vote
     simp only [request]
-    exact ⟨Nat.zero_lt_of_lt older, vote⟩
+    exact V.vote_request T.refines.invariant (by select_conjunct request)
   case response =>
     obtain ⟨term, vote⟩ := h.type_RequestVoteResponse ⟨type, granted⟩
     rw [term]
@@ -104,7 +102,12 @@ theorem respondToLeader (T : Tracks s a) (known : l ∈ LeaderStates s)
   have type := h.type_AppendEntriesResponse_InstallSnapshotResponse
   have current : m.term = s.currentTerm m.source := h.term_currentTerm
   have term : l.term = s.currentTerm m.source := h.term_leader ▸ current
-  rcases h.commitIndex_DurableIndex with committed | ⟨durable, agrees⟩
+  rcases h.commitIndex_DurableIndex with committed | ⟨durable, agrees⟩ | ⟨covered, _⟩
+  rotate_right
+  · exact T.refines.of_same_servers m.source (.of_send h.Send (response_valid type
+      (.inr ⟨_, h.term_leader ▸ L.committed_take covered,
+        length_take (Nat.le_trans covered L.within)⟩)))
+      (by simp_step h [])
   · exact T.refines.of_same_servers m.source
       (.of_send h.Send (response_valid type (current ▸ T.replica_of_committed committed)))
       (by simp_step h [])

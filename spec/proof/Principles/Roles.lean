@@ -83,6 +83,24 @@ theorem preCampaign (T : Tracks s a) (h : PreCampaign s s' i) : Justified a s s'
       changesApplied := fun late _ => T.changesApplied h.MayStand late }
     (.of_eq h.messages') (by only_changes h i [])
 
+theorem resumeCampaign {l} (T : Tracks s a) (known : l ∈ LeaderStates s)
+    (h : ResumeCampaign s s' i l) : Justified a s s' :=
+  have V := T.refines.server i
+  have term : l.term = s.currentTerm i := h.leader_term
+  have lost : LostTo a.leaders (s.currentTerm i) i l.server :=
+    ⟨h.MembershipMayChange, term ▸ (T.leader known).leads, h.leader_server⟩
+  have fresh : (s.currentTerm i, i) ∉ a.leaders :=
+    mt (T.refines.invariant.electionSafety _ _ i lost.leads) lost.other
+  .of_update (v := { s.server i with role := "Candidate", votesGranted := setOf (· = i) })
+    (.refl T.refines.invariant)
+    { V with
+      candidate := fun _ => ⟨fresh, .inr ⟨_, lost⟩⟩
+      votesGranted := fun _ j (self : j = i) => self ▸ (V.voted i h.votedFor).resolve_right fresh
+      leader := by simp
+      matchIndex := by simp
+      changesApplied := fun late _ => T.changesApplied h.MayStand late }
+    (.of_eq h.messages') (by only_changes h i [])
+
 private theorem mayAppendConfiguration {new} (T : Tracks s a) (role : s.role i = "Leader")
     (h : MayChangeTo s i new) : a.MayAppendConfiguration (s.currentTerm i) new := by
   have V := T.refines.server i

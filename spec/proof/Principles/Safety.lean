@@ -25,6 +25,7 @@ private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s
     | exact T.voteForLeader ‹_› action
     | exact T.campaign action
     | exact T.preCampaign action
+    | exact T.resumeCampaign ‹_› action
     | exact T.appendAnyEntry action
     | exact T.commitByQuorum action
     | exact T.learnCommitIndex ‹_› action

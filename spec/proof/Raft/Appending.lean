@@ -115,18 +115,35 @@ theorem ValidServer.appendEntry (V : ValidServer a i v) (I : Rules.Invariant a)
     changesCommitted := fun late => changes ordered.2.1 late (V.changesCommitted late)
     changesApplied := fun late role => changes (Nat.le_refl _) late (V.changesApplied late role) }
 
+/-- A candidate that has lost has no quorum, because some member of each elected the winner. -/
+private theorem LostTo.no_quorum {t l K Q} (lost : LostTo a.leaders t i l) (I : Rules.Invariant a)
+    (older : lastTerm (a.log i) ≤ t) (allowed : K ∈ Rules.ConfigurationsOf a (a.log i) t)
+    (quorum : IsQuorum Q K) (supports : ∀ j, j ∈ Q → Supports a t j i) : False := by
+  obtain ⟨_, _, rfl, uses, _⟩ := I.usesConfiguration (I.validLog i) older allowed
+  obtain ⟨_, _, _, A, _, leaderUses, _, _, elected, voted⟩ := I.electedByQuorum t l lost.leads
+  rw [uses.fixed lost.fixed] at quorum
+  rw [leaderUses.fixed lost.fixed] at elected
+  obtain ⟨j, inA, inQ⟩ := Rules.QuorumsOverlap.self _ A Q elected quorum
+  rcases (supports j inQ).2 with same | ⟨k, lostTo, other⟩
+  · exact lost.other ((voted j inA).2.symm.trans same)
+  · exact other ((voted j inA).2.trans (I.electionSafety t l k lost.leads lostTo.leads))
+
 /-- A candidate with a quorum of votes becomes leader. -/
 theorem ValidServer.elected {K} (V : ValidServer a i v) (I : Rules.Invariant a)
     (role : v.role = "Candidate") (uses : K ∈ Rules.ConfigurationsOf a (a.log i) v.currentTerm)
     (quorum : IsQuorum v.votesGranted K) : ReachesWithoutCommit a i (v.elected i) := by
-  obtain ⟨fresh, ownVote, older⟩ := V.candidate role
+  have notLost : ¬ ∃ l, LostTo a.leaders v.currentTerm i l := fun ⟨_, lost⟩ =>
+    lost.no_quorum I V.logTerm uses quorum (V.votesGranted role)
+  have fresh := (V.candidate role).1
+  obtain ⟨ownVote, older⟩ := (V.candidate role).2.resolve_right notLost
   have A := Advances.becomeLeader I (Nat.zero_lt_of_lt older) fresh (by rw [ownVote]; rfl) older
-    uses quorum (V.votesGranted role)
+    uses quorum fun j member => (V.votesGranted role j member).imp_right
+      (·.resolve_right fun ⟨l, lost, _⟩ => notLost ⟨l, lost⟩)
   refine ⟨_, A, ?_, rfl⟩
   exact {
     currentTerm := V.currentTerm
     notVoted := V.notVoted
-    voted := fun c vote => (V.voted c vote).imp_right .inl
+    voted := fun c vote => (V.voted c vote).advance A
     ledTerms := fun t led =>
       led.elim (V.ledTerms t) fun now => Nat.le_of_eq (congrArg Prod.fst now)
     logTerm := V.logTerm

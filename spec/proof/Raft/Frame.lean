@@ -16,14 +16,18 @@ theorem IsReplica.advance {t n} (h : IsReplica a t j n) (A : Advances i a a') :
   h.imp (Nat.le_trans · (A.acknowledged t j)) fun ⟨c, committed, length⟩ =>
     ⟨c, A.committed committed, length⟩
 
+theorem LostTo.advance {t c l} (h : LostTo a.leaders t c l) (A : Advances i a a') : LostTo a'.leaders t c l :=
+  { h with leads := A.leaders _ h.leads }
+
 /-- A vote is never withdrawn. -/
-theorem voted_advance {t c} (h : a.votes t j ≠ nil ∧ (a.votes t j).candidate = c)
-    (A : Advances i a a') : a'.votes t j ≠ nil ∧ (a'.votes t j).candidate = c :=
-  A.votes t j h.1 ▸ h
+theorem Supports.advance {t c} (h : Supports a t j c) (A : Advances i a a') :
+    Supports a' t j c := by
+  rw [Supports, A.votes t j h.1]
+  exact h.imp_right (Or.imp_right (Exists.imp fun _ => And.imp_left (·.advance A)))
 
 theorem MayReportVote.advance {t c} (h : MayReportVote a t j c) (A : Advances i a a') :
     MayReportVote a' t j c :=
-  h.imp (voted_advance · A) (A.leaders _)
+  h.imp (·.advance A) (A.leaders _)
 
 theorem Recoverable.advance {x} (h : Recoverable a j x) (I : Rules.Invariant a)
     (A : Advances i a a') (term : a.currentTerm j ≤ a'.currentTerm j)
@@ -34,7 +38,8 @@ theorem ValidMessage.advance {m} (M : ValidMessage a m) (A : Advances i a a') :
     ValidMessage a' m where
   voteRequest type :=
     have ⟨positive, vote⟩ := M.voteRequest type
-    ⟨positive, (A.votes _ _ (vote ▸ Rules.ballot_ne_nil)).trans vote⟩
+    ⟨positive, vote.imp (fun vote => (A.votes _ _ (vote ▸ Rules.ballot_ne_nil)).trans vote)
+      (Exists.imp fun _ => (·.advance A))⟩
   voteResponse type granted := (M.voteResponse type granted).advance A
   appendRequest type :=
     have ⟨⟨l, leads⟩, ⟨c, committed, length⟩, p, within, rest⟩ := M.appendRequest type
@@ -58,8 +63,9 @@ theorem ValidServer.advance (V : ValidServer a j v) (I : Rules.Invariant a) (A :
     voted := fun c vote => (V.voted c vote).advance A
     ledTerms := fun t leads => V.ledTerms t (led t leads)
     logTerm := log ▸ V.logTerm
-    candidate := fun role => log ▸ votes _ ▸ (V.candidate role).imp_left (mt (led _))
-    votesGranted := fun role k member => voted_advance (V.votesGranted role k member) A
+    candidate := fun role => (V.candidate role).imp (mt (led _))
+      (Or.imp (log ▸ votes _ ▸ id) (Exists.imp fun _ => (·.advance A)))
+    votesGranted := fun role k member => (V.votesGranted role k member).advance A
     leader := fun role =>
       have ⟨leads, own⟩ := V.leader role
       ⟨A.leaders _ leads, by rw [log, own, (A.otherLeaders j _ other (A.leaders _ leads)).2]⟩
