@@ -136,6 +136,11 @@ export const SAFE_DEVIATIONS = {
     summary:
       'A candidate starts its next election without a pre-vote, or a pre-candidate counts pre-votes from an earlier round.',
   },
+  'campaign-continued': {
+    principle: 4,
+    summary:
+      'With a fixed membership, a candidate follows the leader of its term without stepping down.',
+  },
   'campaigned-without-cause': {
     principle: 4,
     summary:

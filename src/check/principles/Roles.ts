@@ -5,6 +5,7 @@ import { namesOf } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
+import { asArgument, currentLeader } from './History.ts'
 import { type Extension, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
 
 const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
@@ -57,12 +58,24 @@ export const yieldToCandidate = (step: PartialStep, m: FunctionValue): PartialSt
   return follower && take(follower, name, 'HandleRequestVoteRequest', m)
 }
 
+/** Keeps a candidate in its role after it has handled a request from the leader of its term. */
+const remainCandidate: Extension = (step) => {
+  const { context, line, server, received } = step
+  const hasFollowed = received !== undefined && !namesOf(line).includes('Restart')
+  const leader =
+    hasFollowed && textOf(viewAtStart(step).role) === 'Candidate' && currentLeader(step)
+  return leader
+    ? take(step, 'campaign-continued', 'ResumeCampaign', server, asArgument(context, leader))
+    : undefined
+}
+
 /** Brings the server's role and term in line with the logged ones, after its other actions. */
 export const adoptLoggedRole: Extension = (step) => {
   const { line, server, view } = step
   const { role, currentTerm = view.currentTerm } = line.state ?? {}
   if (role === 'PreCandidate' && !hasRole(step, role) && currentTerm === view.currentTerm)
     return take(step, 'campaigned-without-cause', 'PreCampaign', server)
+  if (role === 'Candidate' && hasRole(step, 'Follower')) return remainCandidate(step)
   if (role !== 'Follower' && (role !== undefined || currentTerm <= view.currentTerm))
     return undefined
   // A new candidate with a higher term has skipped terms, which `campaign` explains.

@@ -22,6 +22,7 @@ export type PrincipleAction =
   | 'Resign'
   | 'Campaign'
   | 'PreCampaign'
+  | 'ResumeCampaign'
   | 'AppendAnyEntry'
   | 'CommitByQuorum'
   | 'LearnCommitIndex'

@@ -100,6 +100,16 @@ export const ELECTION_CASES = {
       },
     ],
   },
+  'candidate that follows the leader': {
+    benign: ['campaign-continued'],
+    cases: [
+      {
+        before: [act('s2', 'Timeout'), ...elect(voteRequest('s1', 's3', 1)), send(heartbeat)],
+        benign: [receive(heartbeat, [accepted(heartbeat, 0)], { role: 'Candidate' })],
+        nearMissHeader: { options: ['SingleServerChanges'] },
+      },
+    ],
+  },
   'vote repeated': {
     benign: ['vote-granted-freely'],
     cases: [
