@@ -103,10 +103,13 @@ const walk = (
 }
 
 /** Returns the steps of a witness. Throws if one of them is not enabled. */
-export const stepsOf = (model: CompiledSpec, { steps }: ScriptedBehavior): readonly StatePair[] => {
+export const stepsOf = (
+  model: CompiledSpec,
+  { name, steps }: ScriptedBehavior,
+): readonly StatePair[] => {
   let state = model.initialStates()[0] as State
   return steps.map((formula, k) => {
-    const [before, [after]] = [state, model.action(`WitnessStep${k}`).run([], state)]
+    const [before, [after]] = [state, model.action(`${name}Step${k}`).run([], state)]
     if (after === undefined)
       throw new Error(`step ${k + 1} of the witness is not enabled: ${formula}`)
     state = after
@@ -166,10 +169,11 @@ export const samplesOf = (source: ModuleSource, subject: Subject): readonly Samp
     }
     return { model, rng, visit }
   }
-  const { models, witness } = subject
-  if (witness !== undefined) {
-    const { model, visit } = visitor(witness.constants, models.length)
-    for (const [k, step] of stepsOf(model, witness).entries()) visit(`WitnessStep${k}`, step)
+  const { models, witnesses = [] } = subject
+  for (const [n, witness] of witnesses.entries()) {
+    const { model, visit } = visitor(witness.constants, models.length + n)
+    for (const [k, step] of stepsOf(model, witness).entries())
+      visit(`${witness.name}Step${k}`, step)
   }
   const walkers = models.map(visitor)
   const isComplete = (): boolean =>

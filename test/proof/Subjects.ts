@@ -2,7 +2,7 @@
 import { type ModuleSignature, RAFT, RULES } from '../../scripts/proof/Signatures.ts'
 import type { ModuleSource } from '../../scripts/proof/Translation.ts'
 import { moduleText } from '../spec/loadModel.ts'
-import { PRINCIPLES_WITNESS, type ScriptedBehavior } from './Witness.ts'
+import { PRINCIPLES_WITNESSES, type ScriptedBehavior, WITNESS_DEFINITIONS } from './Witness.ts'
 
 export interface Subject {
   readonly signature: ModuleSignature
@@ -23,7 +23,7 @@ export interface Subject {
   readonly models: readonly string[]
   readonly stepsPerRun: number
   /** A fixed behavior, whose steps are compared in addition to those of the random runs. */
-  readonly witness?: ScriptedBehavior
+  readonly witnesses?: readonly ScriptedBehavior[]
 }
 
 const matchesIn = (
@@ -78,7 +78,7 @@ export const raft = (): Subject => {
       IsStep: 'SafetyNext',
     },
     actions,
-    definitions: PRINCIPLES_WITNESS.definitions,
+    definitions: WITNESS_DEFINITIONS,
     init: 'PrinciplesInit',
     next: 'IsStep',
     models: [
@@ -91,7 +91,7 @@ export const raft = (): Subject => {
       ),
     ],
     stepsPerRun: 250,
-    witness: PRINCIPLES_WITNESS,
+    witnesses: PRINCIPLES_WITNESSES,
   }
 }
 
@@ -149,7 +149,7 @@ export const moduleNameOf = ({ signature }: Subject): string => `Compared${signa
 
 /** Returns a TLA+ module that defines a subject's formulas and actions, and a record of its constants. */
 const moduleOf = (subject: Subject): string => {
-  const { signature, formulas, actions, definitions, witness } = subject
+  const { signature, formulas, actions, definitions, witnesses = [] } = subject
   const named = {
     ...formulas,
     ...Object.fromEntries(actions.map(({ name, formula }) => [name, formula])),
@@ -160,7 +160,7 @@ const moduleOf = (subject: Subject): string => {
     `EXTENDS ${signature.root}`,
     definitions,
     ...Object.entries(named).map(([name, formula]) => `${name} == ${formula}`),
-    ...(witness?.steps ?? []).map((step, k) => `WitnessStep${k} == ${step}`),
+    ...witnesses.flatMap(({ name, steps }) => steps.map((step, k) => `${name}Step${k} == ${step}`)),
     `ConstantValues == [${constants.join(', ')}]`,
     '====',
   ].join('\n')

@@ -3,26 +3,28 @@ import test from 'ava'
 import { specificationSource } from '../../scripts/proof.ts'
 import { compileModel, stepsOf } from './Samples.ts'
 import { raft, sourceOf } from './Subjects.ts'
-import { PRINCIPLES_WITNESS } from './Witness.ts'
+import { PRINCIPLES_WITNESSES } from './Witness.ts'
 
-test('one behavior of PrinciplesSpec changes the state with every action of Principles.tla', async (t) => {
+test('some behavior of PrinciplesSpec changes the state with each action of Principles.tla', async (t) => {
   const subject = raft()
   const source = sourceOf(await specificationSource(), subject)
-  const model = compileModel(source, subject, PRINCIPLES_WITNESS.constants)
-  const steps = stepsOf(model, PRINCIPLES_WITNESS)
-  const countOf = (formula: string): number => {
-    const holds = model.actionPredicate(formula)
-    return steps.filter((step) => holds(...step)).length
-  }
-  t.is(countOf('PrinciplesNext'), steps.length)
-  t.is(countOf('ChangesRaft'), steps.length)
-
-  const actions = [...model.specification.definitions.values()]
-    .filter(({ module, level }) => module === 'Principles' && level === 2)
-    .map(({ name }) => name)
-  t.true(actions.length > 0)
+  const [first = [], ...others] = PRINCIPLES_WITNESSES.map((witness) => {
+    const model = compileModel(source, subject, witness.constants)
+    const steps = stepsOf(model, witness)
+    const countOf = (formula: string): number => {
+      const holds = model.actionPredicate(formula)
+      return steps.filter((step) => holds(...step)).length
+    }
+    t.is(countOf('PrinciplesNext'), steps.length)
+    t.is(countOf('ChangesRaft'), steps.length)
+    const actions = [...model.specification.definitions.values()]
+      .filter(({ module, level }) => module === 'Principles' && level === 2)
+      .map(({ name }) => name)
+    t.true(actions.length > 0)
+    return actions.filter((action) => countOf(`${action}Step`) === 0)
+  })
   t.deepEqual(
-    actions.filter((action) => countOf(`${action}Step`) === 0),
+    first.filter((action) => others.every((untaken) => untaken.includes(action))),
     [],
   )
 })

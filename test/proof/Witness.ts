@@ -1,10 +1,9 @@
-/** A behavior of `spec/proof/AnyDeviation.tla` that takes every action of `spec/Principles.tla`. */
+/** Behaviors of `spec/proof/AnyDeviation.tla` that together take every action of `spec/Principles.tla`. */
 
 export interface ScriptedBehavior {
+  readonly name: string
   /** The constants of the model, in the syntax of a configuration file. */
   readonly constants: string
-  /** Definitions that the constants and the steps refer to. */
-  readonly definitions: string
   /** The TLA+ action of each step, starting from the initial state. */
   readonly steps: readonly string[]
 }
@@ -51,12 +50,37 @@ const STEPS = [
   'VoteForLeader("s1", StateOf("s2"))',
 ]
 
-export const PRINCIPLES_WITNESS: ScriptedBehavior = {
+/** With a fixed membership, s2 loses term 1, follows s1, and is a candidate again. */
+const LOST_ELECTION = [
+  'Campaign("s2", FALSE)',
+  'Campaign("s1", FALSE)',
+  'RequestVote("s1", "s3")',
+  'Resign("s3", 1, FALSE)',
+  received('HandleRequestVoteRequest'),
+  received('HandleRequestVoteResponse'),
+  'BecomeLeader("s1")',
+  'AppendAnyEntry("s1", CommandIn(1))',
+  'Resign("s2", 1, FALSE)',
+  'CopyEntries("s2", StateOf("s1"), 1, 0)',
+  'ResumeCampaign("s2", StateOf("s1"))',
+]
+
+const behavior = (name: string, options: string, steps: readonly string[]): ScriptedBehavior => ({
+  name,
   constants: `
     Value = {"x", "y"}  ClientId = {}  SequenceNum = {}  MaxSessions = 1  VoterSets = {}
-    InitialVoters = {"s1", "s2", "s3"}  Options = {"SingleServerChanges", "Compaction"}
+    InitialVoters = {"s1", "s2", "s3"}  Options = {${options}}
     AnyMessage <- WitnessMessages  AnyEntry <- WitnessEntries  AnyNumber = {0, 1, 2}`,
-  definitions: String.raw`
+  steps: steps.map((step) => String.raw`(${step}) /\ Record /\ RecordLeaders`),
+})
+
+export const PRINCIPLES_WITNESSES = [
+  behavior('Witness', '"SingleServerChanges", "Compaction"', STEPS),
+  behavior('LostElection', '', LOST_ELECTION),
+]
+
+/** The definitions that the constants and the steps refer to. */
+export const WITNESS_DEFINITIONS = String.raw`
 StateOf(i) == CHOOSE leader \in LeaderStates :
   leader.server = i /\ leader.log = WholeLog(i) /\ leader.commitIndex = commitIndex[i]
 CommandIn(t) == [term |-> t, value |-> "x"]
@@ -73,6 +97,4 @@ LastChunk == InTerm1("InstallSnapshotRequest", "s1", "s3") @@
    offset |-> 1, data |-> <<[state |-> "x"]>>, done |-> TRUE]
 WitnessMessages == {VoteRequest, Acknowledgment(1), SecondEntry, LastChunk}
 WitnessEntries == {CommandIn(1), CommandIn(2), Removal}
-ChangesRaft == vars' # vars`,
-  steps: STEPS.map((step) => String.raw`(${step}) /\ Record /\ RecordLeaders`),
-}
+ChangesRaft == vars' # vars`
