@@ -102,6 +102,7 @@ export const ELECTION_CASES = {
   },
   'candidate that follows the leader': {
     benign: ['campaign-continued'],
+    suspicious: ['message-ignored'],
     cases: [
       {
         before: [act('s2', 'Timeout'), ...elect(voteRequest('s1', 's3', 1)), send(heartbeat)],
@@ -335,9 +336,10 @@ export const ELECTION_CASES = {
   },
   'campaign continues after snapshot': {
     benign: [],
+    suspicious: ['message-ignored'],
     cases: [
       {
-        header: { options: ['Compaction'] },
+        header: { options: ['Compaction', 'SingleServerChanges'] },
         before: [act('s3', 'Timeout'), ...COMPACTED, sendSnapshot(toS3)],
         benign: [],
         nearMiss: [receive(toS3, [installed(toS3)], { role: 'Candidate' })],
