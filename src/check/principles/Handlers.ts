@@ -103,6 +103,8 @@ const mayStayBehind = (step: PartialStep, m: FunctionValue, expected: PartialSte
   if (typeOf(m) === 'InstallSnapshotRequest') return expected.state !== state
   const position = positionOf(m) ?? Infinity
   if (lastIncluded(view) > 0 && position <= lastIncluded(view)) return false
+  // A candidate that rejects the leader and keeps campaigning has not recognized it.
+  if (typeOf(m) === 'AppendEntriesRequest' && step.line.state?.role === 'Candidate') return true
   const { rejections = [] } = context.terms.get(server, view.currentTerm) ?? {}
   const hasOldTail = termOfEntry(view, lastIndex(view)) !== view.currentTerm
   return (

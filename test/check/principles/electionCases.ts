@@ -57,6 +57,11 @@ const receiveFirst = (first: object) => {
   return receive(request, [accepted(request, 1)])
 }
 
+/** s2 is a candidate in term 1, which s1 has won. */
+const LOST = [act('s2', 'Timeout'), ...elect(voteRequest('s1', 's3', 1)), send(heartbeat)]
+const asCandidate = (sent: Parameters<typeof receive>[1]) =>
+  receive(heartbeat, sent, { role: 'Candidate' })
+
 const toS3 = snapshot('s3', 2)
 
 const fromDemoted = voteRequest('s3', 's1', 2)
@@ -105,9 +110,22 @@ export const ELECTION_CASES = {
     suspicious: ['message-ignored'],
     cases: [
       {
-        before: [act('s2', 'Timeout'), ...elect(voteRequest('s1', 's3', 1)), send(heartbeat)],
-        benign: [receive(heartbeat, [accepted(heartbeat, 0)], { role: 'Candidate' })],
+        variant: 'with membership changes',
+        before: LOST,
+        benign: [asCandidate([accepted(heartbeat, 0)])],
         nearMissHeader: { options: ['SingleServerChanges'] },
+      },
+      {
+        variant: 'request ignored',
+        before: LOST,
+        benign: [asCandidate([accepted(heartbeat, 0)])],
+        nearMiss: [asCandidate([])],
+      },
+      {
+        variant: 'request rejected',
+        before: LOST,
+        benign: [asCandidate([accepted(heartbeat, 0)])],
+        nearMiss: [asCandidate([rejected(heartbeat)])],
       },
     ],
   },
