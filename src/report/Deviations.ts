@@ -6,6 +6,8 @@ import {
   failsRun,
 } from '../check/ConformanceResult.ts'
 import type { SearchStop } from '../check/reasons/InconclusiveReasons.ts'
+import type { CheckedRun } from '../check/runs/checkRun.ts'
+import { isWaived } from '../check/Verdict.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LineLocation } from '../trace/RaftTrace.ts'
 import { showDivergence } from './Divergence.ts'
@@ -89,10 +91,17 @@ const MOST_SERIOUS_FIRST: readonly DeviationGroup['kind'][] = [
 ]
 
 /** Ranks the deviations that fail a run. The earliest comes first, because it may cause the others. */
-const rankFailures = (deviations: readonly DeviationGroup[], strict: boolean) => {
+const rankFailures = (deviations: readonly DeviationGroup[], strict = false) => {
   const [first, ...others] = deviations.filter((each) => failsRun(each, strict))
   const ranked = MOST_SERIOUS_FIRST.flatMap((kind) => others.filter((each) => each.kind === kind))
   return first === undefined ? [] : [first, ...ranked]
+}
+
+const showAcceptFlag = (failures: readonly DeviationGroup[]): string => {
+  const isProved = failures.every(({ kind }) => kind !== 'unexplained')
+  const condition = isProved ? 'intended' : 'intended and you know it to be safe'
+  const names = [...new Set(failures.map(({ name }) => name))].join(',')
+  return `If the behavior is ${condition}, pass --accept ${names}`
 }
 
 const showNextStep = (
@@ -100,11 +109,22 @@ const showNextStep = (
   { isUnsafe, verbose }: DeviationContext,
 ): string => {
   const details = verbose ? '' : ' Add --verbose for details.'
-  if (isUnsafe) return `Next: fix the safety violation. This deviation may be its cause.${details}`
-  const isProved = failures.every(({ kind }) => kind !== 'unexplained')
-  const condition = isProved ? 'intended' : 'intended and you know it to be safe'
-  const names = failures.map(({ name }) => name).join(',')
-  return `Next: fix the server or its logging.${details} If the behavior is ${condition}, pass --accept ${names}`
+  return isUnsafe
+    ? `Next: fix the safety violation. This deviation may be its cause.${details}`
+    : `Next: fix the server or its logging.${details} ${showAcceptFlag(failures)}`
+}
+
+/** Returns one `--accept` line for all runs if several deviate, unless one of them is also unsafe. */
+export const showAcceptForAll = (runs: readonly CheckedRun[]): readonly string[] => {
+  const failures = runs
+    .map(({ conformance, policy }) => rankFailures(conformance?.deviations ?? [], policy.strict))
+    .filter((ranked) => ranked.length > 0)
+  const isUnsafe = runs.some(({ safety, policy }) =>
+    safety.violations.some((violation) => !isWaived(violation, policy)),
+  )
+  return failures.length < 2 || isUnsafe
+    ? []
+    : [`${failures.length} runs deviate. ${showAcceptFlag(failures.flat())}`]
 }
 
 /** Returns the conformance section of a run's report. */

@@ -79,7 +79,7 @@ test('checkTrace separates Raft groups and reorders lines', async (t) => {
 const VERDICTS = ['passed', 'failed', 'unusable', 'inconclusive']
 
 const withoutSummary = (report: string): string =>
-  report.replace(/^\d+ runs: .*\n/m, '').replaceAll('\n\n', '\n')
+  report.replace(/^\d+ runs(:| deviate\.) .*\n/gm, '').replaceAll('\n\n', '\n')
 
 test('a file, standard input, checkTrace and the site give the same results', async (t) => {
   const traces = [

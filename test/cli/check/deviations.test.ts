@@ -31,6 +31,16 @@ test('a report calls only a suspicious step safe, and ends with every name to ac
   t.notRegex((await check(omitsOwnVote)).stdout, /proved safe/)
 })
 
+test('several runs end with one --accept line, unless one of them is unsafe', async (t) => {
+  const runs = { a: omitsOwnVote, b: traceOf(RUNS.suspicious), c: omitsOwnVote }
+  const { stdout } = await checkFiles(runs)
+  const [, names = ''] = /^3 runs deviate\. .* --accept (\S+)$/m.exec(stdout) ?? []
+  t.is(names, `${name},campaigned-without-cause`)
+  t.like(await checkFiles(runs, '--accept', names), { code: 0 })
+  const unsafe = readFileSync('traces/libraries/pysyncobj-0.3.11-169.ndjson', 'utf8')
+  t.notRegex((await checkFiles({ ...runs, unsafe })).stdout, /runs deviate/)
+})
+
 test('--accept can be repeated', async (t) => {
   t.like(await check(omitsOwnVote, '--accept', name, '--accept', 'next-index-moved'), { code: 0 })
 })
