@@ -3,7 +3,14 @@ import type { ObservedSnapshot } from '../trace/Observed.ts'
 import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
 import { check, count, unsettle, type Witness } from './Findings.ts'
-import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
+import {
+  commonPrefix,
+  logOf,
+  noteConfiguration,
+  recordEntry,
+  termAt,
+  votersOf,
+} from './LeaderLogs.ts'
 import {
   isStaleRequest,
   type LoggedMessage,
@@ -143,8 +150,7 @@ export const recordSnapshot = (
     return
   }
   const voters = votersOf(logs, configuration)
-  if (voters !== undefined && !sameVoters(voters, logs.initialConfiguration))
-    logs.votersMayChange = true
+  noteConfiguration(logs, voters)
   recordEntry(logs, term, { index, term, at })
   recordLearnedCommit(monitor, { term, index, at })
   const expected = logs.votersMayChange

@@ -8,7 +8,7 @@
  */
 import type { ObservedConfiguration, ObservedEntry } from '../trace/Observed.ts'
 import { check, count, type Evidence, type Findings, locationOf, type Witness } from './Findings.ts'
-import { showVoters, type VoterSets, votersKey } from './Voters.ts'
+import { sameVoters, showVoters, type VoterSets, votersKey } from './Voters.ts'
 import { createWindow, type SlidingWindow } from './Window.ts'
 
 /** The index and term of an entry, and the line that shows them. */
@@ -103,6 +103,16 @@ export const votersOf = (
   return voters.length > 0 && newVoters !== undefined
     ? { voters: distinct(voters), newVoters: distinct(newVoters) }
     : undefined
+}
+
+/** Notes that the voters can change, unless the configuration only repeats the initial voters. */
+export const noteConfiguration = (
+  logs: LeaderLogs,
+  configuration: ObservedConfiguration | undefined,
+): void => {
+  if (configuration === undefined || logs.votersMayChange) return
+  const { voters = [], newVoters = [] } = configuration
+  logs.votersMayChange = !sameVoters({ voters, newVoters }, logs.initialConfiguration)
 }
 
 const conflict = ({ findings }: LeaderLogs, ...evidence: Evidence): void => {
@@ -291,7 +301,7 @@ export const recordEntries = (logs: LeaderLogs, run: EntryRun): number | undefin
   let { previousTerm } = run
   entries.forEach((entry, offset) => {
     const index = from + offset
-    if (entry.configuration !== undefined) logs.votersMayChange = true
+    noteConfiguration(logs, entry.configuration)
     const term =
       entry.term ?? (leaderTerm === undefined ? undefined : termAt(logs, leaderTerm, index))
     if (term !== undefined) {

@@ -1,10 +1,15 @@
 /** Records the facts that a message proves about its sender, whichever server logged the message. */
-import type { ObservedEntry } from '../trace/Observed.ts'
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { isCandidateIn, recordLeader, recordLogClaim, recordVote } from './Elections.ts'
 import { assuming, check, count, type Witness } from './Findings.ts'
-import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
+import {
+  commonPrefix,
+  noteConfiguration,
+  recordEntries,
+  recordEntry,
+  termAt,
+} from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
   grantsVote,
@@ -30,8 +35,6 @@ interface MessageFact {
   readonly sender: ServerFacts | undefined
   readonly at: Witness
 }
-
-const isConfiguration = ({ configuration }: ObservedEntry): boolean => configuration !== undefined
 
 /** Returns true if the step stores entries from the leader of `term`, rather than its own. */
 const gainsEntries = (step: MonitoredStep, term: number | undefined): boolean => {
@@ -210,7 +213,7 @@ const recordMessage = (
   const { at } = step
   const m = evidenceIn(step, logged)
   if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at, false)
-  monitor.logs.votersMayChange ||= m.entries?.some(isConfiguration) === true
+  for (const { configuration } of m.entries ?? []) noteConfiguration(monitor.logs, configuration)
   if (m.term === undefined) return undefined
   const fact = { m, term: m.term, sender, at }
   recordContents(monitor, step, fact)

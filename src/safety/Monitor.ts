@@ -15,7 +15,7 @@ import { checkAllLeaders, checkCommitment } from './Commitment.ts'
 import { noteGapsOfRun, noteOmissions } from './Coverage.ts'
 import { checkElections, countUncomparedClaims } from './Elections.ts'
 import type { TraceLocation, Witness } from './Findings.ts'
-import { logOf, votersOf } from './LeaderLogs.ts'
+import { logOf, noteConfiguration, votersOf } from './LeaderLogs.ts'
 import { checkLeader, countUncheckedChanges } from './Leaders.ts'
 import { createLoggedFields, type LoggedFields, noteFields } from './LoggedFields.ts'
 import { type MonitoredStep, readStep } from './MonitoredStep.ts'
@@ -34,7 +34,6 @@ import {
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, countUncomparedDigests } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
-import { sameVoters } from './Voters.ts'
 
 export interface SafetyMonitor {
   /** Reads the next line. Throws if its server is not in the header; the trace reader rejects that. */
@@ -62,14 +61,8 @@ const noteFeatures = (monitor: MonitorState, step: MonitoredStep): void => {
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
     message?.type === 'InstallSnapshotRequest' ||
     actions.includes('TakeSnapshot')
-  const voters = state.configuration?.voters
-  logs.votersMayChange ||=
-    actions.some(changesMembership) ||
-    (voters !== undefined &&
-      !sameVoters(
-        { voters, newVoters: state.configuration?.newVoters ?? [] },
-        logs.initialConfiguration,
-      ))
+  logs.votersMayChange ||= actions.some(changesMembership)
+  if (state.configuration?.voters !== undefined) noteConfiguration(logs, state.configuration)
 }
 
 const isPreVoting = ({ actions, message, sent }: MonitoredStep): boolean =>

@@ -1,0 +1,30 @@
+/** Steps that Principles.tla proves safe, each with a similar step that the monitor must report. */
+import test from 'ava'
+import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import { follower, leader, monitorLines } from './handWritten.ts'
+
+const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
+  monitorLines(lines, { complete: ['steps'], ...header }).violations.map(({ rule }) => rule)
+
+const simple = (...voters: readonly string[]) => ({ voters, newVoters: [] })
+const change = (term: number, ...voters: readonly string[]) => ({
+  term,
+  configuration: simple(...voters),
+})
+
+const FOUR = ['s1', 's2', 's3', 's4']
+
+test('half of the voters commit if a configuration entry only repeats them', (t) => {
+  const run = (...voters: readonly string[]) => {
+    const log = [change(1, ...voters)]
+    return [
+      ...[follower('s2', 1, []), follower('s3', 1, []), leader('s1', 1, log)],
+      ...[follower('s2', 1, log), leader('s1', 1, log, { commitIndex: 1 })],
+    ]
+  }
+  t.deepEqual(rulesViolated(run(...FOUR), { servers: FOUR }), [])
+  t.deepEqual(rulesViolated(run('s1', 's3', 's4'), { servers: FOUR }), [
+    'CommitQuorum',
+    'ChangeAfterOwnCommit',
+  ])
+})
