@@ -22,7 +22,7 @@ import { type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
 import { trackPossibilities } from './Possibilities.ts'
-import { checkOpenClaims } from './Quorums.ts'
+import { checkOpenClaims, trackConfiguration } from './Quorums.ts'
 import { pickLine } from './ReadingOrder.ts'
 import { checkReads, countUnconfirmedReads } from './Reads.ts'
 import {
@@ -84,6 +84,7 @@ const advance = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at
   noteFeatures(monitor, step)
   trackLog(monitor, step)
   trackPossibilities(monitor, step)
+  trackConfiguration(monitor, step)
   const { role } = step.state
   server.mayBePreCandidate =
     role === undefined ? server.mayBePreCandidate || isPreVoting(step) : role === 'PreCandidate'

@@ -129,6 +129,10 @@ export interface ServerFacts {
   /** The highest index that it has applied as leader, served a read at, or committed in a past term. */
   exposed: IndexFact | undefined
   snapshot: ObservedSnapshot | undefined
+  /** An upper bound on the index of the entry that set the configuration on the latest line. */
+  configurationIndex: number
+  /** The configuration before that one, if a line shows the server replace it as leader. */
+  previousConfiguration: VoterSets | undefined
   /** Entries that the server has acknowledged and must keep. */
   acknowledged: LogPrefix | undefined
   /** The server's first vote in the latest term in which it voted. */
@@ -278,6 +282,8 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
   leaderCommit: undefined,
   exposed: undefined,
   snapshot: logsChanges ? { lastIncludedIndex: 0, lastIncludedTerm: 0 } : undefined,
+  configurationIndex: Infinity,
+  previousConfiguration: undefined,
   acknowledged: undefined,
   vote: undefined,
   lastApplied: undefined,

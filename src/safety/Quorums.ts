@@ -48,6 +48,19 @@ const statedConfiguration = ({ logs }: MonitorState, step: MonitoredStep | undef
     : undefined
 }
 
+/** Tracks how long a server has shown its configuration. Call this after `trackLog`. */
+export const trackConfiguration = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server, before, opaque, ledTerm } = step
+  if (!monitor.logs.votersMayChange) server.configurationIndex = 0
+  else if (statedConfiguration(monitor, step) === undefined) {
+    const isOneChange = !opaque && ledTerm !== undefined
+    server.configurationIndex = server.maxLogLength
+    server.previousConfiguration = isOneChange
+      ? votersOf(monitor.logs, before.configuration)
+      : undefined
+  } else server.configurationIndex = Math.min(server.configurationIndex, server.maxLogLength)
+}
+
 /** Returns an index through which every configuration entry has certainly taken effect. */
 const effectiveThrough = (
   { header }: MonitorState,
@@ -89,18 +102,28 @@ export const appliesLate = ({ header }: MonitorState): boolean =>
   header.membership === 'on-apply' || header.options?.includes('ConfigurationAppliedLate') === true
 
 /**
+ * Returns the earlier configurations that may have been in effect just before the uncommitted entry
+ * `index`, or undefined if they are unknown. There is at most one, because changes happen one at a time.
+ */
+const shownSince = ({ configurationIndex, previousConfiguration }: ServerFacts, index: number) =>
+  configurationIndex < index ? [] : previousConfiguration && [previousConfiguration]
+
+/**
  * Returns every configuration in which a quorum commits an entry of the leader's own term. Besides
  * its current one, a leader may use any that has been in effect since just before the entry.
  */
 export const commitConfigurations: typeof possibleConfigurations = (monitor, term, log, step) => {
   const current = possibleConfigurations(monitor, term, log, step)
   const { logs } = monitor
-  if (!logs.votersMayChange || appliesLate(monitor) || log === undefined) return current
-  const since = configurationsIn(logs, term, log.length, log.index - 1)?.filter(
-    (_, k, all) => (all[k + 1]?.index ?? Infinity) >= log.index,
-  )
-  const others = since?.filter((each) => !current?.some((known) => sameVoters(each, known)))
-  return current && [...current, ...(others ?? [])]
+  if (!logs.votersMayChange || appliesLate(monitor) || current === undefined) return current
+  const inLog =
+    log &&
+    configurationsIn(logs, term, log.length, log.index - 1)?.filter(
+      (_, k, all) => (all[k + 1]?.index ?? Infinity) >= log.index,
+    )
+  const since = inLog ?? (step && shownSince(step.server, log?.index ?? 1))
+  const others = since?.filter((each) => !current.some((known) => sameVoters(each, known)))
+  return others && [...current, ...others]
 }
 
 /** Returns true if the servers that satisfy `includes` would justify the claim. */

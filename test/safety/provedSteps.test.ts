@@ -28,3 +28,27 @@ test('half of the voters commit if a configuration entry only repeats them', (t)
     'ChangeAfterOwnCommit',
   ])
 })
+
+const CHANGING: Partial<TraceHeader> = { options: ['SingleServerChanges'] }
+
+test('a leader commits with its previous configuration in a trace without log contents', (t) => {
+  const leading = (lastLogIndex: number, commitIndex: number, voters: string[]): TraceLine => ({
+    server: 's1',
+    state: {
+      ...{ role: 'Leader', currentTerm: 1, lastLogIndex, lastLogTerm: 1, commitIndex },
+      configuration: simple(...voters),
+    },
+  })
+  // Entry 2 removes s2, which is the only follower that stores anything.
+  const run = (commitIndex: number): readonly TraceLine[] => [
+    follower('s2', 1, []),
+    leading(1, 0, ['s1', 's2', 's3']),
+    leading(1, 0, ['s1', 's2', 's3']),
+    { ...leading(2, 0, ['s1', 's3']), action: 'RemoveServer' },
+    leading(3, 0, ['s1', 's3']),
+    { server: 's2', state: { currentTerm: 1, lastLogIndex: 3, lastLogTerm: 1 } },
+    leading(3, commitIndex, ['s1', 's3']),
+  ]
+  t.deepEqual(rulesViolated(run(2), CHANGING), [])
+  t.deepEqual(rulesViolated(run(3), CHANGING), ['CommitQuorum'])
+})
