@@ -43,6 +43,10 @@ const MISSING_DETAILS = {
     'A Restart does not show the entries from lost lines (state.log)',
     'wrongly stored entries',
   ],
+  appliedLate: [
+    'A leader appends a configuration without using it yet ("membership":"on-apply")',
+    'competing membership changes',
+  ],
   lostLines: ['Lines may be missing ("mayLoseLines")', 'violations of any rule'],
   silentServer: ['A server takes part in the run but has no lines', 'its own violations'],
 } as const

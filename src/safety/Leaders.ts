@@ -4,7 +4,7 @@ import { acknowledgmentsOf, checkLeaderCompleteness } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
 import { assuming, check, count, type Evidence, unsettle } from './Findings.ts'
-import { type ConfigurationFact, contentOf, logOf, recordOwnFrom } from './LeaderLogs.ts'
+import { type ConfigurationFact, contentOf, logOf, recordOwnFrom, votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
 import { appliesLate, checkQuorum, possibleConfigurations } from './Quorums.ts'
@@ -104,6 +104,10 @@ const checkMembershipChange = (
   // Changes by different leaders cannot compete if only a committed one takes effect.
   const adds = !appliesLate(monitor) && addsQuorum(previous, change)
   if (adds !== true) return count(findings, 'ChangeAfterOwnCommit', adds === false || 'limit')
+  const inEffect = votersOf(logs, step.state.configuration)
+  const mayApplyLate =
+    monitor.header.membership !== 'on-append' && inEffect && sameVoters(inEffect, previous)
+  if (mayApplyLate) return count(findings, 'ChangeAfterOwnCommit', 'appliedLate')
   const { firstOwn, firstOwnAt } = logOf(logs, term)
   const onAppend = assuming(at, ['on-append'])
   checkPriorCommit(

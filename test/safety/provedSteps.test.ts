@@ -52,3 +52,19 @@ test('a leader commits with its previous configuration in a trace without log co
   t.deepEqual(rulesViolated(run(2), CHANGING), [])
   t.deepEqual(rulesViolated(run(3), CHANGING), ['CommitQuorum'])
 })
+
+test('before its first commit, a leader appends a change that it does not use yet', (t) => {
+  const run = (...inEffect: readonly string[]) => [
+    follower('s2', 1, []),
+    follower('s3', 1, []),
+    leader('s1', 1, [change(1, 's1', 's2', 's3')], { configuration: simple(...inEffect) }),
+  ]
+  const header = { ...CHANGING, servers: FOUR }
+  const unused = run(...FOUR)
+  t.deepEqual(rulesViolated(unused, header), [])
+  t.is(monitorLines(unused, header).rules.ChangeAfterOwnCommit.status, 'not checked')
+  t.deepEqual(rulesViolated(unused, { ...header, membership: 'on-append' }), [
+    'ChangeAfterOwnCommit',
+  ])
+  t.deepEqual(rulesViolated(run('s1', 's2', 's3'), header), ['ChangeAfterOwnCommit'])
+})
