@@ -2,6 +2,7 @@
 import type { ObservedSnapshot } from '../trace/Observed.ts'
 import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
+import { committedEarlier } from './EarlierCommits.ts'
 import { check, count, unsettle, type Witness } from './Findings.ts'
 import {
   commonPrefix,
@@ -190,9 +191,10 @@ export const acknowledgmentsOf = (
   monitor: MonitorState,
   leader: ServerFacts,
   commit: LeaderCommit,
-): Pick<QuorumClaim, 'term' | 'at' | 'mayHaveActed' | 'hasActed' | 'leader'> => {
+): Pick<QuorumClaim, 'term' | 'at' | 'mayHaveActed' | 'hasActed' | 'leader' | 'exemption'> => {
   const { term, index, at, logged, step } = commit
   const { receivedAcks } = termFacts(monitor, term)
+  const isInherited = index <= (logOf(monitor.logs, term).inherited?.index ?? 0)
   return {
     term,
     at,
@@ -201,6 +203,7 @@ export const acknowledgmentsOf = (
     hasActed: (server) =>
       (receivedAcks.get(server.id) ?? 0) >= index ||
       (monitor.order !== 'per-server' && contains(monitor, server, commit).holds === true),
+    exemption: isInherited ? (atEnd) => committedEarlier(monitor, commit, atEnd) : undefined,
     leader: {
       id: leader.id,
       logged,

@@ -141,7 +141,7 @@ export const recordOwnFrom = (logs: LeaderLogs, { index, term, at }: EntryFact):
  * Limits how many links to earlier terms a query follows, so that each line costs constant time.
  * Stopping early loses facts but never creates a violation.
  */
-const MAX_LINKS = 256
+export const MAX_LINKS = 256
 
 const outOfOrder = ({ index, term }: EntryFact, laterTerm: number): string =>
   `Entry ${index} from term ${term} precedes an entry from the lower term ${laterTerm}.`

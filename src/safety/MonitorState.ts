@@ -2,7 +2,14 @@
 import type { ObservedSnapshot, ObservedState } from '../trace/Observed.ts'
 import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
 import type { Omissions } from './Coverage.ts'
-import { createFindings, type Findings, type TraceLocation, type Witness } from './Findings.ts'
+import {
+  createFindings,
+  type FactAssumption,
+  type Findings,
+  type TraceLocation,
+  type Witness,
+} from './Findings.ts'
+import type { CoverageGap } from './Gaps.ts'
 import { createLeaderLogs, type EntryFact, type LeaderLogs } from './LeaderLogs.ts'
 import type { LoggedFields } from './LoggedFields.ts'
 import { type KnownState, knownStateOf } from './MonitoredStep.ts'
@@ -85,7 +92,9 @@ export type Possibilities = Readonly<
     /** 1 for each voter whose vote the server may have received. */
     | 'votesReceived'
     /** The last index that the server may have seen each follower acknowledge. */
-    | 'acksReceived',
+    | 'acksReceived'
+    /** The server's highest commitIndex. */
+    | 'committed',
     UpperBounds
   >
 >
@@ -175,6 +184,12 @@ export interface TermFacts {
   committed?: LogPrefix
 }
 
+/**
+ * Whether a step is safe without a quorum: true if it is, the reason that the lines do not settle it, or
+ * the declarations under which it is not.
+ */
+export type Exemption = true | CoverageGap | readonly FactAssumption[]
+
 /** A claim that a quorum voted for a leader or stored an entry. See Quorums.ts. */
 export interface QuorumClaim {
   readonly rule: SafetyRule
@@ -197,6 +212,7 @@ export interface QuorumClaim {
     /** Returns false if the leader's lines show no response from a server. */
     readonly mayHaveHeard: (id: string) => boolean
   }
+  readonly exemption?: ((atEnd: boolean) => Exemption) | undefined
   /** Describes the violation, given the voters that can have taken part, and all of the voters. */
   readonly describe: (servers: string, voters: string) => string
 }
@@ -296,6 +312,7 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
     contacted: createBounds(),
     votesReceived: createBounds(),
     acksReceived: createBounds(),
+    committed: createBounds(),
   },
 })
 

@@ -82,6 +82,9 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordRequests(monitor, step, received)
   recordResponses(step, received)
   recordStored(monitor, step, step)
+  // An opaque line may stand for a commit and then a restart, unless the server still leads.
+  const showsCommits = !step.opaque || step.leaderTerm !== undefined
+  raise(server.may.committed, step, (showsCommits ? step.state.commitIndex : undefined) ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)

@@ -13,7 +13,7 @@ import type { MonitorState, OpenClaim, QuorumClaim, ServerFacts } from './Monito
 import { isQuorum, sameVoters, showServers, showVoters, type VoterSets } from './Voters.ts'
 
 /** The declarations that a conclusion depends on, or undefined if it cannot be drawn. */
-type Premises = readonly FactAssumption[] | undefined
+export type Premises = readonly FactAssumption[] | undefined
 
 /**
  * Returns true if the header declares that every server is logged. A message from a server without
@@ -126,9 +126,20 @@ export const commitConfigurations: typeof possibleConfigurations = (monitor, ter
   return others && [...current, ...others]
 }
 
+/** Returns true if acknowledgments from the servers that satisfy `includes` commit an entry. */
+export const isCommitQuorum = (
+  { logs }: MonitorState,
+  configuration: VoterSets,
+  includes: (id: string) => boolean,
+): boolean =>
+  // With fixed voters, half of them are enough, because they intersect every election majority.
+  logs.votersMayChange
+    ? isQuorum(configuration, includes)
+    : !isQuorum(configuration, (id) => !includes(id))
+
 /** Returns true if the servers that satisfy `includes` would justify the claim. */
 const suffice = (
-  { logs }: MonitorState,
+  monitor: MonitorState,
   { rule, configurations = [] }: QuorumClaim,
   includes: (id: string) => boolean,
 ): boolean =>
@@ -136,10 +147,9 @@ const suffice = (
     // An entry from an earlier term is safe to commit once every server stores it (§5.4.2).
     if (rule === 'CommitOwnTerm')
       return configuration.voters.every(includes) && configuration.newVoters.every(includes)
-    // With fixed voters, half of them are enough, because they intersect every election majority.
-    if (rule === 'CommitQuorum' && !logs.votersMayChange)
-      return !isQuorum(configuration, (id) => !includes(id))
-    return isQuorum(configuration, includes)
+    return rule === 'CommitQuorum'
+      ? isCommitQuorum(monitor, configuration, includes)
+      : isQuorum(configuration, includes)
   })
 
 /** Returns the premises for concluding that all responses to the claim's leader have been read. */
@@ -223,10 +233,15 @@ const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boole
   const isOpen = exclude(monitor, open, atEnd)
   const mayCount = (id: string): boolean => !excluded.has(id)
   if (!suffice(monitor, claim, mayCount)) {
+    const exemption = claim.exemption?.(atEnd) ?? []
+    if (typeof exemption !== 'object') {
+      if (exemption !== true && !atEnd) postpone(monitor, open)
+      return true
+    }
     check(monitor.findings, claim.rule, false, () => [
       describe(monitor, open),
       ...excluded.values(),
-      claimWitness(monitor, open),
+      assuming(claimWitness(monitor, open), exemption),
     ])
     return false
   }
@@ -253,8 +268,11 @@ const countSupport = (monitor: MonitorState, { claim, excluded }: OpenClaim): vo
  * refuted and depends on the leader counting itself, returns the witness for that conclusion.
  */
 export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness | undefined => {
-  if (claim.configurations === undefined) {
-    count(monitor.findings, claim.rule, claim.leader === undefined ? 'unseenCommit' : 'voters')
+  // Without an order between the servers' lines, an earlier line may have happened later.
+  const isExempt = monitor.order !== 'per-server' && claim.exemption?.(false) === true
+  if (isExempt || claim.configurations === undefined) {
+    const gap = claim.leader === undefined ? 'unseenCommit' : 'voters'
+    count(monitor.findings, claim.rule, isExempt || gap)
     return undefined
   }
   const { leader } = claim

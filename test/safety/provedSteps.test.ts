@@ -68,3 +68,14 @@ test('before its first commit, a leader appends a change that it does not use ye
   ])
   t.deepEqual(rulesViolated(run('s1', 's2', 's3'), header), ['ChangeAfterOwnCommit'])
 })
+
+for (const order of ['causal', 'per-server'] as const)
+  test(`a leader adopts a commit of an earlier leader, in ${order} order`, (t) => {
+    const run = (commitIndex: number) => [
+      ...[follower('s2', 1, []), leader('s1', 1, [1]), follower('s2', 1, [1])],
+      leader('s1', 1, [1], { commitIndex }),
+      ...[follower('s3', 2, []), leader('s2', 2, [1]), leader('s2', 2, [1], { commitIndex: 1 })],
+    ]
+    t.deepEqual(rulesViolated(run(1), { order }), [])
+    t.deepEqual(rulesViolated(run(0), { order }), ['CommitOwnTerm'])
+  })

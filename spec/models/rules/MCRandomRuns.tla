@@ -25,15 +25,8 @@ SimpleOrJoint(t) ==
   {Simple(voters) : voters \in VoterSets} \cup
   {Joint(voters, newVoters) : voters, newVoters \in VoterSets}
 
-\* The monitor is stricter than the rules in the next two conditions
-\* (docs/internals/safety-monitor.md).
-
-\* A leader raises its commitIndex only as far as it has committed entries itself.
-LeaderCountsItsCommits(i) ==
-  <<currentTerm[i], i>> \in leaders /\ commitIndex'[i] > commitIndex[i] =>
-    commitIndex'[i] <= leaderCommit[currentTerm[i]]
-
-\* A leader appends a configuration only if it knows that the previous one is committed.
+\* A leader appends a configuration only if it knows that the previous one is committed. The
+\* monitor is stricter than the rules in this condition (docs/internals/safety-monitor.md).
 LeaderKnowsOfCommit(i) ==
   \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
     change.oldIndex <= SetMax({commitIndex[i], leaderCommit[t]})
@@ -60,5 +53,5 @@ Step(action, t) ==
          [] action = "SetCommitIndex" -> SetCommitIndex(i)
     /\ OnlyUsualSteps => IsUsual(i, t)
     /\ FollowsRules(i)
-    /\ LeaderCountsItsCommits(i) /\ LeaderKnowsOfCommit(i)
+    /\ LeaderKnowsOfCommit(i)
 =============================================================================

@@ -193,6 +193,13 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a commitIndex that is not limited to the end of the request. It commits wrong entries as soon as the logs differ',
   },
+  'earlier-commit-repeated': {
+    principle: 7,
+    summary:
+      'A leader commits an entry from an earlier term, which an earlier leader has already committed.',
+    suggests:
+      'a leader that commits entries from earlier terms by counting replicas, which loses committed entries in Figure 8',
+  },
   'commit-index-behind': {
     principle: 7,
     summary: 'A server lowers commitIndex or lastApplied, or does not follow leaderCommit.',

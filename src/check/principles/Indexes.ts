@@ -12,7 +12,7 @@ import {
   termOfEntry,
 } from '../observed/ServerView.ts'
 import { acknowledgedBy } from '../sent/TermRecords.ts'
-import type { SafeDeviation } from './Deviations.ts'
+import { isSuspicious, type SafeDeviation } from './Deviations.ts'
 import { hasSnapshotEnd } from './Handlers.ts'
 import {
   asArgument,
@@ -68,10 +68,22 @@ export const adoptLoggedProgress: Extension = (step) => {
   return context.vocabulary.peersOf(server).reduce((at, j) => adoptProgress(at, j) ?? at, step)
 }
 
+/** Raises commitIndex to `n`, if some leader has committed that entry. */
+const learn = (step: PartialStep, name: SafeDeviation, n: number, before = 0) => {
+  if (isSuspicious(name) && !step.maySuspect) return undefined
+  for (const leader of leadersThatCommitted(step, n, before)) {
+    const argument = asArgument(step.context, leader)
+    const learned = take(step, name, 'LearnCommitIndex', step.server, argument, n)
+    if (learned !== undefined) return learned
+  }
+  return undefined
+}
+
 /** Replaces an AdvanceCommitIndex to `n` that is not enabled. */
 export const commitOtherwise = (step: PartialStep, n: number): PartialStep | undefined => {
   const { context, server, state, view } = step
   if (!hasRole(step, 'Leader') || n <= view.commitIndex || n > lastIndex(view)) return undefined
+  if (termOfEntry(view, n) !== view.currentTerm) return learn(step, 'earlier-commit-repeated', n)
   const commit = (name: SafeDeviation, asOf: number) =>
     take(step, name, 'CommitByQuorum', server, n, asOf)
   const unusual = () =>
@@ -117,12 +129,7 @@ export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefi
   const n = logged ?? Math.min(Math.max(own, isSnapshot ? shown : 0), lastIndex(view))
   if (n <= view.commitIndex) return undefined
   const name = n <= Math.max(own, shown) ? 'commit-index-learned' : 'commit-index-unverified'
-  if (name === 'commit-index-unverified' && !step.maySuspect) return undefined
-  for (const leader of leadersThatCommitted(step, n, before)) {
-    const learned = take(step, name, 'LearnCommitIndex', server, asArgument(context, leader), n)
-    if (learned !== undefined) return learned
-  }
-  return undefined
+  return learn(step, name, n, before)
 }
 
 const forget = (step: PartialStep, name: SafeDeviation, n: number, applied: number) =>

@@ -15,6 +15,7 @@ import {
   replicate,
   send,
   takeSnapshot,
+  type TraceLines,
   vote,
   voteRequest,
 } from './traceLines.ts'
@@ -29,10 +30,18 @@ const FIRST_COMMITTED = [
 
 /** s2 leads term 2 with the two entries from term 1, which s1 has acknowledged. */
 const ofS2 = (request: ReturnType<typeof append>) => ({ ...request, source: 's2', term: 2 })
-const INHERITED = [
-  ...STORED_BY_S3,
+const inherit = (before: TraceLines) => [
+  ...before,
   ...elect(voteRequest('s2', 's1', 2, [2, 1])),
   ...replicate(ofS2(append('s1', [2, 1]))),
+]
+/** Every server has both entries, but s1 has received no response and so has committed nothing. */
+const STORED_BY_ALL = [
+  ...PROPOSED,
+  ...['s2', 's3'].flatMap((dest) => {
+    const request = append(dest, [0, 0], [entry(1), entry(1)])
+    return [send(request), receive(request, [accepted(request, 2)])]
+  }),
 ]
 const commitInherited = act('s2', 'AdvanceCommitIndex', { commitIndex: 2 })
 const COMMITTED_BY_ALL = [...replicate(ofS2(append('s3', [2, 1]))), commitInherited]
@@ -82,7 +91,12 @@ const APPLIED = [...COMMITTED, act('s1', 'ApplyEntry', { lastApplied: 2 })]
 export const COMMIT_CASES = {
   'earlier term committed by all': {
     benign: [],
-    cases: [{ before: INHERITED, benign: [], nearMiss: COMMITTED_BY_ALL }],
+    cases: [{ before: inherit(STORED_BY_ALL), benign: [], nearMiss: COMMITTED_BY_ALL }],
+  },
+  'earlier term committed again': {
+    benign: [],
+    suspicious: ['earlier-commit-repeated'],
+    cases: [{ before: inherit(STORED_BY_S3), benign: [], nearMiss: [commitInherited] }],
   },
   'second voter committed alone': {
     benign: ['committed-by-earlier-voters'],

@@ -99,7 +99,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/replication.c:1623-1658',
     status: `${issueLink('canonical/raft', 220)}, fixed in 0.17.1 (${commit('524f735')})`,
     pattern:
-      /^(CommitOwnTerm|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)$/,
+      /^(CommitOwnTerm|earlier-commit-repeated|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)$/,
     condition: commitsEarlierTerm,
     galleryTests: ['OldTermCommittedByCounting'],
     reproduce: reproducer('earlier-term-committed'),

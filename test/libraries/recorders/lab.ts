@@ -61,7 +61,7 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     name: 'old-term-counted',
     what: 'a leader commits an entry from an earlier term by counting replicas',
     errors: [[' && rf.entry(n).Term == rf.currentTerm; n--', '; n--']],
-    pattern: /CommitOwnTerm|commitIndex-higher/,
+    pattern: /CommitOwnTerm|earlier-commit-repeated|commitIndex-higher/,
     seed: 25,
   },
   {

@@ -109,7 +109,7 @@ const WAYS: Readonly<Record<SafetyRule, Record<(typeof SPANS)[number], Seeds>>> 
   CommitOwnTerm: {
     restart: { adoptRecoveredEntries: 0 },
     reelection: { commitEarlierTerm: 0, commitOnElection: 0 },
-    other: { checkTermOfLastEntry: 6 },
+    other: { checkTermOfLastEntry: 8 },
   },
   ApplyOrder: {
     restart: { reloadSnapshotLate: 8 },

@@ -236,6 +236,9 @@ const REPLICATION = {
     const entry = server.log[server.commitIndex - 1]
     if (!leads(step) || server.commitIndex <= before.commitIndex || entry?.term === server.term)
       return false
+    // A leader may adopt a commit from an earlier term, however it learns of that commit.
+    const first = history.committed[server.commitIndex - 1]?.value
+    if (first !== undefined && first.entry === entry && first.term < server.term) return false
     const isEverywhere = ({ voters, newVoters }: TrueVoters) =>
       [...voters, ...newVoters].every((id) => history.of(id).held.get(server.term)?.has(entry))
     const configurations = server.log.map((_, k) => votersAt(world, server, k + 1))

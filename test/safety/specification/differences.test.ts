@@ -28,7 +28,11 @@ const play = async (script: string, overrides = '') => {
   return { isComplete, trace: toTrace(readRun(model, states)) }
 }
 
-for (const script of ['CommitUnderPreviousConfiguration', 'RepeatedConfiguration'])
+for (const script of [
+  'CommitUnderPreviousConfiguration',
+  'RepeatedConfiguration',
+  'LeaderLearnsOfCommit',
+])
   test(`${script} is allowed by both the specification and the monitor`, async (t) => {
     const { isComplete, trace } = await play(script, CHANGES)
     t.true(isComplete)
@@ -72,15 +76,11 @@ for (const { script, rule } of [
     t.deepEqual(reportedRules(trace), [])
   })
 
-for (const { script, rule, constants = '' } of [
-  { script: 'LeaderLearnsOfCommit', rule: 'CommitOwnTerm' },
-  { script: 'ChangeBeforeLearningOfCommit', rule: 'OneChangeAtATime', constants: CHANGES },
-])
-  test(`${script} violates ${rule} in the monitor, but not in the specification`, async (t) => {
-    const { isComplete, trace } = await play(script, constants)
-    t.true(isComplete)
-    t.deepEqual(reportedRules(trace), [rule])
-  })
+test('ChangeBeforeLearningOfCommit violates OneChangeAtATime in the monitor, but not in the specification', async (t) => {
+  const { isComplete, trace } = await play('ChangeBeforeLearningOfCommit', CHANGES)
+  t.true(isComplete)
+  t.deepEqual(reportedRules(trace), ['OneChangeAtATime'])
+})
 
 test('VoteInEarlierTerm violates ElectionQuorum in the monitor only if messages are not logged', async (t) => {
   const { isComplete, trace } = await play('VoteInEarlierTerm')
