@@ -85,7 +85,8 @@ VoteAdoptsTerm(i) == \A t \in VoteTerms(i) : currentTerm'[i] >= t
 \* voted. It may increase by any amount.
 TermMonotonicity(i) == TermNeverDecreases(i) /\ VoteAdoptsTerm(i)
 
-\* A server votes at most once per term.
+\* A server votes at most once per term. A vote for a leader that is already elected can no
+\* longer be counted, so it need not be recorded in votes (see VoteForLeader in Principles).
 SingleVote(i) == \A t \in VoteTerms(i) : votes[t][i] = Nil
 
 \* A server votes only for a candidate whose log is at least as up-to-date as its own (the

@@ -97,10 +97,35 @@ const hasVoted = ({ votes, extraVotes }: TermFacts, voter: string, candidate: st
   votes.get(voter)?.candidate === candidate ||
   extraVotes.some((vote) => vote.voter === voter && vote.candidate === candidate)
 
-/** Records a vote, and checks that the voter has not voted for another candidate in that term. */
-export const recordVote = (monitor: MonitorState, voter: string, vote: VoteFact): void => {
+/**
+ * Returns true if `vote` is for the elected leader of its term, and the voter may already have recorded
+ * that leader in votedFor. Some implementations do so when the leader first contacts them.
+ */
+const confirmsLeader = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  voter: ServerFacts,
+  { term, candidate }: VoteFact,
+): boolean => {
+  const { currentTerm, votedFor = candidate } = voter === step.server ? step.before : voter.state
+  return (
+    termFacts(monitor, term).leader?.id === candidate &&
+    voter.maxLeaderTerm >= term &&
+    (votedFor === candidate || knownLess(term, currentTerm))
+  )
+}
+
+/** Records a vote that `step` shows, and checks that it is the voter's only one in that term. */
+export const recordVote = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  server: ServerFacts,
+  vote: VoteFact,
+): void => {
+  const voter = server.id
   const facts = termFacts(monitor, vote.term)
   const first = facts.votes.get(voter) ?? vote
+  if (first.candidate !== vote.candidate && confirmsLeader(monitor, step, server, vote)) return
   facts.votes.set(voter, first)
   if (!hasVoted(facts, voter, vote.candidate))
     facts.extraVotes = [...facts.extraVotes, { voter, candidate: vote.candidate }]
@@ -296,7 +321,7 @@ const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
     countHiddenSends(monitor, step, ['SingleVote', 'ElectionRestriction'], hiddenVoteIn)
   const vote = voteIn(step)
   if (vote === undefined) return
-  recordVote(monitor, server.id, vote)
+  recordVote(monitor, step, server, vote)
   const isFirst = server.vote?.term !== vote.term
   if (isFirst) server.vote = vote
   if (vote.candidate === server.id) return

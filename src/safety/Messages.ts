@@ -147,7 +147,7 @@ const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: Messag
   if (isClaim && index !== undefined && lastLogTerm !== undefined)
     recordLogClaim(monitor, term, sender.id, { index, term: lastLogTerm, at })
   if (grantsVote(m) && dest !== undefined)
-    recordVote(monitor, sender.id, { term, candidate: dest, at })
+    recordVote(monitor, step, sender, { term, candidate: dest, at })
 }
 
 const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: MessageFact) => {

@@ -1,6 +1,7 @@
 /** Tests each rule on a faulty trace and on a correct trace that differs only in the fault. */
 import test from 'ava'
 import { SAFETY_RULE_NAMES, type SafetyRule } from '../../src/safety/Rules.ts'
+import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { acknowledge, candidate, follower, grantVote, leader, monitorLines } from './handWritten.ts'
 
@@ -262,6 +263,23 @@ test('a leader that wins with a repeated vote is not also reported as lacking a 
     leader('s1', 1, []),
   ]
   t.deepEqual(violated(lines), ['SingleVote'])
+})
+
+test('a second vote is allowed only for a leader that the voter may have recorded in votedFor', (t) => {
+  const message = { type: 'AppendEntriesRequest', source: 's1', term: 1 } as const
+  const contacted = (state: ObservedState): TraceLine => ({ server: 's3', message, state })
+  const secondVote = (candidateId: string, ...between: readonly TraceLine[]) =>
+    violated([
+      { ...candidate('s3', 1, [], { votedFor: 's3' }), action: 'Timeout' },
+      ...ELECTION,
+      ...between,
+      grantVote(follower('s3', 1, []), candidateId),
+    ])
+  t.deepEqual(secondVote('s1', contacted({ currentTerm: 1, votedFor: 's1' })), [])
+  t.deepEqual(secondVote('s1', contacted({ currentTerm: 1 })), [])
+  t.deepEqual(secondVote('s1', contacted({ currentTerm: 1, votedFor: 's3' })), ['SingleVote'])
+  t.deepEqual(secondVote('s2', contacted({ currentTerm: 1 })), ['SingleVote'])
+  t.deepEqual(secondVote('s1'), ['SingleVote'])
 })
 
 test('a repeated vote counts only for the candidates that received it', (t) => {

@@ -11,6 +11,7 @@ import {
   adoptLoggedSnapshot,
   adoptLowerCommit,
   commitOtherwise,
+  inferMatchIndex,
   installCommitted,
   learnCommit,
   repairLog,
@@ -18,9 +19,11 @@ import {
 } from './Indexes.ts'
 import {
   adoptLoggedRole,
+  adoptLoggedVote,
   campaignOnTimeout,
   campaignWhenTold,
   campaignWithoutQuorum,
+  grantToLeader,
   preCampaign,
   stepDown,
   yieldToCandidate,
@@ -48,6 +51,7 @@ const AT_END = [
   adoptLoggedSnapshot,
   abortTransfer,
   adoptLoggedRole,
+  adoptLoggedVote,
 ]
 
 /** Brings the server as close to the logged state as the principles allow. */
@@ -73,6 +77,8 @@ const handle: Alternative = ({ before, action, args, expected }) => {
     [(step) => repairLog(step, before.view), (step) => installCommitted(step, m), learnCommit],
   )
   return [
+    grantToLeader(before, m),
+    expected && inferMatchIndex(expected, m),
     campaignWhenTold(before, m),
     yieldToCandidate(before, m),
     ...handled,

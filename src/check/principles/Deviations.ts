@@ -114,6 +114,13 @@ export const SAFE_DEVIATIONS = {
     summary: 'A leader lowers matchIndex to a value that the response did not acknowledge.',
     suggests: 'a rejection or a timer that resets the progress of a follower, which delays commits',
   },
+  'match-index-inferred': {
+    principle: 2,
+    summary:
+      'A leader raises matchIndex to entries that the follower has but did not acknowledge, as when a response carries the last index and term of its log.',
+    suggests:
+      "a matchIndex that is guessed from the leader's log or the follower's length. Unless the leader compares the terms at that index, it commits entries that no quorum has",
+  },
 
   'stepped-down': {
     principle: 3,
@@ -124,6 +131,11 @@ export const SAFE_DEVIATIONS = {
     principle: 3,
     summary: 'With CheckQuorum, a leader steps down for a vote request that it should disregard.',
     suggests: 'a missing check for a current leader, which lets a removed server depose it',
+  },
+  'voted-for-leader': {
+    principle: 3,
+    summary:
+      'A follower records the leader that contacts it as its vote, even if it voted for another server.',
   },
   'stepped-down-without-cause': {
     principle: 3,

@@ -8,7 +8,7 @@ import { field, fieldOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SafeDeviation } from './Deviations.ts'
-import { hasRole, named, type PartialStep, take } from './Step.ts'
+import { hasRole, named, type PartialStep, serversIn, take } from './Step.ts'
 
 type ServerSets = Readonly<Record<'voters' | 'newVoters' | 'learners', readonly Value[]>>
 
@@ -51,8 +51,8 @@ export const repeatedConfiguration = (step: PartialStep): Value => entryWith(ste
 const noOp = ({ context: { vocabulary }, view }: PartialStep): Value =>
   vocabulary.entry(view.currentTerm, vocabulary.nil)
 
-/** The guard of a membership change tries every set of servers, so it is evaluated only up to this size. */
-const MAX_SERVERS_IN_CHANGE = 12
+/** The guard of a membership change tries every set of the old and new voters, so their number is limited. */
+const MAX_VOTERS_IN_CHANGE = 12
 
 /** Appends an entry under the given name. */
 export const appendEntry = (
@@ -60,10 +60,11 @@ export const appendEntry = (
   entry: Value,
   name: SafeDeviation = 'entry-appended',
 ) => {
-  const isChange =
-    field(entry as FunctionValue, 'configuration') !== undefined &&
-    entry !== repeatedConfiguration(step)
-  return isChange && step.context.vocabulary.servers.length > MAX_SERVERS_IN_CHANGE
+  const configuration = field(entry as FunctionValue, 'configuration')
+  const isChange = configuration !== undefined && entry !== repeatedConfiguration(step)
+  const voters = isChange && (step.context.evaluate('Voters', [configuration]) as SetValue).items
+  return voters &&
+    new Set([...voters, ...serversIn(step, 'Voters', step.state)]).size > MAX_VOTERS_IN_CHANGE
     ? undefined
     : take(step, name, 'AppendAnyEntry', step.server, entry)
 }

@@ -22,7 +22,7 @@ interface Handling {
 const typeOf = (m: FunctionValue): string => textOf(fieldOf(m, 'type')) ?? ''
 
 /** Returns the index at which a request begins to matter, or undefined if it carries no log. */
-const positionOf = (m: FunctionValue) =>
+export const positionOf = (m: FunctionValue) =>
   (field(m, 'prevLogIndex') ?? field(m, 'lastIncludedIndex')) as number | undefined
 
 const isGranted = (response: FunctionValue): boolean =>

@@ -4,7 +4,7 @@
  * longest log and the highest commitIndex of any of them.
  */
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
 import { lastIncluded } from '../observed/ServerView.ts'
 import { hasRole, type PartialStep, type PrincipleContext } from './Step.ts'
@@ -52,6 +52,17 @@ export const currentLeader = ({ context, view }: PartialStep): LeaderState | und
   context.vocabulary.servers
     .map((server) => pastLeader(context, server, view.currentTerm))
     .find((leader) => leader !== undefined)
+
+/** Returns a server's last state as a follower in `term`, unless it may have left before the election ended. */
+export const followerState = (
+  { terms }: PrincipleContext,
+  server: Value,
+  term: number,
+): State | undefined => {
+  const record = terms.get(server, term)
+  const hasLeft = [...terms.of(server).keys()].some((other) => other > term)
+  return hasLeft && record?.hasResponded !== true ? undefined : record?.asFollower
+}
 
 /**
  * Returns the leaders that have committed index `n`. If the trace starts in the middle of a run, or omits

@@ -17,11 +17,13 @@ import { hasSnapshotEnd } from './Handlers.ts'
 import {
   asArgument,
   currentLeader,
+  followerState,
   isUnknownAt,
   type LeaderState,
   leadersThatCommitted,
   replayed,
 } from './History.ts'
+import { trueMessage } from './Messages.ts'
 import { type Extension, hasRole, type PartialStep, serversIn, take, viewAtStart } from './Step.ts'
 
 /** Sets nextIndex[j]. Returns undefined unless it stays above matchIndex[j] and within the log. */
@@ -77,6 +79,28 @@ const learn = (step: PartialStep, name: SafeDeviation, n: number, before = 0) =>
     if (learned !== undefined) return learned
   }
   return undefined
+}
+
+/**
+ * Raises matchIndex to the logged value after a response that shows no acknowledged index. The response
+ * counts as an acknowledgment that its sender could have sent in its last state of the term.
+ */
+export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { context, line, view } = step
+  const type = 'AppendEntriesResponse'
+  const { source = '', success, matchIndex: shown } = line.message ?? {}
+  const matchIndex = line.state?.matchIndex?.[source] ?? 0
+  if (textOf(fieldOf(m, 'type')) !== type || field(m, 'term') !== view.currentTerm) return undefined
+  if (!hasRole(step, 'Leader') || (success !== false && shown !== undefined)) return undefined
+  const server = fieldOf(m, 'source')
+  const state = followerState(context, server, view.currentTerm)
+  if (state === undefined || matchIndex <= peerIndex(view.matchIndex, server)) return undefined
+  const sender = { server, state, view: context.viewOf(state, server), line: { server: source } }
+  const acknowledgment = trueMessage(
+    { ...step, ...sender },
+    { type, dest: line.server, success: true, matchIndex },
+  )
+  return acknowledgment && take(step, 'match-index-inferred', `Handle${type}`, acknowledgment)
 }
 
 /** Replaces an AdvanceCommitIndex to `n` that is not enabled. */

@@ -5,7 +5,9 @@ import { namesOf } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
-import { asArgument, currentLeader } from './History.ts'
+import { positionOf } from './Handlers.ts'
+import { asArgument, currentLeader, pastLeader } from './History.ts'
+import { sending, trueMessage } from './Messages.ts'
 import { type Extension, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
 
 const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
@@ -85,6 +87,41 @@ export const adoptLoggedRole: Extension = (step) => {
   // A leader that has removed itself may send its last requests before it steps down.
   const removed = hasRole(step, 'Leader') && take(step, 'stepped-down', 'StepDown', server)
   return removed && currentTerm === view.currentTerm ? removed : stepDown(step)
+}
+
+/** Records the sender of `m` as the server's vote, if the sender has won the server's term. */
+const voteForSender = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { context, server, view } = step
+  const leader = pastLeader(context, fieldOf(m, 'source'), numberAt(m, 'term'))
+  return leader && leader.server !== view.votedFor
+    ? take(step, 'voted-for-leader', 'VoteForLeader', server, asArgument(context, leader))
+    : undefined
+}
+
+/**
+ * Adopts a logged vote for the leader whose entries or snapshot the line receives. A line that shows
+ * neither its message nor its action may just as well be a second vote.
+ */
+export const adoptLoggedVote: Extension = (step) => {
+  const { line, received: m } = step
+  if (m === undefined || (line.message ?? line.action) === undefined) return undefined
+  return positionOf(m) !== undefined && line.state?.votedFor === textOf(fieldOf(m, 'source'))
+    ? voteForSender(step, m)
+    : undefined
+}
+
+/** Grants a leader's late vote request, where an earlier response to it may have set an unlogged votedFor. */
+export const grantToLeader = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { context, line, server, view } = step
+  const isHidden =
+    textOf(fieldOf(m, 'type')) === 'RequestVoteRequest' &&
+    line.state?.votedFor === undefined &&
+    context.terms.get(server, view.currentTerm)?.hasResponded === true
+  const voted = isHidden ? voteForSender(step, m) : undefined
+  const dest = textOf(fieldOf(m, 'source')) ?? ''
+  const grant =
+    voted && trueMessage(voted, { type: 'RequestVoteResponse', dest, voteGranted: true })
+  return grant && sending(voted, grant)
 }
 
 /** Starts an election in the logged term, or else in the next one. */

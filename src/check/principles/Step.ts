@@ -20,6 +20,7 @@ export type PrincipleAction =
   | 'RespondToLeader'
   | 'SetProgress'
   | 'Resign'
+  | 'VoteForLeader'
   | 'Campaign'
   | 'PreCampaign'
   | 'ResumeCampaign'

@@ -35,6 +35,8 @@ export interface TermRecord {
   readonly asLeader: ServerView | undefined
   /** The server's latest state as a candidate in the term, if it was one. */
   readonly asCandidate: State | undefined
+  /** The server's latest state as a follower in the term, if it was one. */
+  readonly asFollower: State | undefined
 }
 
 interface ServerState {
@@ -96,7 +98,13 @@ const EMPTY_RECORD: TermRecord = {
   snapshots: [],
   asLeader: undefined,
   asCandidate: undefined,
+  asFollower: undefined,
 }
+
+const valuesIn = ({ snapshots, unloggedSender, asCandidate, asFollower }: TermRecord) => [
+  ...snapshots,
+  ...[unloggedSender, asCandidate, asFollower].flatMap((state) => state ?? []),
+]
 
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
@@ -133,6 +141,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
+      if (textOf(view.role) === 'Follower') undo.assign(record, 'asFollower', state)
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
@@ -167,13 +176,6 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       raiseCommit(fieldOf(message, 'source'), leaderCommit ?? 0)
       raise(record, 'readRound', (field(message, 'readRound') ?? 0) as number)
     },
-    roots: () =>
-      [...records.values()].flatMap((ofServer) =>
-        [...ofServer.values()].flatMap(({ snapshots, unloggedSender = [], asCandidate = [] }) => [
-          ...snapshots,
-          ...unloggedSender,
-          ...asCandidate,
-        ]),
-      ),
+    roots: () => [...records.values()].flatMap((each) => [...each.values()].flatMap(valuesIn)),
   }
 }

@@ -61,6 +61,15 @@ const receiveFirst = (first: object) => {
 const LOST = [act('s2', 'Timeout'), ...elect(voteRequest('s1', 's3', 1)), send(heartbeat)]
 const asCandidate = (sent: Parameters<typeof receive>[1]) =>
   receive(heartbeat, sent, { role: 'Candidate' })
+const lateRequest = voteRequest('s1', 's3', 1)
+const toLoser = append('s3', [0, 0])
+const FOR_WINNER = { role: 'Follower', votedFor: 's1' } as const
+/** s3 has voted for itself in the term that s1 has won, and s1's request to it is still in flight. */
+const OUTVOTED = [
+  act('s3', 'Timeout'),
+  act('s1', 'Timeout', {}, [FIRST_REQUEST, lateRequest]),
+  ...ELECTED.slice(1),
+]
 
 const toS3 = snapshot('s3', 2)
 
@@ -136,6 +145,28 @@ export const ELECTION_CASES = {
         before: [campaign(rival), ...COMMITTED],
         benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])],
         nearMiss: [receive(rival, [vote(rival, true)])],
+      },
+    ],
+  },
+  'leader recorded as the vote': {
+    benign: ['voted-for-leader'],
+    cases: [
+      {
+        before: [...OUTVOTED, send(toLoser)],
+        benign: [receive(toLoser, [accepted(toLoser, 0)], { votedFor: 's1' })],
+        nearMiss: [receive(toLoser, [accepted(toLoser, 0)], { votedFor: 's2' })],
+      },
+      {
+        variant: 'only on a line that shows its cause',
+        before: [...OUTVOTED, send(toLoser)],
+        benign: [{ server: 's3', action: 'HandleAppendEntriesRequest', state: FOR_WINNER }],
+        nearMiss: [{ server: 's3', state: FOR_WINNER }],
+      },
+      {
+        variant: 'seen only in a late grant',
+        before: OUTVOTED,
+        benign: [...replicate(toLoser), receive(lateRequest, [vote(lateRequest, true)])],
+        nearMiss: [receive(lateRequest, [vote(lateRequest, true)])],
       },
     ],
   },

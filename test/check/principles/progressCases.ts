@@ -43,6 +43,16 @@ const withoutSource = ({ source: _, ...request }: ReturnType<typeof append>) => 
 const lateResponse = (matchIndex: number) =>
   receive(accepted(first, 1), [], { matchIndex: { s2: matchIndex } })
 
+const tooFar = append('s2', [2, 1])
+/** s2 has only the first entry and has rejected a later request. s1 has seen neither response. */
+const LOST_ACKNOWLEDGMENT = [
+  ...OVERTAKEN.slice(0, PROPOSED.length + 2),
+  send(tooFar),
+  receive(tooFar, [rejected(tooFar)]),
+]
+const inferred = (matchIndex: number) =>
+  receive(rejected(tooFar), [], { matchIndex: { s2: matchIndex } })
+
 export const PROGRESS_CASES = {
   'matchIndex set by a late response': {
     benign: ['match-index-lowered'],
@@ -56,6 +66,15 @@ export const PROGRESS_CASES = {
         nearMiss: [lateResponse(3)],
       },
     ],
+  },
+  'matchIndex inferred from the end of the log': {
+    benign: [],
+    suspicious: ['match-index-inferred'],
+    cases: [{ before: LOST_ACKNOWLEDGMENT, benign: [], nearMiss: [inferred(1)] }],
+  },
+  'matchIndex inferred beyond the end of the log': {
+    benign: [],
+    cases: [{ before: LOST_ACKNOWLEDGMENT, benign: [], nearMiss: [inferred(2)] }],
   },
   'acknowledgment ignored': {
     benign: [],
