@@ -63,7 +63,7 @@ import {
 import { completeCountedWrites } from './state/CountedWrites.ts'
 import { type ElectionView, electionViewsOf } from './state/ElectionView.ts'
 import { inferFirstEntry } from './state/FirstEntry.ts'
-import { loadInitialStates } from './state/LoadInitialStates.ts'
+import { loadInitialStates } from './state/InitialStates.ts'
 
 /** The result of checking one line. It conforms if `benign`, `divergence` and `stop` are empty. */
 export interface CheckedLine extends NumberedLine {
@@ -320,8 +320,8 @@ const checkSplitLine = (
 }
 
 /** Loads the header's initial states. Returns the outcome for the first line if they are unusable. */
-const checkHeader = (checkerState: CheckerState): Outcome | undefined => {
-  const error = loadInitialStates(checkerState)
+const checkHeader = (checkerState: CheckerState, header: TraceHeader): Outcome | undefined => {
+  const error = loadInitialStates(checkerState, header)
   if (error === undefined) return undefined
   const { at } = error
   const { limits } = checkerState
@@ -408,7 +408,7 @@ export const createChecker = (
   const checkerState = createCheckerState(spec, header, limits)
   const { context } = checkerState
   const { sent, links } = context
-  const headerOutcome = checkHeader(checkerState)
+  const headerOutcome = checkHeader(checkerState, header)
   return {
     advance: (line) => advance(checkerState, line, headerOutcome),
     views: (server) => viewsOf(checkerState, server),

@@ -3,9 +3,11 @@ import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
 import {
   createCheckerState,
+  statesOf,
   defaultLimits,
   type CheckLimits,
 } from '../../src/check/state/CheckerState.ts'
+import { loadInitialStates } from '../../src/check/state/InitialStates.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
@@ -56,12 +58,10 @@ test('the state limit bounds the number of initial states that are generated', a
   const initial = { s1: { currentTerm: 1, role: 'Follower', log } } as const
   const of: TraceHeader = { ...header, initial }
   const spec = compileRaftSpec(await raftSpecification(), of)
-  const { serverStarts } = createCheckerState(spec, of, { ...defaultLimits, states: 10 })
+  const checkerState = createCheckerState(spec, of, { ...defaultLimits, states: 10 })
+  loadInitialStates(checkerState, of)
   // 11 values of commitIndex (0 to 10) times 4 values of votedFor (Nil or any server).
-  t.deepEqual(
-    serverStarts.map(({ states }) => states.length),
-    [11 * 4],
-  )
+  t.is(statesOf(checkerState, 's1').length, 11 * 4)
   t.like(firstFinding(await checkerWith({ states: 10 }, of), [{ server: 's2' }]), {
     conformance: 'inconclusive',
     checked: { stop: { line: 1 } },

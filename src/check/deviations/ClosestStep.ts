@@ -19,7 +19,7 @@ import {
   reasonsFor,
   showView,
 } from '../reasons/Divergence.ts'
-import { createLineSearch, rootNode } from '../search/CheckContext.ts'
+import { createLineSearch, observable, rootNode } from '../search/CheckContext.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
@@ -67,8 +67,7 @@ const decreasesOf = (checkerState: CheckerState, line: TraceLine): readonly Reas
   const search = createLineSearch(context, line, 0)
   const [differences = []] = statesOf(checkerState, line.server)
     .map((state) => {
-      const node = rootNode(search, state)
-      const of = { view: node.view, configuration: () => context.configurations.of(node) }
+      const of = observable(context, rootNode(search, state))
       return stateDifferences(of, line.state ?? {}).filter(
         ({ field, direction }) =>
           GROWING_FIELDS.includes(field) && (direction === 'lower' || direction === 'shorter'),

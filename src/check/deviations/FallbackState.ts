@@ -10,7 +10,7 @@
 import { sameState } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { fullLogAfter, recordCertain, type CheckerState } from '../state/CheckerState.ts'
+import type { CheckerState } from '../state/CheckerState.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { searchLine, type LineSearchResult } from '../search/Search.ts'
 
@@ -45,8 +45,7 @@ export const setFallbackState = (
 
 /**
  * Advances the fallback state past a matched line, or drops the fallback state if the line does not
- * match from there. If the match started from the fallback state, that state also becomes the
- * server's entry in `recorded`.
+ * match from there.
  *
  * @param reached the search results that matched the line
  */
@@ -55,16 +54,7 @@ export const advanceFallbackState = (
   line: TraceLine,
   reached: readonly SearchNode[],
 ): void => {
-  const fallbackState = checkerState.fallbackStates.get(line.server)
-  const [first] = reached
-  if (fallbackState === undefined || first === undefined) return
-  if (first.start === fallbackState) {
-    const view = checkerState.context.viewOf(fallbackState, first.server)
-    recordCertain(checkerState, first.server, {
-      view,
-      log: fullLogAfter(checkerState, first.server, view),
-    })
-  }
+  if (!checkerState.fallbackStates.has(line.server)) return
   setFallbackState(
     checkerState,
     line,

@@ -15,7 +15,7 @@ import type {
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { trueMessage } from '../principles/Messages.ts'
-import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
+import { fullLogOrPlaceholders, type CheckerState } from '../state/CheckerState.ts'
 import { matchesState } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
@@ -58,11 +58,11 @@ const hasTerm = (log: SequenceValue, index: number, term: number | undefined): b
  * the Log Matching Property, all such logs have the same prefix (§5.3).
  */
 const knownPrefix = (
-  { recorded, committed }: CheckerState,
+  { fullLogs, committed }: CheckerState,
   index: number,
   term?: number,
 ): SequenceValue | undefined => {
-  const logs = [committed, ...[...recorded.values()].flatMap(({ log = [] }) => log)]
+  const logs = [committed, ...[...fullLogs.values()].flat().flatMap(({ log = [] }) => log)]
   const found = logs.find((log) => index <= log.length && hasTerm(log, index, term))
   return found && prefix(found, index)
 }
@@ -202,11 +202,8 @@ const snapshotFromLine = (
 interface ClosestStep {
   readonly before: ServerView
   readonly view: ServerView
-  /**
-   * The full log after the closest valid step. The log that the checker recorded for the server is
-   * stale if several states were possible.
-   */
-  readonly fullLog?: SequenceValue | undefined
+  /** The full log after the closest valid step. */
+  readonly fullLog: SequenceValue
 }
 
 /**
@@ -272,16 +269,12 @@ const valuesFromLine = (
   const { interner } = spec
   const { vocabulary, options } = context
   const { snapshot = {} } = logged
-  const known =
-    nearest.fullLog ??
-    fullLogAfter(checkerState, i, view) ??
-    checkerState.withPlaceholderPrefix(view)
   const isLeader = roleFromLine(view, logged) === 'Leader'
   const fullLog = withLastConfiguration(
     checkerState,
     fullLogFromLine(
       checkerState,
-      known,
+      nearest.fullLog,
       snapshot.lastIncludedIndex ?? lastIncluded(view),
       logged,
       isLeader ? (logged.currentTerm ?? view.currentTerm) : undefined,
@@ -324,7 +317,8 @@ const withOnlyLoggedChanges = (
 ): State => {
   const { viewOf, put, vocabulary, options } = checkerState.context
   const view = viewOf(state, i)
-  const values = valuesFromLine(checkerState, i, { before: view, view }, logged)
+  const fullLog = fullLogOrPlaceholders(checkerState, { server: i, start: state, view })
+  const values = valuesFromLine(checkerState, i, { before: view, view, fullLog }, logged)
   const { commitIndex, lastApplied, log, snapshot } = values
   const hasPendingWrites =
     options.AsynchronousStorage && snapshot === view.snapshot && logged.durableIndex === undefined
@@ -379,7 +373,7 @@ export const resynchronize = (
   const { server, view, sent } = nearest
   const logged = withSentEntries(nearest, line)
   const before = context.viewOf(nearest.start, server)
-  const closest = () => ({ before, view, fullLog: fullLogAt(checkerState, nearest) })
+  const closest = () => ({ before, view, fullLog: fullLogOrPlaceholders(checkerState, nearest) })
   const state = matchesState(observable(context, nearest), logged)
     ? nearest.state
     : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))

@@ -3,27 +3,23 @@
  * field must match exactly, and fields that were not logged are ignored.
  */
 import type {
-  LogTail,
-  ObservedConfiguration,
   ObservedEntry,
   ObservedMessage,
-  ObservedChunk,
   ObservedSession,
-  ObservedSnapshot,
   ObservedState,
 } from '../../trace/Observed.ts'
-import { allMessageFields, forEachKind, type ValueKind, variables } from '../../trace/Variables.ts'
-import {
-  at as entryAt,
-  type FunctionValue,
-  prefix,
-  type SequenceValue,
-  show,
-} from '../../tla/Embedding.ts'
+import { forEachKind, variables } from '../../trace/Variables.ts'
+import { type FunctionValue, prefix, type SequenceValue, show } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { numberMappingOf } from '../../mapping/readValue.ts'
 import { field, textOf } from './Records.ts'
-import { lastIncluded, lastIndex, type ServerView, durableIndex } from './ServerView.ts'
+import {
+  durableIndex,
+  lastIncluded,
+  lastIndex,
+  type ServerView,
+  termOfEntry,
+} from './ServerView.ts'
 
 /** A field whose logged value differs from the specification's, with both values as strings. */
 export interface FieldDifference {
@@ -44,58 +40,53 @@ export const DIRECTIONS = [
 
 type Direction = (typeof DIRECTIONS)[number]
 
-type Scalar = string | number | boolean | null
+const isNil = (value: Value): boolean => typeof value === 'object' && value.kind === 'ModelValue'
 
-/** Returns true if a TLA+ value equals a JSON scalar. JSON null corresponds to Nil. */
-const matchesScalar = (value: Value | undefined, given: Scalar): boolean => {
-  if (given === null) return typeof value === 'object' && value.kind === 'ModelValue'
-  return typeof given === 'string' ? textOf(value) === given : value === given
+/** Returns true if a TLA+ value matches a logged one. A set may be listed in any order. */
+const matches = (value: Value, given: unknown): boolean => {
+  if (typeof given === 'string') return textOf(value) === given
+  if (given === null) return isNil(value)
+  if (typeof given !== 'object' || typeof value !== 'object') return value === given
+  if (!Array.isArray(given)) return matchesRecord(value, given)
+  if (value.kind === 'Sequence') return value.length === given.length && endsWith(value, given)
+  const items = value.kind === 'Set' ? value.items : []
+  return items.length === given.length && items.every((item) => given.includes(textOf(item)))
 }
 
-/** Returns true if a TLA+ set contains exactly the listed servers, in any order. */
-const matchesSet = (value: Value | undefined, given: readonly string[]): boolean => {
-  const items = typeof value === 'object' && value.kind === 'Set' ? value.items : []
-  return items.length === given.length && items.every((item) => given.includes(textOf(item) ?? ''))
-}
+/** The fields that hold Nil for any value, because the checker does not run the state machine. */
+const STATE_MACHINE_FIELDS = ['state', 'response']
 
-const matchesConfiguration = (value: Value | undefined, given: ObservedConfiguration): boolean => {
+const matchesField = (record: Value, name: string, given: unknown): boolean => {
+  if (given === undefined) return true
+  const value =
+    typeof record === 'object' && record.kind === 'Function' ? field(record, name) : undefined
   if (value === undefined) return false
-  for (const name in given) {
-    const listed = given[name as keyof ObservedConfiguration]
-    if (listed !== undefined && !matchesSet(field(value as FunctionValue, name), listed))
-      return false
-  }
+  if (name === 'sessions' && Array.isArray(given)) return matchesSessions(value, given)
+  return matches(value, given) || (isNil(value) && STATE_MACHINE_FIELDS.includes(name))
+}
+
+/** Returns true if a record, such as an entry or a message, matches every logged field. */
+export const matchesRecord = (record: Value, given: object): boolean => {
+  for (const name in given)
+    if (!matchesField(record, name, given[name as keyof object])) return false
   return true
 }
 
-/** Returns true if an entry matches every field of a partially logged entry. */
-export const matchesEntry = (value: Value, given: ObservedEntry): boolean => {
-  const entry = value as FunctionValue
-  return (
-    (given.term === undefined || field(entry, 'term') === given.term) &&
-    (given.value === undefined || matchesScalar(field(entry, 'value'), given.value)) &&
-    (given.clientId === undefined || field(entry, 'clientId') === given.clientId) &&
-    (given.sequenceNum === undefined || field(entry, 'sequenceNum') === given.sequenceNum) &&
-    (given.registration === undefined || field(entry, 'registration') === given.registration) &&
-    (given.configuration === undefined ||
-      matchesConfiguration(field(entry, 'configuration'), given.configuration))
-  )
+/** Returns true if the session counts are equal and each logged session matches a known one. */
+const matchesSessions = (value: Value, given: readonly ObservedSession[]): boolean => {
+  const { domain, images } = numberMappingOf(value)
+  const isKnown = ({ clientId, ...session }: ObservedSession): boolean =>
+    domain.some((id, k) => (clientId ?? id) === id && matchesRecord(images[k] as Value, session))
+  return domain.length === given.length && given.every(isKnown)
 }
 
-/** Returns true if the last entries of `sequence` match `given`. Takes O(given.length) time. */
-export const endsWith = (sequence: SequenceValue, given: readonly ObservedEntry[]): boolean => {
+/** Returns true if the last elements of `sequence` match `given`. Takes O(given.length) time. */
+export const endsWith = (sequence: SequenceValue, given: readonly unknown[]): boolean => {
   if (sequence.length < given.length) return false
-  let s = sequence
-  for (let k = given.length - 1; k >= 0; k--, s = s.parent)
-    if (!matchesEntry(s.last, given[k] ?? {})) return false
+  for (let k = given.length - 1, s = sequence; k >= 0; k--, s = s.parent)
+    if (!matches(s.last, given[k])) return false
   return true
 }
-
-const matchesEntries = (value: Value | undefined, given: readonly ObservedEntry[]): boolean =>
-  typeof value === 'object' &&
-  value.kind === 'Sequence' &&
-  value.length === given.length &&
-  endsWith(value, given)
 
 /**
  * Caches the most recent successful comparison of a full log, keyed by the first logged entry. This
@@ -106,9 +97,9 @@ const lastMatchedLog = new WeakMap<
   readonly [SequenceValue, readonly ObservedEntry[]]
 >()
 
-/** Compares a full log like `matchesEntries`, but skips any prefix that has already matched. */
-const matchesLog = (value: Value, given: readonly ObservedEntry[]): boolean => {
-  const [log, first] = [value as SequenceValue, given[0]]
+/** Compares a full log like `matches`, but skips any prefix that has already matched. */
+const matchesLog = (log: SequenceValue, given: readonly ObservedEntry[]): boolean => {
+  const [first] = given
   if (first === undefined || log.length !== given.length) return log.length === given.length
   const [logBefore, givenBefore] = lastMatchedLog.get(first) ?? [log, []]
   const both = Math.min(log.length, logBefore.length)
@@ -120,152 +111,48 @@ const matchesLog = (value: Value, given: readonly ObservedEntry[]): boolean => {
   return true
 }
 
-/** Returns true if a per-peer function, such as nextIndex, matches for every logged peer. */
-const matchesPerPeer = (value: Value, given: Readonly<Record<string, number>>): boolean =>
-  Object.entries(given).every(([peer, index]) => field(value as FunctionValue, peer) === index)
-
-const lastTerm = ({ log, snapshot }: ServerView): Value =>
-  (log.length === 0
-    ? field(snapshot as FunctionValue, 'lastIncludedTerm')
-    : field(log.last as FunctionValue, 'term')) ?? 0
-
-const matchesSnapshot = (value: Value | undefined, given: ObservedSnapshot): boolean => {
-  const { lastIncludedIndex, lastIncludedTerm, configuration } = given
-  const snapshot = value as FunctionValue
-  return (
-    (lastIncludedIndex === undefined ||
-      field(snapshot, 'lastIncludedIndex') === lastIncludedIndex) &&
-    (lastIncludedTerm === undefined || field(snapshot, 'lastIncludedTerm') === lastIncludedTerm) &&
-    (configuration === undefined ||
-      matchesConfiguration(field(snapshot, 'configuration'), configuration))
-  )
-}
-
-/**
- * Returns true if `value` is Nil or equals `given`. The checker does not execute the state machine,
- * so Nil stands for any state or response.
- */
-const isUnknownOrMatches = (value: Value | undefined, given: Scalar): boolean =>
-  matchesScalar(value, null) || matchesScalar(value, given)
-
-/** Returns true if a (clientId, session) pair matches every logged field. */
-const matchesSession = (
-  [clientId, session]: readonly [number, Value],
-  given: ObservedSession,
-): boolean => {
-  const { sequenceNum, response, lastIndex } = given
-  const record = session as FunctionValue
-  return (
-    (given.clientId === undefined || given.clientId === clientId) &&
-    (sequenceNum === undefined || field(record, 'sequenceNum') === sequenceNum) &&
-    (response === undefined || isUnknownOrMatches(field(record, 'response'), response)) &&
-    (lastIndex === undefined || field(record, 'lastIndex') === lastIndex)
-  )
-}
-
-/** Returns true if the session counts are equal and each logged session matches a known one. */
-const matchesSessions = (value: Value | undefined, given: readonly ObservedSession[]): boolean => {
-  if (value === undefined) return false
-  const { domain, images } = numberMappingOf(value)
-  const known = domain.map((clientId, k) => [clientId, images[k] as Value] as const)
-  return (
-    known.length === given.length &&
-    given.every((one) => known.some((session) => matchesSession(session, one)))
-  )
-}
-
-/** Returns true if a snapshot chunk matches every logged field. */
-const matchesChunk = (value: Value, { sessions, state }: ObservedChunk): boolean => {
-  const chunk = value as FunctionValue
-  const known = field(chunk, 'state')
-  return (
-    (sessions === undefined || matchesSessions(field(chunk, 'sessions'), sessions)) &&
-    (state === undefined || (known !== undefined && isUnknownOrMatches(known, state)))
-  )
-}
-
-const matchesChunks = (value: Value | undefined, given: readonly ObservedChunk[]): boolean => {
-  const data = value as SequenceValue
-  return (
-    data.length === given.length &&
-    given.every((chunk, k) => matchesChunk(entryAt(data, k + 1), chunk))
-  )
-}
-
-type Matcher = (value: Value, given: never) => boolean
-
-/** The comparison function for each kind of field. */
-const matcherOf: Readonly<Record<ValueKind<unknown>['kind'], Matcher>> = {
-  number: matchesScalar,
-  flag: matchesScalar,
-  name: matchesScalar,
-  server: matchesScalar,
-  servers: matchesSet,
-  perPeer: matchesPerPeer,
-  entries: matchesEntries,
-  configuration: matchesConfiguration,
-  data: matchesChunks,
-}
-
 /** The parts of a server that a line can log: its variables and its effective configuration. */
 export interface Observable {
   readonly view: ServerView
   readonly configuration: () => Value
 }
 
-/** Reads and compares one field of a line's `state`. */
-interface Comparison {
-  readonly expected: (of: Observable) => Value
-  readonly matches: (of: Observable, given: unknown) => boolean
-}
-
-const compare = (
-  expected: (of: Observable) => Value,
-  matches: Matcher = matchesScalar,
-): Comparison => ({
-  expected,
-  matches: (of, given) => matches(expected(of), given as never),
-})
-
-const { currentTerm, votedFor, role, commitIndex, lastApplied, ...roleComparisons } = forEachKind(
+const { currentTerm, votedFor, role, commitIndex, lastApplied, ...ofRoles } = forEachKind(
   variables,
-  ({ kind }, name) => compare(({ view }) => view[name], matcherOf[kind]),
+  (_, name) => (of: Observable) => of.view[name],
 )
 
-const log = compare(({ view }) => view.log, matchesLog)
-const length = compare(({ view }) => lastIndex(view))
-
-/** The comparison for every field that a line's `state` can contain. */
-const comparisons: Readonly<Record<keyof ObservedState, Comparison>> = {
+/** Reads the specification's value for each field that a line's `state` can contain. */
+const expectedOf: Readonly<Record<keyof ObservedState, (of: Observable) => Value>> = {
   currentTerm,
   votedFor,
-  log,
-  logTail: {
-    expected: log.expected,
-    matches: ({ view }, given) => {
-      const { from, entries } = given as LogTail
-      return lastIndex(view) === from - 1 + entries.length && endsWith(view.log, entries)
-    },
-  },
-  snapshot: compare(({ view }) => view.snapshot, matchesSnapshot),
-  logLength: length,
-  lastLogIndex: length,
-  lastLogTerm: compare(({ view }) => lastTerm(view)),
-  durableIndex: compare(({ view }) => durableIndex(view)),
+  log: ({ view }) => view.log,
+  logTail: ({ view }) => view.log,
+  snapshot: ({ view }) => view.snapshot,
+  logLength: ({ view }) => lastIndex(view),
+  lastLogIndex: ({ view }) => lastIndex(view),
+  lastLogTerm: ({ view }) => termOfEntry(view, lastIndex(view)) ?? 0,
+  durableIndex: ({ view }) => durableIndex(view),
   role,
   commitIndex,
   lastApplied,
-  configuration: compare(({ configuration }) => configuration(), matchesConfiguration),
-  ...roleComparisons,
+  configuration: ({ configuration }) => configuration(),
+  ...ofRoles,
 }
 
-export const stateFields = Object.keys(comparisons) as readonly (keyof ObservedState)[]
+export const stateFields = Object.keys(expectedOf) as readonly (keyof ObservedState)[]
 
 const matchesStateField = (
   of: Observable,
   state: ObservedState,
   key: keyof ObservedState,
-): boolean => state[key] === undefined || comparisons[key].matches(of, state[key])
+): boolean => {
+  const { view } = of
+  if (key === 'log' && state.log) return matchesLog(view.log, state.log)
+  if (key === 'logTail' && state.logTail)
+    return lastIndex(view) === observedLastIndex(state) && endsWith(view.log, state.logTail.entries)
+  return state[key] === undefined || matches(expectedOf[key](of), state[key])
+}
 
 /** Returns true if the server matches every field of the logged state. */
 export const matchesState = (of: Observable, state: ObservedState): boolean => {
@@ -343,7 +230,7 @@ const stateDirection = (
   key: keyof ObservedState,
 ): Direction => {
   if (key === 'role') return state.role ?? 'different'
-  if (!LOG_FIELDS.includes(key)) return directionOf(comparisons[key].expected(of), state[key])
+  if (!LOG_FIELDS.includes(key)) return directionOf(expectedOf[key](of), state[key])
   const last = lastIndex(of.view)
   return lengthDirection(last, observedLastIndex(state, lastIncluded(of.view)) ?? last)
 }
@@ -360,38 +247,22 @@ export const stateDifferences = (
     .filter((key) => !matchesStateField(of, state, key))
     .map((key) => ({
       field: key,
-      expected: showValue(comparisons[key].expected(of)),
+      expected: showValue(expectedOf[key](of)),
       observed: JSON.stringify(state[key]),
       direction: stateDirection(of, state, key),
     }))
 
-type MessageFields = Readonly<Record<string, unknown>>
-
-const messageMatchers = new Map<string, Matcher>(
-  Object.entries(allMessageFields).map(([name, { kind }]) => [name, matcherOf[kind]]),
-)
-
-const matchesMessageField = (message: FunctionValue, key: string, given: unknown): boolean => {
-  if (given === undefined) return true
-  const value = field(message, key)
-  // `messageMatchers` has no entry for type, source, dest or term, so compare those as scalars.
-  return value !== undefined && (messageMatchers.get(key) ?? matchesScalar)(value, given as never)
-}
-
 /** Returns true if the message matches every field of a partially logged message. */
-export const matchesMessage = (message: FunctionValue, observed: ObservedMessage): boolean => {
-  const fields = observed as MessageFields
-  for (const key in fields) if (!matchesMessageField(message, key, fields[key])) return false
-  return true
-}
+export const matchesMessage: (message: FunctionValue, observed: ObservedMessage) => boolean =
+  matchesRecord
 
 /** Returns the logged fields that differ from the message, or an empty list if all match. */
 export const messageDifferences = (
   message: FunctionValue,
   observed: ObservedMessage,
 ): readonly FieldDifference[] =>
-  Object.entries(observed as MessageFields)
-    .filter(([key, given]) => !matchesMessageField(message, key, given))
+  Object.entries(observed)
+    .filter(([key, given]) => !matchesField(message, key, given))
     .map(([key, given]) => {
       const expected = field(message, key)
       return {

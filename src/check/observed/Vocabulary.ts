@@ -44,6 +44,7 @@ export interface Vocabulary {
   readonly entry: (term: number, command: Value) => Value
   /** Converts a configuration. Server lists that were not logged are treated as empty. */
   readonly configuration: (observed: ObservedConfiguration) => Value
+  readonly fromConfiguration: (value: Value) => Configuration
   /**
    * Converts a logged entry to a TLA+ value. Every field must be logged, except for a
    * configuration's server lists.
@@ -229,6 +230,7 @@ export const createVocabulary = (
         ['value', command],
       ]),
     configuration: (observed) => kinds.configuration.alpha(withAllLists(observed)),
+    fromConfiguration: kinds.configuration.gamma,
     observedEntry: (observed) => {
       const { configuration } = observed
       const listed = configuration && { ...observed, configuration: withAllLists(configuration) }

@@ -3,7 +3,7 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
-import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
+import { matchesRecord, observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
@@ -74,7 +74,7 @@ const append = (step: PartialStep, usual: readonly Value[]): readonly PartialSte
   const { context } = step
   const shown = nextEntryShown(step) ?? {}
   const appended = [...new Set(usual)]
-    .filter((entry) => matchesEntry(entry, shown))
+    .filter((entry) => matchesRecord(entry, shown))
     .flatMap((entry) => appendEntry(step, entry) ?? [])
   if (appended.length > 0 || !isCompleteEntry(shown)) return appended
   const entry = context.vocabulary.observedEntry(shown)

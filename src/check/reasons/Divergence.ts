@@ -1,7 +1,7 @@
 /** Explains why a trace line matches no action sequence of the specification. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import { explainDisabled, type FunctionValue } from '../../tla/Embedding.ts'
-import type { CompiledSpec, Span, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, Span, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
@@ -10,8 +10,7 @@ import {
   stateDifferences,
   type FieldDifference,
 } from '../observed/Observation.ts'
-import type { Overtaken } from '../sent/Links.ts'
-import type { Mismatch } from '../search/Path.ts'
+import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
@@ -27,6 +26,7 @@ export interface RenderedConjunct {
 
 /** The reason why one attempt to match a trace line failed. */
 export type Reason =
+  | PlainMismatch
   | {
       readonly _tag: 'NotEnabled'
       readonly action: string
@@ -42,7 +42,6 @@ export type Reason =
       readonly under: readonly string[]
       readonly unless?: string
     }
-  | { readonly _tag: 'NotAddressed'; readonly message: ObservedMessage }
   | {
       readonly _tag: 'NeverSent'
       readonly message: ObservedMessage
@@ -51,12 +50,6 @@ export type Reason =
        * message of this type to this server.
        */
       readonly differences?: readonly FieldDifference[]
-    }
-  | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
-  | {
-      readonly _tag: 'NotHandled'
-      readonly actions: readonly string[]
-      readonly message: ObservedMessage
     }
   | {
       readonly _tag: 'SendsOther'
@@ -72,11 +65,6 @@ export type Reason =
        * The false conjuncts that make the action reject a request that the line shows as granted.
        */
       readonly because: readonly RenderedConjunct[]
-    }
-  | {
-      readonly _tag: 'SendsMore'
-      readonly actions: readonly string[]
-      readonly observed: readonly ObservedMessage[]
     }
   /** The per-server trace files cannot be merged, because their receives depend on each other. */
   | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
@@ -149,17 +137,11 @@ const closestDifferences = (
 const showArgument = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Function' ? 'm' : showValue(value)
 
-/** An action or predicate of the specification, with the arguments and state to evaluate it in. */
-interface Instance {
-  readonly action: string
-  readonly args: readonly Value[]
-  readonly state: State
-}
-
 /** Returns the first false conjunct of each branch, starting with the branch that got furthest. */
 const conjunctsOf = (
   spec: CompiledSpec,
-  { action, args, state }: Instance,
+  action: string,
+  { args, state }: Pick<ActionAttempt, 'args' | 'state'>,
 ): readonly RenderedConjunct[] => {
   const disabled = explainDisabled(spec, action, args, state)
   if (disabled === undefined) return []
@@ -197,7 +179,7 @@ const rejectionCauses = (
   const [m] = args
   if (!isRejected || m === undefined) return []
   const guardArgs = [m, fieldOf(m as FunctionValue, 'dest')]
-  return conjunctsOf(spec, { action: condition, args: guardArgs, state })
+  return conjunctsOf(spec, condition, { args: guardArgs, state })
 }
 
 export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason => {
@@ -206,7 +188,7 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
       return {
         _tag: 'NotEnabled',
         action: `${mismatch.action}(${mismatch.args.map(showArgument).join(', ')})`,
-        conjuncts: conjunctsOf(spec, mismatch),
+        conjuncts: conjunctsOf(spec, mismatch.action, mismatch),
       }
     case 'SendsOther': {
       const differences = closestDifferences(mismatch.message, mismatch.observed)

@@ -16,7 +16,6 @@ import { preTraceMessages, type MayPredateTrace } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
 import { createSentMessages } from '../sent/SentMessages.ts'
 import { groupIgnoring, type GroupStates } from './StateGroups.ts'
-import { createConfigurations, type Configurations } from './Configurations.ts'
 import { createRunAction, type Budget, type SearchNode } from './Path.ts'
 
 const isMembershipFixed = (options: Options): boolean =>
@@ -45,7 +44,6 @@ export interface CheckContext extends PrincipleContext {
    * Groups states that differ only in `heardFromLeader` and `stored`, which can change unlogged.
    */
   readonly groupForSubsumption: GroupStates
-  readonly configurations: Configurations
   /** A cache of the heartbeats most recently recorded in `sent`. It may be cleared at any time. */
   readonly heartbeats: Heartbeat[]
   /** True if no server can ever form a quorum by itself. */
@@ -100,7 +98,6 @@ export const createCheckContext = (
       return { ...node, state, view: viewOf(state, node.server) }
     },
     groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),
-    configurations: createConfigurations(spec),
     sent,
     heartbeats: [],
     needsPeers: isMembershipFixed(options) && (header.initialVoters ?? header.servers).length > 1,
@@ -154,11 +151,11 @@ export const createLineSearch = (
   budget: { left: limit, mismatches: [] },
 })
 
-/** Returns the parts of a node's server that a line can log. */
-export const observable = ({ configurations }: CheckContext, node: SearchNode): Observable => ({
-  view: node.view,
-  configuration: () => configurations.of(node),
-})
+/** Returns the parts of a server that a line can log. */
+export const observable = (
+  { evaluate }: CheckContext,
+  { server, state, view }: Pick<SearchNode, 'server' | 'state' | 'view'>,
+): Observable => ({ view, configuration: () => evaluate('ConfigurationOf', [server], state) })
 
 const NONE: readonly never[] = []
 

@@ -16,11 +16,11 @@ import {
   isPreCandidate,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import type { LineSearch } from './CheckContext.ts'
+import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { attempt } from './Take.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import { durableIndex } from '../observed/ServerView.ts'
+import { durableIndex, lastIndex } from '../observed/ServerView.ts'
 
 type Message = FunctionValue | undefined
 
@@ -162,6 +162,10 @@ const membershipChanges: ReadonlySet<string> = new Set([
 const changesQuorums = ({ line }: LineSearch): boolean =>
   line.state?.commitIndex === undefined && namesOf(line).some((name) => membershipChanges.has(name))
 
+/** Returns true if the latest configuration in the server's log is a joint configuration (§6). */
+const isJointIn = ({ evaluate }: CheckContext, { server, state, view }: SearchNode): boolean =>
+  evaluate('IsJoint', [evaluate('LatestConfiguration', [server, lastIndex(view)], state)]) === true
+
 /**
  * Returns true if unlogged internal actions can change the messages that the server sends or how it
  * handles an input. The search must then try those actions instead of deferring them.
@@ -169,7 +173,7 @@ const changesQuorums = ({ line }: LineSearch): boolean =>
 const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): boolean =>
   context.options.ConfigurationAppliedLate ||
   isPreCandidate(node) ||
-  (context.options.JointConsensus && isLeader(node) && context.configurations.isJointIn(node))
+  (context.options.JointConsensus && isLeader(node) && isJointIn(context, node))
 
 /**
  * Returns true if the line's outcome can depend on which pending writes have completed. This

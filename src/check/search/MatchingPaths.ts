@@ -20,7 +20,7 @@ import { withNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
 import { mergeEquivalent, type Mismatch, type SearchNode, withMismatch } from './Path.ts'
 import { handlerOf, typeOf } from './Received.ts'
-import { stepFrom, type LineSearch } from './CheckContext.ts'
+import { type LineSearch, observable, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, receive, sendDeviating } from './Take.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import {
@@ -189,7 +189,7 @@ const matchState = (search: LineSearch, node: SearchNode): readonly SearchNode[]
     recordUnmatchedSends(search, node)
     return []
   }
-  const of = { view: node.view, configuration: () => search.context.configurations.of(node) }
+  const of = observable(search.context, node)
   if (matchesState(of, search.line.state ?? {})) return [node]
   const mismatch: Mismatch = { _tag: 'OtherState', actions: node.actions, last: node.last, of }
   search.budget.mismatches.push(mismatch)

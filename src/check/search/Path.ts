@@ -53,8 +53,28 @@ export interface SearchNode {
   readonly mismatches: readonly Mismatch[]
 }
 
+/** A mismatch that holds no TLA+ values, so that a report can show it as it is. */
+export type PlainMismatch =
+  /** The network is ordered, and the message was already delivered or a later one overtook it. */
+  | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
+  /** The received message is addressed to a different server. */
+  | { readonly _tag: 'NotAddressed'; readonly message: ObservedMessage }
+  /** None of the actions that the line names can handle a message of this type. */
+  | {
+      readonly _tag: 'NotHandled'
+      readonly actions: readonly ActionName[]
+      readonly message: ObservedMessage
+    }
+  /** The line logs messages that no action on the path sends. */
+  | {
+      readonly _tag: 'SendsMore'
+      readonly actions: readonly ActionName[]
+      readonly observed: readonly ObservedMessage[]
+    }
+
 /** The reason why a path failed to match its trace line. */
 export type Mismatch =
+  | PlainMismatch
   /** The line names an action that the trace's options do not allow. */
   | { readonly _tag: 'NotAllowed'; readonly action: ActionName }
   | ({ readonly _tag: 'NotEnabled' } & ActionAttempt)
@@ -67,28 +87,12 @@ export type Mismatch =
        */
       readonly nearest: () => readonly FieldDifference[] | undefined
     }
-  /** The network is ordered, and the message was already delivered or a later one overtook it. */
-  | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
-  /** The received message is addressed to a different server. */
-  | { readonly _tag: 'NotAddressed'; readonly message: ObservedMessage }
-  /** None of the actions that the line names can handle a message of this type. */
-  | {
-      readonly _tag: 'NotHandled'
-      readonly actions: readonly ActionName[]
-      readonly message: ObservedMessage
-    }
   /** The action sends a message that the line does not log. */
   | ({
       readonly _tag: 'SendsOther'
       readonly message: FunctionValue
       readonly observed: readonly ObservedMessage[]
     } & ActionAttempt)
-  /** The line logs messages that no action on the path sends. */
-  | {
-      readonly _tag: 'SendsMore'
-      readonly actions: readonly ActionName[]
-      readonly observed: readonly ObservedMessage[]
-    }
   /** Every action is enabled, but the resulting state differs from the logged state. */
   | {
       readonly _tag: 'OtherState'

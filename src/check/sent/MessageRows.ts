@@ -55,36 +55,14 @@ export const wildcardFlags = anyEntriesFlag | anyIndexFlag
 /** Returns the number that encodes a row's source, destination and message type, without flags. */
 export const kindOf = (row: Int32Array): number => (row[0] as number) & ~wildcardFlags
 
-/** The positions of a message's fields in its TLA+ record. */
-interface Layout {
-  readonly type: number
-  readonly source: number
-  readonly dest: number
-  readonly term: number
-  /**
-   * The positions of the fields that are specific to the message type, in the order in which a row
-   * stores them.
-   */
-  readonly own: readonly number[]
-}
-
 /** Returns the value for a key that the caller knows to be in the map. */
 export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
 
-const createLayout = (message: FunctionValue): Layout => {
-  const places = new Map(message.domain.items.map((key, place) => [textOf(key), place]))
-  const placeOf = (name: string): number => {
-    const place = places.get(name)
-    if (place === undefined) throw new Error(`internal error: a TLA+ message has no field ${name}`)
-    return place
-  }
-  return {
-    type: placeOf('type'),
-    source: placeOf('source'),
-    dest: placeOf('dest'),
-    term: placeOf('term'),
-    own: mustGet(ownFields, textOf(fieldOf(message, 'type'))).map(placeOf),
-  }
+/** Returns the positions in a TLA+ record of type, source, dest, term and the type's own fields. */
+const createLayout = (message: FunctionValue): readonly number[] => {
+  const names = message.domain.items.map(textOf)
+  const own = mustGet(ownFields, textOf(fieldOf(message, 'type')))
+  return ['type', 'source', 'dest', 'term', ...own].map((name) => names.indexOf(name))
 }
 
 /**
@@ -136,9 +114,9 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
     messageTypes.map((type, index) => [interner.string(type), index]),
   )
   const scratch = new Int32Array(width)
-  const layouts = new Map<SetValue, Layout>()
+  const layouts = new Map<SetValue, readonly number[]>()
   /** Returns the layout of a message. Layouts are cached by the record's set of field names. */
-  const layoutOf = (message: FunctionValue): Layout => {
+  const layoutOf = (message: FunctionValue): readonly number[] => {
     const { domain } = message
     const found = layouts.get(domain)
     if (found !== undefined) return found
@@ -152,15 +130,14 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
 
   /** Encodes a message into a shared buffer, which the next call overwrites. */
   const encode = (message: FunctionValue): Int32Array => {
-    const { type, source, dest, term, own } = layoutOf(message)
-    const { values } = message
-    const route = routeOf(values[source], values[dest])
+    const layout = layoutOf(message)
+    const valueAt = (k: number) => message.values[layout[k] as number]
+    const route = routeOf(valueAt(1), valueAt(2))
     scratch.fill(0)
-    scratch[0] = mustGet(typeNumbers, values[type]) + messageTypes.length * route
-    scratch[1] = values[term] as number
-    for (let k = 0; k < own.length; k++) {
-      const value = values[own[k] as number]
-      scratch[2 + k] = typeof value === 'object' ? (value as SequenceValue).length : Number(value)
+    scratch[0] = mustGet(typeNumbers, valueAt(0)) + messageTypes.length * route
+    for (let k = 3; k < layout.length; k++) {
+      const value = valueAt(k)
+      scratch[k - 2] = typeof value === 'object' ? (value as SequenceValue).length : Number(value)
     }
     return scratch
   }

@@ -12,11 +12,11 @@ import type { SearchNode } from '../search/Path.ts'
 import { createLineSearch } from '../search/CheckContext.ts'
 import type { LineSearchResult } from '../search/Search.ts'
 import { recordPossibleSends, sendsWithHigherCommit } from '../search/UnloggedSends.ts'
-import { registerUnknownCommands } from './LoadInitialStates.ts'
 import {
   mayFollowLostLines,
   statesOf,
-  recordCertain,
+  recordFullLogs,
+  registerUnknownCommands,
   fullLogAt,
   fullLogOrPlaceholders,
   type CheckerState,
@@ -73,22 +73,6 @@ const recordSent = (
   const others = nodes.filter(({ state }) => !before.some((known) => sameState(known, state)))
   recordPossibleSends(search, others, (node) => fullLogOrPlaceholders(checkerState, node))
   return search.budget.left > 0
-}
-
-/** Stores the full log for each possible state in which the server has compacted its log. */
-const storeFullLogs = (
-  checkerState: CheckerState,
-  i: Value,
-  nodes: readonly SearchNode[],
-): void => {
-  const { fullLogs } = checkerState
-  const compacted = nodes.filter(({ view }) => lastIncluded(view) > 0)
-  if (compacted.length === 0 && !fullLogs.has(i)) return
-  const logs = compacted.flatMap((node) => {
-    const log = fullLogAt(checkerState, node)
-    return log === undefined ? [] : [[node.state, log] as const]
-  })
-  checkerState.context.undo.set(fullLogs, i, new Map(logs))
 }
 
 /**
@@ -150,10 +134,8 @@ export const acceptLine = (
     if (mayFollowLostLines(checkerState, line)) registerUnknownCommands(checkerState, view)
   }
   updateAmbiguousTerms(checkerState, nodes)
-  const only = nodes.length === 1 ? nodes[0] : undefined
-  const certain = only && { view: only.view, log: fullLogAt(checkerState, only) }
-  storeFullLogs(checkerState, i, nodes)
-  if (certain !== undefined) recordCertain(checkerState, i, certain)
+  const logs = nodes.map((node) => ({ view: node.view, log: fullLogAt(checkerState, node) }))
+  recordFullLogs(checkerState, i, logs)
   undo.set(
     states,
     i,

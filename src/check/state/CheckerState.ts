@@ -1,5 +1,5 @@
 /** The checker's mutable state, with garbage collection and checkpoints for backtracking. */
-import { items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
@@ -7,7 +7,7 @@ import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace
 import type { ServerInLine } from '../principles/Step.ts'
 import type { LineSearchResult } from '../search/Search.ts'
 import { createCheckContext, type CheckContext } from '../search/CheckContext.ts'
-import { initialStatesFromHeader, type ServerInitialStates } from './InitialStates.ts'
+import { field } from '../observed/Records.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import {
   createUnknownCommands,
@@ -38,8 +38,6 @@ export interface CheckerState {
   readonly isMerged: boolean
   /** True if a crash may have lost the trace lines before a Restart (`logMayLoseTail`). */
   readonly mayLoseTail: boolean
-  /** The servers whose initial state is given in the trace header. */
-  readonly serverStarts: readonly ServerInitialStates[]
   readonly limits: CheckLimits
   readonly context: CheckContext
   readonly initial: readonly State[]
@@ -47,10 +45,8 @@ export interface CheckerState {
   readonly states: ReadonlyMap<Value, readonly State[]>
   /** Each server's alternative state after a deviation (see `searchFromFallback`). */
   readonly fallbackStates: ReadonlyMap<ServerId, State>
-  /** For servers that have compacted their logs, the full log in each possible state, if known. */
-  readonly fullLogs: ReadonlyMap<Value, ReadonlyMap<State, SequenceValue>>
-  /** Each server's variables and full log at the last time it had exactly one possible state. */
-  readonly recorded: ReadonlyMap<Value, ViewWithFullLog>
+  /** Each server's variables and full log in each state that was possible after its last line. */
+  readonly fullLogs: ReadonlyMap<Value, readonly ViewWithFullLog[]>
   readonly unknownCommands: UnknownCommands
   /** Returns a server's log with placeholders for compacted entries that are unknown. */
   readonly withPlaceholderPrefix: (view: ServerView) => SequenceValue
@@ -79,7 +75,7 @@ const logsStartAtOne = ({ options = [], initial = {} }: TraceHeader): boolean =>
 
 /**
  * Returns the checker's state before the first line. The caller must then call `loadInitialStates`
- * to validate the header's initial states.
+ * to load the header's initial states.
  */
 export const createCheckerState = (
   spec: CompiledSpec,
@@ -93,22 +89,16 @@ export const createCheckerState = (
   })
   const { vocabulary } = context
   const initial = spec.initialStates()
-  const serverStarts = initialStatesFromHeader(spec, context, header, limits.states)
   const checkerState: CheckerState = {
     spec,
     isMerged: header.order === 'per-server',
     mayLoseTail: header.logMayLoseTail === true,
-    serverStarts,
     limits,
     context,
     initial,
-    states: new Map<Value, readonly State[]>([
-      ...vocabulary.servers.map((i) => [i, initial] as const),
-      ...serverStarts.map(({ server, states }) => [server, states] as const),
-    ]),
+    states: new Map(vocabulary.servers.map((i) => [i, initial])),
     fallbackStates: new Map(),
     fullLogs: new Map(),
-    recorded: new Map(),
     unknownCommands: createUnknownCommands(context.undo, vocabulary, logsStartAtOne(header)),
     withPlaceholderPrefix: createPlaceholderLogs(interner, vocabulary),
     ambiguousTerms: new Set(),
@@ -124,29 +114,6 @@ export const createCheckerState = (
   return checkerState
 }
 
-/**
- * Returns a server's variables and full log from the last time it had exactly one possible state,
- * or the initial values if none were recorded.
- */
-const recordedOf = (
-  { recorded, context, initial, spec }: CheckerState,
-  i: Value,
-): ViewWithFullLog =>
-  recorded.get(i) ?? { view: context.viewOf(initial[0] ?? [], i), log: spec.interner.empty }
-
-/** Returns the full log for `view`, based on the server's recorded state. Undefined if unknown. */
-export const fullLogAfter = (
-  checkerState: CheckerState,
-  i: Value,
-  view: ServerView,
-): SequenceValue | undefined =>
-  reconstructFullLog(
-    checkerState.spec.interner,
-    recordedOf(checkerState, i),
-    view,
-    checkerState.committed,
-  )
-
 /** Returns the full log at a search node, or undefined if its compacted entries are unknown. */
 export const fullLogAt = (
   checkerState: CheckerState,
@@ -155,10 +122,17 @@ export const fullLogAt = (
   if (lastIncluded(view) === 0) return view.log
   const { context, spec, fullLogs, committed } = checkerState
   const before = context.viewOf(start, server)
-  const log = lastIncluded(before) === 0 ? before.log : fullLogs.get(server)?.get(start)
-  return (
-    reconstructFullLog(spec.interner, { view: before, log }, view, committed) ??
-    fullLogAfter(checkerState, server, view)
+  const known = fullLogs.get(server) ?? []
+  // A state that was changed between lines has no record, but it shares its snapshot with another.
+  const closest =
+    known.find((one) => one.view.snapshot === before.snapshot && one.view.log === before.log) ??
+    known.find((one) => one.view.snapshot === before.snapshot) ??
+    known[0]
+  return reconstructFullLog(
+    spec.interner,
+    closest ?? { view: before, log: undefined },
+    view,
+    committed,
   )
 }
 
@@ -181,16 +155,14 @@ export const viewsOf = (checkerState: CheckerState, server: ServerId): readonly 
 }
 
 const rootsOf = (checkerState: CheckerState): readonly Value[] => {
-  const { initial, states, fullLogs, recorded, context, unknownCommands, committed } = checkerState
+  const { initial, states, fullLogs, context, unknownCommands, committed } = checkerState
   return [
     ...initial.flat(),
     ...[...states.values()].flat(2),
     ...[...checkerState.fallbackStates.values()].flat(),
-    ...[...fullLogs.values()].flatMap((ofServer) => [...ofServer.values()]),
-    ...[...recorded.values()].flatMap(({ view, log }) => [
-      ...Object.values<Value>({ ...view }),
-      ...(log === undefined ? [] : [log]),
-    ]),
+    ...[...fullLogs.values()]
+      .flat()
+      .flatMap(({ view, log }) => [view.snapshot, view.log, log ?? view.log]),
     ...context.sent.roots(),
     ...unknownCommands.roots(),
     ...context.terms.roots(),
@@ -212,7 +184,7 @@ export const sweep = (checkerState: CheckerState): void => {
 
 /** Replaces placeholders with newly learned commands in the logs that the checker stores. */
 const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCommand[]): void => {
-  const { spec, states, fullLogs, recorded, context, committed } = checkerState
+  const { spec, states, fullLogs, context, committed } = checkerState
   const { interner } = spec
   const { undo } = context
   const rewrite = createRewrite(interner, learned)
@@ -223,21 +195,16 @@ const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCom
     return log === view.log && stored === view.stored ? undefined : { log, stored }
   }
   for (const [i, ofServer] of states) {
-    const known = fullLogs.get(i)
-    const rewritten = new Map<State, SequenceValue>()
-    const changed = ofServer.map((before) => {
-      const logs = logsOf(context.viewOf(before, i))
-      const state = logs === undefined ? before : context.put(before, i, logs)
-      const log = known?.get(before)
-      if (log !== undefined) rewritten.set(state, rewrite(log))
-      return state
+    const changed = ofServer.map((state) => {
+      const logs = logsOf(context.viewOf(state, i))
+      return logs === undefined ? state : context.put(state, i, logs)
     })
     undo.set(states, i, changed)
-    if (known !== undefined) undo.set(fullLogs, i, rewritten)
-  }
-  for (const [i, { view, log }] of recorded) {
-    const logs = logsOf(view)
-    undo.set(recorded, i, { view: logs ? { ...view, ...logs } : view, log: log && rewrite(log) })
+    const known = fullLogs.get(i)?.map(({ view, log }) => ({
+      view: { ...view, log: rewrite(view.log, lastIncluded(view)) },
+      log: log && rewrite(log),
+    }))
+    undo.set(fullLogs, i, known)
   }
   const firstTerm = learned.reduce((least, { term }) => Math.min(least, term), Infinity)
   context.sent.rewriteLogs(firstTerm, rewrite)
@@ -247,6 +214,21 @@ const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCom
 /** Returns true if the line is a Restart and the crash may have lost the lines before it. */
 export const mayFollowLostLines = ({ mayLoseTail }: CheckerState, line: TraceLine): boolean =>
   mayLoseTail && namesOf(line).includes('Restart')
+
+/**
+ * Registers every log entry whose command is unknown, so that a later line can supply the command.
+ * Any of these entries could also be a no-op.
+ */
+export const registerUnknownCommands = (
+  { context, unknownCommands }: CheckerState,
+  view: ServerView,
+): void => {
+  items(view.log).forEach((entry, k) => {
+    const command = field(entry as FunctionValue, 'value')
+    if (command !== undefined && context.vocabulary.isUnknownCommand(command))
+      unknownCommands.record(prefix(view.log, k + 1), lastIncluded(view), true)
+  })
+}
 
 /** Resolves the placeholder commands whose values a line reveals. */
 export const learnCommands = (checkerState: CheckerState, line: TraceLine): void => {
@@ -282,16 +264,17 @@ export const save = (checkerState: CheckerState): CheckerCheckpoint => {
   }
 }
 
-/** Records the only possible state of a server, and the entries that the server has committed. */
-export const recordCertain = (
+/** Records a server's possible full logs. If it has one state, also records what it has committed. */
+export const recordFullLogs = (
   checkerState: CheckerState,
   i: Value,
-  certain: ViewWithFullLog,
+  logs: readonly ViewWithFullLog[],
 ): void => {
-  const { context, recorded, committed } = checkerState
-  const { view, log } = certain
-  context.undo.set(recorded, i, certain)
-  const length = Math.min(view.commitIndex, log?.length ?? 0)
-  if (log !== undefined && length > committed.length)
-    context.undo.assign(checkerState, 'committed', prefix(log, length))
+  const { context, fullLogs, committed } = checkerState
+  context.undo.set(fullLogs, i, logs)
+  const [only] = logs
+  if (only?.log === undefined || logs.length > 1) return
+  const length = Math.min(only.view.commitIndex, only.log.length)
+  if (length > committed.length)
+    context.undo.assign(checkerState, 'committed', prefix(only.log, length))
 }

@@ -26,7 +26,7 @@ export const recordCounted = (
 
 /** Completes the writes that a leader has counted, if the line shows what is durable or restarts its server. */
 export const completeCountedWrites = (checkerState: CheckerState, line: TraceLine): void => {
-  const { context, states, fullLogs } = checkerState
+  const { context, states } = checkerState
   const showsDisk = line.state?.durableIndex !== undefined || namesOf(line).includes('Restart')
   if (!context.options.AsynchronousStorage || !showsDisk) return
   const i = context.vocabulary.server(line.server)
@@ -42,11 +42,4 @@ export const completeCountedWrites = (checkerState: CheckerState, line: TraceLin
   if ([...after].every(([state, completed]) => state === completed)) return
   context.undo.set(states, i, [...after.values()])
   checkerState.lookaheadCache.clear()
-  const logs = fullLogs.get(i)
-  if (logs !== undefined)
-    context.undo.set(
-      fullLogs,
-      i,
-      new Map(Array.from(logs, ([state, log]) => [after.get(state) ?? state, log])),
-    )
 }

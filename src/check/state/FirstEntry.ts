@@ -1,6 +1,6 @@
 /** Infers that a term starts with a configuration entry, if its leader did not log that entry. */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { matchesEntry } from '../observed/Observation.ts'
+import { matchesRecord } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { createLineSearch, rootNode, stepFrom } from '../search/CheckContext.ts'
 import { type CheckerState, statesOf } from './CheckerState.ts'
@@ -30,7 +30,7 @@ export const inferFirstEntry = (
       termOfEntry(view, lastIndex(view)) !== term
     if (!isNewLeader || lastIndex(view) !== prevLogIndex) return []
     const entry = repeatedConfiguration(step)
-    return (matchesEntry(entry, first) ? appendEntry(step, entry) : undefined) ?? []
+    return (matchesRecord(entry, first) ? appendEntry(step, entry) : undefined) ?? []
   })
   for (const step of extended) {
     context.sent.keepLog(search.i, term, context.fullLogOf(step))

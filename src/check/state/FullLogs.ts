@@ -63,9 +63,8 @@ export const reconstructFullLog = (
   committed: SequenceValue,
 ): SequenceValue | undefined => {
   const { view, log } = before
-  if (lastIncluded(after) === 0) return after.log
-  if (after.snapshot === view.snapshot) {
-    if (after.log === view.log || log === undefined) return log
+  if (after.snapshot === view.snapshot && log !== undefined) {
+    if (after.log === view.log) return log
     const shared = commonLength(view.log, after.log)
     return appended(interner, prefix(log, lastIncluded(view) + shared), after.log, shared)
   }

@@ -3,43 +3,24 @@
  * the header omits a variable such as votedFor, there is one state for each consistent value.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { ServerId } from '../../raft/Server.ts'
-import {
-  type FunctionValue,
-  type Interner,
-  items,
-  prefix,
-  type SequenceValue,
-} from '../../tla/Embedding.ts'
-import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
+import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import { startOf, type ServerStart } from '../../trace/initial.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
-import type { TraceHeader } from '../../trace/RaftTrace.ts'
+import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
+import { type FieldDifference, matchesState, stateDifferences } from '../observed/Observation.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
-import type { CheckContext } from '../search/CheckContext.ts'
+import { type CheckContext, observable } from '../search/CheckContext.ts'
+import { type CheckerState, recordFullLogs, registerUnknownCommands } from './CheckerState.ts'
 
-/** A server's entry in the trace header and the initial states built from it. */
-export interface ServerInitialStates {
-  readonly id: ServerId
-  readonly server: Value
-  readonly start: ServerStart
-  /**
-   * The server's possible initial states. They differ only in votedFor, commitIndex, and
-   * leadershipTransfer.
-   */
-  readonly states: readonly State[]
-}
-
-interface StartContext {
-  readonly spec: CompiledSpec
-  readonly context: CheckContext
-  /** The limit on possible states per server. Exceeding it makes the trace inconclusive. */
-  readonly maxStates: number
-  /** Returns the entry with this term and index from any initial log, or a placeholder. */
-  readonly entryAt: (term: number, index: number) => Value
-}
+/** The reason why checking cannot start from the initial state in the trace header. */
+export type InitialStateError = { readonly at: LineLocation } & (
+  | { readonly _tag: 'TooManyStates' }
+  /** No state matches all of the fields that the header gives for the server. */
+  | { readonly _tag: 'Contradicts'; readonly differences: readonly FieldDifference[] }
+)
 
 const coveredBy = (start: ServerStart): number => start.snapshot.lastIncludedIndex
 
@@ -95,8 +76,9 @@ const possibleVotes = (
   return [declared.votedFor === null ? nil : server(declared.votedFor)]
 }
 
+/** Returns at most `maxStates + 1` values, which is enough to show that the limit is exceeded. */
 const possibleCommitIndexes = (
-  { maxStates }: StartContext,
+  maxStates: number,
   { snapshot, log, declared }: ServerStart,
 ): readonly number[] => {
   const { lastIncludedIndex } = snapshot
@@ -106,7 +88,7 @@ const possibleCommitIndexes = (
 }
 
 /** Applies the first `count` entries, which rebuilds the client sessions from the log. */
-const applied = ({ spec }: StartContext, i: Value, start: State, count: number): State => {
+const applied = ({ spec }: CheckerState, i: Value, start: State, count: number): State => {
   let state = start
   for (let k = 0; k < count; k++) state = spec.action('ApplyEntry').run([i], state)[0] ?? state
   return state
@@ -119,13 +101,15 @@ const applied = ({ spec }: StartContext, i: Value, start: State, count: number):
 const storedStates = (log: SequenceValue, written: number): readonly SequenceValue[] =>
   Array.from({ length: log.length - written + 1 }, (_, k) => prefix(log, written + k))
 
+/** Returns a server's initial states. They differ in votedFor, commitIndex and leadershipTransfer. */
 const statesOf = (
-  startContext: StartContext,
+  checkerState: CheckerState,
   i: Value,
   start: ServerStart,
-  initial: State,
+  entryAt: (term: number, index: number) => Value,
 ): readonly State[] => {
-  const { context, entryAt } = startContext
+  const { context, limits } = checkerState
+  const [initial = []] = checkerState.initial
   const { vocabulary, options } = context
   const { interner } = vocabulary
   const view = context.viewOf(initial, i)
@@ -150,47 +134,13 @@ const statesOf = (
   const transferred =
     options.LeadershipTransfer && start.role === 'Candidate' ? [false, true] : [false]
   return possibleVotes(context, i, start).flatMap((votedFor) =>
-    possibleCommitIndexes(startContext, start).flatMap((commitIndex) =>
+    possibleCommitIndexes(limits.states, start).flatMap((commitIndex) =>
       transferred.map((leadershipTransfer) => {
         const state = context.put(common, i, { votedFor, commitIndex, leadershipTransfer })
-        return options.ClientSessions ? applied(startContext, i, state, lastApplied) : state
+        return options.ClientSessions ? applied(checkerState, i, state, lastApplied) : state
       }),
     ),
   )
-}
-
-/**
- * Returns the possible initial states of each server that the header lists under `initial`.
- *
- * @param header a validated header. Throws if an initial state lacks a required field.
- * @param maxStates the limit on states per server. At most `maxStates + 1` values of commitIndex
- *   are tried, so the result can exceed the limit, which the caller must check.
- */
-export const initialStatesFromHeader = (
-  spec: CompiledSpec,
-  context: CheckContext,
-  header: TraceHeader,
-  maxStates: number,
-): readonly ServerInitialStates[] => {
-  const [initial = []] = spec.initialStates()
-  const starts = header.servers.flatMap((id) => {
-    const start = startOf(header, id)
-    if (E.isLeft(start)) throw new Error(start.left)
-    return start.right === undefined ? [] : [{ id, start: start.right }]
-  })
-  const startContext: StartContext = {
-    spec,
-    context,
-    maxStates,
-    entryAt: createEntryLookup(
-      context.vocabulary,
-      starts.map(({ start }) => start),
-    ),
-  }
-  return starts.map(({ id, start }) => {
-    const server = context.vocabulary.server(id)
-    return { id, server, start, states: statesOf(startContext, server, start, initial) }
-  })
 }
 
 /**
@@ -198,23 +148,23 @@ export const initialStatesFromHeader = (
  * log has the snapshot's last entry. If no server has any of the compacted entries, placeholders
  * are used instead. A server is omitted if other servers may have only some of its compacted
  * entries.
- *
- * @param withPlaceholderPrefix returns a server's log with placeholders for its compacted entries
  */
-export const initialFullLogs = (
-  interner: Interner,
-  withPlaceholderPrefix: (view: ServerView) => SequenceValue,
-  views: ReadonlyMap<Value, ServerView>,
-): ReadonlyMap<Value, SequenceValue> => {
+const initialFullLogs = ({
+  context: { viewOf, vocabulary },
+  states,
+  withPlaceholderPrefix,
+}: CheckerState): ReadonlyMap<Value, SequenceValue> => {
+  const { append } = vocabulary.interner
+  const views = Array.from(states, ([i, [state = []]]) => [i, viewOf(state, i)] as const)
   const fullLogs = new Map<Value, SequenceValue>()
-  const byCompactedLength = [...views].sort(([, a], [, b]) => lastIncluded(a) - lastIncluded(b))
+  const byCompactedLength = views.toSorted(([, a], [, b]) => lastIncluded(a) - lastIncluded(b))
   const fullLogOf = (view: ServerView): SequenceValue | undefined => {
     const index = lastIncluded(view)
     if (index === 0) return view.log
     const known = [...fullLogs.values()].find(
       (log) => log.length >= index && termAt(log, index) === includedTerm(view),
     )
-    if (known !== undefined) return items(view.log).reduce(interner.append, prefix(known, index))
+    if (known !== undefined) return items(view.log).reduce(append, prefix(known, index))
     const mayBeKnown = [...fullLogs.values()].some(({ length }) => length > 0)
     return mayBeKnown ? undefined : withPlaceholderPrefix(view)
   }
@@ -223,4 +173,47 @@ export const initialFullLogs = (
     if (log !== undefined) fullLogs.set(server, log)
   }
   return fullLogs
+}
+
+/**
+ * Loads the initial states of a validated header into the checker. Returns the first error, or
+ * undefined.
+ */
+export const loadInitialStates = (
+  checkerState: CheckerState,
+  header: TraceHeader,
+): InitialStateError | undefined => {
+  const { context, states, limits } = checkerState
+  const { vocabulary, viewOf, undo } = context
+  const starts = header.servers.flatMap((id) => {
+    const start = startOf(header, id)
+    if (E.isLeft(start)) throw new Error(start.left)
+    return start.right === undefined ? [] : [{ ...start.right, id, server: vocabulary.server(id) }]
+  })
+  const entryAt = createEntryLookup(vocabulary, starts)
+  for (const start of starts)
+    undo.set(states, start.server, statesOf(checkerState, start.server, start, entryAt))
+  const logs = initialFullLogs(checkerState)
+  for (const { id, server, declared, role } of starts) {
+    const at: LineLocation = { server: id, line: 1 }
+    const possible = states.get(server) ?? []
+    if (possible.length > limits.states) return { _tag: 'TooManyStates', at }
+    const of = (state: State) => observable(context, { server, state, view: viewOf(state, server) })
+    const fitting = possible.filter((state) => matchesState(of(state), declared))
+    const [state] = fitting
+    if (state === undefined)
+      return {
+        _tag: 'Contradicts',
+        at,
+        differences: stateDifferences(of(possible[0] ?? []), declared),
+      }
+    undo.set(states, server, fitting)
+    const view = viewOf(state, server)
+    registerUnknownCommands(checkerState, view)
+    const log = logs.get(server)
+    if (fitting.length === 1) recordFullLogs(checkerState, server, [{ view, log }])
+    context.terms.recordState({ server, state, view }, false)
+    if (log !== undefined && role === 'Leader') context.sent.keepLog(server, view.currentTerm, log)
+  }
+  return undefined
 }

@@ -41,7 +41,10 @@ const leader: Observable = {
       role: interner.string('Leader'),
       commitIndex: 1,
       lastApplied: 1,
-      snapshot: interner.record([['lastIncludedIndex', 0]]),
+      snapshot: interner.record([
+        ['lastIncludedIndex', 0],
+        ['lastIncludedTerm', 0],
+      ]),
       machine: interner.record([['state', vocabulary.nil]]),
       incoming: interner.record([['lastIncludedIndex', 0]]),
       heardFromLeader: false,
