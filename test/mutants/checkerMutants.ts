@@ -55,8 +55,8 @@ export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'SnapshotTermUnchecked',
     file: OBSERVATION,
-    passage: 'if (given === undefined) return true',
-    replacement: "if (given === undefined || name === 'lastIncludedTerm') return true",
+    passage: 'if (given === undefined)',
+    replacement: "if (given === undefined || name === 'lastIncludedTerm')",
     test: snapshots,
   },
   {
