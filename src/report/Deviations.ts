@@ -37,24 +37,29 @@ const showGroups = (
   title: string,
   groups: readonly DeviationGroup[],
   context: DeviationContext,
-  max = Infinity,
 ) => {
   if (groups.length === 0) return []
-  if (!context.verbose) {
-    const more = groups.length > max ? `, and ${groups.length - max} more` : ''
-    return [
-      `${title}: ${groups
-        .slice(0, max)
-        .map(({ name }) => name)
-        .join(', ')}${more}`,
-    ]
-  }
+  if (!context.verbose) return [`${title}: ${groups.map(({ name }) => name).join(', ')}`]
   return [
     `${title}:`,
     ...groups.flatMap((group) => [
       `  ${group.name}: ${plural(group.lines, 'line')}, first at ${showLocation(context.locate(group.first))}`,
       `    ${sentenceFor(group)}`,
     ]),
+  ]
+}
+
+/** Lists the failing deviations after the first, each with the line on which it first occurs. */
+const showOtherFailures = (others: readonly DeviationGroup[], context: DeviationContext) => {
+  const title = 'Other failing deviations'
+  if (context.verbose || others.length === 0) return showGroups(title, others, context)
+  const more = others.length - MAX_LISTED
+  return [
+    `${title}:`,
+    ...others
+      .slice(0, MAX_LISTED)
+      .map(({ name, first }) => `  ${showLocation(context.locate(first))}: ${name}`),
+    ...(more > 0 ? [`  and ${more} more`] : []),
   ]
 }
 
@@ -110,7 +115,7 @@ const showNextStep = (
 ): string => {
   const details = verbose ? '' : ' Add --verbose for details.'
   return isUnsafe
-    ? `Next: fix the safety violation. This deviation may be its cause.${details}`
+    ? `Next: fix the safety violation. ${failures.length > 1 ? 'One of these deviations' : 'This deviation'} may be its cause.${details}`
     : `Next: fix the server or its logging.${details} ${showAcceptFlag(failures)}`
 }
 
@@ -148,7 +153,7 @@ export const conformanceSection = (
       headline: `conformance: deviates (${first.kind}: ${first.name})`,
       body: [
         ...showFailure(first, context),
-        ...showGroups('Other failing deviations', others, context, MAX_LISTED),
+        ...showOtherFailures(others, context),
         ...lists,
         ...(stop === undefined ? [] : showStop(stop, context).slice(0, 1)),
         showNextStep(failures, context),

@@ -28,6 +28,7 @@ test('a report calls only a suspicious step safe, and ends with every name to ac
     stdout,
     /know it to be safe, pass --accept campaigned-without-cause,Restart\.role-Candidate\n/,
   )
+  t.regex(stdout, /Other failing deviations:\n {4}run\.ndjson:6: Restart\.role-Candidate\n/)
   t.notRegex((await check(omitsOwnVote)).stdout, /proved safe/)
 })
 
