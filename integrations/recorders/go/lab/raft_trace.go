@@ -65,10 +65,10 @@ type server struct {
 	trace *Recorder
 
 	// The Raft struct's mutex guards these fields.
-	last     state         // the state after the last step
-	entries  reflect.Value // a copy of the log entries after the last step
-	layout   string        // the cached result of keepsDummy
-	snapshot *message      // the last InstallSnapshot request
+	last     state           // the state after the last step
+	entries  reflect.Value   // a copy of the log entries after the last step
+	design   map[string]bool // the cached results of settle
+	snapshot *message        // the last InstallSnapshot request
 
 	sentTerms sync.Map // the terms for which markAsSender has been called
 
@@ -136,8 +136,10 @@ func MakeService(receiver interface{}) *Service {
 		})
 		service.methods[name], found[kind] = method, true
 	}
-	if found["RequestVote"] != found["AppendEntries"] {
-		must(errors.New("cannot find the RequestVote or AppendEntries handler; " + addName))
+	for _, kind := range []string{"RequestVote", "AppendEntries"} {
+		if found["RequestVote"] != found["AppendEntries"] && !found[kind] {
+			must(errors.New("cannot find the " + kind + " handler; " + addName))
+		}
 	}
 	return service
 }

@@ -26,7 +26,7 @@ var fieldNames = map[string]string{
 	"persister":      "persister",
 	"dead":           "dead",
 	"currentTerm":    "currentTerm curTerm term",
-	"votedFor":       "votedFor voteFor votedTo voteTo",
+	"votedFor":       "votedFor voteFor votedTo voteTo vote",
 	"role":           "role state status identity isLeader",
 	"log":            "log logs entries logEntries tailLog",
 	"commitIndex":    "commitIndex committedIndex committed",
@@ -39,7 +39,7 @@ var fieldNames = map[string]string{
 	// Fields of a log entry.
 	"entry.term":  "term",
 	"entry.index": "index",
-	"entry.value": "command cmd",
+	"entry.value": "command cmd data",
 	// RPC handlers, matched by any part of the method name.
 	"RequestVote":     "RequestVote",
 	"AppendEntries":   "AppendEntries AppendEntry",
@@ -55,8 +55,8 @@ var fieldNames = map[string]string{
 	"entries":           "entries logEntries logs",
 	"leaderCommit":      "leaderCommit commitIndex committedIndex",
 	"success":           "success succeeded accepted",
-	"lastIncludedIndex": "lastIncludedIndex lastIncludeIndex snapshotIndex",
-	"lastIncludedTerm":  "lastIncludedTerm lastIncludeTerm snapshotTerm",
+	"lastIncludedIndex": "lastIncludedIndex lastIncludeIndex lastIncludedLogIndex snapshotIndex",
+	"lastIncludedTerm":  "lastIncludedTerm lastIncludeTerm lastIncludedLogTerm snapshotTerm",
 	// Fields of RPCs that are not checked: the snapshot's contents and the hints in a rejection.
 	"unchecked": "data snapshot snapshotData offset done xTerm xIndex xLen conflictTerm conflictIndex to",
 }
@@ -116,16 +116,21 @@ func (s *server) readState() (state, reflect.Value) {
 	}
 	var entries reflect.Value
 	now.log, entries = s.readLog()
+	var offset int64
+	if now.log.snapshotIndex > 0 && s.countsFromSnapshot(now.log.snapshotIndex) {
+		warnOnce("commitIndex counts from the snapshot, so matchIndex is not checked after the first snapshot")
+		offset = now.log.snapshotIndex
+	}
 	// The entries in a snapshot are committed and applied, even if the solution updates these two
 	// fields later, as it does when the service takes a snapshot in the middle of a batch.
 	progress := func(name string) int64 {
 		if field := findField(s.raft, name); field.IsValid() {
-			return larger(intValue(field), now.log.snapshotIndex)
+			return larger(offset+intValue(field), now.log.snapshotIndex)
 		}
 		return -1
 	}
 	now.commitIndex, now.lastApplied = progress("commitIndex"), progress("lastApplied")
-	if match := findField(s.raft, "matchIndex"); match.IsValid() && now.role == "Leader" {
+	if match := findField(s.raft, "matchIndex"); match.IsValid() && now.role == "Leader" && offset == 0 {
 		now.matchIndex = make([]int64, len(s.peers))
 		for i := range s.peers {
 			if i != s.me {
@@ -190,22 +195,33 @@ func (s *server) readLog() (logBounds, reflect.Value) {
 }
 
 // keepsDummy reports whether a compacted log starts with a dummy entry. lastIndex is the log's last
-// index if it does not. The first snapshot of a test settles the question, because compaction does
-// not change the last index. The result is kept in a file, since servers may be separate processes.
+// index if it does not. Compaction does not change the last index, so the first snapshot tells.
 func (s *server) keepsDummy(lastIndex int64) bool {
-	if s.layout == "" {
-		path := filepath.Join(s.run, "log-layout")
-		layout := "no-dummy"
-		if lastIndex == s.last.log.lastIndex+1 {
-			layout = "dummy"
-		}
+	return s.settle("keeps-dummy", lastIndex == s.last.log.lastIndex+1)
+}
+
+// countsFromSnapshot reports whether commitIndex and lastApplied are positions in the compacted log
+// instead of log indexes. If so, the first snapshot lowers commitIndex by the snapshot's index.
+func (s *server) countsFromSnapshot(snapshotIndex int64) bool {
+	field := findField(s.raft, "commitIndex")
+	return field.IsValid() && s.settle("counts-from-snapshot", intValue(field)+snapshotIndex == s.last.commitIndex)
+}
+
+// settle returns the first answer that any server of the test gave to a question about the
+// solution's design. It keeps the answer in a file, since servers may be separate processes.
+func (s *server) settle(question string, answer bool) bool {
+	if _, isSettled := s.design[question]; !isSettled {
+		path := filepath.Join(s.run, question)
 		// A link is created atomically with its target, and only the first attempt succeeds.
-		_ = os.Symlink(layout, path)
-		var err error
-		s.layout, err = os.Readlink(path)
+		_ = os.Symlink(fmt.Sprint(answer), path)
+		first, err := os.Readlink(path)
 		must(err)
+		if s.design == nil {
+			s.design = map[string]bool{}
+		}
+		s.design[question] = first == "true"
 	}
-	return s.layout == "dummy"
+	return s.design[question]
 }
 
 func (s *server) hasSavedSnapshot() bool {
@@ -272,6 +288,8 @@ func encodeEntries(slice reflect.Value) []Object {
 		if value := findField(slice.Index(i), "entry.value"); value.IsValid() {
 			// A pointer arrives at the followers as the value that it points to.
 			entry["value"] = Command([]byte(strings.TrimPrefix(fmt.Sprint(value), "&")))
+		} else {
+			warnOnce("cannot find the field for entry.value in %v, so it is not checked; %s", slice.Type().Elem(), addName)
 		}
 		if entry["term"] != int64(0) { // skip the dummy entry
 			list = append(list, entry)

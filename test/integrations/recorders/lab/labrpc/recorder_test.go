@@ -56,6 +56,23 @@ func TestLayoutIsSettledByTheFirstSnapshot(t *testing.T) {
 	}
 }
 
+func TestIndexesMayCountFromTheSnapshot(t *testing.T) {
+	type raft struct {
+		currentTerm, votedFor, commitIndex, lastApplied int
+		isLeader                                        bool
+		log                                             []indexed
+	}
+	// Entry 3 is committed, and the first two have just been applied and compacted.
+	log := []indexed{{2, 1}, {3, 1}}
+	for _, rf := range []*raft{{1, -1, 3, 2, false, log}, {1, -1, 1, 0, false, log}} {
+		s := &server{raft: reflect.ValueOf(rf).Elem(), run: t.TempDir()}
+		s.last.commitIndex = 3
+		if now, _ := s.readState(); now.commitIndex != 3 || now.lastApplied != 2 {
+			t.Errorf("%+v: got %+v, want commitIndex 3 and lastApplied 2", rf, now)
+		}
+	}
+}
+
 func TestReplyAcknowledgesTheNewEntriesInTheRequestsTerm(t *testing.T) {
 	args := struct {
 		Term, PrevLogIdx int
