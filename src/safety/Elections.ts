@@ -107,12 +107,13 @@ const confirmsLeader = (
   voter: ServerFacts,
   { term, candidate }: VoteFact,
 ): boolean => {
-  const { currentTerm, votedFor = candidate } = voter === step.server ? step.before : voter.state
-  return (
-    termFacts(monitor, term).leader?.id === candidate &&
-    voter.maxLeaderTerm >= term &&
-    (votedFor === candidate || knownLess(term, currentTerm))
-  )
+  const { currentTerm, votedFor } = voter === step.server ? step.before : voter.state
+  const leader = termFacts(monitor, term).leader?.id
+  // Without an order between the servers' lines, the leader's own lines may not have been read yet.
+  if (votedFor === candidate && voter.maxLeaderTerm >= term)
+    return leader === candidate || (leader === undefined && monitor.order === 'per-server')
+  const mayHaveRecorded = votedFor === undefined || knownLess(term, currentTerm)
+  return leader === candidate && voter.followedTerm >= term && mayHaveRecorded
 }
 
 /** Records a vote that `step` shows, and checks that it is the voter's only one in that term. */

@@ -115,6 +115,8 @@ export interface ServerFacts {
   leadableTerm: number | undefined
   /** No leader of a later term has reached the server, except in a step that a crash interrupted. */
   maxLeaderTerm: number
+  /** The latest term in which a line shows the server handle a leader's request. */
+  followedTerm: number
   /** No leader of a later term has reached the server in a step that a crash interrupted. */
   unsavedLeaderTerm: number
   /** The server's log is a prefix of the log of this term's leader. */
@@ -285,6 +287,7 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
   minTermAt: undefined,
   leadableTerm: undefined,
   maxLeaderTerm: 0,
+  followedTerm: 0,
   unsavedLeaderTerm: 0,
   logOwner: 0,
   logOwnerAt: undefined,

@@ -49,6 +49,8 @@ const recordRequests = (monitor: MonitorState, step: MonitoredStep, received: St
   if (asksForVote) recordVote(step, received)
   if (!mayReceiveEntries(step)) return
   server.maxLeaderTerm = Math.max(server.maxLeaderTerm, received.term ?? Infinity)
+  if (!step.opaque || step.sent.some(({ type }) => type === 'AppendEntriesResponse'))
+    server.followedTerm = Math.max(server.followedTerm, received.term ?? 0)
   raise(server.may.delivered, received, lastIndexDelivered(step.message))
   if (received.term !== step.term) recordStored(monitor, step, received)
 }
@@ -82,17 +84,17 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordRequests(monitor, step, received)
   recordResponses(step, received)
   recordStored(monitor, step, step)
-  // An opaque line may stand for a commit and then a restart, unless the server still leads.
-  const showsCommits = !step.opaque || step.leaderTerm !== undefined
-  raise(server.may.committed, step, (showsCommits ? step.state.commitIndex : undefined) ?? Infinity)
+  raise(server.may.committed, step, step.state.commitIndex ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
   // The bounds are already closed if the previous line showed the same term.
   if (step.before.currentTerm === term && term === minTerm) return
+  const commitsNothing = knownEqual(step.before.commitIndex, step.state.commitIndex)
   for (const bounds of Object.values(server.may)) {
     // An opaque line may stand for steps in every term that it passes through.
-    if (step.opaque && term > minTerm) lift(bounds, minTerm, term - 1)
+    const isShown = bounds === server.may.committed && commitsNothing
+    if (step.opaque && term > minTerm && !isShown) lift(bounds, minTerm, term - 1)
     closeAt(bounds, term)
   }
 }

@@ -51,7 +51,9 @@ const statedConfiguration = ({ logs }: MonitorState, step: MonitoredStep | undef
 /** Tracks how long a server has shown its configuration. Call this after `trackLog`. */
 export const trackConfiguration = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, before, opaque, ledTerm } = step
-  if (!monitor.logs.votersMayChange) server.configurationIndex = 0
+  // A configuration that a server has before it leads precedes every entry of its own term.
+  const isInherited = step.state.role !== undefined && step.state.role !== 'Leader'
+  if (!monitor.logs.votersMayChange || isInherited) server.configurationIndex = 0
   else if (statedConfiguration(monitor, step) === undefined) {
     const isOneChange = !opaque && ledTerm !== undefined
     server.configurationIndex = server.maxLogLength

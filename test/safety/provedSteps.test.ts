@@ -53,6 +53,22 @@ test('a leader commits with its previous configuration in a trace without log co
   t.deepEqual(rulesViolated(run(3), CHANGING), ['CommitQuorum'])
 })
 
+test('a new leader has no previous configuration, even in a trace without log lengths', (t) => {
+  const state = { currentTerm: 2, commitIndex: 0, configuration: simple('s1', 's2') }
+  const lines: readonly TraceLine[] = [
+    { server: 's2', action: 'Timeout', state: { ...state, role: 'Candidate' } },
+    { server: 's2', action: 'BecomeLeader', state: { ...state, role: 'Leader' } },
+    { server: 's2', action: 'ClientRequest', state: { ...state, role: 'Leader' } },
+    {
+      server: 's2',
+      action: 'AdvanceCommitIndex',
+      state: { ...state, role: 'Leader', commitIndex: 1 },
+    },
+  ]
+  const header = { ...CHANGING, complete: ['steps', 'received'] } as const
+  t.true(rulesViolated(lines, header).includes('CommitQuorum'))
+})
+
 test('before its first commit, a leader appends a change that it does not use yet', (t) => {
   const run = (...inEffect: readonly string[]) => [
     follower('s2', 1, []),
@@ -79,3 +95,35 @@ for (const order of ['causal', 'per-server'] as const)
     t.deepEqual(rulesViolated(run(1), { order }), [])
     t.deepEqual(rulesViolated(run(0), { order }), ['CommitOwnTerm'])
   })
+
+test('Figure 8 is reported if the earlier leader moves on without a commit', (t) => {
+  const uncommitted = { commitIndex: 0 }
+  const lines = [
+    ...[follower('s2', 1, []), leader('s1', 1, [1], uncommitted)],
+    ...[follower('s1', 3, [1], uncommitted), follower('s3', 3, []), follower('s2', 3, [])],
+    ...[leader('s1', 3, [1], uncommitted), follower('s2', 3, [1])],
+    leader('s1', 3, [1], { commitIndex: 1 }),
+  ]
+  t.deepEqual(rulesViolated(lines, {}), ['CommitOwnTerm'])
+})
+
+const grants = (dest: string, state: object = {}): TraceLine => ({
+  server: 's1',
+  state: { currentTerm: 1, ...state },
+  sent: [{ type: 'RequestVoteResponse', dest, term: 1, voteGranted: true }],
+})
+
+const followsS3 = (state: object = {}): TraceLine => ({
+  ...{ server: 's1', action: 'HandleAppendEntriesRequest' },
+  state: { currentTerm: 1, ...state },
+})
+
+test('a second vote is allowed only for a leader that the voter has followed', (t) => {
+  const elected = leader('s3', 1, [])
+  const header = { complete: [], order: 'per-server' } as const
+  t.deepEqual(rulesViolated([elected, grants('s2'), followsS3(), grants('s3')], header), [])
+  t.deepEqual(rulesViolated([elected, grants('s2'), grants('s3')], header), ['SingleVote'])
+  const [first, second] = [{ votedFor: 's2' }, { votedFor: 's3' }]
+  const leaderReadLast = [grants('s2', first), followsS3(second), grants('s3', second), elected]
+  t.deepEqual(rulesViolated(leaderReadLast, header), [])
+})
