@@ -7,8 +7,8 @@ import {
   type SetValue,
 } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
-import { lastIndex } from '../observed/ServerView.ts'
-import { fieldOf } from '../observed/Records.ts'
+import { lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { fieldOf, termAt } from '../observed/Records.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { LOG_FIELDS, stateDifferences } from '../observed/Observation.ts'
@@ -146,19 +146,27 @@ const wipesRemovedServer = (checkerState: CheckerState, line: TraceLine): boolea
     )
   const lastRemovalIn = (log: SequenceValue): number => {
     const index = evaluate('LastConfigurationIn', [log]) as number
-    if (index === 0 || !isMember(fieldOf(at(log, index) as FunctionValue, 'configuration')))
-      return index
-    return isMerged ? lastRemovalIn(prefix(log, index - 1)) : 0
+    return index > 0 && isMember(fieldOf(at(log, index) as FunctionValue, 'configuration'))
+      ? lastRemovalIn(prefix(log, index - 1))
+      : index
   }
   const removal = lastRemovalIn(committed)
+  if (removal === 0) return false
   const hasRejoined = (i: Value, state: State): boolean => {
     const end = [i, lastIndex(viewOf(state, i))]
     const index = evaluate('LatestConfigurationIndex', end, state) as number
     return index > removal && isMember(evaluate('LatestConfiguration', end, state))
   }
-  // In a merge of per-server files, the other servers may be ahead of this line.
-  const witnesses = [...states].filter(([i]) => !isMerged || i === vocabulary.server(line.server))
-  return removal > 0 && !witnesses.some(([i, all]) => all.some((state) => hasRejoined(i, state)))
+  const isStillOut =
+    removal === evaluate('LastConfigurationIn', [committed]) &&
+    ![...states].some(([i, possible]) => possible.some((state) => hasRejoined(i, state)))
+  // In a merge of per-server files, the others may be ahead of this line, and may have added the
+  // server again. That is harmless if it has stored no entry and voted for no other server since.
+  const hasNotTakenPart = (view: ServerView): boolean =>
+    lastIndex(view) <= removal &&
+    (view.currentTerm <= termAt(committed, removal) ||
+      view.votedFor === vocabulary.server(line.server))
+  return isStillOut || (isMerged && viewsOf(checkerState, line.server).every(hasNotTakenPart))
 }
 
 const LOSSES: readonly string[] = ['lower', 'shorter', 'cleared']

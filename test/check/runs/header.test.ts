@@ -250,6 +250,12 @@ const cases: readonly Case[] = [
   ],
   ['a removed server that rejoins, with one file per server', perServerOf(REJOIN), 0],
   ['a voter that loses its disk, with one file per server', perServerOf(VOTER_WIPED), 1],
+  [
+    'a wipe after a rejoin and a vote, with one file per server',
+    perServerOf(read('rejoined-voter-votes'), ['a', 'b', 'c', 'd']),
+    1,
+    /unexplained: Restart/,
+  ],
   ['a wipe after a rejoin, with one file per server', perServer('rejoined-voter-wiped'), 1],
   ['a voter that loses its disk', { 'run.ndjson': VOTER_WIPED }, 1, /unexplained: Restart/],
 
