@@ -3,6 +3,8 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import test from 'ava'
 import { pages } from '../../scripts/pages.ts'
+import { actions } from '../../src/raft/Actions.ts'
+import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 
 const DIRECTORIES = [
   'spec',
@@ -64,3 +66,15 @@ for (const page of pages().filter((page) => !/bugs-found|implementations|reports
       [],
     )
   })
+
+test('the adapter guide has a row for each optional event, with its options', (t) => {
+  const rows = [
+    ...readFileSync('docs/check/adapters.md', 'utf8').matchAll(/^\| (.+?) \| (.+?) \|/gm),
+  ]
+  for (const action of ACTIONS) {
+    const { requires, parameters } = actions[action]
+    if (requires === undefined || parameters.includes('m')) continue
+    const row = rows.find(([, events]) => events?.includes(`\`${action}\``))
+    t.is(row?.[2], requires.join(', '), action)
+  }
+})
