@@ -207,21 +207,21 @@ func (s *server) countsFromSnapshot(snapshotIndex int64) bool {
 	return field.IsValid() && s.settle("counts-from-snapshot", intValue(field)+snapshotIndex == s.last.commitIndex)
 }
 
-// settle returns the first answer that any server of the test gave to a question about the
-// solution's design. It keeps the answer in a file, since servers may be separate processes.
-func (s *server) settle(question string, answer bool) bool {
-	if _, isSettled := s.design[question]; !isSettled {
-		path := filepath.Join(s.run, question)
+// settle reports whether the solution has a feature, as first observed by any server of the test.
+// It keeps that observation in a file, since servers may be separate processes.
+func (s *server) settle(feature string, observed bool) bool {
+	if _, isSettled := s.design[feature]; !isSettled {
+		path := filepath.Join(s.run, feature)
 		// A link is created atomically with its target, and only the first attempt succeeds.
-		_ = os.Symlink(fmt.Sprint(answer), path)
+		_ = os.Symlink(fmt.Sprint(observed), path)
 		first, err := os.Readlink(path)
 		must(err)
 		if s.design == nil {
 			s.design = map[string]bool{}
 		}
-		s.design[question] = first == "true"
+		s.design[feature] = first == "true"
 	}
-	return s.design[question]
+	return s.design[feature]
 }
 
 func (s *server) hasSavedSnapshot() bool {
