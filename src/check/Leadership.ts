@@ -6,10 +6,11 @@
 import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
-import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import type { TraceHeader } from '../trace/RaftTrace.ts'
 import type { CheckedLine, Checker } from './Checker.ts'
 import type { ElectionView } from './state/ElectionView.ts'
 import { createReachability, type Reachability } from './Reachability.ts'
+import { isLeaderRequest, receivedType } from './progress/Received.ts'
 import { isUpToDate } from './observed/Records.ts'
 
 export type Prediction = 'yes' | 'no' | 'unknown'
@@ -47,6 +48,12 @@ export interface ElectionStatus extends Partial<ElectionView> {
   readonly heard?: LeaderContact
   /** True if the server and the leader can reach each other. Absent if there is no leader. */
   readonly hearsLeader?: boolean
+  /** True if the leader's configuration does not include the server. */
+  readonly isOutsider?: true
+  /** For a leader that has lost its quorum, the other voters that still follow it. */
+  readonly followedOnlyBy?: readonly ServerId[]
+  /** The servers that received a vote request for this server's term and did not adopt the term. */
+  readonly refusedBy: readonly ServerId[]
   readonly votes: readonly PredictedVote[]
   readonly couldWin: Prediction
 }
@@ -63,6 +70,8 @@ export interface Leadership {
   readonly isLoyal: boolean
   /** True if the servers that are up do not form a quorum of any server's configuration. */
   readonly isMajorityDown: boolean
+  /** The followers of a leader without a quorum whose votes a candidate lacks for a quorum. */
+  readonly blockers: readonly ServerId[]
   readonly servers: readonly ElectionStatus[]
   /** Servers that never log their sends, so that their outgoing links cannot be assessed. */
   readonly silentAboutSends: readonly ServerId[]
@@ -128,7 +137,7 @@ const predictVote = (
 }
 
 /**
- * Returns whether `server` is a voter with a quorum of votes, including its own. The result is
+ * Returns whether `server` has a quorum of votes. Its own vote counts if it is a voter. The result is
  * `unknown` if it depends on an unknown vote or on which of the configurations is in effect.
  */
 const hasQuorum = (
@@ -139,7 +148,7 @@ const hasQuorum = (
   const serversVoting = (...answers: readonly Prediction[]) =>
     votes.filter(({ answer }) => answers.includes(answer)).map((vote) => vote.server)
   const isEnough = (voters: readonly ServerId[]) =>
-    combine(configurations.map((one) => isVoter(one, server) && isQuorum(one, [server, ...voters])))
+    combine(configurations.map((one) => isQuorum(one, [server, ...voters])))
   if (isEnough(serversVoting('yes')) === 'yes') return 'yes'
   return isEnough(serversVoting('yes', 'unknown')) === 'no' ? 'no' : 'unknown'
 }
@@ -156,18 +165,16 @@ const predictElection = (
   const votes = cluster.servers
     .filter((id) => id !== server && configurationsOf(cluster, server).some((c) => isVoter(c, id)))
     .map((id) => predictVote(cluster, server, id))
+  const mayCampaign = combine(viewsIn(cluster, server).map(({ isNonVoter }) => !isNonVoter))
   const couldWin = hasQuorum(configurationsOf(cluster, server), server, votes)
-  return { votes, couldWin: hears === 'yes' ? 'no' : couldWin }
+  if (hears === 'yes' || mayCampaign === 'no' || couldWin === 'no') return { votes, couldWin: 'no' }
+  return { votes, couldWin: mayCampaign === 'yes' ? couldWin : 'unknown' }
 }
 
-/**
- * Returns whether `server` is an effective leader: it has the Leader role and can reach a quorum of
- * servers that have not moved to a higher term.
- */
-const isEffectiveLeader = (cluster: ClusterKnowledge, server: ServerId): Prediction => {
+/** Returns whether each other server can reach `server` and has not moved to a higher term. */
+const followersOf = (cluster: ClusterKnowledge, server: ServerId): readonly PredictedVote[] => {
   const own = viewsIn(cluster, server)
-  const isLeader = combine(own.map(({ role }) => role === 'Leader'))
-  const followers = cluster.servers
+  return cluster.servers
     .filter((id) => id !== server)
     .map((id): PredictedVote => {
       const follows = combine(
@@ -177,6 +184,18 @@ const isEffectiveLeader = (cluster: ClusterKnowledge, server: ServerId): Predict
       )
       return { server: id, answer: canCommunicate(cluster, server, id) ? follows : 'no' }
     })
+}
+
+const hasLeaderRole = (cluster: ClusterKnowledge, server: ServerId): Prediction =>
+  combine(viewsIn(cluster, server).map(({ role }) => role === 'Leader'))
+
+/**
+ * Returns whether `server` has the Leader role and a quorum follows it. A leader that is removing
+ * itself need not be a voter (dissertation §4.2.2).
+ */
+const isEffectiveLeader = (cluster: ClusterKnowledge, server: ServerId): Prediction => {
+  const isLeader = hasLeaderRole(cluster, server)
+  const followers = followersOf(cluster, server)
   const isFollowed = hasQuorum(configurationsOf(cluster, server), server, followers)
   return isLeader === 'no' || isFollowed === 'no'
     ? 'no'
@@ -198,13 +217,82 @@ const leaderOf = (cluster: ClusterKnowledge): Pick<Leadership, 'leader' | 'isLed
   return { isLed: answers.some(({ answer }) => answer === 'unknown') ? 'unknown' : 'no' }
 }
 
-const leadershipOf = (
+/** Returns the voters that still follow `server` if it is a leader without a quorum. */
+const remainingFollowers = (cluster: ClusterKnowledge, server: ServerId) =>
+  hasLeaderRole(cluster, server) === 'yes' && isEffectiveLeader(cluster, server) === 'no'
+    ? followersOf(cluster, server)
+        .filter(({ answer }) => answer !== 'no')
+        .map((follower) => follower.server)
+        .filter((id) => configurationsOf(cluster, server).some((c) => isVoter(c, id)))
+    : undefined
+
+/**
+ * Returns the servers that keep a candidate from winning only because they still hear from a
+ * running leader, for the candidate that needs the fewest of them (dissertation §9.6).
+ */
+const blockersOf = (cluster: ClusterKnowledge, statuses: readonly ElectionStatus[]) => {
+  const isKeptInContact = ({ server, heard }: ElectionStatus): boolean =>
+    heard !== undefined &&
+    hasLeaderRole(cluster, heard.from) === 'yes' &&
+    !cluster.reachability.isDown(heard.from) &&
+    !cluster.reachability.isPartitioned(heard.from, server)
+  const inContact = statuses.filter(isKeptInContact).map(({ server }) => server)
+  const blocks = ({ server, why }: PredictedVote) =>
+    why === 'HearsFromLeader' && inContact.includes(server)
+  const [fewest = []] = statuses
+    .filter(({ server, role, votes }) => {
+      const freed = votes.map((vote) => (blocks(vote) ? { ...vote, answer: 'yes' as const } : vote))
+      const wouldWin = hasQuorum(configurationsOf(cluster, server), server, freed) === 'yes'
+      return wouldWin && role !== 'Leader' && !inContact.includes(server)
+    })
+    .map(({ votes }) => votes.filter(blocks).map(({ server }) => server))
+    .toSorted((a, b) => a.length - b.length)
+  return fewest
+}
+
+/** The latest messages of two kinds that each server has received. */
+interface Contacts {
+  readonly heard: Map<ServerId, LeaderContact>
+  /** A vote request whose term the server did not adopt. */
+  readonly refused: Map<ServerId, { readonly from: ServerId; readonly term: Term }>
+}
+
+const statusOf = (
   cluster: ClusterKnowledge,
-  heard: ReadonlyMap<ServerId, LeaderContact>,
-  line: number,
-): Leadership => {
+  { heard, refused }: Contacts,
+  leader: ServerId | undefined,
+  server: ServerId,
+): ElectionStatus => {
+  const { reachability } = cluster
+  const [lastLine, from] = [reachability.lastLine(server), heard.get(server)]
+  const view = commonFields(viewsIn(cluster, server))
+  const followedOnlyBy = remainingFollowers(cluster, server)
+  const isOutsider =
+    leader !== undefined &&
+    leader !== server &&
+    configurationsOf(cluster, leader).every(
+      (c) => !isVoter(c, server) && !c.learners.includes(server),
+    )
+  return {
+    server,
+    isDown: reachability.isDown(server),
+    ...view,
+    ...(lastLine !== undefined && { lastLine }),
+    ...(from !== undefined && { heard: from }),
+    ...(leader !== undefined && { hearsLeader: canCommunicate(cluster, leader, server) }),
+    ...(isOutsider && { isOutsider }),
+    ...(followedOnlyBy !== undefined && { followedOnlyBy }),
+    refusedBy: cluster.servers.filter(
+      (id) => refused.get(id)?.from === server && refused.get(id)?.term === view.currentTerm,
+    ),
+    ...predictElection(cluster, server),
+  }
+}
+
+const leadershipOf = (cluster: ClusterKnowledge, contacts: Contacts, line: number): Leadership => {
   const { servers, reachability, isLoyal } = cluster
   const { leader, isLed } = leaderOf(cluster)
+  const statuses = servers.map((server) => statusOf(cluster, contacts, leader?.server, server))
   const up = servers.filter((id) => !reachability.isDown(id))
   return {
     line,
@@ -214,33 +302,13 @@ const leadershipOf = (
     isMajorityDown: servers
       .flatMap((id) => configurationsOf(cluster, id))
       .every((configuration) => !isQuorum(configuration, up)),
-    servers: servers.map((server) => {
-      const [lastLine, from] = [reachability.lastLine(server), heard.get(server)]
-      return {
-        server,
-        isDown: reachability.isDown(server),
-        ...commonFields(viewsIn(cluster, server)),
-        ...(lastLine !== undefined && { lastLine }),
-        ...(from !== undefined && { heard: from }),
-        ...(leader !== undefined && {
-          hearsLeader: canCommunicate(cluster, leader.server, server),
-        }),
-        ...predictElection(cluster, server),
-      }
-    }),
+    blockers: isLed === 'no' ? blockersOf(cluster, statuses) : [],
+    servers: statuses,
     silentAboutSends: servers.filter(
       (id) => reachability.lastLine(id) && !reachability.logsSends(id),
     ),
   }
 }
-
-const leaderRequestHandlers = ['HandleAppendEntriesRequest', 'HandleInstallSnapshotRequest']
-
-const isFromLeader = (line: TraceLine): boolean =>
-  namesOf(line).some((name) => leaderRequestHandlers.includes(name)) ||
-  (line.message !== undefined &&
-    'type' in line.message &&
-    leaderRequestHandlers.includes(`Handle${line.message.type}`))
 
 /** Returns a reducer over a checker's results that reports the leadership after the last line. */
 export const createLeadershipTracker = (
@@ -248,26 +316,26 @@ export const createLeadershipTracker = (
   { servers, options = [] }: TraceHeader,
 ) => {
   const reachability = createReachability(servers)
-  const heard = new Map<ServerId, LeaderContact>()
+  const contacts: Contacts = { heard: new Map(), refused: new Map() }
   let last = 1
   return {
     add: ({ line, number, nodes }: CheckedLine): void => {
       reachability.observe(line, number)
       last = number
+      const { source: from, term } = line.message ?? {}
+      if (from === undefined || term === undefined) return
       // A request from an earlier term is no contact with the leader.
-      const { source, term } = line.message ?? {}
-      if (
-        source !== undefined &&
-        term !== undefined &&
-        term === nodes[0]?.view.currentTerm &&
-        isFromLeader(line)
-      )
-        heard.set(line.server, { from: source, term, line: number })
+      if (term === nodes[0]?.view.currentTerm && isLeaderRequest(receivedType(line)))
+        contacts.heard.set(line.server, { from, term, line: number })
+      if (receivedType(line) !== 'RequestVoteRequest') return
+      if (term > (line.state?.currentTerm ?? term))
+        contacts.refused.set(line.server, { from, term })
+      else contacts.refused.delete(line.server)
     },
     result: (): Leadership => {
       const electionViews = new Map(servers.map((id) => [id, distinct(checker.electionViews(id))]))
       const isLoyal = options.includes('PreVote') || options.includes('CheckQuorum')
-      return leadershipOf({ servers, electionViews, reachability, isLoyal }, heard, last)
+      return leadershipOf({ servers, electionViews, reachability, isLoyal }, contacts, last)
     },
   }
 }

@@ -1,6 +1,7 @@
 /** Formats the current leader, or why there is none, for the `progress` command. */
 import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
+import { showVoters } from '../safety/Voters.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { count } from './Format.ts'
@@ -43,12 +44,17 @@ const OUTLOOK_PHRASES: Readonly<Record<ElectionStatus['couldWin'], string>> = {
 }
 
 const showElectionOutlook = (status: ElectionStatus): string => {
+  const { configuration } = status
+  if (status.isNonVoter === true) return 'It will not start an election, because it is not a voter.'
   if (status.heardFromLeader === true)
     return 'It will not start an election while in contact with a leader.'
   const serversResponding = (answer: string) =>
     status.votes.filter((vote) => vote.answer === answer).map(({ server }) => server)
   const [granting, unknown] = [serversResponding('yes'), serversResponding('unknown')]
   const reasons = [
+    ...(configuration === undefined || configuration.newVoters.length === 0
+      ? []
+      : [`it needs a majority of each set in ${showVoters(configuration)}`]),
     ...(granting.length === 0 ? [] : [`${joinIds(granting)} would vote for it`]),
     ...showDenials(status),
     ...(unknown.length === 0
@@ -77,6 +83,20 @@ const showRivalVotes = (
     return other === server || voters.length === 0 ? [] : [`${joinIds(voters)} voted for ${other}`]
   })
   return role !== 'Candidate' || tallies.length === 0 ? '' : ` In this term, ${tallies.join('; ')}.`
+}
+
+const showRefusals = ({ role, refusedBy }: ElectionStatus): readonly string[] =>
+  role !== 'Candidate' || refusedBy.length === 0
+    ? []
+    : [
+        `     ${joinIds(refusedBy)} received its vote request but did not adopt its term, as if still in contact with a leader.`,
+      ]
+
+const showLostQuorum = ({ followedOnlyBy: ids, configuration }: ElectionStatus): string => {
+  if (ids === undefined) return 'the trace does not show that a majority still follows it'
+  const voters = configuration === undefined ? '' : ` of ${showVoters(configuration)}`
+  const others = ids.length === 0 ? 'no other voter' : `only ${joinIds(ids)}`
+  return `it has no quorum${voters}, because ${others} can still follow it`
 }
 
 const showRoleAndTerm = ({ role, currentTerm }: ElectionStatus): string => {
@@ -109,30 +129,36 @@ const showPartition = (
 const showStatus = (status: ElectionStatus, leadership: Leadership): readonly string[] => {
   const { servers, leader } = leadership
   if (status.server === leader?.server) return []
+  if (status.isOutsider) return [`  ${status.server} is not in the leader's configuration.`]
   if (status.isDown) return [showDown(status)]
-  const detail =
-    status.role === 'Leader'
-      ? 'the trace does not show that a majority still follows it'
-      : showLastContact(status)
+  const detail = status.role === 'Leader' ? showLostQuorum(status) : showLastContact(status)
   const summary = `  ${status.server} is ${showRoleAndTerm(status)}; ${detail}.`
   return leader === undefined
-    ? [`${summary}${showRivalVotes(status, servers)}`, `     ${showElectionOutlook(status)}`]
+    ? [
+        `${summary}${showRivalVotes(status, servers)}`,
+        ...showRefusals(status),
+        `     ${showElectionOutlook(status)}`,
+      ]
     : [summary, ...showPartition(status, leadership)]
 }
 
-const headline = ({ leader, isLed, isMajorityDown, servers }: Leadership): string => {
+const headline = ({ leader, isLed, isMajorityDown, blockers, servers }: Leadership): string => {
   if (leader !== undefined)
     return `${leader.server} is the leader in ${leader.term === undefined ? 'an unknown term' : `term ${count(leader.term)}`}`
   if (isLed === 'unknown') return 'the trace does not show whether there is a leader'
   if (isMajorityDown)
     return 'there is no leader, and none can be elected because a majority is down or partitioned'
+  if (blockers.length > 0)
+    return `there is no leader with a quorum, and ${joinIds(blockers)} ${isSingular(blockers) ? 'blocks' : 'block'} an election by staying in contact with a leader that has none`
   const serversWhoseChanceIs = (answer: string) =>
     servers.filter(({ couldWin }) => couldWin === answer).map(({ server }) => server)
+  const hasNominalLeader = servers.some(({ isDown, role }) => !isDown && role === 'Leader')
+  const noLeader = `there is no leader${hasNominalLeader ? ' with a quorum' : ''}`
   if (serversWhoseChanceIs('yes').length > 0)
-    return `there is no leader; ${serversWhoseChanceIs('yes').length === servers.length ? 'any server' : joinIds(serversWhoseChanceIs('yes'), 'or')} could win the next election`
+    return `${noLeader}; ${serversWhoseChanceIs('yes').length === servers.length ? 'any server' : joinIds(serversWhoseChanceIs('yes'), 'or')} could win the next election`
   return serversWhoseChanceIs('unknown').length > 0
-    ? 'there is no leader, and the trace does not show whether any server could win the next election'
-    : 'there is no leader, and no server can currently win an election'
+    ? `${noLeader}, and the trace does not show whether any server could win the next election`
+    : `${noLeader}, and no server can currently win an election`
 }
 
 /** Warns that partitions may go undetected for servers that do not log their sent messages. */

@@ -1,7 +1,7 @@
 /** Follows the log, the commitIndex and the followers of one leader through its own lines. */
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
-import { handledTypes, type LoggedMessage } from '../../safety/MonitoredStep.ts'
+import type { LoggedMessage } from '../../safety/MonitoredStep.ts'
 import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -16,6 +16,7 @@ import {
   type TrackedFollower,
 } from './Exchanges.ts'
 import type { ResponseOutline } from './ProgressResult.ts'
+import { receivedType } from './Received.ts'
 
 /** The facts about a run that determine what an absent field can hide. */
 export interface RunTraits {
@@ -24,6 +25,8 @@ export interface RunTraits {
   readonly logsChanges: boolean
   readonly mayCompact: boolean
   readonly writesInBackground: boolean
+  /** True if a configuration takes effect when it is applied rather than appended. */
+  readonly appliesLate: boolean
   /** The voters, or undefined if they can change. */
   fixedVoters: VoterSets | undefined
   /** True once a line has received a response to a replication request and named its source. */
@@ -34,6 +37,14 @@ export interface LeaderTerm {
   readonly id: ServerId
   readonly term: Term
   readonly followers: Map<ServerId, TrackedFollower>
+  /** The voters of the latest configuration that the leader has logged. */
+  voters: VoterSets | undefined
+  /** The learners of that configuration, if it shows them. */
+  learners: readonly ServerId[] | undefined
+  /** The joint configuration that the leader has appended but not yet committed. */
+  joint: { readonly index: Index; readonly newVoters: readonly ServerId[] } | undefined
+  /** True if any server has responded in this term, even one that has since been removed. */
+  hasResponse: boolean
   /** The highest index that the leader is known to have. */
   lastLogIndex: Index
   /** True if the log is known to end at `lastLogIndex`. */
@@ -63,6 +74,10 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   id,
   term,
   followers: new Map(),
+  voters: undefined,
+  learners: undefined,
+  joint: undefined,
+  hasResponse: false,
   lastLogIndex: 0,
   showsLogEnd: false,
   ownFrom: Infinity,
@@ -175,7 +190,7 @@ const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void 
 /** Returns the response to a replication request that a line receives, if there is one. */
 export const responseOn = (line: TraceLine): ResponseOutline | undefined => {
   const m: LoggedMessage = line.message ?? {}
-  const type = m.type ?? handledTypes(namesOf(line))[0]
+  const type = receivedType(line)
   if (type === 'AppendEntriesResponse' || m.success !== undefined)
     return { type: 'AppendEntriesResponse', success: m.success, matchIndex: m.matchIndex }
   return type === 'InstallSnapshotResponse'
@@ -196,12 +211,12 @@ const isReplicated = (leader: LeaderTerm, voters: VoterSets | undefined, index: 
 }
 
 /** Returns the first index that the leader could commit (§5.4.2), if there is known to be one. */
-const findCommittable = (run: RunTraits, leader: LeaderTerm, { configuration }: ObservedState) => {
+const findCommittable = (run: RunTraits, leader: LeaderTerm, state: ObservedState) => {
   const index = Math.max((leader.commitIndex ?? Infinity) + 1, leader.ownFrom)
   if (index > leader.lastLogIndex) return undefined
-  const { voters, newVoters = [] } = configuration ?? {}
-  const quorum = run.fixedVoters ?? (voters && { voters, newVoters })
-  return isReplicated(leader, quorum, index) ? index : undefined
+  return isReplicated(leader, run.fixedVoters ?? votersOf(state.configuration), index)
+    ? index
+    : undefined
 }
 
 /** Notes the omitted fields among those that show how far a response's sender is. */
@@ -238,6 +253,7 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
   if (source === undefined || follower === undefined) return undefined
   const matchIndex =
     ofPeer(line.state?.matchIndex, source) ?? (carried.matchIndex ? follower.match : undefined)
+  leader.hasResponse = true
   const endsExchange = follower.awaitsResponse || !leader.logsSends
   follower.showsProbe ||= carried.nextIndex
   // A response without a term may be from an earlier one, so its index proves nothing.
@@ -247,13 +263,53 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
   return endsExchange ? follower : undefined
 }
 
+/** Returns the voters of a logged configuration, if it shows them. */
+const votersOf = (configuration: ObservedState['configuration']): VoterSets | undefined =>
+  configuration?.voters && {
+    voters: configuration.voters,
+    newVoters: configuration.newVoters ?? [],
+  }
+
+/** Returns the voters, including both sets of a joint configuration. */
+export const allVoters = (sets: VoterSets | undefined): readonly ServerId[] =>
+  sets === undefined ? [] : [...sets.voters, ...sets.newVoters]
+
+/** Returns the configuration that a state shows, directly or as the latest one in its log. */
+const configurationIn = (run: RunTraits, { configuration, logTail, log }: ObservedState) =>
+  configuration ??
+  (run.appliesLate ? [] : (logTail?.entries ?? log))?.findLast((entry) => entry.configuration)
+    ?.configuration
+
+/** Returns the servers that a line removes. Outgoing voters stay until joint consensus ends (§6). */
+const removedOn = (
+  leader: LeaderTerm,
+  line: TraceLine,
+  configuration: ObservedState['configuration'],
+): readonly ServerId[] => {
+  const { joint, followers, commitIndex = 0 } = leader
+  const { j } = line.args ?? {}
+  if (j !== undefined && namesOf(line).some((name) => name.startsWith('Remove'))) return [j]
+  const voters = votersOf(configuration)
+  if (voters !== undefined) {
+    const members = [...allVoters(voters), ...(configuration?.learners ?? [])]
+    return allVoters(leader.voters).filter((id) => !members.includes(id))
+  }
+  if (leader.voters !== undefined || joint === undefined || commitIndex < joint.index) return []
+  leader.joint = undefined
+  return [...followers.keys()].filter((id) => !joint.newVoters.includes(id))
+}
+
 /** Forgets the followers that a line removes, because removing a stuck follower ends its stall. */
-const recordRemovals = ({ followers }: LeaderTerm, line: TraceLine): void => {
-  const { j, newVoters } = line.args ?? {}
-  if (j !== undefined && namesOf(line).some((name) => name.startsWith('Remove')))
-    followers.delete(j)
-  if (newVoters !== undefined)
-    for (const id of followers.keys()) if (!newVoters.includes(id)) followers.delete(id)
+const recordMembers = (run: RunTraits, leader: LeaderTerm, line: TraceLine): void => {
+  const configuration = configurationIn(run, line.state ?? {})
+  for (const id of removedOn(leader, line, configuration)) leader.followers.delete(id)
+  if (configuration?.voters !== undefined) {
+    leader.voters = votersOf(configuration)
+    leader.learners = configuration.learners
+  }
+  const { newVoters } = line.args ?? {}
+  const index = leader.lastLogIndex + (leader.showsLogEnd ? 0 : 1)
+  if (newVoters !== undefined) leader.joint = { index, newVoters }
 }
 
 /** Records a line that the leader logged during its term. */
@@ -268,7 +324,7 @@ export const recordLeaderLine = (
   recordLog(run, leader, line, state)
   if (state.commitIndex !== undefined) recordCommitIndex(leader, state.commitIndex, true)
   leader.carried.commitIndex ||= run.logsChanges && state.commitIndex !== undefined
-  recordRemovals(leader, line)
+  recordMembers(run, leader, line)
   recordPeers(run, leader, state)
   for (const m of sent ?? []) recordSend(run, leader, m)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1

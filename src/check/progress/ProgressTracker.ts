@@ -14,6 +14,7 @@ import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { lacks, newFollower } from './Exchanges.ts'
 import {
+  allVoters,
   type LeaderTerm,
   logEndOf,
   newLeaderTerm,
@@ -62,14 +63,19 @@ const warningsOf = (leader: LeaderTerm): readonly ProgressWarning[] =>
     ({ exchanges }) => exchanges >= STALL_EXCHANGES,
   )
 
-const statusOf = ({ servers, fixedVoters }: RunTraits, leader: LeaderTerm): ReplicationStatus => {
+/** Returns the other members. Unless the trace lists the learners, any follower may be one. */
+const followerIdsOf = (run: RunTraits, leader: LeaderTerm): readonly ServerId[] => {
+  const learners = leader.learners ?? leader.followers.keys()
+  const members = [...allVoters(run.fixedVoters ?? leader.voters), ...learners]
+  return [...run.servers].filter((id) => id !== leader.id && members.includes(id))
+}
+
+const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
   const { id, term, followers, showsLogEnd, commitIndex } = leader
-  const isFollower = (server: ServerId): boolean =>
-    server !== id && (followers.has(server) || fixedVoters?.voters.includes(server) === true)
   return {
     ...{ leader: id, term, commitIndex },
     lastLogIndex: showsLogEnd ? leader.lastLogIndex : undefined,
-    followers: [...servers].filter(isFollower).map((server) => {
+    followers: followerIdsOf(run, leader).map((server) => {
       const { match, hiddenMatch, response } = followers.get(server) ?? newFollower()
       return {
         server,
@@ -87,9 +93,10 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
   const commits =
     (lastLogIndex > 0 && (commitIndex ?? 0) >= lastLogIndex) ||
     linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
-  const isAlone = (run.fixedVoters?.voters.length ?? run.servers.size) === 1
+  const voters = run.fixedVoters ?? leader.voters
+  const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
   const gaps: readonly (ProgressGap | false)[] = [
-    !isAlone && followers.every(({ response }) => response === undefined) && 'responses',
+    !isAlone && !leader.hasResponse && 'responses',
     followers.some(({ match, hiddenMatch }) => hiddenMatch > match) && 'matchIndex',
     followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
     !showsLogEnd && 'lastLogIndex',
@@ -144,6 +151,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
     logsChanges: complete.includes('changes') && header.mayLoseLines !== true,
     mayCompact: options.includes('Compaction'),
     writesInBackground: options.includes('AsynchronousStorage'),
+    appliesLate: membership === 'on-apply' || options.includes('ConfigurationAppliedLate'),
     fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
     logsResponses: false,
   }

@@ -1,5 +1,5 @@
 /** Extracts the variables that determine elections from a server's possible states. */
-import type { Configuration } from '../../raft/Configuration.ts'
+import { type Configuration, isVoter } from '../../raft/Configuration.ts'
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
 import type { RoleTag } from '../../trace/Variables.ts'
 import { textOf } from '../observed/Records.ts'
@@ -16,6 +16,8 @@ export interface ElectionView {
   readonly end: readonly [Term, Index]
   /** The server's effective configuration. */
   readonly configuration: Configuration
+  /** Set if the server may not campaign. A voter still may until its removal is committed. */
+  readonly isNonVoter?: true
 }
 
 /** Returns one `ElectionView` for each of the server's possible states. */
@@ -28,14 +30,19 @@ export const electionViewsOf = (
   const server = vocabulary.server(id)
   return statesOf(checkerState, id).map((state) => {
     const view = viewOf(state, server)
-    const { configuration } = observable(context, { server, state, view })
+    const configuration = vocabulary.fromConfiguration(
+      observable(context, { server, state, view }).configuration(),
+    )
+    const isNonVoter =
+      !isVoter(configuration, id) && context.evaluate('MayCampaign', [server], state) !== true
     return {
       role: textOf(view.role) as RoleTag,
       currentTerm: view.currentTerm,
       votedFor: textOf(view.votedFor) ?? null,
       heardFromLeader: view.heardFromLeader === true,
       end: [termOfEntry(view, lastIndex(view)) ?? 0, lastIndex(view)],
-      configuration: vocabulary.fromConfiguration(configuration()),
+      configuration,
+      ...(isNonVoter && { isNonVoter }),
     }
   })
 }

@@ -162,6 +162,18 @@ test('an omitted commitIndex is unchanged only if the header says so', (t) => {
   t.deepEqual(kindsOf(lines, { complete: ['changes'] }), ['commit-stalled'])
 })
 
+test('an outgoing voter is tracked until the joint configuration is committed', (t) => {
+  const change: TraceLine = {
+    server: 's1',
+    action: 'ChangeConfiguration',
+    args: { newVoters: ['s1', 's3'] },
+    state: { lastLogIndex: 51 },
+  }
+  const joint = [...rejections(20), change, { server: 's1' }]
+  t.deepEqual(kindsOf(joint), ['follower-stuck'])
+  t.deepEqual(kindsOf([...joint, { server: 's1', state: { commitIndex: 51 } }]), [])
+})
+
 test('a leader from the header is tracked', (t) => {
   const lines = times(20, () => [{ ...accept(9), state: { lastLogIndex: 50 } }])
   t.deepEqual(kindsOf(lines), [])

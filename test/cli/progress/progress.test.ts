@@ -186,14 +186,45 @@ test('progress reports a leader that receives no responses but still blocks elec
   const { code, lines } = await runProgress({ 'run.ndjson': trace })
   t.is(code, 1)
   t.deepEqual(lines, [
-    'run.ndjson:39: there is no leader, and no server can currently win an election',
-    '  s1 is a leader in term 1; the trace does not show that a majority still follows it.',
+    'run.ndjson:39: there is no leader with a quorum, and s2 blocks an election by staying in contact with a leader that has none',
+    '  s1 is a leader in term 1; it has no quorum of {s1, s2, s3}, because no other voter can still follow it.',
     '     It cannot win the next election: s2 and s3 are down or unreachable.',
     '  s2 is a follower in term 1; it last heard from a leader (s1, term 1) at line 36.',
     '     It will not start an election while in contact with a leader.',
     '  s3 is a pre-candidate in term 1; it last heard from a leader (s1, term 1) at line 17.',
     '     It cannot win the next election: s1 is down or unreachable; s2 would deny the vote while in contact with a leader.',
   ])
+})
+
+const changing = (option: string) => [
+  `cluster s1 s2 s3 with ${option}`,
+  'timeout s1',
+  'deliver',
+  'client s1 x',
+  'deliver',
+]
+
+test('a leader that is removing itself still leads, and a removed one does not campaign', async (t) => {
+  const removing = [...changing('SingleServerChanges'), 'remove s1 through s1']
+  const during = await runProgress({ 'run.ndjson': traceOf(...removing) })
+  t.regex(during.lines[0] ?? '', /s1 is the leader in term 1$/)
+  const after = await runProgress({ 'run.ndjson': traceOf(...removing, 'heartbeat s1', 'deliver') })
+  t.is(after.lines[2], '     It will not start an election, because it is not a voter.')
+})
+
+test('progress does not list a removed server as a follower', async (t) => {
+  for (const [option, change] of [
+    ['SingleServerChanges', 'remove s3 through s1'],
+    ['JointConsensus', 'change s1 to s1 s2'],
+  ] as const) {
+    const trace = traceOf(...changing(option), change, ...fourTimes('heartbeat s1', 'deliver'))
+    const { code, lines } = await runProgress({ 'run.ndjson': trace })
+    t.is(code, 0)
+    t.deepEqual(
+      lines.filter((line) => line.includes('s3')),
+      ["  s3 is not in the leader's configuration."],
+    )
+  }
 })
 
 const HEADER = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'

@@ -1,0 +1,44 @@
+/** Tests `progress` on reconstructions of public liveness bugs, and on the same runs with the fix. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { main } from '../../../src/cli/program.ts'
+import { specIo } from '../specIo.ts'
+
+const buggy = (name: string): string => `test/check/progress/${name}.ndjson`
+const fixed = (name: string): string => `test/check/runs/cases/fixed-${name}.ndjson`
+
+/** A trace, its exit code, and parts of its report. */
+const CASES: readonly (readonly [string, number, ...(readonly string[])])[] = [
+  // apache/kafka#16211
+  [
+    buggy('kafka-check-quorum'),
+    1,
+    'there is no leader with a quorum, and no server can currently win',
+    's1 is a leader in term 1; it has no quorum of {s2, s3}, because only s2 can still follow it.',
+  ],
+  [
+    fixed('kafka-check-quorum'),
+    1,
+    'there is no leader; s1 or s2 could win',
+    'It could win the next election: s2 and s3 would vote for it.',
+  ],
+  // baidu/braft@3cfb1f1
+  [
+    buggy('braft-transfer-blocked-by-lease'),
+    1,
+    's3, s4 and s5 received its vote request but did not adopt its term',
+  ],
+  [fixed('braft-transfer-blocked-by-lease'), 0],
+  // databendlabs/openraft#2080
+  [buggy('openraft-leader-without-quorum'), 1, 'and s2 blocks an election'],
+  [fixed('openraft-leader-without-quorum'), 0],
+  // The leader needs the outgoing voters until the joint configuration is committed.
+  [fixed('forgets-old-voters'), 0, 's2 has acknowledged 1 entry', 's3 has acknowledged 1 entry'],
+]
+
+for (const [path, code, ...parts] of CASES)
+  test(`progress explains ${path}`, async (t) => {
+    const { io, stdout } = specIo({ 'run.ndjson': readFileSync(path, 'utf8') })
+    t.is(await main(['progress', 'run.ndjson'], io), code, stdout())
+    for (const part of parts) t.true(stdout().includes(part), stdout())
+  })
