@@ -226,7 +226,7 @@ const traceOf = (header: object, ...lines: readonly object[]) => ({
     .join(''),
 })
 
-test("a candidate may ignore a voter's second response, but not its first", async (t) => {
+test('a candidate must count a vote, even if the voter has denied it before', async (t) => {
   const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 }
   const replay = (...votes: readonly boolean[]) =>
     fuzzOn(
@@ -238,8 +238,8 @@ test("a candidate may ignore a voter's second response, but not its first", asyn
         ...votes.map((voteGranted) => ({ server: 's1', message: { ...vote, voteGranted } })),
       ),
     )
-  t.like(await replay(false, true), { code: 0 })
-  t.regex((await replay(true)).stdout, /did not take BecomeLeader[^]*should have become leader/)
+  for (const { stdout } of [await replay(true), await replay(false, true)])
+    t.regex(stdout, /did not take BecomeLeader[^]*should have become leader/)
 })
 
 test('only a voter must campaign when its election timer fires', async (t) => {
