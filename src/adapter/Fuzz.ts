@@ -80,7 +80,7 @@ export interface FuzzResults {
   gallery?: readonly GalleryFinding[]
   vectors?: { passed: number; readonly skipped: Partial<Record<SkipReason, number>> }
   search?: { runs: number; events: number; situations: number; refused: number }
-  /** `gaps` has a sentence for each trace that tested nothing. */
+  /** `gaps` has a sentence for each trace that was not replayed and checked in full. */
   replay?: { traces: number; inputs: number; skippedInputs: number; readonly gaps: string[] }
   finding?: FuzzFinding
 }
@@ -306,7 +306,12 @@ export interface SavedRun {
   readonly lines: readonly TraceLine[]
 }
 
-/** Replays one trace. Returns the reason that it tested nothing, if there is one. */
+const describeSkips = ({ skipped = 0 }: RunResult): string | undefined =>
+  skipped === 0
+    ? undefined
+    : `the replay skipped ${skipped} of its inputs, so it may have missed the bug; run fuzz without a trace to search again`
+
+/** Replays one trace. Returns the reason that the replay cannot pass, if there is one. */
 const replayRun = async (
   campaign: Campaign,
   tally: Required<FuzzResults>['replay'],
@@ -333,7 +338,8 @@ const replayRun = async (
   if (run.failure !== undefined)
     results.finding = { source: file, run, foundAfterMs: campaign.elapsedMs() }
   if (run.scheduled === 0) return E.right('none of its inputs is enabled')
-  return E.right(showsState(run) ? run.results?.conformance?.stop?.reason : TOO_LITTLE)
+  if (!showsState(run)) return E.right(TOO_LITTLE)
+  return E.right(run.results?.conformance?.stop?.reason ?? describeSkips(run))
 }
 
 /** Replays traces until one fails. Returns a `Left` if the adapter breaks the protocol. */

@@ -134,9 +134,10 @@ export const recordedSchedule = (lines: readonly TraceLine[], source = findSentM
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
       const input = translate(view, line, source)
-      const crash = view.canCrash ? crashPointOf(line) : undefined
-      if (input === 'skipped') skipped++
-      else if (input !== 'automatic') yield crash === undefined ? input : { ...input, crash }
+      const crash = crashPointOf(line)
+      if (input === 'skipped' || (crash !== undefined && !view.canCrash)) skipped++
+      if (typeof input === 'string') continue
+      yield crash !== undefined && view.canCrash ? { ...input, crash } : input
     }
     return skipped
   }

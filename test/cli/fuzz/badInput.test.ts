@@ -144,10 +144,20 @@ test('a replay supplies a missing command, and skips an incomplete input', async
     ...lines,
     '',
   ].join('\n')
-  const { stdout } = await fuzzOn(coreAdapter({ grain: 'step' }), ['run.ndjson'], {
+  const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'step' }), ['run.ndjson'], {
     'run.ndjson': text,
   })
+  t.is(code, 3)
+  t.regex(stdout, /inconclusive: run\.ndjson: the replay skipped 1 of its inputs/)
   t.regex(stdout, /replayed +1 trace, 2 events, 1 input skipped/)
+})
+
+test('a replay is inconclusive if the adapter cannot crash where the saved run did', async (t) => {
+  const given = { 'run.ndjson': timeout.replace('"Timeout"', '$&,"note":{"crash":1}') }
+  const core = basic()
+  const cannotCrash = (line: string) => core(line).replace('"crash",', '')
+  t.like(await fuzzOn(core, ['run.ndjson'], given), { code: 0 })
+  t.like(await fuzzOn(cannotCrash, ['run.ndjson'], given), { code: 3 })
 })
 
 test('saving a run never overwrites an input or an earlier finding', async (t) => {
