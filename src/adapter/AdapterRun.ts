@@ -89,7 +89,7 @@ const drive = async <A>(
     if (next.done === true) return E.right({ value: next.value })
     const response = await client.send(next.value)
     if (E.isLeft(response)) {
-      steps.lines.push(lineOf(next.value))
+      steps.lines.push(lineOf(next.value, steps.view.network))
       return E.map((failure: RunFailure) => ({ failure }))(asRunFailure(response.left))
     }
     const ending = steps.check(next.value, response.right)

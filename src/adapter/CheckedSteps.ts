@@ -200,7 +200,7 @@ export const createCheckedSteps = (
   const tally = createTally(header, strict)
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
     if (!isRequired(input) || declines.excuses(input.action)) return undefined
-    lines.push(lineOf(input))
+    lines.push(lineOf(input, view.network))
     return { kind: 'rejected', server: input.server, action: input.action, why }
   }
   const checkLine = (line: TraceLine): StepEnding | undefined => {

@@ -17,45 +17,50 @@ import {
 import { messageFields, type ValueKind } from '../trace/Variables.ts'
 import type { RunPlan } from './AdapterRun.ts'
 import {
+  copiesOf,
+  distance,
   isHeartbeat,
   isRequestable,
+  isSameKind,
   mayRequest,
+  messageTypeOf,
   type Schedule,
   type ScheduleView,
 } from './Schedule.ts'
-import { clusterOf, completesCrash, crashPointOf, replayNoteOf } from './Transcript.ts'
+import {
+  clusterOf,
+  completesCrash,
+  crashPointOf,
+  newerCopiesOf,
+  replayNoteOf,
+} from './Transcript.ts'
 
 /** The input for a trace line, or the reason that the line has none. */
 type Translation = AdapterInput | 'automatic' | 'skipped'
 
 /** Returns the message to deliver for a recorded one, or undefined if there is none. */
-type MessageSource = (view: ScheduleView, recorded: ObservedMessage) => AdapterEnvelope | undefined
-
-const typeOf = (message: ObservedMessage) => ('type' in message ? message.type : undefined)
-
-/** Returns the number of fields that both messages have, but with different values. */
-const distance = (recorded: ObservedMessage, { message }: AdapterEnvelope): number => {
-  const sent = new Map<string, unknown>(Object.entries(message))
-  return Object.entries(recorded).filter(
-    ([key, value]) => sent.has(key) && JSON.stringify(value) !== JSON.stringify(sent.get(key)),
-  ).length
-}
+type MessageSource = (
+  view: ScheduleView,
+  recorded: ObservedMessage,
+  newerCopies?: number,
+) => AdapterEnvelope | undefined
 
 /**
- * Returns a sent message with the recorded type, sender and recipient. Prefers an equal message in
- * flight, then an equal message that was already delivered, and then the most similar message in flight.
+ * Returns a sent message with the recorded type, sender and recipient. Prefers the copy that the line
+ * identifies, then an equal message in flight, then an equal message that was already delivered, and then
+ * the most similar message in flight.
  */
-const findSentMessage: MessageSource = ({ network }, recorded) => {
-  const isSameKind = ({ message }: AdapterEnvelope): boolean =>
-    typeOf(message) === typeOf(recorded) &&
-    message.source === recorded.source &&
-    message.dest === recorded.dest
-  const isEqual = (each: AdapterEnvelope) => isSameKind(each) && distance(recorded, each) === 0
-  const inFlight = network.inFlight().filter(isSameKind)
+const findSentMessage: MessageSource = ({ network }, recorded, newerCopies) => {
+  const inFlight = network.inFlight().filter(({ message }) => isSameKind(recorded, message))
+  const copies = copiesOf(network, recorded)
+  const identified = newerCopies === undefined ? undefined : copies[newerCopies]
+  if (identified && (!network.isOrdered || inFlight.includes(identified))) return identified
   return (
-    inFlight.find(isEqual) ??
-    (network.isOrdered ? undefined : network.history().findLast(isEqual)) ??
-    inFlight.toReversed().toSorted((a, b) => distance(recorded, a) - distance(recorded, b))[0]
+    inFlight.find((each) => copies.includes(each)) ??
+    (network.isOrdered ? undefined : copies[0]) ??
+    inFlight
+      .toReversed()
+      .toSorted((a, b) => distance(recorded, a.message) - distance(recorded, b.message))[0]
   )
 }
 
@@ -84,7 +89,7 @@ const withArguments = (
 }
 
 const receive = (view: ScheduleView, line: TraceLine, received?: AdapterEnvelope): Translation => {
-  const type = received && typeOf(received.message)
+  const type = received && messageTypeOf(received.message)
   if (received === undefined || type === undefined) return 'skipped'
   const input = (['UpdateTerm', `Handle${type}`] as const)
     .map((action): AdapterInput => ({ server: line.server, action, received }))
@@ -99,14 +104,14 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
     .inFlight()
     .some(
       ({ message }) =>
-        typeOf(message) === `${action}Request` &&
+        messageTypeOf(message) === `${action}Request` &&
         message.source === line.server &&
         message.dest === sendsTo(line),
     )
 
 const translate = (view: ScheduleView, line: TraceLine, source: MessageSource): Translation => {
   const message = receivedBy(line)
-  if (message !== undefined) return receive(view, line, source(view, message))
+  if (message !== undefined) return receive(view, line, source(view, message, newerCopiesOf(line)))
   const names = namesOf(line)
   const action = names.find((name) => isRequestable(view, name))
   if (action === undefined)

@@ -4,7 +4,8 @@ import { isPossible } from '../mapping/Correspondence.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { Options, ServerId } from '../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
-import type { ObservedState } from '../trace/Observed.ts'
+import { isObject } from '../trace/Codec.ts'
+import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
 export interface AdapterNetwork {
@@ -23,6 +24,37 @@ export interface AdapterNetwork {
 
 export const isOnSameLink = ({ message: a }: AdapterEnvelope, { message: b }: AdapterEnvelope) =>
   a.source === b.source && a.dest === b.dest
+
+export const messageTypeOf = (message: ObservedMessage) =>
+  'type' in message ? message.type : undefined
+
+/** Returns true if two messages have the same type, sender and recipient. */
+export const isSameKind = (a: ObservedMessage, b: ObservedMessage): boolean =>
+  a.source === b.source && a.dest === b.dest && messageTypeOf(a) === messageTypeOf(b)
+
+/** Compares JSON values. The order of keys does not matter, because saving a run changes it. */
+const isSameJson = (a: unknown, b: unknown): boolean => {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, k) => isSameJson(item, b[k]))
+  if (isObject(a) && isObject(b))
+    return Object.keys({ ...a, ...b }).every((key) => isSameJson(a[key], b[key]))
+  return a === b
+}
+
+/** Returns the number of fields that both messages have, but with different values. */
+export const distance = (a: ObservedMessage, b: ObservedMessage): number => {
+  const fields = new Map<string, unknown>(Object.entries(b))
+  return Object.entries(a).filter(
+    ([key, value]) => fields.has(key) && !isSameJson(value, fields.get(key)),
+  ).length
+}
+
+/** Returns the sent messages that equal `message`, from newest to oldest. Their notes may differ. */
+export const copiesOf = (network: AdapterNetwork, message: ObservedMessage) =>
+  network
+    .history()
+    .filter((sent) => isSameKind(message, sent.message) && distance(message, sent.message) === 0)
+    .toReversed()
 
 export const createNetwork = (isOrdered = false): AdapterNetwork => {
   const sent: AdapterEnvelope[] = []

@@ -2,11 +2,23 @@
 import * as t from 'io-ts'
 import { optionsNamed, type ServerId } from '../raft/Server.ts'
 import { findContradiction } from '../safety/Contradictions.ts'
-import type { AdapterInput, InitRequest, ReadyResponse, StepResponse } from '../trace/Adapter.ts'
+import type {
+  AdapterEnvelope,
+  AdapterInput,
+  InitRequest,
+  ReadyResponse,
+  StepResponse,
+} from '../trace/Adapter.ts'
 import { isObject } from '../trace/Codec.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../trace/RaftTrace.ts'
-import { createNetwork, HEARTBEAT_ACTIONS, type ScheduleView } from './Schedule.ts'
+import {
+  type AdapterNetwork,
+  copiesOf,
+  createNetwork,
+  HEARTBEAT_ACTIONS,
+  type ScheduleView,
+} from './Schedule.ts'
 
 /** Returns the header of a run in which every step and every delivery is a request to the adapter. */
 export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHeader => ({
@@ -42,21 +54,51 @@ const replayNoteCodec = t.partial({
 export const replayNoteOf = ({ note }: TraceHeader): t.TypeOf<typeof replayNoteCodec> =>
   replayNoteCodec.is(note) ? note : {}
 
-/** Returns the line for an input. A crash in the middle of the step adds a Restart, and a note for replays. */
-export const lineOf = ({ server, action, args, received, crash }: AdapterInput): TraceLine => ({
-  server,
-  ...(crash === undefined
-    ? { action }
-    : { actions: [action, 'Restart'], interrupted: true, note: { crash } }),
-  ...(args && { args }),
-  ...(received && { message: received.message }),
-})
+/**
+ * Returns the number of equal messages that were sent after this one, or undefined if their notes do not
+ * tell them apart. A replay cannot match on the note itself, which may differ in another process.
+ */
+const countNewerCopies = (network: AdapterNetwork, received: AdapterEnvelope) => {
+  const copies = copiesOf(network, received.message)
+  if (copies.every(({ note }) => note === received.note)) return undefined
+  // The gallery delivers messages from a network of its own, which shares only the notes.
+  const at = copies.includes(received)
+    ? copies.indexOf(received)
+    : copies.findIndex(({ note }) => note === received.note)
+  return at < 0 ? undefined : at
+}
+
+/**
+ * Returns the line for an input, with a note if a replay needs more than the line shows. A crash in the
+ * middle of the step adds a Restart.
+ */
+export const lineOf = (input: AdapterInput, network: AdapterNetwork): TraceLine => {
+  const { server, action, args, received, crash } = input
+  const newerCopies = received && countNewerCopies(network, received)
+  const note = {
+    ...(crash !== undefined && { crash }),
+    ...(newerCopies !== undefined && { newerCopies }),
+  }
+  return {
+    server,
+    ...(crash === undefined ? { action } : { actions: [action, 'Restart'], interrupted: true }),
+    ...(args && { args }),
+    ...(received && { message: received.message }),
+    ...(Object.keys(note).length > 0 && { note }),
+  }
+}
+
+const countInNote = ({ note }: TraceLine, key: string): number | undefined => {
+  const count = isObject(note) ? note[key] : undefined
+  return typeof count === 'number' && Number.isSafeInteger(count) && count >= 0 ? count : undefined
+}
 
 /** Returns the crash point in a line that `lineOf` wrote, if it has one. */
-export const crashPointOf = ({ note }: TraceLine): number | undefined => {
-  const crash = isObject(note) ? note['crash'] : undefined
-  return typeof crash === 'number' && Number.isSafeInteger(crash) && crash >= 0 ? crash : undefined
-}
+export const crashPointOf = (line: TraceLine): number | undefined => countInNote(line, 'crash')
+
+/** Returns the number of equal messages that were sent after the one that a line receives, if it says. */
+export const newerCopiesOf = (line: TraceLine): number | undefined =>
+  countInNote(line, 'newerCopies')
 
 /** Returns true if a line only shows the state after a crash that the previous line's input included. */
 export const completesCrash = (line: TraceLine): boolean =>
@@ -108,9 +150,9 @@ export const createTranscript = (
         message: { source: input.server, ...envelope.message },
       }))
       responses.set(input.server, response)
-      network.send(sent)
       const messages = sent.map(({ message }) => message)
-      const line = { ...lineOf(withActualHeartbeat(input, messages)), sent: messages }
+      const line = { ...lineOf(withActualHeartbeat(input, messages), network), sent: messages }
+      network.send(sent)
       const after = { state, ...(digest !== undefined && { digest }) }
       if (input.crash === undefined) return [{ ...line, ...after, ...(reads && { reads }) }]
       if (messages.length === 0) return [{ ...line, ...after }]
@@ -119,7 +161,7 @@ export const createTranscript = (
       const restart = { server: input.server, action: 'Restart', interrupted: true } as const
       return [
         { ...step, action },
-        { ...restart, note: line.note, ...after, sent: [] },
+        { ...restart, note: { crash: input.crash }, ...after, sent: [] },
       ]
     },
   }

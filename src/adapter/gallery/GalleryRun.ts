@@ -63,7 +63,7 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
     ask: async (input) => {
       const { transcript } = recording
       const response = await client.send(input)
-      if (E.isLeft(response)) transcript?.lines.push(lineOf(input))
+      if (E.isLeft(response)) transcript?.lines.push(lineOf(input, transcript.view.network))
       else if ('state' in response.right)
         for (const line of transcript?.observe(input, response.right) ?? []) {
           const message = findInvalidLine(recording.header, line)
