@@ -19,7 +19,12 @@ import {
 import type { AdapterClient, AdapterResult } from './Client.ts'
 import { gallery } from './gallery/Gallery.ts'
 import type { GalleryBug, GalleryFinding } from './gallery/GalleryBug.ts'
-import { type FailedGalleryTest, monitorTest, runGallery } from './gallery/GalleryRun.ts'
+import {
+  type FailedGalleryTest,
+  monitorTest,
+  runGallery,
+  withoutIdleTimeouts,
+} from './gallery/GalleryRun.ts'
 import { replayPlan } from './RecordedSchedule.ts'
 import { addRun, emptyTotals, type RunTotals, showsState } from './RunTotals.ts'
 import { probe, searchPlans, type SupportedClusters } from './search/Plans.ts'
@@ -161,11 +166,10 @@ const explainGalleryTest = async (campaign: Campaign, { bug, run }: FailedGaller
     'refused' in checked || checked.failure === undefined
       ? undefined
       : await shrink(campaign, source, checked)
-  return {
-    ...(shrunk ?? { source, run: monitorTest(run, bug, campaign.harness.policy) }),
-    ...knownBug,
-    foundAfterMs,
-  }
+  if (shrunk !== undefined) return { ...shrunk, ...knownBug, foundAfterMs }
+  const { specFor, policy } = campaign.harness
+  const trimmed = withoutIdleTimeouts(specFor(run.header), run)
+  return { source, run: monitorTest(trimmed, bug, policy), ...knownBug, foundAfterMs }
 }
 
 const testGallery = async (

@@ -1,8 +1,11 @@
 /** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
 import * as E from 'fp-ts/lib/Either.js'
+import { createChecker } from '../../check/Checker.ts'
 import { type CheckPolicy, verdictOf } from '../../check/Verdict.ts'
 import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import { inputText } from '../../trace/Adapter.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { asRunFailure, type RunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
 import type { AdapterClient, AdapterFailure, AdapterResult } from '../Client.ts'
@@ -98,6 +101,28 @@ export const runGallery = async (
     if (failure !== undefined && stopsAtCrash) break
   }
   return E.right({ bugs, failed })
+}
+
+/**
+ * Returns a test's run without the LeaderContactLapsed steps that the specification disables and that
+ * changed nothing. A test gives this input whenever a server may have heard from a leader, and `check`
+ * would report each needless one before the bug.
+ */
+export const withoutIdleTimeouts = (spec: CompiledSpec, run: RunResult): RunResult => {
+  const checker = createChecker(spec, run.header)
+  const lines: TraceLine[] = []
+  const isIdle = ({ server, action, state, sent }: TraceLine): boolean => {
+    if (action !== 'LeaderContactLapsed' || sent?.length !== 0) return false
+    const before = lines.findLast((line) => line.server === server)?.state
+    const context = { reportedState: before ?? state ?? {}, automaticActions: new Set<never>() }
+    return (
+      (before === undefined || JSON.stringify(state) === JSON.stringify(before)) &&
+      checker.enables({ server, action }, context) === 'never'
+    )
+  }
+  for (const line of run.lines)
+    if (!isIdle(line)) checker.advance({ line, number: lines.push(line) + 1 })
+  return { ...run, lines, scheduled: lines.length }
 }
 
 /**

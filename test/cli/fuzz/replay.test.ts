@@ -1,6 +1,7 @@
 /** Tests that a saved run is exact and small. */
 import test from 'ava'
-import { coreAdapter } from '../../adapter/coreAdapter.ts'
+import { main } from '../../../src/cli/program.ts'
+import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
 import { fuzzOn, type Responder, searchOnly } from './fuzzOn.ts'
 
 const SAVE = ['--save', 'run.ndjson']
@@ -42,4 +43,32 @@ test('a saved run tells apart messages that differ only in their notes', async (
     fuzzOn(panicsOnOvertaking(), ['run.ndjson'], { 'run.ndjson': text })
   t.regex((await replay(saved)).stdout, /crash: Error: overtaken/)
   t.regex((await replay(saved.replaceAll('newerCopies', 'other'))).stdout, /no bug found/)
+})
+
+test('a run that is saved from a gallery test has no timeout that the specification disables', async (t) => {
+  const core = coreAdapter({
+    grain: 'step',
+    options: ['PreVote'],
+    show: (state) => ({ ...state, heardFromLeader: undefined }),
+  })
+  const states = new Map<string, object>()
+  let idleTimeouts = 0
+  // The state machine of s2 is always empty, which only the gallery notices.
+  const respond: Responder = (line) => {
+    const { event } = JSON.parse(line) as { event?: AdapterEvent }
+    const response = JSON.parse(core(line)) as { state?: object }
+    if (event === undefined) states.clear()
+    else if (response.state !== undefined) {
+      states.set(event.server, response.state)
+      return JSON.stringify({ ...response, executed: event.server === 's2' ? null : 'x' })
+    } else if (event.action === 'LeaderContactLapsed') {
+      idleTimeouts++
+      return JSON.stringify({ state: states.get(event.server) ?? {}, sent: [] })
+    }
+    return JSON.stringify(response)
+  }
+  const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery', ...SAVE])
+  t.regex(stdout, /^run\.ndjson: known bug /)
+  t.true(idleTimeouts > 0)
+  t.is(await main(['check', 'run.ndjson'], io), 0)
 })
