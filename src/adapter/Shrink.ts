@@ -4,6 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
+import type { ServerId, Term } from '../raft/Server.ts'
 import type { InitRequest } from '../trace/Adapter.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { executeRun, failureName, type Harness, type RunResult } from './AdapterRun.ts'
@@ -49,21 +50,73 @@ const removeBlocks = async (shrinking: Shrinking, size: number): Promise<void> =
   }
 }
 
-/** Tries to remove the steps of each server, and then the last servers themselves. */
+/** Returns the lines with `replace` applied to each value in their inputs, at any depth. */
+const rewriteInputs = (
+  lines: readonly TraceLine[],
+  replace: (key: string, value: unknown) => unknown,
+): readonly TraceLine[] =>
+  lines.map((line) => {
+    const { server, args, message } = line
+    const input = JSON.stringify({ server, args, message }, replace)
+    return { ...line, ...(JSON.parse(input) as Pick<TraceLine, 'server' | 'args' | 'message'>) }
+  })
+
+/**
+ * Tries the run without some servers. The others keep their order and take the first IDs, because an
+ * adapter may rely on IDs without gaps.
+ */
+const attemptWithout = async (shrinking: Shrinking, removed: readonly ServerId[]) => {
+  const cluster = clusterOf(shrinking.best.header)
+  const isKept = (id: unknown): boolean => !removed.some((each) => each === id)
+  const kept = cluster.servers.filter(isKept)
+  const renamed = (id: ServerId): ServerId => cluster.servers[kept.indexOf(id)] ?? id
+  const initialVoters = cluster.initialVoters?.filter(isKept).map(renamed)
+  if ((initialVoters ?? kept).length === 0) return false
+  const lines = rewriteInputs(
+    scheduleOf(shrinking.best).filter(({ server, args, message }) =>
+      [server, args?.j, message?.source].every(isKept),
+    ),
+    (_key, value) => {
+      if (Array.isArray(value)) return value.filter(isKept) as unknown
+      return typeof value === 'string' ? renamed(value) : value
+    },
+  )
+  const servers = kept.map(renamed)
+  return attempt(shrinking, lines, { ...cluster, servers, ...(initialVoters && { initialVoters }) })
+}
+
+/** Tries to remove each server, or else its steps. */
 const removeServers = async (shrinking: Shrinking): Promise<void> => {
+  // Starting at the end keeps the IDs of the servers that are still to be tried.
   for (const server of shrinking.best.header.servers.toReversed()) {
     if (shrinking.isOutOfTime()) return
     const lines = scheduleOf(shrinking.best)
     const others = lines.filter((line) => line.server !== server)
-    const cluster = clusterOf(shrinking.best.header)
-    const servers = cluster.servers.slice(0, -1)
-    const isRemovable =
-      server === cluster.servers.at(-1) &&
-      servers.length > 0 &&
-      cluster.initialVoters?.includes(server) !== true &&
-      !others.some(({ args }) => args?.j === server || args?.newVoters?.includes(server))
-    const isRemoved = isRemovable && (await attempt(shrinking, others, { ...cluster, servers }))
+    const isRemoved = await attemptWithout(shrinking, [server])
     if (!isRemoved && others.length < lines.length) await attempt(shrinking, others)
+  }
+  // An adapter may support only odd cluster sizes.
+  const idle = shrinking.best.header.servers.filter((id) =>
+    scheduleOf(shrinking.best).every(({ server }) => server !== id),
+  )
+  if (idle.length >= 2 && !shrinking.isOutOfTime()) await attemptWithout(shrinking, idle.slice(-2))
+}
+
+/** Returns the term that a step belongs to, if the line shows it. A pre-vote belongs to the next term. */
+const termOf = ({ message, state }: TraceLine): Term | undefined => {
+  const term = state?.currentTerm
+  return message?.term ?? (term !== undefined && state?.role === 'PreCandidate' ? term + 1 : term)
+}
+
+/** Tries to remove each election with the rest of its term, and renumbers the later terms. */
+const removeTerms = async (shrinking: Shrinking): Promise<void> => {
+  const terms = new Set(scheduleOf(shrinking.best).flatMap((line) => termOf(line) ?? []))
+  for (const term of [...terms].filter((each) => each > 0).toSorted((a, b) => b - a)) {
+    if (shrinking.isOutOfTime()) return
+    const others = scheduleOf(shrinking.best).filter((line) => termOf(line) !== term)
+    const renumber = (key: string, value: unknown): unknown =>
+      /^term$|Term$/.test(key) && typeof value === 'number' && value > term ? value - 1 : value
+    await attempt(shrinking, rewriteInputs(others, renumber))
   }
 }
 
@@ -88,11 +141,14 @@ export const shrinkRun = async (
 ): Promise<RunResult | undefined> => {
   const shrinking: Shrinking = { harness, isOutOfTime, best: run }
   if (!(await attempt(shrinking, scheduleOf(run)))) return undefined
-  for (let length = Infinity; scheduleOf(shrinking.best).length < length;) {
-    length = scheduleOf(shrinking.best).length
+  const extent = (): number =>
+    scheduleOf(shrinking.best).length + shrinking.best.header.servers.length
+  for (let before = Infinity; extent() < before;) {
+    before = extent()
     await removeServers(shrinking)
+    await removeTerms(shrinking)
     for (
-      let size = Math.floor(length / 2);
+      let size = Math.floor(scheduleOf(shrinking.best).length / 2);
       size >= 1;
       size = size > 4 ? Math.floor(size / 2) : size - 1
     )
