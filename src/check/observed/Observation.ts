@@ -253,8 +253,8 @@ export const stateDifferences = (
     }))
 
 /** Returns true if the message matches every field of a partially logged message. */
-export const matchesMessage: (message: FunctionValue, observed: ObservedMessage) => boolean =
-  matchesRecord
+export const matchesMessage = (message: FunctionValue, observed: ObservedMessage): boolean =>
+  matchesRecord(message, observed)
 
 /** Returns the logged fields that differ from the message, or an empty list if all match. */
 export const messageDifferences = (
