@@ -1,9 +1,11 @@
 /** Formats the warnings and the result of the progress tracker. */
 import type {
   FollowerProgress,
+  FollowerStall,
   ProgressGap,
   ProgressResult,
   ProgressWarning,
+  Repetition,
   ReplicationStatus,
   RequestOutline,
   ResponseOutline,
@@ -28,6 +30,8 @@ const showMessage = ({ type, ...fields }: RequestOutline | ResponseOutline): str
   ].join(' ')
 
 const headlineOf = (warning: ProgressWarning): string => {
+  if (warning.kind === 'elections-fail')
+    return 'the run ends with no leader after repeated failed elections'
   const leader = `leader ${warning.leader} in term ${count(warning.term)}`
   switch (warning.kind) {
     case 'follower-stuck':
@@ -36,23 +40,48 @@ const headlineOf = (warning: ProgressWarning): string => {
       return `${leader} repeats an exchange with ${warning.follower} without effect`
     case 'commit-stalled':
       return `${leader} does not advance its commitIndex`
+    case 'leader-ignored':
+      return `${warning.follower} is running but ignores ${leader}`
+    case 'read-stalled':
+      return `${leader} does not serve read ${warning.read}`
   }
 }
 
-const detailsOf = (warning: ProgressWarning): readonly string[] => {
-  const { exchanges, since, until } = warning
-  const span = `${plural(exchanges, 'exchange')} from line ${since.line} to line ${until.line}`
-  if (warning.kind === 'commit-stalled')
-    return [
-      `A quorum has acknowledged entry ${count(warning.committable)}, which is from this term, but commitIndex stayed at ${count(warning.commitIndex)} for ${span}.`,
-    ]
+const spanOf = ({ exchanges, since, until }: Repetition, noun = 'exchange'): string =>
+  `${plural(exchanges, noun)} from line ${since.line} to line ${until.line}`
+
+const followerDetailsOf = (warning: FollowerStall): readonly string[] => {
   const { kind, follower, matchIndex, lastLogIndex, request, response } = warning
   const position = `${follower} has acknowledged ${count(matchIndex)} of ${entries(lastLogIndex)}. `
   return [
-    `${kind === 'follower-stuck' ? position : ''}${span} had no effect.`,
+    `${kind === 'follower-stuck' ? position : ''}${spanOf(warning)} had no effect.`,
     ...(request === undefined ? [] : [`Last request:  ${showMessage(request)}`]),
     `Last response: ${showMessage(response)}`,
   ]
+}
+
+const detailsOf = (warning: ProgressWarning): readonly string[] => {
+  switch (warning.kind) {
+    case 'follower-stuck':
+    case 'exchange-repeats':
+      return followerDetailsOf(warning)
+    case 'commit-stalled':
+      return [
+        `A quorum has acknowledged entry ${count(warning.committable)}, which is from this term, but commitIndex stayed at ${count(warning.commitIndex)} for ${spanOf(warning)}.`,
+      ]
+    case 'leader-ignored':
+      return [`It received ${spanOf(warning, 'request')}, and the trace shows no response.`]
+    case 'read-stalled':
+      return [
+        warning.unasked.length === 0
+          ? `A quorum kept responding for up to ${spanOf(warning)}.`
+          : `The leader sent ${spanOf(warning, 'heartbeat')}, but nothing to ${warning.unasked.join(' or ')}. The servers that responded are not a quorum.`,
+      ]
+    case 'elections-fail':
+      return [
+        `${warning.candidate} lost ${spanOf(warning, 'election')}, although a quorum responded.`,
+      ]
+  }
 }
 
 /** Formats a warning as `file:line: warning: headline`, followed by its indented evidence. */

@@ -6,6 +6,7 @@ import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
+  lacks,
   newFollower,
   recordMatch,
   recordProbe,
@@ -15,6 +16,7 @@ import {
   repeated,
   type TrackedFollower,
 } from './Exchanges.ts'
+import { addTo, type UnservedRead, readAfter } from './UnservedRead.ts'
 import type { ResponseOutline } from './ProgressResult.ts'
 import { receivedType } from './Received.ts'
 
@@ -23,6 +25,7 @@ export interface RunTraits {
   readonly servers: ReadonlySet<ServerId>
   /** True if a variable that is logged at all is logged whenever it changes. */
   readonly logsChanges: boolean
+  readonly mayLoseLines: boolean
   readonly mayCompact: boolean
   readonly writesInBackground: boolean
   /** True if a configuration takes effect when it is applied rather than appended. */
@@ -60,6 +63,7 @@ export interface LeaderTerm {
   linesSinceCommit: number
   /** An index that the leader could commit but has not. */
   committable: Index | undefined
+  read: UnservedRead | undefined
   /** The variables that keep their values until they are logged again. */
   readonly carried: { commitIndex: boolean; matchIndex: boolean; nextIndex: boolean }
   /** True if the leader has logged a request. */
@@ -86,6 +90,7 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   showsCommitIndex: false,
   linesSinceCommit: Infinity,
   committable: undefined,
+  read: undefined,
   carried: { commitIndex: false, matchIndex: false, nextIndex: false },
   logsSends: false,
   hidesRecipients: false,
@@ -264,7 +269,7 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
 }
 
 /** Returns the voters of a logged configuration, if it shows them. */
-const votersOf = (configuration: ObservedState['configuration']): VoterSets | undefined =>
+export const votersOf = (configuration: ObservedState['configuration']): VoterSets | undefined =>
   configuration?.voters && {
     voters: configuration.voters,
     newVoters: configuration.newVoters ?? [],
@@ -275,7 +280,7 @@ export const allVoters = (sets: VoterSets | undefined): readonly ServerId[] =>
   sets === undefined ? [] : [...sets.voters, ...sets.newVoters]
 
 /** Returns the configuration that a state shows, directly or as the latest one in its log. */
-const configurationIn = (run: RunTraits, { configuration, logTail, log }: ObservedState) =>
+export const configurationIn = (run: RunTraits, { configuration, logTail, log }: ObservedState) =>
   configuration ??
   (run.appliesLate ? [] : (logTail?.entries ?? log))?.findLast((entry) => entry.configuration)
     ?.configuration
@@ -312,6 +317,28 @@ const recordMembers = (run: RunTraits, leader: LeaderTerm, line: TraceLine): voi
   if (newVoters !== undefined) leader.joint = { index, newVoters }
 }
 
+/** Counts a line's requests and its exchange with `responder` against a pending read. */
+const recordRead = (
+  leader: LeaderTerm,
+  line: TraceLine,
+  responder: TrackedFollower | undefined,
+  at: TraceLocation,
+): void => {
+  const read = (leader.read = readAfter(leader.read, line, at))
+  if (read === undefined) return
+  read.until = at
+  const sent: readonly LoggedMessage[] = line.sent ?? []
+  for (const { dest, entries } of sent)
+    if (dest !== undefined && leader.followers.has(dest))
+      addTo(read.asked, dest, entries?.length === 0 ? 1 : 0)
+  // A read waits for a commit in the leader's term, and for the entries in flight.
+  const { commitIndex = 0, ownFrom, lastLogIndex } = leader
+  const isIdle =
+    commitIndex >= ownFrom && responder !== undefined && !lacks(responder, lastLogIndex)
+  const source = line.message?.source
+  if (responder !== undefined && source !== undefined) addTo(read.answered, source, isIdle ? 1 : 0)
+}
+
 /** Records a line that the leader logged during its term. */
 export const recordLeaderLine = (
   run: RunTraits,
@@ -328,6 +355,7 @@ export const recordLeaderLine = (
   recordPeers(run, leader, state)
   for (const m of sent ?? []) recordSend(run, leader, m)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
+  recordRead(leader, line, responder, at)
   if (responder === undefined) return
   leader.committable = findCommittable(run, leader, state)
   if (leader.committable === undefined) responder.uncommitted = undefined

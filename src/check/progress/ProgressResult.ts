@@ -8,7 +8,7 @@ import type { TraceLocation } from '../../safety/Findings.ts'
  */
 export const STALL_EXCHANGES = 16
 
-/** A sequence of exchanges that had no effect. Both locations are lines of the leader. */
+/** A sequence of exchanges that had no effect. The locations are the leader's, unless noted. */
 export interface Repetition {
   readonly exchanges: number
   readonly since: TraceLocation
@@ -72,7 +72,31 @@ export interface CommitStall extends Stall {
   readonly committable: Index
 }
 
-export type ProgressWarning = FollowerStall | CommitStall
+/** A running server does not react to the leader's requests. The locations are its own lines. */
+export interface IgnoredLeader extends Stall {
+  readonly kind: 'leader-ignored'
+  readonly follower: ServerId
+}
+
+/** The leader does not serve a read. `since` is the line on which the read began. */
+export interface ReadStall extends Stall {
+  readonly kind: 'read-stalled'
+  readonly read: string
+  /** The voters that the leader has sent nothing since, if it lacks responses from a quorum. */
+  readonly unasked: readonly ServerId[]
+}
+
+/**
+ * A quorum has no leader, and a candidate has lost `exchanges` elections although a quorum
+ * responded. The locations are the candidate's lines.
+ */
+export interface ElectionStall extends Repetition {
+  readonly kind: 'elections-fail'
+  readonly candidate: ServerId
+}
+
+export type ProgressWarning =
+  FollowerStall | CommitStall | IgnoredLeader | ReadStall | ElectionStall
 
 export interface FollowerProgress {
   readonly server: ServerId

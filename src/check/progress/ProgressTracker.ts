@@ -1,27 +1,36 @@
 /**
- * Detects a cluster that has a leader but is stuck. A trace has no clock, so the tracker counts
- * exchanges: a warning says that the same thing happened many times, not that it always would.
+ * Detects a cluster that is stuck. A trace has no clock, so the tracker counts exchanges: a warning
+ * says that the same thing happened many times, not that it always would.
  *
- * The tracker follows only the leader of the highest term, and only by that server's own lines. The
- * lines of different servers may therefore come in any order, and memory is linear in the number of
- * servers. It is independent of the safety monitor and the search.
+ * The tracker follows the leader of the highest term, and each server only by its own lines.
+ * The lines of different servers may therefore come in any order, and memory does not grow with the
+ * length of the trace. It is independent of the safety monitor and the search.
  */
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import type { LoggedMessage } from '../../safety/MonitoredStep.ts'
-import { sameVoters } from '../../safety/Voters.ts'
+import { sameVoters, type VoterSets } from '../../safety/Voters.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { lacks, newFollower } from './Exchanges.ts'
 import {
   allVoters,
+  configurationIn,
   type LeaderTerm,
   logEndOf,
   newLeaderTerm,
   recordLeaderLine,
   responseOn,
   type RunTraits,
+  votersOf,
 } from './LeaderTerm.ts'
+import {
+  findElectionStall,
+  newParticipant,
+  type Participant,
+  recordOwnLine,
+} from './Participant.ts'
+import { findReadStall } from './UnservedRead.ts'
 import {
   type ProgressGap,
   type ProgressResult,
@@ -58,16 +67,62 @@ const commitStalls = (leader: LeaderTerm): readonly ProgressWarning[] => {
     : [{ kind: 'commit-stalled', leader: id, term, ...longest, commitIndex, committable }]
 }
 
-const warningsOf = (leader: LeaderTerm): readonly ProgressWarning[] =>
-  [...commitStalls(leader), ...followerStalls(leader)].filter(
-    ({ exchanges }) => exchanges >= STALL_EXCHANGES,
-  )
-
 /** Returns the other members. Unless the trace lists the learners, any follower may be one. */
 const followerIdsOf = (run: RunTraits, leader: LeaderTerm): readonly ServerId[] => {
   const learners = leader.learners ?? leader.followers.keys()
   const members = [...allVoters(run.fixedVoters ?? leader.voters), ...learners]
   return [...run.servers].filter((id) => id !== leader.id && members.includes(id))
+}
+
+const readStalls = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, read, hidesRecipients } = leader
+  const voters = run.fixedVoters ?? leader.voters
+  if (hidesRecipients || run.mayLoseLines) return []
+  const stall = read && voters && findReadStall(read, id, voters)
+  return stall ? [{ ...stall, leader: id, term }] : []
+}
+
+/** Returns the members that ignore the leader, unless the leader has received their response. */
+const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =>
+  followerIdsOf(run, leader).flatMap((follower): readonly ProgressWarning[] => {
+    const { ignored } = servers.get(follower)?.participant ?? {}
+    const { response, awaitsResponse } = leader.followers.get(follower) ?? newFollower()
+    return ignored?.term === leader.term && (awaitsResponse || response === undefined)
+      ? [{ kind: 'leader-ignored', leader: leader.id, follower, ...ignored }]
+      : []
+  })
+
+/**
+ * Returns true if a server has applied its own removal while another still counts it as a voter.
+ * The specification itself may then be unable to elect a leader.
+ */
+const awaitsRemovedVoter = (run: RunTraits, servers: Servers): boolean => {
+  if (!run.appliesLate) return false
+  const campaigning = [...servers.values()].filter(({ participant }) => participant.failed)
+  const counted = new Set(campaigning.flatMap(({ voters }) => allVoters(voters)))
+  return [...servers].some(([id, { voters }]) => counted.has(id) && !allVoters(voters).includes(id))
+}
+
+const warningsOf = (
+  run: RunTraits,
+  leader: LeaderTerm | undefined,
+  servers: Servers,
+): readonly ProgressWarning[] => {
+  const elections = awaitsRemovedVoter(run, servers)
+    ? undefined
+    : findElectionStall(servers, leader?.term)
+  const stalls =
+    leader === undefined
+      ? []
+      : [
+          ...commitStalls(leader),
+          ...readStalls(run, leader),
+          ...followerStalls(leader),
+          ...ignoredRequests(run, leader, servers),
+        ]
+  return [...(elections === undefined ? [] : [elections]), ...stalls].filter(
+    ({ exchanges }) => exchanges >= STALL_EXCHANGES,
+  )
 }
 
 const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
@@ -124,14 +179,12 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
   }
 }
 
+/** Returns the result if there is a leader and no warning. */
 const resultOf = (run: RunTraits, leader: LeaderTerm): ProgressResult => {
-  const [warnings, replication] = [warningsOf(leader), statusOf(run, leader)]
-  if (warnings.length > 0)
-    return { progress: 'stuck', warnings, gaps: [], missingFields: [], replication }
   const gaps = gapsOf(run, leader)
   const missingFields = [...new Set(gaps.flatMap((gap) => fieldsFor(run, leader, gap)))]
   const progress = gaps.length > 0 ? 'inconclusive' : 'no stall found'
-  return { progress, warnings, gaps, missingFields, replication }
+  return { progress, warnings: [], gaps, missingFields, replication: statusOf(run, leader) }
 }
 
 /** Returns the result if no leader is known. A field is missing if an active server never logs it. */
@@ -149,6 +202,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
   return {
     servers: new Set(servers),
     logsChanges: complete.includes('changes') && header.mayLoseLines !== true,
+    mayLoseLines: header.mayLoseLines === true,
     mayCompact: options.includes('Compaction'),
     writesInBackground: options.includes('AsynchronousStorage'),
     appliesLate: membership === 'on-apply' || options.includes('ConfigurationAppliedLate'),
@@ -166,12 +220,17 @@ const noteVoters = (run: RunTraits, { configuration, snapshot }: ObservedState):
 
 /** The latest values that a server has logged. */
 interface LatestValues {
-  term?: Term | undefined
+  /** 0 until the server logs a term. */
+  term: Term
+  voters: VoterSets
+  readonly participant: Participant
   lastLogIndex?: Index | undefined
   commitIndex?: Index | undefined
   /** Whether any line of the server has each field. Absent until its first line. */
   logs?: { role: boolean; currentTerm: boolean }
 }
+
+type Servers = ReadonlyMap<ServerId, LatestValues>
 
 const noteLoggedFields = (run: RunTraits, latest: LatestValues, line: TraceLine): void => {
   const logs = (latest.logs ??= { role: false, currentTerm: false })
@@ -197,8 +256,8 @@ const termLedOn = ({ state, sent }: TraceLine, latest: LatestValues): Term | und
   if (role !== undefined && role !== 'Leader') return undefined
   const request = sent?.find(isAppendEntries)
   if (role === undefined && request === undefined) return undefined
-  const term = state?.currentTerm ?? request?.term ?? latest.term
-  return term !== undefined && term >= (latest.term ?? 0) ? term : undefined
+  const term = state?.currentTerm ?? request?.term ?? (latest.term > 0 ? latest.term : undefined)
+  return term !== undefined && term >= latest.term ? term : undefined
 }
 
 const STEPPING_DOWN: ReadonlySet<string> = new Set(['Restart', 'StepDown', 'UpdateTerm', 'Timeout'])
@@ -217,7 +276,9 @@ const stepsDown = ({ term }: LeaderTerm, line: TraceLine): boolean => {
  */
 export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
   const run = traitsOf(header)
-  const servers = new Map<ServerId, LatestValues>(header.servers.map((id) => [id, {}]))
+  const voters = { voters: header.initialVoters ?? header.servers, newVoters: [] }
+  const newServer = (term = 0): LatestValues => ({ term, voters, participant: newParticipant() })
+  const servers = new Map(header.servers.map((id) => [id, newServer()]))
   let leader: LeaderTerm | undefined
   let highestTerm = -1
 
@@ -235,6 +296,8 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
     latest.term = state.currentTerm ?? latest.term
     latest.lastLogIndex = logEndOf(run, state) ?? latest.lastLogIndex
     latest.commitIndex = state.commitIndex ?? latest.commitIndex
+    latest.voters = votersOf(configurationIn(run, state)) ?? latest.voters
+    recordOwnLine(latest.participant, line, latest, at)
     if (leader?.id === server && stepsDown(leader, line)) leader = undefined
     const term = termLedOn(line, latest)
     if (term !== undefined && term > highestTerm)
@@ -245,13 +308,16 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
   for (const [id, state] of Object.entries(header.initial ?? {})) {
     noteVoters(run, state)
     const { currentTerm: term, role } = state
-    servers.set(id, { term })
+    servers.set(id, newServer(term))
     if (role === 'Leader' && term !== undefined && term > highestTerm) elect(id, term)
   }
-  return {
-    add,
-    warnings: () => (leader === undefined ? [] : warningsOf(leader)),
-    result: () =>
-      leader === undefined ? leaderlessResult([...servers.values()]) : resultOf(run, leader),
+  const result = (): ProgressResult => {
+    const warnings = warningsOf(run, leader, servers)
+    const rest =
+      leader === undefined ? leaderlessResult([...servers.values()]) : resultOf(run, leader)
+    return warnings.length === 0
+      ? rest
+      : { ...rest, progress: 'stuck', warnings, gaps: [], missingFields: [] }
   }
+  return { add, warnings: () => warningsOf(run, leader, servers), result }
 }

@@ -174,6 +174,75 @@ test('an outgoing voter is tracked until the joint configuration is committed', 
   t.deepEqual(kindsOf([...joint, { server: 's1', state: { commitIndex: 51 } }]), [])
 })
 
+const reading = (reads: NonNullable<TraceLine['reads']>): TraceLine => ({
+  server: 's1',
+  state: { ...LEADING, lastLogTerm: 2 },
+  reads,
+})
+
+test('a read stalls if a quorum responds or is not asked, but not if it is unreachable', (t) => {
+  const begun = reading({ begun: ['r1'] })
+  const answered = times(20, () => CAUGHT_UP)
+  const unanswered = times(20, () => [append(50, 0)])
+  t.deepEqual(showProgressWarnings(resultOf([begun, ...answered]).warnings), [
+    'run:2: warning: leader s1 in term 2 does not serve read r1',
+    '  A quorum kept responding for up to 20 exchanges from line 2 to line 42.',
+  ])
+  t.deepEqual(kindsOf([begun, ...answered], { mayLoseLines: true }), [])
+  t.like(resultOf([begun, ...unanswered]).warnings, [{ kind: 'read-stalled', unasked: ['s3'] }])
+  const toS3 = send({ type: 'AppendEntriesRequest', dest: 's3' })
+  t.deepEqual(kindsOf([begun, toS3, ...unanswered]), [])
+  const second = [begun, reading({ begun: ['r2'] })]
+  t.deepEqual(kindsOf([...second, reading({ served: ['r2'] }), ...answered]), [])
+  t.like(resultOf([...second, reading({ served: ['r1'] }), ...answered]).warnings, [{ read: 'r2' }])
+})
+
+test('a server ignores the leader only if its own lines show no reaction', (t) => {
+  const kindsAfter = (line: Partial<TraceLine>, m: ObservedMessage = {}, ...rest: Lines) => {
+    const message = { type: 'AppendEntriesRequest', source: 's1', term: 2, ...m } as ObservedMessage
+    return kindsOf([
+      ...times(20, () => [append(50, 0), { server: 's2', message, ...line }]),
+      ...rest,
+    ])
+  }
+  for (const line of [
+    { sent: [] },
+    { state: { role: 'Candidate' } },
+    { state: { currentTerm: 1 } },
+  ] as const)
+    t.deepEqual(kindsAfter(line), ['leader-ignored'])
+  t.deepEqual(kindsAfter({}), [])
+  t.deepEqual(kindsAfter({ sent: [], state: { currentTerm: 3 } }), [])
+  t.deepEqual(kindsAfter({ sent: [] }, { type: 'InstallSnapshotRequest', offset: 1 }), [])
+  t.deepEqual(kindsAfter({ sent: [] }, {}, { server: 's2', sent: [{ success: true }] }), [])
+  t.deepEqual(kindsAfter({ state: { role: 'Candidate' } }, {}, accept(50)), [])
+})
+
+test('failed elections cause a warning only if a quorum responds and has no leader', (t) => {
+  const election = (k: number): Lines => [
+    { server: 's1', action: 'Timeout', state: { currentTerm: k + 1 } },
+    { server: 's2', action: 'HandleRequestVoteRequest', state: { currentTerm: k + 1 } },
+    { server: 's1', action: 'HandleRequestVoteResponse', message: { source: 's2' } },
+  ]
+  const failed = times(17, election)
+  t.deepEqual(showProgressResult('run', resultOf(failed)), [
+    'run: progress: stuck',
+    'run:5: warning: the run ends with no leader after repeated failed elections',
+    '  s1 lost 16 elections from line 5 to line 50, although a quorum responded.',
+  ])
+  t.deepEqual(kindsOf(times(16, election)), [])
+  t.deepEqual(kindsOf([...failed, ...times(2, () => [{ server: 's1', action: 'Timeout' }])]), [])
+  t.deepEqual(kindsOf(failed, { servers: ['s1', 's2', 's3', 's4'] }), [])
+  t.deepEqual(kindsOf([...failed, { server: 's2', action: 'HandleAppendEntriesRequest' }]), [])
+  t.deepEqual(
+    kindsOf([...failed, { server: 's3', state: { role: 'Leader', currentTerm: 17 } }]),
+    [],
+  )
+  const removed = [...failed, { server: 's2', state: { configuration: { voters: ['s1', 's3'] } } }]
+  t.deepEqual(kindsOf(removed, { membership: 'on-append' }), ['elections-fail'])
+  t.deepEqual(kindsOf(removed, { membership: 'on-apply' }), [])
+})
+
 test('a leader from the header is tracked', (t) => {
   const lines = times(20, () => [{ ...accept(9), state: { lastLogIndex: 50 } }])
   t.deepEqual(kindsOf(lines), [])

@@ -59,6 +59,13 @@ const stopsCommitting: Rules = {
     label.N > 2 ? none : actions.AdvanceCommitIndex.rule(constants, s, label),
 }
 
+test('a core whose candidates never win has failed elections', (t) => {
+  const { warnings } = progressOf(
+    simulatedTrace({ ...calm, steps: 600 }, { BecomeLeader: () => none }),
+  )
+  t.like(warnings, [{ kind: 'elections-fail' }])
+})
+
 for (const options of [[], ['JointConsensus'], ['AsynchronousStorage']] as const)
   test(`a core that stops committing has a stalled commit with the options [${options.join()}]`, (t) => {
     const config = { ...calm, options: optionsNamed(options) }

@@ -9,6 +9,22 @@ const fixed = (name: string): string => `test/check/runs/cases/fixed-${name}.ndj
 
 /** A trace, its exit code, and parts of its report. */
 const CASES: readonly (readonly [string, number, ...(readonly string[])])[] = [
+  // rabbitmq/ra@3b904736
+  [
+    buggy('ra-candidate-ignores-snapshot'),
+    1,
+    'run.ndjson:34: warning: s3 is running but ignores leader s2 in term 2',
+    'It received 20 requests from line 34 to line 129',
+  ],
+  [fixed('ra-candidate-ignores-snapshot'), 0],
+  // scylladb/scylladb#29226
+  [
+    buggy('scylla-read-barrier-stalls'),
+    1,
+    'run.ndjson:16: warning: leader s1 in term 1 does not serve read r1',
+    'The leader sent 20 heartbeats from line 16 to line 36, but nothing to s3.',
+  ],
+  [fixed('scylla-read-barrier-stalls'), 0],
   // apache/kafka#16211
   [
     buggy('kafka-check-quorum'),

@@ -1,0 +1,71 @@
+/** Follows a read that a leader has begun but not served (dissertation §6.4). */
+import type { ServerId } from '../../raft/Server.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { type ReadStall, STALL_EXCHANGES } from './ProgressResult.ts'
+
+export interface UnservedRead {
+  readonly id: string
+  readonly since: TraceLocation
+  /** The read that began last, which may be this one. */
+  latest: Pick<UnservedRead, 'id' | 'since'>
+  /** The number of heartbeats to each server that has been sent any request since the read began. */
+  readonly asked: Map<ServerId, number>
+  /** For each server that has responded, the exchanges in which nothing else held up the read. */
+  readonly answered: Map<ServerId, number>
+  until: TraceLocation
+}
+
+const unservedRead = (latest: UnservedRead['latest']): UnservedRead => ({
+  ...latest,
+  latest,
+  asked: new Map(),
+  answered: new Map(),
+  until: latest.since,
+})
+
+/**
+ * Returns the read to follow after a line of the leader. A client may abandon a read, which a trace
+ * does not show, so serving any read discards all but the latest.
+ */
+export const readAfter = (
+  before: UnservedRead | undefined,
+  { reads = {} }: TraceLine,
+  at: TraceLocation,
+): UnservedRead | undefined => {
+  const { begun = [], served = [] } = reads
+  const id = begun.at(-1)
+  const latest = id === undefined ? before?.latest : { id, since: at }
+  if (latest === undefined || served.includes(latest.id)) return undefined
+  if (before === undefined || served.length > 0) return unservedRead(latest)
+  before.latest = latest
+  return before
+}
+
+export const addTo = (counts: Map<ServerId, number>, id: ServerId, n: number): void => {
+  counts.set(id, (counts.get(id) ?? 0) + n)
+}
+
+/**
+ * Returns the evidence that the leader is at fault: a quorum keeps responding, or the leader never
+ * asks the voters that would complete a quorum. Neither is true of a leader that is only partitioned.
+ */
+export const findReadStall = (
+  { id: read, since, until, asked, answered }: UnservedRead,
+  leader: ServerId,
+  voters: VoterSets,
+): Omit<ReadStall, 'leader' | 'term'> | undefined => {
+  const formsQuorum = (has: (id: ServerId) => boolean) =>
+    isQuorum(voters, (id) => id === leader || has(id))
+  const isConfirmed = formsQuorum((id) => answered.has(id))
+  const isStalled = isConfirmed
+    ? formsQuorum((id) => (answered.get(id) ?? 0) >= STALL_EXCHANGES)
+    : formsQuorum((id) => answered.has(id) || !asked.has(id))
+  if (!isStalled) return undefined
+  const exchanges = Math.max(0, ...(isConfirmed ? answered : asked).values())
+  const unasked = [...new Set([...voters.voters, ...voters.newVoters])].filter(
+    (id) => !isConfirmed && id !== leader && !asked.has(id),
+  )
+  return { kind: 'read-stalled', read, exchanges, since, until, unasked }
+}
