@@ -201,6 +201,8 @@ test('the playground draws its servers after loading less than 150 kB of script'
   const scripts = await context.page.evaluate(() =>
     performance
       .getEntriesByType('resource')
+      // The site prefetches linked pages whenever it is idle, and the playground does not wait for them.
+      .filter(({ initiatorType }) => initiatorType !== 'link')
       .map(({ name }) => new URL(name).pathname)
       .filter((path) => path.endsWith('.js')),
   )
