@@ -125,7 +125,10 @@ const runInitAdapter = async (
   const workflow = await workflowCopies(io, skeleton, directory)
   if (workflow._tag === 'Left') return reportProblem(io, options, workflow.left)
   const destination = join(directory, SKELETON_DIRECTORY)
-  const sources = copiesOf(join('adapters', language), skeleton.files, destination)
+  const sources = [
+    ...copiesOf(join('adapters', language), skeleton.files, destination),
+    ...copiesOf(join('recorders', language), skeleton.recorderFiles ?? [], destination),
+  ]
   const copied = await copy(io, [...sources, ...workflow.right])
   if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
   const page = await docsPath(io, 'check/adapters.md')

@@ -10,6 +10,7 @@ export interface RecorderFiles {
 }
 
 export const recorders = {
+  c: { language: 'c', files: ['raft_trace.h'], page: 'check/instrument.md' },
   go: { language: 'go', files: ['rafttrace/trace.go'], page: 'check/instrument.md' },
   etcd: {
     language: 'go',

@@ -6,6 +6,8 @@ export const SKELETON_DIRECTORY = 'raft-adapter'
 export interface Skeleton {
   /** The files in `integrations/adapters/LANGUAGE`. The user fills in the first one. */
   readonly files: readonly [string, ...string[]]
+  /** The files in `integrations/recorders/LANGUAGE` that the skeleton also needs. */
+  readonly recorderFiles?: readonly string[]
   /** The shell command that compiles the adapter, from the root of the repository. */
   readonly build?: string
   /** The shell command that starts the adapter, from the root of the repository. */
@@ -15,6 +17,13 @@ export interface Skeleton {
 }
 
 export const skeletons = {
+  c: {
+    files: ['adapter.c', 'protocol.c', 'protocol.h'],
+    recorderFiles: ['raft_trace.h'],
+    build: 'cc -g -fsanitize=address -pthread -o raft-adapter/adapter raft-adapter/*.c',
+    start: 'ASAN_OPTIONS=handle_abort=1:print_legend=0 raft-adapter/adapter',
+    note: 'Add the sources or the library of your Raft to the first command. For C++, replace "cc" with "c++". The sanitizer is optional, and adds a stack trace to each crash.',
+  },
   go: {
     files: ['main.go'],
     build: 'go build -o raft-adapter/adapter raft-adapter/*.go',

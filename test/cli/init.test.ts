@@ -15,7 +15,7 @@ import { parse } from 'yaml'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { recorders } from '../../src/cli/recorders.ts'
-import { skeletons } from '../../src/cli/skeletons.ts'
+import { skeletons, type Skeleton } from '../../src/cli/skeletons.ts'
 import { memoryIo } from './memoryIo.ts'
 
 const { createFiles, isFile, packageRoot, readText } = nodeIo()
@@ -153,14 +153,14 @@ const fuzzJob = (...commands: readonly string[]) => [
   'actions/upload-artifact@v4',
 ]
 
-for (const [language, { files, start }] of Object.entries(skeletons))
+for (const [language, { files, recorderFiles = [], start }] of Object.entries<Skeleton>(skeletons))
   test(`init --adapter ${language} writes the skeleton, and a workflow that runs check and the printed commands`, async (t) => {
     const directory = emptyDirectory(t)
     const { code, stdout } = await init(directory, '--adapter', language)
     t.is(code, 0)
     t.deepEqual(
       filesIn(join(directory, 'raft-adapter')),
-      filesIn(join('integrations/adapters', language)),
+      [...filesIn(join('integrations/adapters', language)), ...recorderFiles].toSorted(),
     )
     t.true(existsSync(join(directory, 'raft-traces/sample.ndjson')))
     t.true(stdout.includes(`Fill in each STUB in ${directory}/raft-adapter/${files[0]},`))

@@ -12,6 +12,14 @@ type Language = keyof typeof skeletons
  * timeout, throws on a restart, and leaves the heartbeat unfilled.
  */
 const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
+  c: {
+    'FILLED_IN = false': 'FILLED_IN = true',
+    'adapter_stub("server_create")': 'return calloc(1, sizeof(struct server))',
+    'adapter_stub("server_destroy")': 'free(s)',
+    'adapter_stub("server_timeout")': 'puts("log"); adapter_send("TimeoutNowRequest", 1, 2, 3)',
+    'adapter_stub("server_restart")': 'printf("bug in Raft"); abort()',
+    'adapter_stub("server_state")': '',
+  },
   go: {
     'filledIn = false': 'filledIn = true',
     'stub("newServer")': '',
@@ -52,6 +60,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
 /** Copies a skeleton into `directory`, and returns its description. */
 const install = (language: Language, directory: string): Skeleton => {
   cpSync(join('integrations/adapters', language), directory, { recursive: true })
+  if (language === 'c') cpSync('integrations/recorders/c', directory, { recursive: true })
   if (language === 'rust') {
     // Use the same pinned and compiled dependencies as the test vector runner.
     copyFileSync('integrations/runners/rust/Cargo.lock', join(directory, 'Cargo.lock'))
@@ -79,7 +88,14 @@ const READY = {
   ],
   options: [],
 }
-const STEP = { state: {}, sent: [{ dest: 's2' }] }
+
+/** Returns the response to a timeout. In C, every message has the four common fields. */
+const stepIn = (language: Language) => ({
+  state: {},
+  sent: [
+    { dest: 's2', ...(language === 'c' && { type: 'TimeoutNowRequest', source: 's1', term: 3 }) },
+  ],
+})
 
 for (const language of Object.keys(skeletons) as Language[])
   test.serial(
@@ -129,8 +145,8 @@ for (const language of Object.keys(skeletons) as Language[])
         t.deepEqual(responses(crashed.stdout), [
           { refused: 'PreVote is not implemented' },
           READY,
-          STEP,
-          STEP,
+          stepIn(language),
+          stepIn(language),
           READY,
         ])
         t.not(crashed.status, 0)
@@ -139,6 +155,6 @@ for (const language of Object.keys(skeletons) as Language[])
 
         const unfinished = await send(init(), event('AppendEntries'))
         t.regex(unfinished.stdout, /\n"?STUB"?\n$/)
-        t.regex(unfinished.output, /fill in heartbeat in raft-adapter/)
+        t.regex(unfinished.output, /fill in (server_)?heartbeat in raft-adapter/)
       }),
   )

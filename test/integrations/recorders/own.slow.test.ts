@@ -1,6 +1,6 @@
 /**
- * Checks that the generic Go, Java, Python, Rust, and TypeScript recorders write identical traces. The
- * test programs contain the code samples that appear in each recorder's documentation.
+ * Checks that the general recorders of all languages write identical traces. The test programs contain
+ * the code samples that appear in each recorder's documentation.
  */
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import test from 'ava'
 import { TEST_TIMEOUT_MS } from '../../timeout.ts'
+import { compilers } from '../c/compiler.ts'
 
 const PROGRAMS = resolve('test/integrations/recorders/own')
 const NOTE = 'a "quote", a \\ and\na new line'
@@ -16,6 +17,8 @@ const PYTHON = [`PYTHONPATH=${resolve('integrations/recorders/python')}`, 'pytho
 
 /** For each language, the commands that build (if needed) and run its test program. */
 const programs: Readonly<Record<string, { build?: readonly string[]; run: readonly string[] }>> = {
+  C: { build: [...compilers.C, `${PROGRAMS}/voter.c`], run: ['./a.out'] },
+  'C++': { build: [...compilers['C++'], `${PROGRAMS}/voter.c`], run: ['./a.out'] },
   Go: {
     build: [
       ...[
@@ -81,13 +84,17 @@ for (const [language, { build, run }] of Object.entries(programs))
     t.regex(stderr, /traces\/1\/s1\.ndjson/)
   })
 
-test('the Python recorder writes each line once and in order if several threads flush it', (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
-  t.teardown(() => rmSync(directory, { recursive: true }))
-  const args = [`RAFT_TRACE=${directory}`, ...PYTHON, `${PROGRAMS}/threads.py`]
-  const { status, stderr } = spawnSync('env', args, { encoding: 'utf8', timeout: TEST_TIMEOUT_MS })
-  t.is(status, 0, stderr)
-  const header = { format: 'raft-trace', version: 1, servers: ['s1'] }
-  const lines = Array.from({ length: 8000 }, (_, note) => ({ server: 's1', note }))
-  t.deepEqual(linesIn(directory), [['s1.ndjson', [header, ...lines]]])
-})
+for (const [language, command] of Object.entries({
+  C: ['sh', '-c', '"$@" && ./a.out', 'sh', ...compilers.C, `${PROGRAMS}/threads.c`],
+  Python: [...PYTHON, `${PROGRAMS}/threads.py`],
+}))
+  test(`the ${language} recorder writes each line once and in order if several threads flush it`, (t) => {
+    const cwd = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+    t.teardown(() => rmSync(cwd, { recursive: true }))
+    const options = { cwd, encoding: 'utf8', timeout: TEST_TIMEOUT_MS } as const
+    const { status, stderr } = spawnSync('env', ['RAFT_TRACE=.', ...command], options)
+    t.is(status, 0, stderr)
+    const header = { format: 'raft-trace', version: 1, servers: ['s1'] }
+    const lines = Array.from({ length: 8000 }, (_, note) => ({ server: 's1', note }))
+    t.deepEqual(linesIn(cwd), [['s1.ndjson', [header, ...lines]]])
+  })

@@ -1,0 +1,73 @@
+// Reads the requests of `raft-conformance fuzz`, and writes the responses. raft_trace.h has the
+// functions that build JSON values, such as rjson_add_int.
+#ifndef RAFT_ADAPTER_PROTOCOL_H
+#define RAFT_ADAPTER_PROTOCOL_H
+
+#include "raft_trace.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+// Reading JSON
+//
+// These functions read the field `key` of `value`, or `value` itself if `key` is NULL. If `value`
+// is NULL, or the field is absent or has another type, they return NULL, 0 or false.
+
+const rjson *rjson_get(const rjson *value, const char *key);
+const char *rjson_string(const rjson *value, const char *key);
+long long rjson_int(const rjson *value, const char *key);
+bool rjson_bool(const rjson *value, const char *key);
+// Returns true if the field is the string `expected`.
+bool rjson_is(const rjson *value, const char *key, const char *expected);
+// Returns the first element of an array. Each element points to the `next` one.
+const rjson *rjson_first(const rjson *value, const char *key);
+// Returns the number of elements in an array.
+size_t rjson_count(const rjson *value, const char *key);
+// Returns true if an array contains the string `expected`.
+bool rjson_contains(const rjson *value, const char *key, const char *expected);
+
+// Server IDs
+//
+// The protocol has names such as "s1". A server's ID is its position in the cluster, from 1.
+
+enum { ADAPTER_MAX_SERVERS = 64 };
+
+int adapter_server_count(void);
+// Returns the ID of a server, or 0 if `name` is NULL or unknown.
+int adapter_id(const char *name);
+// Returns the name of a server, or NULL if `id` is 0 or negative. Aborts if `id` is too large.
+const char *adapter_name(long long id);
+
+// Messages
+//
+// Any thread may call these functions during a step.
+
+// Reports that a server sent a message. Returns the message, so that you can add its other fields.
+rjson *adapter_send(const char *type, long long source, long long dest, long long term);
+// Stores a copy of your own form of a message, such as a struct or its encoding, as its `note`.
+void adapter_attach(rjson *message, const void *data, size_t size);
+// Returns the data that was attached to a delivered message, and sets `*size` unless it is NULL. A
+// message can be delivered more than once, so do not change or free the data.
+const void *adapter_attached(const rjson *message, size_t *size);
+// Returns a copy that lasts as long as the cluster, for example of the entries in a message.
+void *adapter_copy(const void *data, size_t size);
+
+// The main loop
+
+// Adds the fields of the response to a request. Both are freed after the call.
+typedef void adapter_handler(const rjson *request, rjson *response);
+
+// Responds to requests until standard input closes, and returns the exit code. Calls `start` with
+// the fields of `init`, also for a reset, and `step` with those of `event`. If a response has
+// `state`, this function adds `sent`. Anything else on standard output goes to standard error.
+int adapter_serve(adapter_handler *start, adapter_handler *step);
+
+// Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
+void adapter_stub(const char *name);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
