@@ -6,91 +6,75 @@
 #include "server.h"
 
 struct server *servers;
-static size_t server_count;
-
-// Every message that has been sent, addressed from its sender. A `note` is an index in this array.
-static struct raft_message *messages;
-static size_t message_count, message_capacity;
 
 static bool equals(const char *a, const char *b) { return strcmp(a, b) == 0; }
-
-static const char *string_at(const json_t *object, const char *key) {
-  return json_string_value(json_object_get(object, key));
-}
-
-static json_int_t integer_at(const json_t *object, const char *key) {
-  return json_integer_value(json_object_get(object, key));
-}
-
-static bool contains(const json_t *strings, const char *wanted) {
-  for (size_t k = 0; k < json_array_size(strings); k++)
-    if (equals(json_string_value(json_array_get(strings, k)), wanted))
-      return true;
-  return false;
-}
-
-static struct server *server_named(const char *name) {
-  for (size_t k = 0; k < server_count; k++)
-    if (equals(servers[k].name, name))
-      return &servers[k];
-  fail("the request names an unknown server");
-}
 
 // Returns true if a server is a spare while it is not a member. The other servers join and leave
 // with raft_add and raft_remove. The gallery expects servers 3 and 4 to join with a single entry.
 static bool rests_as_spare(raft_id id) { return id == 3 || id == 4; }
 
-// Returns the options of a cluster: those that are always on, and the requested optional ones.
-static json_t *options_for(const json_t *requested) {
+// Adds the options of a cluster: those that are always on, and the requested optional ones.
+static void add_options(rjson *json, const rjson *init) {
   const char *optional[] = {"PreVote", "LeadershipTransfer", "SingleServerChanges", "Compaction",
                             "AsynchronousStorage"};
-  json_t *options = json_pack("[s]", "CheckQuorum");
+  rjson *options = rjson_add_array(json, "options");
+  rjson_add_string(options, NULL, "CheckQuorum");
   for (size_t k = 0; k < sizeof optional / sizeof *optional; k++)
-    if (contains(requested, optional[k]))
-      json_array_append_new(options, json_string(optional[k]));
-  return options;
+    if (rjson_contains(init, "options", optional[k]))
+      rjson_add_string(options, NULL, optional[k]);
 }
 
-static json_t *create_cluster(const json_t *init) {
-  const json_t *names = json_object_get(init, "servers");
-  const json_t *voters = json_object_get(init, "initialVoters");
-  const json_t *options = json_object_get(init, "options");
+static void create_cluster(const rjson *init, rjson *response) {
+  const rjson *voters = rjson_get(init, "initialVoters");
   if (voters == NULL)
-    voters = names;
-  if (json_array_size(voters) == 1)
-    return json_pack("{ss}", "refused", "a sole voter is already leader when raft_start returns");
+    voters = rjson_get(init, "servers");
+  if (rjson_count(voters, NULL) == 1) {
+    rjson_add_string(response, "refused", "a sole voter is already leader when raft_start returns");
+    return;
+  }
 
   arena_reset();
-  message_count = 0;
-  server_count = json_array_size(names);
-  servers = raft_calloc(server_count, sizeof *servers);
+  int count = adapter_server_count();
+  servers = raft_calloc(count, sizeof *servers);
   struct raft_configuration initial = {0};
-  for (size_t k = 0; k < server_count; k++) {
-    const char *name = json_string_value(json_array_get(names, k));
-    servers[k] = (struct server){k + 1, name, .pre_vote = contains(options, "PreVote"),
-                                 .slow_disk = contains(options, "AsynchronousStorage")};
-    bool is_voter = contains(voters, name);
-    servers[k].was_absent = !is_voter && !rests_as_spare(k + 1);
-    if (!servers[k].was_absent)
-      raft_configuration_add(&initial, k + 1, name, is_voter ? RAFT_VOTER : RAFT_SPARE);
+  for (int id = 1; id <= count; id++) {
+    struct server *s = &servers[id - 1];
+    *s = (struct server){id, adapter_name(id),
+                         .pre_vote = rjson_contains(init, "options", "PreVote"),
+                         .slow_disk = rjson_contains(init, "options", "AsynchronousStorage")};
+    bool is_voter = rjson_contains(voters, NULL, s->name);
+    s->was_absent = !is_voter && !rests_as_spare(id);
+    if (!s->was_absent)
+      raft_configuration_add(&initial, id, s->name, is_voter ? RAFT_VOTER : RAFT_SPARE);
   }
-  for (size_t k = 0; k < server_count; k++)
+  for (int k = 0; k < count; k++)
     server_start(&servers[k], &initial);
-  return json_pack("{sb s{ssss} so s[sss] s[ssssssssssss] s[s]}", "ready", true, "implementation",
-                   "name", "dqlite raft", "version", LIBRARY_VERSION, "options",
-                   options_for(options), "can", "crash", "meanwhile", "shorten", "does",
-                   "UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex",
-                   "ApplyEntry", "RequestVote", "RequestPreVote", "AppendEntries",
-                   "InstallSnapshot", "TimeoutNow", "StepDown", "LeaderContactLapsed", "mayDecline",
-                   "AdvanceCommitIndex");
+
+  rjson *header = rjson_new();
+  add_options(header, init);
+  rjson_add_copy(header, "initialVoters", voters);
+  open_traces(header);
+  rjson_free(header);
+
+  rjson_add_bool(response, "ready", true);
+  rjson *implementation = rjson_add_object(response, "implementation");
+  rjson_add_string(implementation, "name", "dqlite raft");
+  rjson_add_string(implementation, "version", LIBRARY_VERSION);
+  add_options(response, init);
+  rjson_add_words(response, "can", "crash meanwhile shorten");
+  rjson_add_words(response, "does",
+                  "UpdateTerm BecomeCandidate BecomeLeader AdvanceCommitIndex ApplyEntry "
+                  "RequestVote RequestPreVote AppendEntries InstallSnapshot TimeoutNow StepDown "
+                  "LeaderContactLapsed");
+  rjson_add_words(response, "mayDecline", "AdvanceCommitIndex");
 }
 
-static void deliver(struct server *s, const json_t *json) {
-  struct raft_message message = messages[integer_at(json, "note")];
+static void deliver(struct server *s, const rjson *json) {
+  struct raft_message message = *(const struct raft_message *)adapter_attached(json, NULL);
   struct raft_append_entries *append = &message.append_entries;
   if (message.type == RAFT_IO_APPEND_ENTRIES) {
     bool has_bootstrap_entry = append->prev_log_index == 0;
-    append->n_entries = has_bootstrap_entry + json_array_size(json_object_get(json, "entries"));
+    append->n_entries = has_bootstrap_entry + rjson_count(json, "entries");
   }
   server_receive(s, message);
 }
@@ -149,14 +133,14 @@ static int expire_transfer(struct server *s) {
 }
 
 // Gives an input to a server. Returns the library's error code.
-static int perform(struct server *s, const json_t *event) {
+static int perform(struct server *s, const rjson *event) {
   struct raft *r = &s->raft;
-  const char *action = string_at(event, "action");
-  const json_t *args = json_object_get(event, "args");
-  raft_id target = string_at(args, "j") == NULL ? 0 : server_named(string_at(args, "j"))->id;
+  const char *action = rjson_string(event, "action");
+  const rjson *args = rjson_get(event, "args");
+  raft_id target = adapter_id(rjson_string(args, "j"));
 
   if (equals(action, "ClientRequest"))
-    return submit(r, string_at(args, "v"));
+    return submit(r, rjson_string(args, "v"));
   if (equals(action, "AddServer"))
     return change_role(s, target, RAFT_VOTER);
   if (equals(action, "AddLearner"))
@@ -170,8 +154,8 @@ static int perform(struct server *s, const json_t *event) {
   if (equals(action, "TakeSnapshot"))
     return take_snapshot(r);
 
-  if (json_object_get(event, "message") != NULL)
-    deliver(s, json_object_get(event, "message"));
+  if (rjson_get(event, "message") != NULL)
+    deliver(s, rjson_get(event, "message"));
   else if (equals(action, "Timeout") || equals(action, "BecomePreCandidate"))
     server_tick(s, ELECTION_TIMEOUT);
   else if (equals(action, "AppendEntries") || equals(action, "InstallSnapshot"))
@@ -187,89 +171,78 @@ static int perform(struct server *s, const json_t *event) {
   return 0;
 }
 
-// Moves a server's outbox to `messages`, and returns it in the trace format.
-static json_t *take_sent(struct server *s) {
-  json_t *sent = json_array();
-  for (size_t k = 0; k < s->sent; k++) {
-    struct raft_message message = s->outbox[k];
-    json_t *json = message_json(&message);
-    json_object_set_new(json, "note", json_integer(message_count));
-    json_array_append_new(sent, json);
-    if (message_count == message_capacity) {
-      message_capacity = 2 * message_capacity + 1;
-      messages = realloc(messages, message_capacity * sizeof message);
-    }
-    message.server_id = s->id;
-    message.server_address = s->name;
-    messages[message_count++] = message;
-  }
-  s->outbox = NULL;
-  s->sent = 0;
-  return sent;
-}
-
 // Returns true if the specification would always react to a message: by starting an election, or by
 // adopting its term. The library ignores such a message if the server's role does not expect it.
-static bool demands_reaction(const json_t *message, const json_t *state) {
-  if (message == NULL || equals(string_at(message, "type"), "PreVoteResponse"))
+static bool demands_reaction(const rjson *message, const rjson *state) {
+  if (message == NULL || rjson_is(message, "type", "PreVoteResponse"))
     return false;
-  return equals(string_at(message, "type"), "TimeoutNowRequest") ||
-         integer_at(message, "term") > integer_at(state, "currentTerm");
+  return rjson_is(message, "type", "TimeoutNowRequest") ||
+         rjson_int(message, "term") > rjson_int(state, "currentTerm");
 }
 
 // Returns true if a voter has denied a vote without adopting the later term of the request, because
 // it follows a leader. The candidate ignores the denial, whose term is stale.
-static bool disregards_election(const struct server *s, const json_t *message,
-                                const json_t *state) {
-  return message != NULL && equals(string_at(message, "type"), "RequestVoteRequest") &&
-         !json_is_true(json_object_get(message, "leadershipTransfer")) &&
-         integer_at(message, "term") > integer_at(state, "currentTerm") &&
+static bool disregards_election(const struct server *s, const rjson *message, const rjson *state) {
+  return rjson_is(message, "type", "RequestVoteRequest") &&
+         !rjson_bool(message, "leadershipTransfer") &&
+         rjson_int(message, "term") > rjson_int(state, "currentTerm") &&
          s->raft.state == RAFT_FOLLOWER && s->raft.follower_state.current_leader.id != 0 &&
          role_in(&s->raft.configuration, s->id) == RAFT_VOTER;
 }
 
-static json_t *step(const json_t *event) {
-  struct server *s = server_named(string_at(event, "server"));
-  const json_t *crash = json_object_get(event, "crash");
-  const json_t *meanwhile = json_object_get(event, "meanwhile");
-  json_auto_t *before = state_json(s);
-  s->effects_left = crash == NULL ? -1 : json_integer_value(crash);
-  int error = perform(s, event);
-  if (error != 0)
-    return json_pack("{ss}", "refused", raft_strerror(error));
+static bool is_same_json(const rjson *a, const rjson *b) {
+  rtext first = {0}, second = {0};
+  rjson_print(&first, a);
+  rjson_print(&second, b);
+  bool is_same = equals(first.data, second.data);
+  free(first.data);
+  free(second.data);
+  return is_same;
+}
+
+// Fills in the response to an event that a server has accepted, and records the step.
+static void finish_step(struct server *s, const rjson *event, const rjson *before,
+                        rjson *response) {
+  const rjson *message = rjson_get(event, "message"), *meanwhile = rjson_get(event, "meanwhile");
+  bool crashes = rjson_get(event, "crash") != NULL;
   server_settle(s);
   if (meanwhile != NULL) {
     deliver(s, meanwhile);
     server_settle(s);
   }
-  if (crash != NULL)
+  if (crashes)
     server_start(s, NULL);
 
-  json_auto_t *state = state_json(s);
-  const json_t *message = json_object_get(event, "message");
+  rjson *state = state_json(s);
   if (meanwhile == NULL && disregards_election(s, message, state))
     s->sent = 0;
-  bool has_effect = s->sent > 0 || crash != NULL || !json_equal(before, state);
-  if (!has_effect && demands_reaction(message, state))
-    return json_pack("{ss}", "lost", "the server ignored the message");
-  return json_pack("{sO so so ss?}", "state", state, "sent", take_sent(s), "digest",
-                   json_sprintf("%" PRIx64, s->machine.digest), "executed", s->machine.executed);
+  bool has_effect = s->sent > 0 || crashes || !is_same_json(before, state);
+  if (!has_effect && demands_reaction(message, state)) {
+    rjson_add_string(response, "lost", "the server ignored the message");
+  } else {
+    char digest[17];
+    snprintf(digest, sizeof digest, "%" PRIx64, s->machine.digest);
+    rjson_add_copy(response, "state", state);
+    rjson_add_string(response, "digest", digest);
+    rjson_add_string(response, "executed", s->machine.executed);
+    if (has_effect || message != NULL)
+      report_step(s, event, state);
+  }
+  s->outbox = NULL;
+  s->sent = 0;
+  rjson_free(state);
 }
 
-int main(void) {
-  json_t *init = NULL, *request;
-  while ((request = json_loadf(stdin, JSON_DISABLE_EOF_CHECK, NULL)) != NULL) {
-    const json_t *event = json_object_get(request, "event");
-    if (json_object_get(request, "init") != NULL) {
-      json_decref(init);
-      init = json_incref(json_object_get(request, "init"));
-    }
-    json_t *response = event != NULL ? step(event) : create_cluster(init);
-    json_dumpf(response, stdout, JSON_COMPACT);
-    putchar('\n');
-    fflush(stdout);
-    json_decref(response);
-    json_decref(request);
-  }
-  return feof(stdin) ? 0 : 2;
+static void step(const rjson *event, rjson *response) {
+  struct server *s = &servers[adapter_id(rjson_string(event, "server")) - 1];
+  rjson *before = state_json(s);
+  s->effects_left = rjson_get(event, "crash") == NULL ? -1 : rjson_int(event, "crash");
+  int error = perform(s, event);
+  if (error != 0)
+    rjson_add_string(response, "refused", raft_strerror(error));
+  else
+    finish_step(s, event, before, response);
+  rjson_free(before);
 }
+
+int main(void) { return adapter_serve(create_cluster, step); }

@@ -12,6 +12,8 @@ const PACKAGE = `libraft-dev:amd64=${VERSION}-1`
 const PACKAGE_SHA256 = 'd0883ccee61281e1f406dcef1a6a296d6bd80f81abd725d24c704d7950ed4fcc'
 
 const HERE = resolve(SOURCES, 'dqlite')
+const SKELETON = resolve('integrations/adapters/c')
+const RECORDER = resolve('integrations/recorders/c')
 const OUTPUT = resolve(BUILD_ROOT, 'dqlite')
 
 const cFilesIn = (directory: string, excluded = /^$/): readonly string[] =>
@@ -20,21 +22,21 @@ const cFilesIn = (directory: string, excluded = /^$/): readonly string[] =>
     .map((file) => join(directory, file))
 
 /**
- * Downloads and unpacks a package of static libraries, unless it is already there. Returns the compiler
- * arguments that use `libNAME.a`. Throws if the download fails or has another checksum.
+ * Downloads and unpacks Debian's package, unless it is already there. Returns the compiler arguments
+ * that use its static library. Throws if the download fails or has another checksum.
  */
-const unpack = async (name: string, aptName: string, sha256?: string) => {
-  const directory = join(OUTPUT, name)
+const unpack = async (): Promise<readonly string[]> => {
+  const directory = join(OUTPUT, 'raft')
   if (!existsSync(join(directory, 'usr'))) {
-    await runOrThrow('env', ['-C', emptyDirectory(directory), 'apt-get', 'download', aptName])
+    await runOrThrow('env', ['-C', emptyDirectory(directory), 'apt-get', 'download', PACKAGE])
     const file = join(directory, ...readdirSync(directory))
     const actual = createHash('sha256').update(readFileSync(file)).digest('hex')
-    if (sha256 !== undefined && actual !== sha256)
-      throw new Error(`${file}: the SHA-256 checksum is ${actual}, expected ${sha256}`)
+    if (actual !== PACKAGE_SHA256)
+      throw new Error(`${file}: the SHA-256 checksum is ${actual}, expected ${PACKAGE_SHA256}`)
     await runOrThrow('dpkg-deb', ['--extract', file, directory])
   }
   const libraries = join(directory, 'usr', 'lib')
-  const archive = join(libraries, ...readdirSync(libraries), `lib${name}.a`)
+  const archive = join(libraries, ...readdirSync(libraries), 'libraft.a')
   return [`-I${join(directory, 'usr', 'include')}`, archive]
 }
 
@@ -59,16 +61,17 @@ const isAvailable = async (aptName: string): Promise<boolean> =>
 /** Returns the compiler arguments for Debian 12's package, or for its source on other systems. */
 const release = async (): Promise<readonly string[]> => {
   // A fresh container has no package lists.
-  if (!(await isAvailable('libjansson-dev'))) await runOrThrow('apt-get', ['update', '-qq'])
-  return (await isAvailable(PACKAGE)) ? unpack('raft', PACKAGE, PACKAGE_SHA256) : checkOut()
+  if (!(await isAvailable('libraft-dev'))) await runOrThrow('apt-get', ['update', '-qq'])
+  return (await isAvailable(PACKAGE)) ? unpack() : checkOut()
 }
 
 /** Compiles the adapter and returns its path. */
 export const buildAdapter = async (): Promise<string> => {
   const program = join(OUTPUT, 'adapter')
-  const libraries = [...(await release()), ...(await unpack('jansson', 'libjansson-dev'))]
   const version = `-DLIBRARY_VERSION="${VERSION}"`
-  await runOrThrow('cc', ['-o', program, version, ...cFilesIn(HERE), ...libraries])
+  const flags = ['-pthread', version, `-I${SKELETON}`, `-I${RECORDER}`]
+  const sources = [...cFilesIn(HERE), join(SKELETON, 'protocol.c')]
+  await runOrThrow('cc', ['-o', program, ...flags, ...sources, ...(await release())])
   return program
 }
 

@@ -57,5 +57,5 @@ export const dqlite: Library = {
   accepted,
   acceptedIf: { 'message-unusual': deniesPreVoteOrKeepsFlag },
   bugs,
-  build: async () => ({ adapter: await buildAdapter() }),
+  build: async () => ({ adapter: await buildAdapter(), hasRecorder: true }),
 }

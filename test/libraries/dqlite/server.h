@@ -1,10 +1,12 @@
 // A server of the cluster under test: the library, with a simulated disk, network and clock.
 #pragma once
 
+#include <stddef.h>
 #include <stdint.h>
 
-#include <jansson.h>
 #include <raft.h>
+
+#include "protocol.h"
 
 // The timeouts in milliseconds. No run has enough heartbeats to add up to an election timeout.
 enum {
@@ -94,7 +96,9 @@ struct raft_configuration copy_configuration(const struct raft_configuration *so
 
 // trace.c
 
-// Returns a server's state in the trace format.
-json_t *state_json(struct server *s);
-// Returns a sent message in the trace format.
-json_t *message_json(const struct raft_message *message);
+// Returns a server's state in the trace format. The caller frees it.
+rjson *state_json(struct server *s);
+// Deletes the traces of the previous cluster, and opens a recorder for each server.
+void open_traces(const rjson *header);
+// Reports the messages in a server's outbox as sent, and records its step.
+void report_step(const struct server *s, const rjson *event, const rjson *state);
