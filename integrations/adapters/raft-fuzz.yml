@@ -20,6 +20,6 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: failing-run
+          name: failing-runs
           path: fuzz-*.ndjson
           if-no-files-found: ignore

@@ -1,7 +1,7 @@
 /** Executes one run: creates a cluster, gives it a schedule's inputs, and then lets it recover. */
 import * as E from 'fp-ts/lib/Either.js'
-import { type ConformanceResult, failsRun } from '../check/ConformanceResult.ts'
-import { type CheckPolicy, findPolicyError, isWaived, verdictOf } from '../check/Verdict.ts'
+import type { ConformanceResult } from '../check/ConformanceResult.ts'
+import { type CheckPolicy, findPolicyError } from '../check/Verdict.ts'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
@@ -16,35 +16,27 @@ import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import {
   type CheckedSteps,
   createCheckedSteps,
+  type RunPolicy,
   type StepEnding,
-  type ResponseFailure,
 } from './CheckedSteps.ts'
 import type { AdapterClient, AdapterFailure, AdapterResult } from './Client.ts'
-import { recover, type Recovery } from './Recovery.ts'
+import type { RunFailure } from './Failure.ts'
+import { recover } from './Recovery.ts'
 import type { Inputs, Schedule } from './Schedule.ts'
 import { headerOf, lineOf } from './Transcript.ts'
-
-/** The bug that ended a run. */
-export type RunFailure =
-  | ResponseFailure
-  | Extract<Recovery, { readonly kind: 'stuck' }>
-  | { readonly kind: 'crash' | 'hang'; readonly message: string; readonly stderr: string }
 
 /** Everything that the runs of one implementation share. */
 export interface Harness {
   readonly client: AdapterClient
   readonly specFor: (header: TraceHeader) => CompiledSpec
-  readonly policy: CheckPolicy
+  readonly policy: RunPolicy
 }
 
 export interface RunPlan {
   readonly cluster: InitRequest
   readonly schedule: Schedule
-  /**
-   * `recovery` heals the network after the schedule, and expects the cluster to commit a command.
-   * `one server` means that the schedule makes up the messages of all other servers.
-   */
-  readonly mode: 'schedule' | 'recovery' | 'one server'
+  /** `recovery` heals the network after the schedule, and expects the cluster to commit a command. */
+  readonly mode: 'schedule' | 'recovery'
 }
 
 export interface RunResult {
@@ -58,6 +50,8 @@ export interface RunResult {
   /** True if every member committed a command after the network had healed. */
   readonly hasRecovered: boolean
   readonly failure?: RunFailure | undefined
+  /** The keys of the known findings that the run continued after. */
+  readonly tolerated: readonly string[]
   /** Absent if the run was not checked, for example because the process crashed in `init`. */
   readonly results?: { readonly safety: SafetyResult; readonly conformance?: ConformanceResult }
 }
@@ -104,7 +98,6 @@ const headerFor = (plan: RunPlan, ready: ReadyResponse, policy: CheckPolicy): Tr
     ...header,
     accept: [...new Set([...(header.accept ?? []), ...accept])],
     ...(waive.length > 0 && { waive }),
-    ...(plan.mode === 'one server' && { complete: [], order: 'per-server', inFlight: 'unknown' }),
   }
 }
 
@@ -116,7 +109,7 @@ const runCluster = async (
   const header = headerFor(plan, ready, policy)
   const conflict = findOptionConflict(header.options ?? []) ?? findPolicyError(header)
   if (conflict !== undefined) return protocolError(conflict, initText(plan.cluster))
-  const steps = createCheckedSteps(specFor(header), header, ready, policy.strict === true)
+  const steps = createCheckedSteps(specFor(header), header, ready, policy)
   const first = await drive(client, steps, plan.schedule(steps.view))
   if (E.isLeft(first)) return first
   const scheduled = steps.lines.length
@@ -127,15 +120,14 @@ const runCluster = async (
       : E.right({ failure: 'failure' in first.right ? first.right.failure : undefined })
   if (E.isLeft(second)) return second
   const end = 'value' in second.right ? second.right.value : second.right.failure
-  const results = steps.finish()
-  // The monitor finds some violations only at the end of the trace.
-  const isUnsafe = verdictOf(results.safety, undefined, header) === 'failed'
-  const failure = end?.kind === 'recovered' || end?.kind === 'unknown' ? undefined : end
+  const checked = steps.finish()
+  const failure =
+    checked.failure ?? (end?.kind === 'recovered' || end?.kind === 'unknown' ? undefined : end)
   return E.right({
-    header: failure?.kind === 'stuck' ? { ...header, note: { scheduled } } : header,
-    ...{ lines: steps.lines, scheduled, skipped, results },
+    ...checked,
+    ...(failure?.kind === 'stuck' && { header: { ...checked.header, note: { scheduled } } }),
+    ...{ lines: steps.lines, scheduled, skipped, failure },
     hasRecovered: end?.kind === 'recovered',
-    failure: isUnsafe ? { kind: 'checked' } : failure,
   })
 }
 
@@ -144,7 +136,14 @@ export const uncheckedRun = (
   header: TraceHeader,
   lines: readonly TraceLine[],
   failure?: RunFailure,
-): RunResult => ({ header, lines, scheduled: lines.length, hasRecovered: false, failure })
+): RunResult => ({
+  header,
+  lines,
+  scheduled: lines.length,
+  hasRecovered: false,
+  failure,
+  tolerated: [],
+})
 
 /**
  * Executes one run. Returns the adapter's reason if it refuses the cluster, and a `Left` if it breaks
@@ -160,17 +159,4 @@ export const executeRun = async (
       asRunFailure(ready.left),
     )
   return 'refused' in ready.right ? E.right(ready.right) : runCluster(harness, plan, ready.right)
-}
-
-/**
- * Returns a short name for a run's failure, such as the violated rule, or undefined if the run passed.
- * Two runs with the same name are assumed to show the same bug.
- */
-export const failureName = ({ failure, results, header }: RunResult, strict = false) => {
-  if (failure?.kind === 'checked')
-    return (
-      results?.safety.violations.find((each) => !isWaived(each, header))?.rule ??
-      results?.conformance?.deviations.find((each) => failsRun(each, strict))?.name
-    )
-  return failure && 'action' in failure ? `${failure.kind}-${failure.action}` : failure?.kind
 }

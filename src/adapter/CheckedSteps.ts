@@ -2,16 +2,15 @@
  * Checks an implementation's responses, one at a time. Each step becomes a trace line and is validated
  * in the same way as by `check`. The specification also decides which inputs may come next.
  */
-import { createChecker } from '../check/Checker.ts'
+import { type CheckedLine, createChecker } from '../check/Checker.ts'
 import { type ConformanceResult, createTally } from '../check/ConformanceResult.ts'
 import type { ElectionView } from '../check/state/ElectionView.ts'
-import { isWaived } from '../check/Verdict.ts'
-import type { ActionName } from '../raft/Actions.ts'
+import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
 import { isVoter, membersOf } from '../raft/Configuration.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { ServerId } from '../raft/Server.ts'
 import { createTolerantMonitor } from '../check/runs/tolerantMonitor.ts'
-import type { SafetyResult } from '../safety/SafetyResult.ts'
+import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type {
   AdapterInput,
@@ -21,6 +20,7 @@ import type {
   StepResponse,
 } from '../trace/Adapter.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import { failureKey, type ResponseFailure } from './Failure.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
   createTranscript,
@@ -29,22 +29,6 @@ import {
   lineOf,
   type Transcript,
 } from './Transcript.ts'
-
-/** A bug that one response reveals. */
-export type ResponseFailure =
-  /** The safety monitor or the conformance search has a finding, which its result describes. */
-  | { readonly kind: 'checked' }
-  /** The server rejected an input that the specification enables. */
-  | {
-      readonly kind: 'rejected'
-      readonly server: ServerId
-      readonly action: ActionName
-      readonly why: string
-    }
-  /** The server did not take an enabled action that its adapter declares as automatic. */
-  | { readonly kind: 'omitted'; readonly server: ServerId; readonly action: ActionName }
-  /** The server needs a timer that is not pending. */
-  | { readonly kind: 'timer'; readonly server: ServerId; readonly timer: AdapterTimer }
 
 /** A reason to end a run after a response. */
 export type StepEnding =
@@ -57,6 +41,26 @@ export type StepEnding =
 /** The file name in the locations of a run's trace. */
 export const ADAPTER_TRACE = 'trace'
 
+/** The user's choices about which results pass, and the findings that are already on record. */
+export interface RunPolicy extends CheckPolicy {
+  /**
+   * The `failureKey` of each earlier finding. A run continues after such a failure if it can, so that a
+   * frequent finding does not hide the others, and a broken precaution can go on to do damage.
+   */
+  readonly known?: ReadonlySet<string>
+}
+
+/** The results of a run's checks. */
+export interface CheckedEnd {
+  /** The run's header, which also accepts or waives the known findings that occurred. */
+  readonly header: TraceHeader
+  readonly results: { readonly safety: SafetyResult; readonly conformance: ConformanceResult }
+  /** The keys of the known findings that the run continued after. */
+  readonly tolerated: readonly string[]
+  /** The run's violations and deviations, if it has any that were not tolerated. */
+  readonly failure: ResponseFailure | undefined
+}
+
 export interface CheckedSteps {
   readonly view: ScheduleView
   /** The trace so far, without its header. */
@@ -64,7 +68,7 @@ export interface CheckedSteps {
   /** Checks the response to an input. Returns undefined if the run can continue. */
   readonly check: (input: AdapterInput, response: EventResponse) => StepEnding | undefined
   /** Returns the results. Call it once, after the last input. */
-  readonly finish: () => { readonly safety: SafetyResult; readonly conformance: ConformanceResult }
+  readonly finish: () => CheckedEnd
 }
 
 /**
@@ -84,26 +88,10 @@ const areAlike = (statuses: readonly ElectionView[]): boolean =>
     ),
   ).size === 1
 
-/** Returns the test for whether a server may leave an enabled action undone. It remembers each use. */
-const createDeclines = ({ mayDecline = [] }: ReadyResponse) => {
-  let hasDeclined = false
-  return {
-    hasDeclined: () => hasDeclined,
-    excuses: (action: ActionName): boolean => {
-      const isExcused = mayDecline.includes(action)
-      hasDeclined ||= isExcused
-      return isExcused
-    },
-  }
-}
-
-type Observed = Transcript['view'] & ReturnType<typeof createDeclines>
-
 /** Returns the specification's view of a run. */
-const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Observed) => {
+const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcript['view']) => {
   const checker = createChecker(spec, header)
   const statuses = new Map<ServerId, ElectionView>()
-  let hasDeviated = false
   const enabledness = ({ server, action, args, received }: AdapterInput, does = observed.does) =>
     checker.enables(
       { server, action, ...(args && { args }), ...(received && { message: received.message }) },
@@ -147,7 +135,6 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Observed
         (isStale(timer, input.server, statusOf(input.server)) || enabledness(input) !== 'never')
       )
     },
-    hasDeviated: () => hasDeviated,
   }
   return {
     view,
@@ -155,17 +142,13 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Observed
     advance: (line: TraceLine, number: number) => {
       const checked = checker.advance({ line, number })
       statuses.delete(line.server)
-      hasDeviated ||= checked.benign.length > 0 || checked.divergence !== undefined
       return checked
     },
-    /** Returns the first thing that a server has left undone after its step. */
-    findOmission: (
-      server: ServerId,
-      { state, timers }: StepResponse,
-    ): ResponseFailure | undefined => {
-      const context = { reportedState: state, automaticActions: observed.does }
-      const action = checker.pendingActions(server, context).find((it) => !observed.excuses(it))
-      if (action !== undefined) return { kind: 'omitted', server, action }
+    /** Returns the automatic actions that a server has left undone after its step. */
+    pendingActions: (server: ServerId, { state }: StepResponse) =>
+      checker.pendingActions(server, { reportedState: state, automaticActions: observed.does }),
+    /** Returns the timer that a server needs after its step, if it is not pending. */
+    findMissingTimer: (server: ServerId, { timers }: StepResponse): AdapterTimer | undefined => {
       if (timers === undefined) return undefined
       const { role, configuration } = statusOf(server)
       const timer = role === 'Leader' ? 'heartbeat' : 'election'
@@ -175,7 +158,62 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Observed
         timer === 'heartbeat'
           ? observed.does.has('AppendEntries') && membersOf(configuration).some((j) => j !== server)
           : isRequired({ server, action: electionAction(observed) }, afterSilence)
-      return isNeeded ? { kind: 'timer', server, timer } : undefined
+      return isNeeded ? timer : undefined
+    },
+  }
+}
+
+/** Returns the record of a run's violations and deviations, which tolerates the known ones. */
+const createVerdict = (header: TraceHeader, { strict, known = new Set() }: RunPolicy) => {
+  const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
+  const monitor = createTolerantMonitor(header, 'real-time', () => locate(1))
+  const tally = createTally(header, strict)
+  const tolerated = new Set<string>()
+  const tolerates = (key: string): boolean => {
+    if (known.has(key)) tolerated.add(key)
+    return known.has(key)
+  }
+  const findFailure = (violations: readonly SafetyViolation[]): ResponseFailure | undefined => {
+    // After a property is violated, no later step says anything about the implementation.
+    const rules = violations
+      .filter((it) => !isWaived(it, header) && (it.kind === 'property' || !tolerates(it.rule)))
+      .map(({ rule }) => rule)
+    const deviations = tally.failures().flatMap(({ name }) => (tolerates(name) ? [] : name))
+    const names = [...rules, ...deviations]
+    return names.length === 0 ? undefined : { kind: 'checked', names }
+  }
+  return {
+    tolerates,
+    add: (checked: CheckedLine): StepEnding | undefined => {
+      monitor.add(checked.line, locate(checked.number))
+      tally.add(checked)
+      const failure = findFailure(monitor.violations())
+      return failure ?? (tally.hasStopped() ? { kind: 'stopped' } : undefined)
+    },
+    finish: (): CheckedEnd => {
+      const [safety, conformance] = [monitor.finish(), tally.result()]
+      // The monitor finds some violations only at the end of the trace.
+      const failure = findFailure(safety.violations)
+      const extend = (list: readonly string[] = [], names: readonly string[]) =>
+        list.concat(names.filter((name) => tolerated.has(name)))
+      const accept = extend(
+        header.accept,
+        conformance.deviations.map(({ name }) => name),
+      )
+      const waive = extend(
+        header.waive,
+        safety.violations.map(({ rule }) => rule),
+      )
+      const deviations = conformance.deviations.map((it) => ({
+        ...it,
+        accepted: accept.includes(it.name),
+      }))
+      return {
+        header: { ...header, accept, ...(waive.length > 0 && { waive }) },
+        results: { safety, conformance: { ...conformance, deviations } },
+        tolerated: [...tolerated],
+        failure,
+      }
     },
   }
 }
@@ -185,34 +223,33 @@ export const createCheckedSteps = (
   spec: CompiledSpec,
   header: TraceHeader,
   ready: ReadyResponse,
-  strict: boolean,
+  policy: RunPolicy,
 ): CheckedSteps => {
   const { view: observed, lines, observe } = createTranscript(header, ready)
-  const declines = createDeclines(ready)
-  const { view, isRequired, advance, findOmission } = createModel(spec, header, {
-    ...observed,
-    ...declines,
-  })
-  const monitor = createTolerantMonitor(header, header.order ?? 'causal', () => ({
-    file: ADAPTER_TRACE,
-    line: 1,
-  }))
-  const tally = createTally(header, strict)
+  const { view, isRequired, ...model } = createModel(spec, header, observed)
+  const verdict = createVerdict(header, policy)
+  const counts = (failure: ResponseFailure): boolean =>
+    !('action' in failure && ready.mayDecline?.includes(failure.action) === true) &&
+    !verdict.tolerates(failureKey(failure))
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
-    if (!isRequired(input) || declines.excuses(input.action)) return undefined
+    const failure = { kind: 'rejected', server: input.server, action: input.action, why } as const
+    if (!isRequired(input) || !counts(failure)) return undefined
     lines.push(lineOf(input, view.network))
-    return { kind: 'rejected', server: input.server, action: input.action, why }
+    return failure
   }
   const checkLine = (line: TraceLine): StepEnding | undefined => {
     const why = findInvalidLine(header, line)
     if (why !== undefined) return { kind: 'invalid', why }
-    const number = lines.push(line) + 1 // The header is line 1.
-    // Made-up messages say nothing about the safety of the implementation.
-    if (header.inFlight !== 'unknown') monitor.add(line, { file: ADAPTER_TRACE, line: number })
-    tally.add(advance(line, number))
-    const violates = monitor.violations().some((each) => !isWaived(each, header))
-    if (violates || tally.firstFailure() !== undefined) return { kind: 'checked' }
-    return tally.hasStopped() ? { kind: 'stopped' } : undefined
+    return verdict.add(model.advance(line, lines.push(line) + 1)) // The header is line 1.
+  }
+  const findOmission = (server: ServerId, response: StepResponse): ResponseFailure | undefined => {
+    const timer = model.findMissingTimer(server, response)
+    return [
+      ...model
+        .pendingActions(server, response)
+        .map((action) => ({ kind: 'omitted', server, action }) as const),
+      ...(timer === undefined ? [] : [{ kind: 'timer', server, timer } as const]),
+    ].find(counts)
   }
   const checkStep = (input: AdapterInput, response: StepResponse): StepEnding | undefined => {
     const ignoresStaleTimer =
@@ -235,6 +272,6 @@ export const createCheckedSteps = (
       // A server may ignore any message, because the network could have lost it.
       return input.received === undefined ? checkRejection(input, response.lost) : undefined
     },
-    finish: () => ({ safety: monitor.finish(), conformance: tally.result() }),
+    finish: verdict.finish,
   }
 }

@@ -14,7 +14,6 @@ import {
   type TraceHeader,
   type TraceLine,
 } from '../trace/RaftTrace.ts'
-import { messageFields, type ValueKind } from '../trace/Variables.ts'
 import type { RunPlan } from './AdapterRun.ts'
 import {
   copiesOf,
@@ -38,19 +37,16 @@ import {
 /** The input for a trace line, or the reason that the line has none. */
 type Translation = AdapterInput | 'automatic' | 'skipped'
 
-/** Returns the message to deliver for a recorded one, or undefined if there is none. */
-type MessageSource = (
-  view: ScheduleView,
-  recorded: ObservedMessage,
-  newerCopies?: number,
-) => AdapterEnvelope | undefined
-
 /**
  * Returns a sent message with the recorded type, sender and recipient. Prefers the copy that the line
  * identifies, then an equal message in flight, then an equal message that was already delivered, and then
  * the most similar message in flight.
  */
-const findSentMessage: MessageSource = ({ network }, recorded, newerCopies) => {
+const findSentMessage = (
+  { network }: ScheduleView,
+  recorded: ObservedMessage,
+  newerCopies: number | undefined,
+): AdapterEnvelope | undefined => {
   const inFlight = network.inFlight().filter(({ message }) => isSameKind(recorded, message))
   const copies = copiesOf(network, recorded)
   const identified = newerCopies === undefined ? undefined : copies[newerCopies]
@@ -62,18 +58,6 @@ const findSentMessage: MessageSource = ({ network }, recorded, newerCopies) => {
       .toReversed()
       .toSorted((a, b) => distance(recorded, a.message) - distance(recorded, b.message))[0]
   )
-}
-
-/**
- * Returns the recorded message itself, for a run in which the other servers take no steps. The message
- * must have all fields that do not depend on an option.
- */
-const makeUpMessage: MessageSource = (_view, message) => {
-  if (!('type' in message) || message.dest === undefined) return undefined
-  const kinds = Object.entries<ValueKind<unknown>>(messageFields[message.type])
-  const required = kinds.flatMap(([name, { option }]) => (option === undefined ? [name] : []))
-  const isComplete = ['source', 'term', ...required].every((name) => name in message)
-  return isComplete ? { message: { ...message, dest: message.dest } } : undefined
 }
 
 /** Returns the input for an action, or undefined if the line lacks an argument other than the command. */
@@ -109,9 +93,10 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
         message.dest === sendsTo(line),
     )
 
-const translate = (view: ScheduleView, line: TraceLine, source: MessageSource): Translation => {
+const translate = (view: ScheduleView, line: TraceLine): Translation => {
   const message = receivedBy(line)
-  if (message !== undefined) return receive(view, line, source(view, message, newerCopiesOf(line)))
+  if (message !== undefined)
+    return receive(view, line, findSentMessage(view, message, newerCopiesOf(line)))
   const names = namesOf(line)
   const action = names.find((name) => isRequestable(view, name))
   if (action === undefined)
@@ -131,14 +116,14 @@ const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): b
   JSON.stringify(before.message) === JSON.stringify(line.message)
 
 /** Returns a schedule that replays the inputs in `lines`, in order. */
-export const recordedSchedule = (lines: readonly TraceLine[], source = findSentMessage): Schedule =>
+export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
   function* (view) {
     let skipped = 0
     for (const [k, line] of lines.entries()) {
       if (completesCrash(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      const input = translate(view, line, source)
+      const input = translate(view, line)
       const crash = crashPointOf(line)
       if (input === 'skipped' || (crash !== undefined && !view.canCrash)) skipped++
       if (typeof input === 'string') continue
@@ -147,15 +132,9 @@ export const recordedSchedule = (lines: readonly TraceLine[], source = findSentM
     return skipped
   }
 
-/** Returns the plan that replays a trace, followed by a recovery unless its messages were made up. */
-export const replayPlan = (header: TraceHeader, lines: readonly TraceLine[]): RunPlan => {
-  const isMadeUp = header.inFlight === 'unknown'
-  return {
-    cluster: clusterOf(header),
-    schedule: recordedSchedule(
-      lines.slice(0, replayNoteOf(header).scheduled),
-      isMadeUp ? makeUpMessage : findSentMessage,
-    ),
-    mode: isMadeUp ? 'one server' : 'recovery',
-  }
-}
+/** Returns the plan that replays a trace, followed by a recovery. */
+export const replayPlan = (header: TraceHeader, lines: readonly TraceLine[]): RunPlan => ({
+  cluster: clusterOf(header),
+  schedule: recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled)),
+  mode: 'recovery',
+})

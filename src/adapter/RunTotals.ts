@@ -81,6 +81,13 @@ const addMilestones = ({ milestones }: RunTotals, lines: readonly TraceLine[]): 
   }
 }
 
+const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGroup[]): void => {
+  for (const group of groups) {
+    const known = deviations[group.name]
+    deviations[group.name] = known ? { ...known, lines: known.lines + group.lines } : group
+  }
+}
+
 /** Adds a run to the totals. */
 export const addRun = (
   totals: RunTotals,
@@ -106,10 +113,26 @@ export const addRun = (
   for (const [rule, { held }] of Object.entries(safety.rules)) add(totals.rules, rule, held)
   for (const { rule } of safety.violations)
     if (header.waive?.includes(rule) === true) add(totals.waived, rule)
-  for (const group of deviations) {
-    const known = totals.deviations[group.name]
-    totals.deviations[group.name] = known ? { ...known, lines: known.lines + group.lines } : group
-  }
+  addDeviations(totals, deviations)
+}
+
+/** Adds the totals of other runs to `totals`. */
+export const addTotals = (totals: RunTotals, others: RunTotals): void => {
+  for (const key of ['runs', 'events', 'recovered', 'stopped', 'monitored'] as const)
+    totals[key] += others[key]
+  if (others.stopReason !== undefined) totals.stopReason ??= others.stopReason
+  const counted = [
+    'sizes',
+    'options',
+    'actions',
+    'fields',
+    'milestones',
+    'rules',
+    'waived',
+  ] as const
+  for (const key of counted)
+    for (const [name, n] of Object.entries(others[key])) add(totals[key], name, n)
+  addDeviations(totals, Object.values(others.deviations))
 }
 
 /** Returns true if the specification compared any variable in a run's responses. */

@@ -96,10 +96,6 @@ export interface ScheduleView {
   readonly isStatusKnown: (server: ServerId) => boolean
   /** Returns false if the input must not be given to the server in its current state. */
   readonly isEnabled: (input: AdapterInput) => boolean
-  /** Returns true if the run has left the specification, in a way that is benign or accepted. */
-  readonly hasDeviated: () => boolean
-  /** Returns true if a server has refused or postponed an enabled action, as `mayDecline` allows. */
-  readonly hasDeclined: () => boolean
 }
 
 /** A sequence of inputs that ends with a value. The view reflects each response before the next input. */

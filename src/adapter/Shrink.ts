@@ -7,7 +7,8 @@ import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
 import type { InitRequest } from '../trace/Adapter.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
-import { executeRun, failureName, type Harness, type RunResult } from './AdapterRun.ts'
+import { executeRun, type Harness, type RunResult } from './AdapterRun.ts'
+import { failureKey } from './Failure.ts'
 import { recordedSchedule } from './RecordedSchedule.ts'
 import { clusterOf } from './Transcript.ts'
 
@@ -21,18 +22,22 @@ interface Shrinking {
   best: RunResult
 }
 
+const keyOf = ({ failure }: RunResult): string | undefined => failure && failureKey(failure)
+
 /** Executes a candidate, and keeps it if it fails in the same way as the best run so far. */
 const attempt = async (
   shrinking: Shrinking,
   lines: readonly TraceLine[],
   cluster: InitRequest = clusterOf(shrinking.best.header),
 ): Promise<boolean> => {
-  const { harness, best } = shrinking
+  const { best } = shrinking
+  // A candidate may need fewer of the earlier findings, but no others.
+  const policy = { ...shrinking.harness.policy, known: new Set(best.tolerated) }
+  const harness = { ...shrinking.harness, policy }
   const mode = best.failure?.kind === 'stuck' ? 'recovery' : 'schedule'
   const result = await executeRun(harness, { cluster, schedule: recordedSchedule(lines), mode })
   if (E.isLeft(result) || 'refused' in result.right) return false
-  const { strict } = harness.policy
-  if (failureName(result.right, strict) !== failureName(best, strict)) return false
+  if (keyOf(result.right) !== keyOf(best)) return false
   shrinking.best = result.right
   return true
 }

@@ -118,10 +118,7 @@ const withActualHeartbeat = (
 
 /** A run's trace, and the part of a schedule's view that does not need the specification. */
 export interface Transcript {
-  readonly view: Omit<
-    ScheduleView,
-    'statusOf' | 'isStatusKnown' | 'isEnabled' | 'hasDeviated' | 'hasDeclined'
-  >
+  readonly view: Omit<ScheduleView, 'statusOf' | 'isStatusKnown' | 'isEnabled'>
   readonly lines: TraceLine[]
   /** Stores a server's response and puts its messages in flight. Returns the lines for the step. */
   readonly observe: (input: AdapterInput, response: StepResponse) => readonly TraceLine[]

@@ -44,6 +44,8 @@ export interface ConformanceTally {
   readonly add: (checked: CheckedLine) => void
   /** Returns the first deviation that fails the run, if there is one so far. */
   readonly firstFailure: () => DeviationGroup | undefined
+  /** Returns all deviations that fail the run so far, in the order of their first lines. */
+  readonly failures: () => readonly DeviationGroup[]
   readonly hasStopped: () => boolean
   readonly result: () => ConformanceResult
 }
@@ -82,7 +84,7 @@ export const createTally = (
   const groups = new Map<string, DeviationGroup>()
   let [messagesBeforeTrace, partialSteps, mostStates] = [0, 0, 1]
   let [hasCheckedLine, namesActions] = [false, false]
-  let firstFailure: DeviationGroup | undefined
+  const failures: DeviationGroup[] = []
   let last: CheckedLine | undefined
   const count = (
     { line, number }: CheckedLine,
@@ -98,8 +100,8 @@ export const createTally = (
       first: { server: divergence?.server ?? line.server, line: divergence?.line ?? number },
       ...(divergence && { divergence }),
     }
+    if (!groups.has(name) && failsRun(known, strict)) failures.push(known)
     groups.set(name, { ...known, lines: known.lines + 1 })
-    if (failsRun(known, strict)) firstFailure ??= known
   }
   return {
     add: (checked) => {
@@ -120,7 +122,8 @@ export const createTally = (
       if (checked.predatesTrace) messagesBeforeTrace++
       mostStates = Math.max(mostStates, checked.nodes.length)
     },
-    firstFailure: () => firstFailure,
+    firstFailure: () => failures[0],
+    failures: () => failures,
     hasStopped: () => last?.stop !== undefined,
     result: () => {
       const deviations = [...groups.values()]
@@ -137,7 +140,7 @@ export const createTally = (
           : undefined)
       const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
       return {
-        conformance: stop === undefined || firstFailure !== undefined ? ifComplete : 'inconclusive',
+        conformance: stop === undefined || failures.length > 0 ? ifComplete : 'inconclusive',
         ...{ deviations, ...(stop && { stop }), coverage: report },
         ...{ messagesBeforeTrace, partialSteps, mostStates },
       }

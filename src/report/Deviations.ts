@@ -102,7 +102,8 @@ const rankFailures = (deviations: readonly DeviationGroup[], strict = false) => 
   return first === undefined ? [] : [first, ...ranked]
 }
 
-const showAcceptFlag = (failures: readonly DeviationGroup[]): string => {
+/** Returns the advice to accept the given deviations, with the condition under which that is right. */
+export const showAcceptFlag = (failures: readonly DeviationGroup[]): string => {
   const isProved = failures.every(({ kind }) => kind !== 'unexplained')
   const condition = isProved ? 'intended' : 'intended and you know it to be safe'
   const names = [...new Set(failures.map(({ name }) => name))].join(',')

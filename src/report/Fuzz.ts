@@ -1,14 +1,22 @@
 /** Formats the results of `fuzz` as text and as JSON. */
-import { failureName } from '../adapter/AdapterRun.ts'
-import { findInconclusiveness, type FuzzResults, fuzzVerdict } from '../adapter/Fuzz.ts'
+import type { FuzzResults } from '../adapter/Campaign.ts'
+import {
+  brokenPrecautions,
+  findingName,
+  isSevere,
+  type Severity,
+  severityOf,
+} from '../adapter/Findings.ts'
+import { findInconclusiveness, fuzzVerdict } from '../adapter/Fuzz.ts'
 import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
 import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
-import { SKIP_REASONS } from '../adapter/Vectors.ts'
+import { failsRun } from '../check/ConformanceResult.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import { OPTIONS } from '../trace/RaftTrace.ts'
+import { showAcceptFlag } from './Deviations.ts'
 import { count, plural } from './Format.ts'
-import { type FindingContext, showFinding } from './FuzzFinding.ts'
+import { type ReportContext, type SavedFinding, showFinding } from './FuzzFinding.ts'
 import { showFindings } from './Gallery.ts'
 
 type Counts = Readonly<Partial<Record<string, number>>>
@@ -29,8 +37,6 @@ const showCounts = (counts: Counts): string =>
     .map((name) => `${name} ${count(counts[name] ?? 0)}`)
     .join(', ')
 
-const sum = (counts: Counts): number => Object.values(counts).reduce((a: number, b = 0) => a + b, 0)
-
 const withVerdict = (bugs: readonly GalleryFinding[], wanted: GalleryFinding['verdict']) =>
   bugs.filter(({ verdict }) => verdict === wanted).map(({ name }) => name)
 
@@ -50,7 +56,7 @@ const showGallery = (bugs: readonly GalleryFinding[]): readonly string[] => {
 }
 
 const showReached = (
-  { totals, gallery, vectors, search, replay, mayDecline }: FuzzResults,
+  { totals, gallery, search, replay, mayDecline }: FuzzResults,
   verbose: boolean,
 ) => {
   const deviations = Object.values(totals.deviations)
@@ -58,10 +64,6 @@ const showReached = (
     deviations.flatMap((group) => (kinds.includes(group.kind) ? [group.name] : [])).join(', ')
   return [
     ...(gallery ? showGallery(gallery) : []),
-    ...labeled(
-      'vectors',
-      vectors ? `${count(vectors.passed)} passed, ${count(sum(vectors.skipped))} skipped` : '',
-    ),
     ...labeled(
       'search',
       search
@@ -87,7 +89,7 @@ const showReached = (
     ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
     ...labeled('benign', named('benign')),
     ...labeled('accepted', named('suspicious', 'unexplained')),
-    ...labeled('may decline', [...mayDecline].join(', ')),
+    ...labeled('may decline', mayDecline.join(', ')),
     ...labeled('waived', Object.keys(totals.waived).join(', ')),
   ]
 }
@@ -126,7 +128,7 @@ const WANTED_FIELDS = [
 const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readonly string[] => {
   if (supported === undefined || totals.runs === 0) return []
   const options = OPTIONS.filter(
-    (option) => !supported.features.has(option) && !(option in totals.options),
+    (option) => !supported.options.includes(option) && !(option in totals.options),
   )
   const sizes = Array.from({ length: MAX_CLUSTER_SIZE }, (_, k) => k + 1).filter(
     (n) => !supported.sizes.includes(n),
@@ -139,10 +141,8 @@ const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readon
       : `support any of these options that your Raft has: ${options.join(', ')}`,
     sizes.length === 0 ? '' : `support these cluster sizes: ${sizes.join(', ')}`,
     fields.length === 0 ? '' : `report ${fields.join(', ')} in "state", to find mistakes sooner`,
-    reported.has('digest') ? '' : 'report "digest", to compare the state machines',
-    reported.has('timers')
-      ? ''
-      : 'report "timers", to find timers that are missing or not canceled',
+    reported.digest ? '' : 'report "digest", to compare the state machines',
+    reported.timers ? '' : 'report "timers", to find timers that are missing or not canceled',
     ready?.can?.includes('crash') === true
       ? ''
       : 'support "crash", to test the order of writes and sends',
@@ -150,19 +150,12 @@ const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readon
 }
 
 const showNotReached = (results: FuzzResults): readonly string[] => {
-  const { totals, gallery = [], vectors, search, replay } = results
+  const { totals, gallery = [], search, replay } = results
   const never = (counts: Counts): string =>
     totals.runs === 0 ? '' : namesWith(counts, (n) => n === 0).join(', ')
   const rules = SAFETY_RULE_NAMES.filter((rule) => totals.rules[rule] === 0)
   return [
     ...labeled('gallery', ...showUntested(gallery)),
-    ...labeled(
-      'vectors',
-      ...Object.entries(SKIP_REASONS).map(([reason, text]) => {
-        const skipped: Counts = vectors?.skipped ?? {}
-        return skipped[reason] === undefined ? '' : `${count(skipped[reason])} ${text}`
-      }),
-    ),
     ...labeled(
       'runs',
       totals.stopped === 0
@@ -183,23 +176,62 @@ const nameOf = ({ ready }: FuzzResults): string =>
     .join(' ')
     .trim()
 
-/** Formats the finding, or else the parts of Raft that were and were not tested. */
+const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
+  ...{ property: 'damage', precaution: 'unsafe', crash: 'crash', 'known bug': 'known bug' },
+  ...{ stuck: 'stuck', unexplained: 'unexplained', suspicious: 'suspicious', benign: 'benign' },
+}
+
+/** Returns one flag that accepts all deviations, except those in a run that violates a safety rule. */
+const showAcceptHint = (findings: readonly SavedFinding[], strict: boolean): readonly string[] => {
+  const deviations = findings.flatMap(({ run }) =>
+    isSevere(run) || brokenPrecautions(run).length > 0
+      ? []
+      : (run.results?.conformance?.deviations ?? []).filter((each) => failsRun(each, strict)),
+  )
+  return deviations.length > 0 && findings.length > 1 ? [showAcceptFlag(deviations)] : []
+}
+
+/** Lists the findings with one line each. */
+const showSummary = (results: FuzzResults, findings: readonly SavedFinding[], strict: boolean) => {
+  const { search, gallery = [] } = results
+  const searched = search ? ` after ${plural(search.runs, 'random run')}` : ''
+  const others = withVerdict(gallery, 'affected').filter((name) =>
+    findings.every(({ knownBug }) => knownBug?.name !== name),
+  )
+  const rows = findings.flatMap((finding) => {
+    const { run, file = findingName(finding) } = finding
+    const rules = brokenPrecautions(run)
+    const after = rules.length === 0 ? '' : ` (after ${rules.join(', ')})`
+    return labeled(SEVERITY_LABELS[severityOf(run)], `${file}${after}`)
+  })
+  return [
+    `${nameOf(results)}: ${plural(findings.length, 'finding')}${searched}`,
+    ...rows,
+    ...(others.length === 0
+      ? []
+      : [`Other gallery tests that observed their symptom: ${others.join(', ')}`]),
+    ...showAcceptHint(findings, strict),
+  ]
+}
+
+/**
+ * Formats the findings in the given order and then their summary. Without findings, it formats the parts
+ * of Raft that were and were not tested.
+ */
 export const showFuzzResults = (
   results: FuzzResults,
-  context: FindingContext,
+  findings: readonly SavedFinding[],
+  context: ReportContext,
 ): readonly string[] => {
-  const { finding, gallery = [] } = results
+  const { gallery = [], replay } = results
   const table = context.verbose && gallery.length > 0 ? ['', ...showFindings(gallery)] : []
-  if (finding !== undefined) {
-    const others = withVerdict(gallery, 'affected').filter(
-      (name) => name !== finding.knownBug?.name,
-    )
-    const more =
-      others.length === 0
-        ? []
-        : [`Other gallery tests that observed their symptom: ${others.join(', ')}`]
-    return [...showFinding(finding, context), ...more, ...table]
-  }
+  const drawsAll = context.verbose || replay !== undefined
+  if (findings.length > 0)
+    return [
+      ...findings.flatMap((each, k) => [...showFinding(each, context, drawsAll || k === 0), '']),
+      ...showSummary(results, findings, context.strict),
+      ...table,
+    ]
   const why = findInconclusiveness(results)
   const missed = showNotReached(results)
   return [
@@ -212,24 +244,23 @@ export const showFuzzResults = (
 }
 
 /** Returns the results as a JSON document for `--json`. */
-export const fuzzResultsToJson = (
-  results: FuzzResults,
-  { strict, file, replayCommand }: FindingContext,
-) => {
-  const { finding, ready, gallery, vectors, search, replay, totals } = results
-  const { run, ...origin } = finding ?? {}
+export const fuzzResultsToJson = (results: FuzzResults, findings: readonly SavedFinding[]) => {
+  const { ready, gallery, search, replay, totals } = results
   return {
     verdict: fuzzVerdict(results),
-    ...(finding === undefined && { why: findInconclusiveness(results) }),
+    ...(findings.length === 0 && { why: findInconclusiveness(results) }),
     implementation: ready?.implementation,
-    finding: run && {
-      name: failureName(run, strict) ?? finding?.knownBug?.name,
-      ...(run.failure ?? { kind: 'symptom' }),
-      ...origin,
-      ...{ events: scheduleOf(run).length, file, replayCommand },
-      violations: run.results?.safety.violations,
-      deviations: run.results?.conformance?.deviations,
-    },
-    ...{ gallery, vectors, search, replay, totals },
+    findings: findings.map((finding) => {
+      const { run, ...origin } = finding
+      return {
+        ...{ name: findingName(finding), severity: severityOf(run) },
+        ...(run.failure ?? { kind: 'symptom' }),
+        ...origin,
+        ...{ events: scheduleOf(run).length, after: run.tolerated },
+        violations: run.results?.safety.violations,
+        deviations: run.results?.conformance?.deviations,
+      }
+    }),
+    ...{ gallery, search, replay, totals },
   }
 }

@@ -1,8 +1,9 @@
 /** Formats a bug that `fuzz` found. */
 import { match } from 'ts-pattern'
-import type { RunFailure, RunResult } from '../adapter/AdapterRun.ts'
+import type { RunResult } from '../adapter/AdapterRun.ts'
 import { ADAPTER_TRACE } from '../adapter/CheckedSteps.ts'
-import type { FuzzFinding } from '../adapter/Fuzz.ts'
+import type { RunFailure } from '../adapter/Failure.ts'
+import { brokenPrecautions, type FuzzFinding, severityOf } from '../adapter/Findings.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
 import { replayNoteOf } from '../adapter/Transcript.ts'
 import { createProgressTracker } from '../check/progress/ProgressTracker.ts'
@@ -14,13 +15,20 @@ import { showSection } from './ReportSection.ts'
 import { safetySection } from './Safety.ts'
 import { showTextChart } from './TextChart.ts'
 
-export interface FindingContext {
-  readonly strict: boolean
-  readonly verbose: boolean
-  /** The trace file that the line numbers refer to. */
-  readonly file: string
+export interface SavedFinding extends FuzzFinding {
+  /** The trace file that the line numbers refer to. Absent if the process failed in `init`. */
+  readonly file?: string
   /** The shell command that replays the run. */
   readonly replayCommand: string
+}
+
+export interface ReportContext {
+  readonly strict: boolean
+  readonly verbose: boolean
+}
+
+interface FindingContext extends ReportContext {
+  readonly file: string
 }
 
 /** Without `--verbose`, the chart has at most this many rows. */
@@ -143,7 +151,7 @@ const showKnownBug = (
         `${file}: known bug ${bug.name}: ${bug.symptom}`,
         ...indented([source, `If the behavior is intended and safe, pass --accept ${bug.name}.`]),
       ]
-    : ['', `The gallery test ${bug.name} observed that ${bug.symptom}.`, source]
+    : [`The gallery test ${bug.name} observed that ${bug.symptom}.`, source]
 }
 
 const showChart = (run: RunResult, verbose: boolean): readonly string[] => {
@@ -160,13 +168,10 @@ const showChart = (run: RunResult, verbose: boolean): readonly string[] => {
       ]
 }
 
-const showOrigin = ({
-  source,
-  run,
-  shrunkFrom,
-  isFlaky,
-  foundAfterMs,
-}: FuzzFinding): readonly string[] => {
+const showOrigin = (
+  { source, run, shrunkFrom, isFlaky, foundAfterMs }: FuzzFinding,
+  isDetailed: boolean,
+): readonly string[] => {
   const { servers, initialVoters = servers, options = [] } = run.header
   const voters =
     initialVoters.length < servers.length
@@ -180,14 +185,11 @@ const showOrigin = ({
   return [
     `Found in ${source} after ${duration(foundAfterMs)}${shrunk}.`,
     `The cluster has ${plural(servers.length, 'server')}${voters} and ${options.length === 0 ? 'no options' : `uses ${options.join(', ')}`}.`,
-    ...(options.length === 0
+    ...(options.length === 0 || !isDetailed
       ? []
       : [
           'If your Raft has other options, the response to "init" must list them or refuse the cluster.',
         ]),
-    ...(run.header.inFlight === 'unknown'
-      ? ['Only one server runs. The messages from the others are made up.']
-      : []),
     ...(replayNoteOf(run.header).gallery === undefined
       ? []
       : [
@@ -201,15 +203,30 @@ const showOrigin = ({
   ]
 }
 
-/** Formats the failure, a message chart of the run, and the command that replays it. */
-export const showFinding = (finding: FuzzFinding, context: FindingContext): readonly string[] => {
-  const { run } = finding
+/** Names the earlier findings that a run continued after. */
+const showTolerated = (run: RunResult): readonly string[] => {
+  const rules = brokenPrecautions(run)
+  if (severityOf(run) === 'property' && rules.length > 0)
+    return [`This is the damage that follows the violation of ${rules.join(', ')} in this run.`]
+  return run.tolerated.length === 0
+    ? []
+    : [`Other findings in this run, which may be the cause: ${run.tolerated.join(', ')}`]
+}
+
+/** Formats the failure, optionally a message chart of the run, and the command that replays it. */
+export const showFinding = (
+  finding: SavedFinding,
+  report: ReportContext,
+  hasChart: boolean,
+): readonly string[] => {
+  const { run, file = '', replayCommand } = finding
+  const context = { ...report, file }
   return [
     ...(run.failure === undefined ? [] : showFailure(run, run.failure, context)),
     ...showKnownBug(finding, context),
-    '',
-    ...showChart(run, context.verbose),
-    ...showOrigin(finding),
-    `Replay it: ${context.replayCommand}`,
+    ...(hasChart ? ['', ...showChart(run, context.verbose)] : []),
+    ...showOrigin(finding, hasChart),
+    ...showTolerated(run),
+    `Replay it: ${replayCommand}`,
   ]
 }

@@ -35,8 +35,6 @@ const recoveryOf = (
     statusOf,
     isStatusKnown: () => true,
     isEnabled: () => true,
-    hasDeviated: () => false,
-    hasDeclined: () => false,
   }
   const [inputs, actions] = [recover(view), new Set<string>()]
   for (let next = inputs.next(); ; next = inputs.next()) {

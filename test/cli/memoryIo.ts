@@ -81,6 +81,9 @@ export const memoryIo = (
     spawnAdapter: () => {
       throw new Error('memoryIo does not implement spawnAdapter; pass it as an override')
     },
+    runCopy: () => {
+      throw new Error('memoryIo does not implement runCopy; pass it as an override')
+    },
     stderrIsTerminal: false,
     width: 80,
     now: () => 0,

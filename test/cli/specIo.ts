@@ -14,7 +14,7 @@ export const specIo = (
     ...memory,
     io: {
       ...memory.io,
-      readText: (path) => (path in files ? memory.io.readText(path) : readText(path)),
+      readText: (path) => (memory.files.has(path) ? memory.io.readText(path) : readText(path)),
     },
   }
 }

@@ -1,14 +1,15 @@
 /** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
 import * as E from 'fp-ts/lib/Either.js'
 import { createChecker } from '../../check/Checker.ts'
-import { type CheckPolicy, verdictOf } from '../../check/Verdict.ts'
+import { type CheckPolicy, isWaived } from '../../check/Verdict.ts'
 import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { inputText } from '../../trace/Adapter.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { asRunFailure, type RunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
+import { asRunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
 import type { AdapterClient, AdapterFailure, AdapterResult } from '../Client.ts'
+import type { RunFailure } from '../Failure.ts'
 import {
   createTranscript,
   findInvalidLine,
@@ -40,7 +41,11 @@ interface Recording {
   transcript?: Transcript | undefined
   failure?: RunFailure | undefined
   protocolError?: AdapterFailure
+  hangs: number
 }
+
+/** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
+const MAX_HANGS = 3
 
 /** Returns a subject that records its most recent run. A failure of the process aborts that run. */
 const recordingSubject = (client: AdapterClient, recording: Recording): GallerySubject => {
@@ -48,6 +53,7 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
     const bug = asRunFailure(failure)
     if (E.isLeft(bug)) recording.protocolError = failure
     else recording.failure = bug.right
+    if (failure.kind === 'hang') recording.hangs++
     return abortRun(failure.message)
   }
   return {
@@ -57,6 +63,7 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
         transcript: undefined,
         failure: undefined,
       })
+      if (recording.hangs >= MAX_HANGS) abortRun(`the process hung in ${MAX_HANGS} earlier tests`)
       const ready = E.getOrElseW(abort)(await client.begin(cluster))
       if ('refused' in ready) return ready
       const header = headerOf(cluster, ready)
@@ -82,14 +89,14 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
 /**
  * Tests an implementation for each of the bugs. Returns a `Left` if the adapter breaks the protocol.
  *
- * @param stopsAtCrash skips the remaining tests after a crash or a hang, since each could take a while
+ * @param stopsAtCrash skips the remaining tests after a crash or a hang
  */
 export const runGallery = async (
   client: AdapterClient,
   tests: readonly GalleryBug[],
   stopsAtCrash: boolean,
 ): AdapterResult<GalleryResults> => {
-  const recording: Recording = { header: headerOf({ servers: [], options: [] }) }
+  const recording: Recording = { header: headerOf({ servers: [], options: [] }), hangs: 0 }
   const bugs: GalleryFinding[] = []
   const failed: FailedGalleryTest[] = []
   for await (const bug of testForBugs(tests, recordingSubject(client, recording))) {
@@ -140,6 +147,8 @@ export const monitorTest = (
   const monitor = createTolerantMonitor(header, 'real-time', () => locate(1))
   run.lines.forEach((line, k) => monitor.add(line, locate(k + 2)))
   const safety = monitor.finish()
-  const isUnsafe = run.failure === undefined && verdictOf(safety, undefined, header) === 'failed'
-  return { ...run, header, ...(isUnsafe && { failure: { kind: 'checked' }, results: { safety } }) }
+  const names = safety.violations.flatMap((each) => (isWaived(each, header) ? [] : each.rule))
+  return run.failure === undefined && names.length > 0
+    ? { ...run, header, failure: { kind: 'checked', names }, results: { safety } }
+    : { ...run, header }
 }

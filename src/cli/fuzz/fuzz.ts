@@ -1,30 +1,22 @@
 /** The `fuzz` command, which drives an implementation through its adapter and looks for bugs. */
-import { resolve } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { failureName, type Harness } from '../../adapter/AdapterRun.ts'
+import type { Harness } from '../../adapter/AdapterRun.ts'
+import { type FuzzPhase, type FuzzSettings, PHASES } from '../../adapter/Campaign.ts'
 import { type AdapterFailure, type AdapterTimeouts, createClient } from '../../adapter/Client.ts'
-import {
-  fuzz,
-  type FuzzFinding,
-  type FuzzPhase,
-  type FuzzResults,
-  type FuzzSettings,
-  fuzzVerdict,
-  PHASES,
-  replayRuns,
-} from '../../adapter/Fuzz.ts'
+import { type FuzzFinding, rankFindings } from '../../adapter/Findings.ts'
+import { fuzz, fuzzVerdict, replayRuns } from '../../adapter/Fuzz.ts'
 import { gallery } from '../../adapter/gallery/Gallery.ts'
 import { clusterOf } from '../../adapter/Transcript.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import { abbreviate } from '../../report/Format.ts'
 import { fuzzResultsToJson, showFuzzResults } from '../../report/Fuzz.ts'
+import type { SavedFinding } from '../../report/FuzzFinding.ts'
 import { initText } from '../../trace/Adapter.ts'
 import { MAX_LINE_LENGTH } from '../../trace/read.ts'
-import { headerText, lineText } from '../../trace/write.ts'
 import { VERDICT_CODES } from '../check/check.ts'
-import type { ExitCode } from '../ExitCode.ts'
+import { EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { statusLine } from '../statusLine.ts'
@@ -37,7 +29,8 @@ import {
   subcommand,
   type Subcommand,
 } from '../Subcommand.ts'
-import { readSavedRuns, readVectors } from './fuzzInputs.ts'
+import { type JobOutcome, runJobs } from './fuzzJobs.ts'
+import { readSavedRuns, saveRun } from './savedRuns.ts'
 
 interface FuzzOptions extends CommonOptions, AdapterTimeouts {
   readonly adapter: string
@@ -49,7 +42,11 @@ interface FuzzOptions extends CommonOptions, AdapterTimeouts {
   readonly waive: readonly string[]
   readonly strict?: true
   readonly verbose?: true
-  readonly save?: string
+  readonly save: string
+  readonly failFast?: true
+  readonly jobs: number
+  /** True if this process is one of the jobs of another. */
+  readonly job?: true
 }
 
 /** The default time limits for a response, in seconds. */
@@ -60,6 +57,39 @@ const RESPONSE_TIMEOUT = 10
 const LOG_INTERVAL_MS = 10_000
 
 const isGalleryTest = (name: string): boolean => gallery.some((bug) => bug.name === name)
+
+/** Quotes an argument for a POSIX shell, unless it has only harmless characters. */
+const quoted = (argument: string): string =>
+  /^[\w./,:=@-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", String.raw`'\''`)}'`
+
+/** Returns the arguments with which another `fuzz` command tests the same adapter by the same rules. */
+const sameRules = (options: FuzzOptions): readonly string[] => {
+  const { adapter, accept, waive, strict, initTimeout, responseTimeout } = options
+  return [
+    ...['fuzz', '--adapter', adapter],
+    ...(accept.length > 0 ? ['--accept', accept.join()] : []),
+    ...(waive.length > 0 ? ['--waive', waive.join()] : []),
+    ...(strict ? ['--strict'] : []),
+    ...(initTimeout === INIT_TIMEOUT ? [] : ['--init-timeout', String(initTimeout)]),
+    ...(responseTimeout === RESPONSE_TIMEOUT
+      ? []
+      : ['--response-timeout', String(responseTimeout)]),
+  ]
+}
+
+/** Saves a finding's run. Returns the finding with its file and the command that replays it. */
+const save = async (io: Io, options: FuzzOptions, finding: FuzzFinding): Promise<SavedFinding> => {
+  const { header, lines } = finding.run
+  if (lines.length === 0) {
+    const request = quoted(initText(clusterOf(header)))
+    return { ...finding, replayCommand: `echo ${request} | sh -c ${quoted(options.adapter)}` }
+  }
+  const { file, problem } = await saveRun(io, options.save, finding)
+  // The finding matters more than the file, so a failed write does not change the exit code.
+  if (problem !== undefined) io.stderr([`could not save the run to ${file}: ${problem.message}`])
+  const replayCommand = [io.program, ...[...sameRules(options), file].map(quoted)].join(' ')
+  return { ...finding, file, replayCommand }
+}
 
 const settingsOf = (
   options: FuzzOptions,
@@ -72,7 +102,8 @@ const settingsOf = (
   return {
     seed,
     phases: only,
-    continues: (done) => (runs === undefined ? io.now() - startMs < 1000 * seconds : done < runs),
+    continues: (done, ms) => (runs === undefined ? ms < 1000 * seconds : done < runs),
+    failFast: options.failFast === true,
     acceptedBugs: accept.filter(isGalleryTest),
     now: io.now,
     onProgress: (status) => {
@@ -81,6 +112,10 @@ const settingsOf = (
       if (io.stderrIsTerminal || io.now() - loggedMs < LOG_INTERVAL_MS) return
       loggedMs = io.now()
       io.stderr([text()])
+    },
+    // Saving a run at once keeps it if the command is interrupted. Jobs would save the same bug repeatedly.
+    onFinding: async (finding) => {
+      if (!options.job && finding.run.lines.length > 0) await saveRun(io, options.save, finding)
     },
   }
 }
@@ -100,10 +135,9 @@ const test = async (
   files: readonly string[],
   options: FuzzOptions,
   io: Io,
-): Promise<E.Either<Problem, FuzzResults>> => {
-  const [traces, vectors] = [await readSavedRuns(io, files), await readVectors(io)]
+): Promise<JobOutcome> => {
+  const traces = await readSavedRuns(io, files)
   if (E.isLeft(traces)) return traces
-  if (E.isLeft(vectors)) return vectors
   const { adapter, accept, waive, strict = false } = options
   const harness: Harness = {
     client: createClient(() => io.spawnAdapter(adapter, MAX_LINE_LENGTH), options),
@@ -113,73 +147,27 @@ const test = async (
   const line = statusLine(io)
   const settings = settingsOf(options, io, line.update)
   const testing =
-    files.length > 0
-      ? replayRuns(harness, settings, traces.right)
-      : fuzz(harness, settings, vectors.right)
+    files.length > 0 ? replayRuns(harness, settings, traces.right) : fuzz(harness, settings)
   const results = await testing.finally(() => {
     line.clear()
     return harness.client.close()
   })
   if (E.isLeft(results)) return E.left(problemOf(results.left))
   const { sizes, rejection = '' } = results.right.supported ?? {}
-  return sizes?.length === 0
+  return sizes?.length === 0 && results.right.findings.length === 0
     ? E.left({ message: `the adapter refused every cluster: ${rejection}` })
     : results
 }
 
-/** Quotes an argument for a POSIX shell, unless it has only harmless characters. */
-const quoted = (argument: string): string =>
-  /^[\w./,:=@-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", String.raw`'\''`)}'`
-
-const replayCommandOf = (io: Io, options: FuzzOptions, file: string): string => {
-  const { adapter, accept, waive, strict, initTimeout, responseTimeout } = options
-  const args = [
-    ...['fuzz', '--adapter', adapter],
-    ...(accept.length > 0 ? ['--accept', accept.join()] : []),
-    ...(waive.length > 0 ? ['--waive', waive.join()] : []),
-    ...(strict ? ['--strict'] : []),
-    ...(initTimeout === INIT_TIMEOUT ? [] : ['--init-timeout', String(initTimeout)]),
-    ...(responseTimeout === RESPONSE_TIMEOUT
-      ? []
-      : ['--response-timeout', String(responseTimeout)]),
-    file,
-  ]
-  return [io.program, ...args.map(quoted)].join(' ')
-}
-
-/** Returns a file name for a failure that is unused or already has this text, so that nothing is lost. */
-const chooseFileName = async (io: Io, failure: string, text: string): Promise<string> => {
-  for (let k = 1; ; k++) {
-    const file = `fuzz-${failure.replace(/[^\w.-]/g, '-')}${k === 1 ? '' : `-${k}`}.ndjson`
-    if (!(await io.isFile(file)) || E.toUnion(await io.readText(file)) === text) return file
-  }
-}
-
-/** Returns a problem if `--save` names a file that is an input or cannot be written. */
-const findSaveProblem = async (io: Io, { save: file }: FuzzOptions, inputs: readonly string[]) => {
-  if (file === undefined) return undefined
-  if (inputs.some((input) => resolve(io.cwd, input) === resolve(io.cwd, file)))
-    return { file, message: '--save would overwrite this input; choose another name' }
-  const sink = await io.createText(file)
-  if (E.isLeft(sink)) return sink.left
-  await sink.right.discard()
-  return undefined
-}
-
-/** Saves the failing run. Returns its file and the command that replays it. */
-const save = async (io: Io, options: FuzzOptions, finding: FuzzFinding) => {
-  const { header, lines } = finding.run
-  if (lines.length === 0) {
-    const request = initText(clusterOf(header))
-    return { file: '', replayCommand: `echo ${quoted(request)} | sh -c ${quoted(options.adapter)}` }
-  }
-  const text = [headerText(header), ...lines.map(lineText), ''].join('\n')
-  const name = failureName(finding.run, options.strict) ?? finding.knownBug?.name ?? 'failure'
-  const file = options.save ?? (await chooseFileName(io, name, text))
-  const saved = await io.writeText(file, text)
-  // The finding matters more than the file, so a failed write does not change the exit code.
-  if (E.isLeft(saved)) io.stderr([`could not save the run to ${file}: ${saved.left.message}`])
-  return { file, replayCommand: replayCommandOf(io, options, file) }
+/** Returns the arguments of each job. Only the first one runs the gallery. */
+const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
+  const { jobs, seed, seconds, runs, failFast, only = PHASES } = options
+  return Array.from({ length: jobs }, (_, k) => [
+    ...sameRules(options),
+    ...['--job', '--seed', String(seed + k), '--only', k === 0 ? only.join() : 'search'],
+    ...(runs === undefined ? ['--seconds', String(seconds)] : ['--runs', String(runs)]),
+    ...(failFast ? ['--fail-fast'] : []),
+  ])
 }
 
 const runFuzz = async (
@@ -187,17 +175,26 @@ const runFuzz = async (
   options: FuzzOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const problem = await findSaveProblem(io, options, files)
-  const results = problem ? E.left(problem) : await test(files, options, io)
-  if (E.isLeft(results)) return reportProblem(io, options, results.left)
-  const { finding } = results.right
-  const context = {
-    strict: options.strict === true,
-    verbose: options.verbose === true,
-    ...(finding === undefined ? { file: '', replayCommand: '' } : await save(io, options, finding)),
+  if (options.job) {
+    await io.stdout([JSON.stringify(await test(files, options, io))])
+    return EXIT_OK
   }
-  if (options.json) await printJson(io, fuzzResultsToJson(results.right, context))
-  else await io.stdout(showFuzzResults(results.right, context))
+  if (await io.isFile(options.save))
+    return reportProblem(io, options, {
+      file: options.save,
+      message: 'is a file, but --save expects a directory; choose another name',
+    })
+  const searches = files.length === 0 && (options.only ?? PHASES).includes('search')
+  const results = await (searches && options.jobs > 1
+    ? runJobs(io, jobsOf(options), options.failFast === true)
+    : test(files, options, io))
+  if (E.isLeft(results)) return reportProblem(io, options, results.left)
+  const findings: SavedFinding[] = []
+  for (const finding of rankFindings(results.right.findings))
+    findings.push(await save(io, options, finding))
+  const context = { strict: options.strict === true, verbose: options.verbose === true }
+  if (options.json) await printJson(io, fuzzResultsToJson(results.right, findings))
+  else await io.stdout(showFuzzResults(results.right, findings, context))
   return VERDICT_CODES[fuzzVerdict(results.right)]
 }
 
@@ -208,9 +205,9 @@ const help = {
 language that reads inputs from standard input and reports the resulting state and messages. See
 docs/check/adapters.md for instructions.
 
-The command tests for bugs that other implementations have had, runs the test vectors, and then
-searches with random clusters and faults. It shrinks the first failing run, saves it as a trace, and
-draws it. With traces as arguments, it only replays their inputs.`,
+The command tests for bugs that other implementations have had, and then searches with random
+clusters and faults. It reports every distinct finding, most serious first, and saves a shrunk run of
+each as a trace. With traces as arguments, it only replays their inputs.`,
   exits: {
     ok: 'no bug was found',
     failed: 'the implementation violates a safety rule, deviates, gets stuck, crashes or hangs',
@@ -220,8 +217,8 @@ draws it. With traces as arguments, it only replays their inputs.`,
   examples: [
     ['raft-conformance fuzz --adapter "python3 adapter.py"', 'look for bugs for one minute'],
     [
-      'raft-conformance fuzz --adapter ./adapter --seconds 3600 --seed 7',
-      'search for an hour, with other runs',
+      'raft-conformance fuzz --adapter ./adapter --seconds 3600 --jobs 4',
+      'search for an hour on four cores',
     ],
     ['raft-conformance fuzz --adapter ./adapter fuzz-SingleVote.ndjson', 'replay a saved run'],
   ],
@@ -236,7 +233,7 @@ const phases = (text: string): readonly FuzzPhase[] =>
 
 const fuzzOptions = (): readonly Option[] => [
   new Option('--adapter <command>', 'shell command that starts the adapter').makeOptionMandatory(),
-  new Option('--seconds <n>', 'time after which the search starts no further run')
+  new Option('--seconds <n>', 'duration of the search, not counting the gallery and shrinking')
     .argParser(integer(1))
     .default(60),
   new Option('--runs <n>', 'number of runs in the search, instead of a time limit')
@@ -248,10 +245,15 @@ const fuzzOptions = (): readonly Option[] => [
   new Option('--only <phases>', `comma-separated phases to run: ${PHASES.join(', ')}`).argParser(
     phases,
   ),
+  new Option('--jobs <n>', 'number of seeds to search in parallel, starting at --seed')
+    .argParser(integer(1, 256))
+    .default(1),
+  new Option('--job').hideHelp(),
+  new Option('--fail-fast', 'stop at the first finding'),
   new Option(
-    '--save <file>',
-    'file for the failing run (default: fuzz-NAME.ndjson, named after the failure)',
-  ),
+    '--save <directory>',
+    'directory for the failing runs, which are named fuzz-NAME.ndjson',
+  ).default('.'),
   acceptOption(isGalleryTest),
   waiveOption(),
   new Option('--strict', 'fail on benign deviations too, unless they are accepted'),

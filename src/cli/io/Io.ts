@@ -63,6 +63,11 @@ export type Io = FileIo & {
    * @param maxLineLength the maximum length of a response, in characters
    */
   readonly spawnAdapter: (command: string, maxLineLength: number) => AdapterProcess
+  /**
+   * Runs this program in another process, which shares this one's standard error. Resolves with its
+   * standard output when it has exited. Aborting `signal` terminates it.
+   */
+  readonly runCopy: (args: readonly string[], signal: AbortSignal) => Promise<string>
 
   /** The command that invokes this program, for use in messages. */
   readonly program: string

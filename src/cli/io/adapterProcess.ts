@@ -2,7 +2,7 @@
  * Runs an adapter as a child process. The adapter reads one request per line from its standard
  * input and writes one response per line to its standard output.
  */
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn, type ChildProcess } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
 import type { AdapterProcess, ProcessFailure } from '../../adapter/Client.ts'
 import { show } from '../../trace/explain.ts'
@@ -18,10 +18,13 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
  * a function that kills the group immediately. The child has its own process group, so a signal
  * such as Ctrl-C would not reach it otherwise.
  */
-const killOnExit = (child: ChildProcessWithoutNullStreams): (() => void) => {
+export const killOnExit = (
+  child: ChildProcess,
+  killSignal: NodeJS.Signals = 'SIGKILL',
+): (() => void) => {
   const kill = (): void => {
     try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
+      if (child.pid !== undefined) process.kill(-child.pid, killSignal)
     } catch {
       // Every process in the group has already exited.
     }

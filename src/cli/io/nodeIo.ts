@@ -7,6 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { createText } from './atomicFile.ts'
 import { spawnAdapter } from './adapterProcess.ts'
+import { runCopy } from './copyProcess.ts'
 import { heapUse } from './heapUse.ts'
 import type { Io } from './Io.ts'
 import { sanitizeLines } from '../../report/Sanitize.ts'
@@ -125,6 +126,7 @@ export const nodeIo = (): Io => {
   return {
     ...fileOperations(process.cwd()),
     spawnAdapter,
+    runCopy,
     watch,
     stdout: (lines) => writeAndWait(sanitizeLines(lines)),
     stderr: (lines) => void process.stderr.write(sanitizeLines(lines)),

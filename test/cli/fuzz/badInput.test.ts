@@ -4,10 +4,9 @@ import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
 import { coreAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
-import { fuzzOn, type Responder, searchOnly } from './fuzzOn.ts'
+import { basic, fuzzOn, type Responder, searchOnly } from './fuzzOn.ts'
 
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
-const basic = (): Responder => coreAdapter({ grain: 'step', options: [] })
 
 /** Returns an adapter that behaves like the core but has a fixed response to one kind of request. */
 const withResponse = (kind: 'init' | 'event', response: string): Responder => {
@@ -85,7 +84,7 @@ for (const [title, kind, response, message] of [
 for (const [flags, message] of [
   [['--accept', 'AppendEntries.nextIndex'], /--accept has the unknown name/],
   [['--waive', 'ElectionSafety'], /--waive names ElectionSafety, a safety property/],
-  [['--only', 'walks'], /Expected any of gallery, vectors, search/],
+  [['--only', 'walks'], /Expected any of gallery, search/],
 ] as const)
   test(`${flags.join(' ')} is rejected before the first request`, async (t) => {
     const { code, stderr } = await fuzzOn(() => t.fail('expected no request'), flags)
@@ -129,10 +128,9 @@ test('a replay is inconclusive if the adapter refuses the cluster or no input ap
 
 const timeout = `${header}\n{"server":"s1","action":"Timeout"}\n`
 
-test('an adapter that reports nothing passes neither a replay nor a vector', async (t) => {
+test('an adapter that reports nothing does not pass a replay', async (t) => {
   const empty = withResponse('event', '{"state":{},"sent":[]}')
   t.like(await fuzzOn(empty, ['run.ndjson'], { 'run.ndjson': timeout }), { code: 3 })
-  t.like(await fuzzOn(empty, ['--only', 'vectors']), { code: 3 })
 })
 
 test('a replay supplies a missing command, and skips an incomplete input', async (t) => {
@@ -165,7 +163,7 @@ test('saving a run never overwrites an input or an earlier finding', async (t) =
   const file = 'fuzz-rejected-Timeout.ndjson'
   const { files } = await fuzzOn(rejects, [file], { [file]: timeout })
   t.deepEqual([files.get(file), files.has('fuzz-rejected-Timeout-2.ndjson')], [timeout, true])
-  t.like(await fuzzOn(rejects, [file, '--save', `./${file}`], { [file]: timeout }), { code: 2 })
+  t.like(await fuzzOn(rejects, [file, '--save', file], { [file]: timeout }), { code: 2 })
 })
 
 // These run serially, because concurrent tests block the event loop and could trigger the timeout.
@@ -180,7 +178,7 @@ test.serial(
   async (t) => {
     const { io, stdout, files } = specIo({}, { spawnAdapter })
     const command = `while read -r line; do case $line in *event*) echo panic >&2; exit 1;; esac; echo '{"ready":true,"does":[]}'; done`
-    t.is(await main(['fuzz', '--adapter', command], io), 1)
+    t.is(await main(['fuzz', '--adapter', command, '--runs', '2'], io), 1)
     t.regex(
       stdout(),
       /^fuzz-crash\.ndjson:2: crash: the process exited with code 1\n.*\n {4}panic\n/,

@@ -12,11 +12,11 @@ for (const grain of ['step', 'rule'] as const)
     t.notRegex(stdout, /benign|ended early/)
   })
 
-test('the gallery and the vectors find nothing in the core', async (t) => {
+test('the gallery finds nothing in the core', async (t) => {
   const core = coreAdapter({ grain: 'step', executes: true })
-  const { code, stdout } = await fuzzOn(core, ['--only', 'gallery,vectors'])
+  const { code, stdout } = await fuzzOn(core, ['--only', 'gallery'])
   t.is(code, 0, stdout)
-  t.regex(stdout, /\n {2}vectors +[5-7]\d\d passed/)
+  t.regex(stdout, /\n {2}gallery +[78]\d of \d+ known bugs tested/)
 })
 
 const golden = Object.fromEntries(

@@ -2,7 +2,9 @@
  * Runs the example adapters from docs/check/adapters.md, with and without their injectable bugs.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import test from 'ava'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
@@ -57,8 +59,30 @@ for (const [command, bugs] of Object.entries(examples)) {
 
   for (const [bug, reason] of Object.entries(bugs))
     test(`${command} with the bug ${bug} fails for the expected reason`, async (t) => {
-      const { code, stdout } = await fuzz(`RAFT_BUG=${bug} ${command}`, '--runs', '50')
+      const { code, stdout } = await fuzz(
+        `RAFT_BUG=${bug} ${command}`,
+        '--runs',
+        '50',
+        '--fail-fast',
+      )
       t.is(code, 1)
       t.regex(stdout, reason)
     })
 }
+
+test('with --jobs and --fail-fast, the first finding ends every job', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'fuzz-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const { status, stdout } = spawnSync(
+    process.execPath,
+    [
+      ...['build/src/cli/bin.js', 'fuzz', '--jobs', '2', '--fail-fast', '--seconds', '86400'],
+      ...['--adapter', 'RAFT_BUG=CommitsOldTerm python3 examples/adapters/raft.py'],
+      ...['--response-timeout', String(TEST_TIMEOUT_S), '--save', join(directory, 'runs')],
+    ],
+    { encoding: 'utf8' },
+  )
+  t.is(status, 1)
+  t.regex(stdout, /violates CommitOwnTerm\n[^]*\nraft\.py: 1 finding/)
+  t.deepEqual(readdirSync(join(directory, 'runs')), ['fuzz-CommitOwnTerm.ndjson'])
+})

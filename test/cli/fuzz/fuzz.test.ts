@@ -9,10 +9,17 @@ import { taken } from '../../../src/raft/Rule.ts'
 import type { StepResponse } from '../../../src/trace/Adapter.ts'
 import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
-import { fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
-
-const basic = (config: Partial<CoreAdapterOptions> = {}): Responder =>
-  coreAdapter({ grain: 'step', options: [], ...config })
+import {
+  basic,
+  firstIn,
+  fuzzOn,
+  type FuzzOutput,
+  type Responder,
+  receive,
+  savedRun,
+  traceOf,
+  searchOnly,
+} from './fuzzOn.ts'
 
 const forgetsVote = (): Responder =>
   basic({
@@ -33,18 +40,17 @@ const withFields = (fieldsOf: (response: StepResponse, request: string) => objec
   }
 }
 
-const SAVE = ['--save', 'run.ndjson']
-
 test('a failing run is shrunk, saved and drawn, and replays until the bug is fixed', async (t) => {
-  const { code, stdout, io, files } = await fuzzOn(forgetsVote(), [...searchOnly(20), ...SAVE])
+  const { code, stdout, io, files } = await fuzzOn(forgetsVote(), firstIn(20))
   t.is(code, 1)
-  const saved = { 'run.ndjson': files.get('run.ndjson') ?? '' }
+  const [[file = ''] = []] = files
+  const saved = savedRun(files)
   const lines = saved['run.ndjson'].trimEnd().split('\n').length
   t.true(lines <= 6, stdout)
-  t.true(stdout.startsWith(`run.ndjson:${lines}: safety: violates `), stdout)
+  t.true(stdout.startsWith(`${file}:${lines}: safety: violates `), stdout)
   t.regex(stdout, /\n +\d {2}[|+<>\- ]+RequestVote \(term \d, last 0@0\)/)
-  t.regex(stdout, /\nReplay it: npx raft-conformance fuzz --adapter core run\.ndjson\n$/)
-  t.is(await main(['check', 'run.ndjson'], io), 1)
+  t.true(stdout.includes(`\nReplay it: npx raft-conformance fuzz --adapter core ${file}\n`))
+  t.is(await main(['check', file], io), 1)
   t.like(await fuzzOn(forgetsVote(), ['run.ndjson'], saved), { code: 1 })
   t.like(await fuzzOn(basic(), ['run.ndjson'], saved), { code: 0 })
 })
@@ -64,7 +70,7 @@ test('a seed determines the runs, and a larger budget only adds runs', async (t)
     { now: () => (nowMs += 20_000) },
   )
   t.like(JSON.parse(timed.stdout), { search: { runs: 1 } })
-  t.regex(timed.stderr, /^\d+ s: searching: 0 runs/)
+  t.regex(timed.stderr, /^\d+ s: searching seed 1: 0 runs/)
   t.true((await requestsOf(...searchOnly(2))).startsWith(`${one}\n`))
   t.not(await requestsOf(...searchOnly(1), '--seed', '2'), one)
 })
@@ -76,7 +82,7 @@ test('a pass says what was reached, what was not, and what the adapter could add
     stdout,
     /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ known bugs tested\n/,
   )
-  t.regex(stdout, /\n {2}vectors +[1-9]\d+ passed, \d+ skipped\n {2}search +2 runs/)
+  t.regex(stdout, /\n {2}search +2 runs/)
   t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
   t.regex(
     stdout,
@@ -84,19 +90,15 @@ test('a pass says what was reached, what was not, and what the adapter could add
   )
 })
 
-test('the gallery names a known bug, and a vector finds a bug that the gallery lacks', async (t) => {
+test('the gallery names a known bug', async (t) => {
   const known = faultyCores.find(({ name }) => name === 'CutsWhatMatches')?.core
-  const { code, stdout } = await fuzzOn(basic(known), ['--verbose'])
+  const { code, stdout } = await fuzzOn(basic(known), ['--verbose', '--fail-fast'])
   t.is(code, 1)
   t.regex(
     stdout,
     /\nFound in gallery test CutsWhatMatches after .*, and shrunk from \d+ to \d+ events/,
   )
   t.regex(stdout, /\nSuffixDropped +27 +7 +not tested: the adapter must support Compaction\n/)
-  const vector = await fuzzOn(forgetsVote(), ['--only', 'vectors', ...SAVE])
-  t.regex(vector.stdout, /\nFound in vector 5\.[\d./]+ after/)
-  const saved = { 'run.ndjson': vector.files.get('run.ndjson') ?? '' }
-  t.like(await fuzzOn(forgetsVote(), ['run.ndjson'], saved), { code: 1 })
 })
 
 test('a symptom that no single step shows is replayed by its gallery test, and can be accepted', async (t) => {
@@ -105,10 +107,10 @@ test('a symptom that no single step shows is replayed by its gallery test, and c
     withFields((_response, request) => ({
       executed: request.includes('"server":"s2"') ? null : 'x',
     }))
-  const { code, stdout, files } = await fuzzOn(losesState(), ['--only', 'gallery', ...SAVE])
+  const { code, stdout, files } = await fuzzOn(losesState(), ['--only', 'gallery'])
   t.is(code, 1)
-  t.true(stdout.startsWith(`run.ndjson: known bug ${name}:`), stdout)
-  const saved = { 'run.ndjson': files.get('run.ndjson') ?? '' }
+  t.true(stdout.startsWith(`fuzz-${name}.ndjson: known bug ${name}:`), stdout)
+  const saved = savedRun(files)
   t.like(await fuzzOn(losesState(), ['run.ndjson'], saved), { code: 1 })
   t.like(await fuzzOn(losesState(), ['run.ndjson', '--accept', name], saved), { code: 0 })
 })
@@ -192,7 +194,7 @@ const findings: readonly (readonly [title: string, adapter: () => Responder, rep
 
 for (const [title, adapter, report] of findings)
   test(`the search reports ${title}, and the saved run fails again`, async (t) => {
-    const { code, stdout, files } = await fuzzOn(adapter(), searchOnly(30))
+    const { code, stdout, files } = await fuzzOn(adapter(), firstIn(30))
     t.is(code, 1)
     t.regex(stdout, report)
     const [[file, text] = ['', '']] = [...files]
@@ -200,11 +202,12 @@ for (const [title, adapter, report] of findings)
   })
 
 test('a panic in init is a finding, and has a replay command but no trace', async (t) => {
-  const { code, stdout, files } = await fuzzOn(panicsOn('["s1"],"options"'), searchOnly(30))
+  const { code, stdout, files } = await fuzzOn(panicsOn('["s1"],"options"'), searchOnly(2))
   t.deepEqual([code, files.size], [1, 0])
+  t.regex(stdout, /: 1 finding after 2 random runs\n/)
   t.regex(stdout, /^init: crash: Error: an assertion failed\n/)
   t.true(
-    stdout.endsWith(`Replay it: echo '{"init":{"servers":["s1"],"options":[]}}' | sh -c core\n`),
+    stdout.includes(`Replay it: echo '{"init":{"servers":["s1"],"options":[]}}' | sh -c core\n`),
     stdout,
   )
 })
@@ -217,29 +220,41 @@ test('a timer that is left pending fires, and is harmless if the server ignores 
   t.like(await fuzzOn(both, ['run.ndjson'], given), { code: 0 })
   const campaigns: Responder = (line) =>
     both(line).replace(/^\{"refused".*/, '{"state":{"role":"Candidate","currentTerm":2},"sent":[]}')
-  t.regex((await fuzzOn(campaigns, ['run.ndjson'], given)).stdout, /^\S+:3: conformance: deviates/)
+  t.regex(
+    (await fuzzOn(campaigns, ['run.ndjson', '--fail-fast'], given)).stdout,
+    /^\S+:3: conformance: deviates/,
+  )
 })
 
-const traceOf = (header: object, ...lines: readonly object[]) => ({
-  'run.ndjson': [{ format: 'raft-trace', version: 1, ...header }, ...lines]
-    .map((line) => `${JSON.stringify(line)}\n`)
-    .join(''),
-})
+const electS1 = [
+  { server: 's1', action: 'Timeout' },
+  receive('RequestVoteRequest', 's1', 's2'),
+  receive('RequestVoteResponse', 's2', 's1'),
+]
+
+/** Returns the inputs with which s1 sends a heartbeat to s2 and learns that it holds an entry. */
+const replicate = (matchIndex: number) => [
+  { server: 's1', action: 'AppendEntries' },
+  receive('AppendEntriesRequest', 's1', 's2', { prevLogIndex: matchIndex - 1 }),
+  receive('AppendEntriesResponse', 's2', 's1', { matchIndex }),
+]
 
 test('a candidate must count a vote, even if the voter has denied it before', async (t) => {
-  const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 }
-  const replay = (...votes: readonly boolean[]) =>
-    fuzzOn(
-      basic({ rules: { BecomeLeader: () => none } }),
-      ['run.ndjson'],
-      traceOf(
-        { servers: ['s1', 's2'], inFlight: 'unknown' },
-        { server: 's1', action: 'Timeout' },
-        ...votes.map((voteGranted) => ({ server: 's1', message: { ...vote, voteGranted } })),
-      ),
-    )
-  for (const { stdout } of [await replay(true), await replay(false, true)])
-    t.regex(stdout, /did not take BecomeLeader[^]*should have become leader/)
+  const core = basic({ rules: { BecomeLeader: () => none } })
+  const denial = { type: 'RequestVoteResponse', dest: 's1', term: 1, voteGranted: false }
+  let requests = 0
+  const deniesFirst: Responder = (line) =>
+    line.includes('HandleRequestVoteRequest') && requests++ === 0
+      ? JSON.stringify({ state: { currentTerm: 1, votedFor: null }, sent: [denial] })
+      : core(line)
+  const given = traceOf(
+    { servers: ['s1', 's2'] },
+    ...electS1,
+    receive('RequestVoteRequest', 's1', 's2'),
+    receive('RequestVoteResponse', 's2', 's1', { voteGranted: true }),
+  )
+  const { stdout } = await fuzzOn(deniesFirst, ['run.ndjson', '--fail-fast'], given)
+  t.regex(stdout, /:6: s1 did not take BecomeLeader[^]*should have become leader/)
 })
 
 test('only a voter must campaign when its election timer fires', async (t) => {
@@ -247,20 +262,21 @@ test('only a voter must campaign when its election timer fires', async (t) => {
     const core = coreAdapter({ grain: 'step', options: ['SingleServerChanges'] })
     let timeouts = 0
     const declines: Responder = (line) =>
-      line.includes('"Timeout"') && timeouts++ > 0 ? '{"refused":"no"}' : core(line)
-    const configuration = { voters: ['s1', 's2', 's3'].filter((id) => id !== removed) }
-    const message = {
-      ...{ type: 'AppendEntriesRequest', source: 's2', dest: 's1', term: 1, leaderCommit: 0 },
-      ...{ prevLogIndex: 0, prevLogTerm: 0, readRound: 0 },
-      entries: [{ term: 1, configuration: { ...configuration, newVoters: [], learners: [] } }],
-    }
-    const timeout = { server: 's1', action: 'Timeout' }
-    const header = { servers: ['s1', 's2', 's3'], inFlight: 'unknown' }
-    const given = traceOf(header, timeout, { server: 's1', message }, timeout)
-    return fuzzOn(declines, ['run.ndjson'], given)
+      line.includes('"Timeout"') && timeouts++ === 1 ? '{"refused":"no"}' : core(line)
+    const given = traceOf(
+      { servers: ['s1', 's2', 's3'] },
+      ...electS1,
+      { server: 's1', action: 'ClientRequest' },
+      ...replicate(1),
+      ...replicate(1),
+      { server: 's1', action: 'RemoveServer', args: { j: removed } },
+      { server: 's1', action: 'Restart' },
+      { server: 's1', action: 'Timeout' },
+    )
+    return fuzzOn(declines, ['run.ndjson', '--fail-fast'], given)
   }
   t.like(await replay('s1'), { code: 0 })
-  t.regex((await replay('s3')).stdout, /s1 rejected Timeout/)
+  t.regex((await replay('s3')).stdout, /:14: s1 rejected Timeout/)
 })
 
 test('a server may refuse only the actions that its adapter lists in mayDecline', async (t) => {
@@ -281,15 +297,9 @@ test('a server may refuse only the actions that its adapter lists in mayDecline'
 })
 
 test("a missing timer is a finding only if the responses determine the server's state", async (t) => {
-  const receive = (type: string, source: string, dest: string) => ({
-    server: dest,
-    message: { type, source, dest },
-  })
   const given = traceOf(
     { servers: ['s1', 's2'] },
-    { server: 's1', action: 'Timeout' },
-    receive('RequestVoteRequest', 's1', 's2'),
-    receive('RequestVoteResponse', 's2', 's1'),
+    ...electS1,
     { server: 's1', action: 'ClientRequest' },
     { server: 's1', action: 'AppendEntries' },
     receive('AppendEntriesRequest', 's1', 's2'),
@@ -335,7 +345,7 @@ test('an impossible value in a response is a finding, not a broken adapter', asy
     const core = basic()
     const respond: Responder = (line) =>
       core(line).replaceAll(/"prevLogIndex":0/g, `"prevLogIndex":${value}`)
-    const { code, stdout } = await fuzzOn(respond, searchOnly(5))
+    const { code, stdout } = await fuzzOn(respond, firstIn(5))
     t.is(code, 1)
     t.regex(stdout, /AppendEntriesRequest\.prevLogIndex-(lower|higher)/)
   }
@@ -345,19 +355,15 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
   const understates = (...flags: readonly string[]) => {
     const core = basic()
     const respond: Responder = (line) =>
-      core(line).replaceAll(/"leaderCommit":\d+/g, '"leaderCommit":0')
-    const lines = ['{"format":"raft-trace","version":1,"servers":["s1","s2"],"inFlight":"unknown"}']
-    const from = '"source":"s2","dest":"s1","term":1'
-    lines.push(
-      ...[
-        '"action":"Timeout"',
-        `"message":{"type":"RequestVoteResponse",${from},"voteGranted":true}`,
-        '"action":"ClientRequest","args":{"v":"x"}',
-        `"message":{"type":"AppendEntriesResponse",${from},"success":true,"matchIndex":1,"readRound":0}`,
-        '"action":"AppendEntries"',
-      ].map((fields) => `{"server":"s1",${fields}}`),
+      core(line).replaceAll('"leaderCommit":1', '"leaderCommit":0')
+    const given = traceOf(
+      { servers: ['s1', 's2'] },
+      ...electS1,
+      { server: 's1', action: 'ClientRequest' },
+      ...replicate(1),
+      ...replicate(1),
     )
-    return fuzzOn(respond, ['run.ndjson', ...flags], { 'run.ndjson': `${lines.join('\n')}\n` })
+    return fuzzOn(respond, ['run.ndjson', ...flags], given)
   }
   t.regex((await understates()).stdout, /: no bug found\n[^]*benign +entries-sent-freely\n/)
   t.regex((await understates('--strict')).stdout, /\(benign: entries-sent-freely\)[^]* --strict /)
@@ -366,8 +372,11 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
 
 test('accepting a deviation does not hide a violation, and --json describes the finding', async (t) => {
   const accept = ['--accept', 'HandleRequestVoteRequest.votedFor-cleared', '--waive', 'ApplyOrder']
-  const { code, stdout } = await fuzzOn(forgetsVote(), [...searchOnly(20), ...accept, '--json'])
-  const { verdict, finding } = JSON.parse(stdout) as FuzzOutput
+  const { code, stdout } = await fuzzOn(forgetsVote(), [...firstIn(20), ...accept, '--json'])
+  const {
+    verdict,
+    findings: [finding],
+  } = JSON.parse(stdout) as FuzzOutput
   t.deepEqual([code, verdict], [1, 'failed'])
   t.regex(
     `${finding?.name ?? ''} in ${finding?.source ?? ''}`,

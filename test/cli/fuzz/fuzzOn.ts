@@ -1,10 +1,32 @@
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
-import { inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 
 /** An adapter as a function from a request line to a response line. */
 export type Responder = (line: string) => string
+
+/** Returns an adapter for the core without options. */
+export const basic = (config: Partial<CoreAdapterOptions> = {}): Responder =>
+  coreAdapter({ grain: 'step', options: [], ...config })
+
+/** Returns the text of the first file that a command saved, as a file to replay. */
+export const savedRun = (files: ReadonlyMap<string, string>) => ({
+  'run.ndjson': [...files].find(([name]) => name.startsWith('fuzz-'))?.[1] ?? '',
+})
+
+/** Returns a file to replay. */
+export const traceOf = (header: object, ...lines: readonly object[]) => ({
+  'run.ndjson': [{ format: 'raft-trace', version: 1, ...header }, ...lines]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join(''),
+})
+
+/** Returns the line of a trace that delivers a message. */
+export const receive = (type: string, source: string, dest: string, fields: object = {}) => ({
+  server: dest,
+  message: { type, source, dest, ...fields },
+})
 
 /** Runs `fuzz` in memory. The clock stands still, so `flags` must limit the search with `--runs`. */
 export const fuzzOn = async (
@@ -19,7 +41,7 @@ export const fuzzOn = async (
   return { code, stdout: stdout(), stderr: stderr(), files, io }
 }
 
-/** Returns the flags for a search of at most `runs` runs, without the other phases. */
+/** Returns the flags for a search of at most `runs` runs, without the gallery. */
 export const searchOnly = (runs: number): readonly string[] => [
   '--only',
   'search',
@@ -27,14 +49,20 @@ export const searchOnly = (runs: number): readonly string[] => [
   String(runs),
 ]
 
+/** Returns the flags for a search that ends with its first finding. */
+export const firstIn = (runs: number): readonly string[] => [...searchOnly(runs), '--fail-fast']
+
 /** The parts of the output of `fuzz --json` that tests and benchmarks read. */
 export interface FuzzOutput {
   readonly verdict: string
-  readonly finding?: {
+  readonly findings: readonly {
     readonly name: string
     readonly source: string
     readonly events: number
     readonly foundAfterMs: number
-  }
+    readonly severity: string
+    readonly after: readonly string[]
+    readonly file: string
+  }[]
   readonly search?: { readonly runs: number; readonly events: number }
 }

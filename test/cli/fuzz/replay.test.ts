@@ -2,9 +2,7 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
-import { fuzzOn, type Responder, searchOnly } from './fuzzOn.ts'
-
-const SAVE = ['--save', 'run.ndjson']
+import { firstIn, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
 
 interface NotedMessage {
   readonly type: string
@@ -36,9 +34,9 @@ const panicsOnOvertaking = (): Responder => {
 }
 
 test('a saved run tells apart messages that differ only in their notes', async (t) => {
-  const { stdout, files } = await fuzzOn(panicsOnOvertaking(), [...searchOnly(20), ...SAVE])
+  const { stdout, files } = await fuzzOn(panicsOnOvertaking(), firstIn(20))
   t.regex(stdout, /crash: Error: overtaken\n[^]*shrunk from \d+ to \d events/)
-  const saved = files.get('run.ndjson') ?? ''
+  const saved = savedRun(files)['run.ndjson']
   const replay = (text: string) =>
     fuzzOn(panicsOnOvertaking(), ['run.ndjson'], { 'run.ndjson': text })
   t.regex((await replay(saved)).stdout, /crash: Error: overtaken/)
@@ -67,8 +65,8 @@ test('a run that is saved from a gallery test has no timeout that the specificat
     }
     return JSON.stringify(response)
   }
-  const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery', ...SAVE])
-  t.regex(stdout, /^run\.ndjson: known bug /)
+  const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery'])
+  t.regex(stdout, /^fuzz-AppliedSurvivesTheStateMachine\.ndjson: known bug /)
   t.true(idleTimeouts > 0)
-  t.is(await main(['check', 'run.ndjson'], io), 0)
+  t.is(await main(['check', 'fuzz-AppliedSurvivesTheStateMachine.ndjson'], io), 0)
 })

@@ -78,7 +78,7 @@ test('a failure with the name of a known bug is unexplained unless it meets the 
   const nameAfter = (scheduled: number) =>
     attributedFailure(
       library,
-      { header, lines: [], scheduled, hasRecovered: false, failure },
+      { header, lines: [], scheduled, hasRecovered: false, tolerated: [], failure },
       specFor(header),
     )
   t.is(nameAfter(1), 'crash')
@@ -102,7 +102,7 @@ test('a run of an adapter fails at any occurrence of an accepted name that misse
         acceptedIf: { [name]: ({ length }) => length <= limit },
         bugs: [bugWith(/^acknowledged/, (run) => run.lines.length === once.length + 1)],
       },
-      { header, lines, scheduled: lines.length, hasRecovered: true, results },
+      { header, lines, scheduled: lines.length, hasRecovered: true, tolerated: [], results },
       specFor(header),
     )
   t.is(nameUpTo(lines.length), undefined)

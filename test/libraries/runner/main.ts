@@ -49,7 +49,7 @@ const runGallery = async (
   const directory = traceDirectoryOf(library)
   const { gallery: findings } = (await runJson([
     ...['fuzz', '--adapter', `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`],
-    ...['--only', 'gallery', '--save', `${directory}/gallery.ndjson`],
+    ...['--only', 'gallery', '--save', directory],
     // The results are the same if a bug is accepted, but `fuzz` spends no time on shrinking its run.
     ...['--accept', gallery.map(({ name }) => name).join()],
     ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],

@@ -1,7 +1,7 @@
 /**
  * `npm run verify -- fuzz [planted|correct|mutants] [NAME...] [--seconds N] [--seeds N]`
  *
- * Measures how well `fuzz` finds bugs, with no flag other than the time limit.
+ * Measures how well `fuzz` finds bugs, with no flags other than the time limit and `--fail-fast`.
  *
  * - `planted` tests each planted bug of the two Rafts in this directory. They were written without
  *   knowledge of the core or the gallery. At least 90% of the bugs must be found.
@@ -83,9 +83,13 @@ const measure = async (
 ): Promise<FuzzOutput> => {
   const { io, stdout, stderr } = specIo({}, { spawnAdapter: spawn, now: () => performance.now() })
   const flags = ['--adapter', name, '--seconds', String(seconds), '--seed', String(seed), '--json']
-  if ((await run(['fuzz', ...flags], io)) === 2) printLine(stderr().trimEnd())
+  if ((await run(['fuzz', '--fail-fast', ...flags], io)) === 2) printLine(stderr().trimEnd())
   const output = JSON.parse(stdout()) as FuzzOutput
-  const { verdict, finding, search } = output
+  const {
+    verdict,
+    findings: [finding],
+    search,
+  } = output
   printLine(
     finding === undefined
       ? `${name}: ${verdict}, ${search?.runs ?? 0} runs, ${search?.events ?? 0} events`
@@ -117,7 +121,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
     const outputs: FuzzOutput[] = []
     for (const subject of subjects)
       outputs.push(await measure(subject, parseIntegerOption('seconds', values.seconds, 1)))
-    const findings = outputs.flatMap(({ finding }) => finding ?? [])
+    const findings = outputs.flatMap((output) => output.findings)
     printLine(`${findings.length} of ${subjects.length} had a finding.`)
     if (findings.length > 0)
       printLine(

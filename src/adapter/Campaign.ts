@@ -1,0 +1,153 @@
+/** The state of one `fuzz` command: its results so far, and the findings that later runs must get past. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { ReadyResponse } from '../trace/Adapter.ts'
+import { executeRun, type Harness, type RunPlan, type RunResult } from './AdapterRun.ts'
+import type { AdapterClient } from './Client.ts'
+import { failureKey } from './Failure.ts'
+import { type FuzzFinding, isSevere } from './Findings.ts'
+import type { GalleryFinding } from './gallery/GalleryBug.ts'
+import { emptyTotals, type RunTotals } from './RunTotals.ts'
+import { scheduleOf, shrinkRun } from './Shrink.ts'
+
+export const PHASES = ['gallery', 'search'] as const
+export type FuzzPhase = (typeof PHASES)[number]
+
+export interface FuzzSettings {
+  readonly seed: number
+  readonly phases: readonly FuzzPhase[]
+  /**
+   * Returns true if the search should start another run. The first run always starts.
+   *
+   * @param searchedMs the time that the runs so far have taken, which excludes shrinking
+   */
+  readonly continues: (runs: number, searchedMs: number) => boolean
+  /** True if testing ends with the first finding. */
+  readonly failFast: boolean
+  /** The gallery tests whose symptom does not count as a finding. */
+  readonly acceptedBugs: readonly string[]
+  /** Returns the time in milliseconds from a monotonic clock. */
+  readonly now: () => number
+  /** Is called before each run with a description of the work in progress. */
+  readonly onProgress: (status: string) => void
+  /** Is called as soon as a finding has been shrunk. */
+  readonly onFinding: (finding: FuzzFinding) => Promise<void>
+}
+
+/** The results so far, as plain JSON values. A phase that has not run has no results. */
+export interface FuzzResults {
+  readonly findings: FuzzFinding[]
+  /** The totals of the search and of any replayed traces. */
+  readonly totals: RunTotals
+  /** The last response to `init`, and the optional fields of any response to an event. */
+  ready?: ReadyResponse
+  readonly reported: { digest?: true; timers?: true }
+  /** The actions that any response to `init` listed in `mayDecline`. */
+  mayDecline: readonly string[]
+  /** The cluster sizes and options that the adapter accepts, and its reason for refusing basic Raft. */
+  supported?: {
+    readonly sizes: readonly number[]
+    readonly options: readonly string[]
+    readonly rejection?: string | undefined
+  }
+  gallery?: readonly GalleryFinding[]
+  /** With several seeds, `situations` is the most that one of them reached. */
+  search?: { runs: number; events: number; situations: number; refused: number }
+  /** `gaps` has a sentence for each trace that was not replayed and checked in full. */
+  replay?: { traces: number; inputs: number; skippedInputs: number; readonly gaps: string[] }
+}
+
+export interface Campaign {
+  readonly harness: Harness
+  readonly settings: FuzzSettings
+  readonly results: FuzzResults
+  /** Returns true if a run has a failure that no earlier finding has. */
+  readonly isNew: (run: RunResult) => boolean
+  /** Returns the finding for a run as it is. Later runs continue after its failure. */
+  readonly note: (source: string, run: RunResult) => FuzzFinding
+  /** Like `note`, but shrinks the run first. */
+  readonly shrink: (source: string, run: RunResult) => Promise<FuzzFinding>
+  /** Adds a finding to the results. */
+  readonly report: (finding: FuzzFinding) => Promise<void>
+  /** Returns true if testing must end, because of `failFast`. */
+  readonly isOver: () => boolean
+}
+
+/** The time limits for shrinking a safety violation or a crash, and any other finding. */
+const SEVERE_SHRINK_MS = 30_000
+const SHRINK_MS = 10_000
+
+/** Returns a client that notes in `results` which parts of the protocol the adapter uses. */
+const observing = (client: AdapterClient, results: FuzzResults): AdapterClient => ({
+  ...client,
+  begin: async (cluster) => {
+    const response = await client.begin(cluster)
+    if (E.isRight(response) && 'ready' in response.right) {
+      results.ready = response.right
+      results.mayDecline = [...new Set(results.mayDecline.concat(results.ready.mayDecline ?? []))]
+    }
+    return response
+  },
+  send: async (input) => {
+    const response = await client.send(input)
+    for (const key of ['digest', 'timers'] as const)
+      if (E.isRight(response) && key in response.right) results.reported[key] = true
+    return response
+  },
+})
+
+export const startCampaign = (given: Harness, settings: FuzzSettings): Campaign => {
+  const results: FuzzResults = { findings: [], totals: emptyTotals(), reported: {}, mayDecline: [] }
+  const known = new Set<string>()
+  const client = observing(given.client, results)
+  const harness = { ...given, client, policy: { ...given.policy, known } }
+  const startMs = settings.now()
+  const note: Campaign['note'] = (source, run) => {
+    const { failure } = run
+    // The deviations in the step that violates a safety rule are part of the same finding.
+    if (failure !== undefined)
+      for (const key of failure.kind === 'checked' ? failure.names : [failureKey(failure)])
+        known.add(key)
+    return { source, run, foundAfterMs: settings.now() - startMs }
+  }
+  return {
+    ...{ harness, settings, results, note },
+    isNew: ({ failure }) => failure !== undefined && !known.has(failureKey(failure)),
+    shrink: async (source, run) => {
+      const foundMs = settings.now()
+      const shrunk = await shrinkRun(harness, run, () => {
+        settings.onProgress(`shrinking ${source}`)
+        return settings.now() > foundMs + (isSevere(run) ? SEVERE_SHRINK_MS : SHRINK_MS)
+      })
+      return {
+        ...note(source, shrunk ?? run),
+        ...(shrunk === undefined ? { isFlaky: true } : { shrunkFrom: scheduleOf(run).length }),
+        foundAfterMs: foundMs - startMs,
+      }
+    },
+    report: (finding) => {
+      results.findings.push(finding)
+      return settings.onFinding(finding)
+    },
+    isOver: () => settings.failFast && results.findings.length > 0,
+  }
+}
+
+/**
+ * Executes a plan repeatedly, until a run has no new failure. Each run gets further than the last,
+ * because `onFailure` must pass its run to `note` or `shrink`. Returns the last run.
+ */
+export const exhaustPlan = async (
+  campaign: Campaign,
+  plan: RunPlan,
+  onFailure: (run: RunResult) => Promise<void>,
+): ReturnType<typeof executeRun> => {
+  for (;;) {
+    const outcome = await executeRun(campaign.harness, plan)
+    if (E.isLeft(outcome) || 'refused' in outcome.right || !campaign.isNew(outcome.right))
+      return outcome
+    await onFailure(outcome.right)
+    const kind = outcome.right.failure?.kind
+    if (campaign.settings.failFast || kind === 'crash' || kind === 'hang' || kind === 'stuck')
+      return outcome
+  }
+}

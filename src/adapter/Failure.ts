@@ -1,0 +1,55 @@
+/** The failures that can end a run, and how to tell whether two of them show the same bug. */
+import { match, P } from 'ts-pattern'
+import type { ActionName } from '../raft/Actions.ts'
+import type { ServerId } from '../raft/Server.ts'
+import type { AdapterTimer } from '../trace/Adapter.ts'
+import type { Recovery } from './Recovery.ts'
+
+/** A bug that one response reveals. */
+export type ResponseFailure =
+  /** `names` has the violated safety rules and then the deviations, as the run's results describe them. */
+  | { readonly kind: 'checked'; readonly names: readonly string[] }
+  /** The server rejected an input that the specification enables. */
+  | {
+      readonly kind: 'rejected'
+      readonly server: ServerId
+      readonly action: ActionName
+      readonly why: string
+    }
+  /** The server did not take an enabled action that its adapter declares as automatic. */
+  | { readonly kind: 'omitted'; readonly server: ServerId; readonly action: ActionName }
+  /** The server needs a timer that is not pending. */
+  | { readonly kind: 'timer'; readonly server: ServerId; readonly timer: AdapterTimer }
+
+/** The bug that ended a run. */
+export type RunFailure =
+  | ResponseFailure
+  | Extract<Recovery, { readonly kind: 'stuck' }>
+  | { readonly kind: 'crash' | 'hang'; readonly message: string; readonly stderr: string }
+
+/** Returns a short name for a failure, such as the violated rule, `rejected-Timeout` or `crash`. */
+export const failureName = (failure: RunFailure): string => {
+  if (failure.kind === 'checked') return failure.names[0] ?? failure.kind
+  return 'action' in failure ? `${failure.kind}-${failure.action}` : failure.kind
+}
+
+/** Matches the line in which Go, Rust, C, Java, Python or Node says why it stopped. */
+const REASON =
+  /^(panic|fatal error):|panicked at|[Aa]ssertion|(Error|Exception)(:|$)|Sanitizer: |terminate called/
+
+/** Matches a position in a source file, or else a value that can differ from one run to the next. */
+const POSITION_OR_VALUE = /(\w\.[a-z]{1,4}:\d+)|\[.*\]|\{.*\}|\b0x\w+|\b[\da-f]{6,}\b|-?\d+/g
+
+/** Returns the reason for a crash, without the terms, indexes and addresses of the particular run. */
+export const crashReason = (message: string, stderr: string): string =>
+  (stderr.split('\n').findLast((line) => !/^\s+at /.test(line) && REASON.test(line)) ?? message)
+    .trim()
+    .replace(POSITION_OR_VALUE, (_value, position?: string) => position ?? '_')
+
+/** Returns a text that is equal for two failures if they appear to show the same bug. */
+export const failureKey = (failure: RunFailure): string =>
+  match(failure)
+    .with({ kind: 'crash' }, ({ message, stderr }) => `crash: ${crashReason(message, stderr)}`)
+    .with({ kind: 'timer' }, ({ timer }) => `${timer}-timer`)
+    .with({ kind: P.union('checked', 'rejected', 'omitted', 'hang', 'stuck') }, failureName)
+    .exhaustive()

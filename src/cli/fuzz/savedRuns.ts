@@ -1,0 +1,75 @@
+/** Reads the traces that `fuzz` replays, and saves the runs that it finds. */
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { type FuzzFinding, findingName } from '../../adapter/Findings.ts'
+import type { SavedRun } from '../../adapter/Fuzz.ts'
+import { count } from '../../report/Format.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { headerText, lineText } from '../../trace/write.ts'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+import { openTraceFile } from '../traceFiles.ts'
+
+/** The maximum number of events in a replayed trace, which must fit in memory. */
+const MAX_EVENTS = 100_000
+
+const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, SavedRun>> => {
+  const opened = await openTraceFile(io, file, [])
+  if (E.isLeft(opened)) return opened
+  const { header, batches } = opened.right
+  const lines: TraceLine[] = []
+  for await (const batch of batches) {
+    if (E.isLeft(batch)) return batch
+    for (const { line, number } of batch.right.lines)
+      if (lines.push(line) > MAX_EVENTS)
+        return E.left({
+          file,
+          line: number,
+          message: `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`,
+        })
+  }
+  return header.initial === undefined
+    ? E.right({ file, header, lines })
+    : E.left({
+        file,
+        line: 1,
+        message:
+          'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"',
+      })
+}
+
+/** Returns the traces in the given files, or the problem with the first one that is invalid. */
+export const readSavedRuns = async (
+  io: Io,
+  files: readonly string[],
+): Promise<E.Either<Problem, readonly SavedRun[]>> => {
+  const runs: SavedRun[] = []
+  for (const file of files) {
+    const run = await readSavedRun(io, file)
+    if (E.isLeft(run)) return run
+    runs.push(run.right)
+  }
+  return E.right(runs)
+}
+
+/**
+ * Saves a finding's run in `directory`, and returns the path with any problem in writing to it. It never
+ * overwrites a file, and saving the same run again returns the same path.
+ */
+export const saveRun = async (
+  io: Io,
+  directory: string,
+  finding: FuzzFinding,
+): Promise<{ readonly file: string; readonly problem?: Problem }> => {
+  const { header, lines } = finding.run
+  const text = [headerText(header), ...lines.map(lineText), ''].join('\n')
+  const name = findingName(finding).replace(/[^\w.-]/g, '-')
+  for (let k = 1; ; k++) {
+    const file = join(directory, `fuzz-${name}${k === 1 ? '' : `-${k}`}.ndjson`)
+    if (!(await io.isFile(file))) {
+      const saved = await io.createFiles(new Map([[file, text]]))
+      return E.isLeft(saved) ? { file, problem: saved.left } : { file }
+    }
+    if (E.toUnion(await io.readText(file)) === text) return { file }
+  }
+}

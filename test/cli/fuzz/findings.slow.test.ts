@@ -1,0 +1,174 @@
+/** Tests that one `fuzz` command reports every distinct finding. */
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import { crashReason } from '../../../src/adapter/Failure.ts'
+import type { Io } from '../../../src/cli/io/Io.ts'
+import { main } from '../../../src/cli/program.ts'
+import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
+import { type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { specIo } from '../specIo.ts'
+import {
+  basic,
+  fuzzOn,
+  type FuzzOutput,
+  type Responder,
+  receive,
+  searchOnly,
+  traceOf,
+} from './fuzzOn.ts'
+
+const votesTwice: CoreAdapterOptions['rules'] = {
+  HandleRequestVoteRequest: (constants, server, argument) =>
+    HandleRequestVoteRequest(constants, { ...server, votedFor: null }, argument),
+}
+
+/** Returns an adapter that reports -1 instead of 0 in the given fields of its messages. */
+const misreporting =
+  (core: Responder, ...fields: readonly string[]): Responder =>
+  (line) =>
+    core(line.replaceAll(':-1', ':0')).replace(/"sent":.*/, (sent) =>
+      fields.reduce((text, field) => text.replaceAll(`"${field}":0`, `"${field}":-1`), sent),
+    )
+
+/** Returns a core that votes twice, has two bad assertions, and misreports a field in every election. */
+const manyBugs = (): Responder => {
+  const core = misreporting(basic({ rules: votesTwice }), 'lastLogIndex')
+  return (line) => {
+    const response = core(line)
+    const term = /"currentTerm":(\d+)/.exec(response)?.[1] ?? ''
+    if (line.includes('"success":false')) throw new Error(`rejected in term ${term}`)
+    if (line.includes('"Restart"') && response.includes('"log":[{')) throw new Error('bad log')
+    return response
+  }
+}
+
+const findingsOf = ({ stdout }: { readonly stdout: string }) =>
+  (JSON.parse(stdout) as FuzzOutput).findings
+
+const campaign = await fuzzOn(manyBugs(), [...searchOnly(16), '--json'])
+
+test('the search continues after deviations, violations and crashes, and ranks them', (t) => {
+  const findings = findingsOf(campaign)
+  t.is(campaign.code, 1)
+  t.deepEqual(
+    [...new Set(findings.map(({ severity }) => severity))].filter((each) => each !== 'property'),
+    ['precaution', 'crash', 'unexplained'],
+  )
+  t.is(findings.filter(({ name }) => name === 'crash').length, 2)
+  t.deepEqual(findings.map(({ file }) => file).toSorted(), [...campaign.files.keys()].toSorted())
+})
+
+test('each saved run replays to its finding, and check reports that finding first', async (t) => {
+  for (const { name, file, severity } of findingsOf(campaign)) {
+    const given = { [file]: campaign.files.get(file) ?? '' }
+    const replayed = findingsOf(await fuzzOn(manyBugs(), [file, '--json'], given))
+    t.true(
+      replayed.some((each) => each.name === name),
+      file,
+    )
+    const { io, stdout } = specIo(given)
+    const isInTrace = severity !== 'crash' && severity !== 'stuck'
+    t.is((await main(['check', file], io)) === 1, isInTrace, stdout())
+    if (isInTrace) t.true(stdout().split('\n', 1).join().includes(name), stdout())
+  }
+})
+
+test('the report shows the damage that a broken precaution does', async (t) => {
+  const campaigns = ['s1', 's2'].flatMap((server) => [
+    { server, action: 'Timeout' },
+    receive('RequestVoteRequest', server, 's3'),
+    receive('RequestVoteResponse', 's3', server),
+  ])
+  const given = traceOf({ servers: ['s1', 's2', 's3'] }, ...campaigns)
+  const { stdout } = await fuzzOn(basic({ rules: votesTwice }), ['run.ndjson'], given)
+  t.regex(stdout, /^fuzz-ElectionSafety\.ndjson:\d+: safety: violates ElectionSafety/)
+  t.regex(stdout, /\nThis is the damage that follows the violation of .*SingleVote/)
+  t.regex(stdout, /2 findings\n {2}damage +fuzz-ElectionSafety\.ndjson \(after /)
+  t.notRegex(stdout, /--accept/)
+})
+
+test('the summary has one flag that accepts all deviations', async (t) => {
+  const deviates = () => misreporting(basic(), 'lastLogIndex', 'leaderCommit')
+  const { stdout } = await fuzzOn(deviates(), searchOnly(2))
+  const [, names = ''] = /pass --accept (\S+,\S+)\n$/.exec(stdout) ?? []
+  t.like(await fuzzOn(deviates(), [...searchOnly(2), '--accept', names]), { code: 0 }, stdout)
+})
+
+test('a run continues after a known rejection, omission or missing timer', async (t) => {
+  const core = basic({ rules: { ClientRequest: () => none, BecomeLeader: () => none } })
+  const respond: Responder = (line) => core(line).replace(/^\{"state"/, '{"timers":[],"state"')
+  const findings = findingsOf(await fuzzOn(respond, [...searchOnly(8), '--json']))
+  t.deepEqual(findings.map(({ name }) => name).toSorted(), [
+    'omitted-BecomeLeader',
+    'stuck',
+    'timer',
+  ])
+})
+
+test('--fail-fast stops at the first finding', async (t) => {
+  t.is(findingsOf(await fuzzOn(manyBugs(), [...searchOnly(16), '--fail-fast', '--json'])).length, 1)
+})
+
+test('the search avoids a crash that it has found, so that its runs get further', async (t) => {
+  const core = basic()
+  let crashes = 0
+  const respond: Responder = (line) => {
+    if (line.includes('"Restart"')) throw new Error(`crash ${++crashes}`)
+    return core(line)
+  }
+  const { stdout } = await fuzzOn(respond, [...searchOnly(30), '--json'])
+  const { totals } = JSON.parse(stdout) as { readonly totals: { readonly recovered: number } }
+  t.true(totals.recovered >= 20, `${totals.recovered} runs recovered`)
+})
+
+for (const [language, output] of [
+  [
+    'Go',
+    'panic: tocommit(5) is out of range [lastIndex(3)]\n\ngoroutine 1 [running]:\npanic({0x5a})',
+  ],
+  ['Rust', "thread 'main' (5) panicked at src/raft.rs:12:9:\nindex 5 is out of range"],
+  ['C', "adapter: raft.c:12: append: Assertion `n > 5' failed.\nAborted"],
+  [
+    'Java',
+    'Exception in thread "main" java.lang.IllegalStateException: term 5\n\tat a.Error(B.java:5)',
+  ],
+  ['Python', 'Traceback (most recent call last):\n  File "a.py", line 5\nKeyError: 5'],
+] as const)
+  test(`the reason for a ${language} crash ignores the values of the run and the earlier output`, (t) => {
+    const reason = crashReason('exited', output)
+    t.not(reason, 'exited')
+    t.is(crashReason('exited', `Error: earlier\n${output.replaceAll('5', '71')}`), reason)
+    t.not(crashReason('exited', output.replace(/12|tocommit|State|Key/, '9')), reason)
+  })
+
+/** Runs `fuzz` with jobs that run in memory, one after another. */
+const fuzzWithJobs = (adapter: () => Responder, flags: readonly string[]) => {
+  const runCopy: Io['runCopy'] = async (args) => {
+    const { io, stdout } = specIo({}, { spawnAdapter: () => inMemoryAdapter(adapter()) })
+    await main(args, io)
+    return stdout()
+  }
+  return fuzzOn(adapter(), ['--jobs', '2', ...flags], {}, { runCopy })
+}
+
+test('--jobs adds up the runs of consecutive seeds, and reports each finding once', async (t) => {
+  const eventsOf = ({ stdout }: { readonly stdout: string }): number =>
+    (JSON.parse(stdout) as FuzzOutput).search?.events ?? 0
+  const flags = [...searchOnly(2), '--json']
+  const alone = await Promise.all(['7', '8'].map((n) => fuzzOn(basic(), [...flags, '--seed', n])))
+  t.is(
+    eventsOf(await fuzzWithJobs(basic, [...flags, '--seed', '7'])),
+    alone.map(eventsOf).reduce((a, b) => a + b),
+  )
+  const { stdout, files } = await fuzzWithJobs(() => basic({ rules: votesTwice }), searchOnly(4))
+  t.regex(stdout, /safety: violates [^]* after 8 random runs\n/)
+  t.false([...files.keys()].some((file) => file.endsWith('-2.ndjson')))
+})
+
+test('a job that fails or ends without a result is reported with exit code 2', async (t) => {
+  const broken = await fuzzWithJobs(() => () => 'ok', [])
+  t.is(broken.code, 2)
+  t.regex(broken.stderr, /^the adapter failed: invalid JSON/)
+  const killed = await fuzzOn(basic(), ['--jobs', '2'], {}, { runCopy: () => Promise.resolve('') })
+  t.like(killed, { code: 2, stderr: 'job 1 ended without a result; run it again without --jobs\n' })
+})
