@@ -1,8 +1,11 @@
 /**
- * The end of a run: the network heals, and the cluster must elect a leader and commit a command on every
- * member. Time passes in rounds. In each round, the leader sends heartbeats, at most one server's election
- * timer expires, and the network delivers messages in order. A server that hears from a leader never times
- * out, because a new election could hide a follower that its leader cannot bring up to date.
+ * The end of a run. The cluster must commit a command in each of three phases: with a bare quorum,
+ * with another bare quorum or under a partial partition, and with every server. The phases depend only on
+ * the servers' states, so a replay repeats them.
+ *
+ * Time passes in rounds. In each round, the leader sends heartbeats, at most one server's election timer
+ * expires, and the network delivers messages in order. A server that hears from a leader never times out,
+ * because a new election could hide a follower that its leader cannot bring up to date.
  */
 import { STALL_EXCHANGES } from '../check/progress/ProgressResult.ts'
 import type { ActionName } from '../raft/Actions.ts'
@@ -11,6 +14,16 @@ import { isQuorum } from '../raft/Quorum.ts'
 import type { Index, ServerId, Term } from '../raft/Server.ts'
 import { internalActions } from '../raft/step.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
+import {
+  canSpecificationProgress,
+  connectedMembers,
+  leaderOf,
+  NO_OUTAGE,
+  type Outage,
+  OUTAGES,
+  reaches,
+  runningServers,
+} from './Outage.ts'
 import {
   deliver,
   electionAction,
@@ -22,12 +35,25 @@ import {
   takeOwnSteps,
 } from './Schedule.ts'
 
+export interface RecoveryPhase extends Outage {
+  /** The number of the phase's first line in the trace, where the header is line 1. */
+  readonly line: number
+}
+
+interface Shortfall {
+  /** The same bug has the same symptom in any cluster and in any phase. */
+  readonly symptom:
+    'no-leader' | 'leader-without-quorum' | 'no-command' | 'no-commit' | 'member-lags' | 'no-apply'
+  /** A sentence without a final period. */
+  readonly why: string
+}
+
 export type Recovery =
   | { readonly kind: 'recovered' }
-  /** The servers report too little of their state, were still making progress at the end, or cannot elect a leader by design. */
+  /** The servers report too little of their state, were still making progress at the end, or are stuck as the specification would be. */
   | { readonly kind: 'unknown' }
-  /** `why` is a sentence without a final period. */
-  | { readonly kind: 'stuck'; readonly why: string }
+  /** The cluster is stuck in the last of the `phases`. */
+  | ({ readonly kind: 'stuck'; readonly phases: readonly RecoveryPhase[] } & Shortfall)
 
 /** The number of rounds without progress after which a leader counts as stuck, and `progress` can say why. */
 const MAX_IDLE_ROUNDS = STALL_EXCHANGES + 2
@@ -38,7 +64,7 @@ const TIMEOUTS_PER_TURN = 2
 const TURNS_PER_SERVER = 4
 /** Ends a round in which the servers never stop sending. */
 const DELIVERIES_PER_SERVER = 30
-/** Ends a recovery in which the servers make progress but never finish. */
+/** Ends a phase in which the servers make progress but never finish. */
 const MAX_ROUNDS = 500
 
 const OWN_STEPS: readonly ActionName[] = [
@@ -48,6 +74,7 @@ const OWN_STEPS: readonly ActionName[] = [
 
 interface RecoveryState {
   readonly view: ScheduleView
+  readonly outage: Outage
   /** The log positions that servers have reached or leaders have tried. A new one counts as progress. */
   readonly positions: Set<string>
   /** The replication messages of the current round. */
@@ -63,11 +90,6 @@ function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inp
   return undefined
 }
 
-const leaderOf = ({ servers, statusOf }: ScheduleView): ServerId | undefined =>
-  servers
-    .filter((server) => statusOf(server).role === 'Leader')
-    .toSorted((a, b) => statusOf(b).currentTerm - statusOf(a).currentTerm)[0]
-
 /** Has a server finish its work after an input. A new candidate requests votes. */
 function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
   yield* takeOwnSteps(view, server, OWN_STEPS)
@@ -79,13 +101,14 @@ function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string):
 }
 
 function* deliverAll(recovery: RecoveryState): Inputs {
-  const { view, positions } = recovery
+  const { view, outage, positions } = recovery
   for (let k = 0; k < DELIVERIES_PER_SERVER * view.servers.length; k++) {
     const [envelope] = view.network.inFlight()
     if (envelope === undefined) break
     const { message } = envelope
     const { role } = view.statusOf(message.dest)
     view.network.remove(envelope)
+    if (!reaches(outage, message.source ?? '', message.dest)) continue
     yield* deliver(view, envelope)
     yield* finishStep(view, message.dest, role)
     if (!('type' in message) || message.type.includes('Vote')) continue
@@ -146,7 +169,7 @@ function* lead(recovery: RecoveryState, server: ServerId): Inputs {
 
 /** Expires the timers of the servers that have heard from no leader, or no quorum, in the last round. */
 function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): Inputs {
-  const { view, delivered } = recovery
+  const { view, outage, delivered } = recovery
   const sendersTo = (server: ServerId): readonly ServerId[] =>
     delivered
       .filter(
@@ -158,8 +181,8 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
   // Removed servers can disrupt a working leader forever (dissertation §4.2.3), so they stay quiet.
   const awake =
     leader !== undefined && hasQuorum(leader)
-      ? membersOf(view.statusOf(leader).configuration)
-      : view.servers
+      ? connectedMembers(view, outage, leader)
+      : runningServers(view, outage)
   const silent = awake.filter((server) =>
     view.statusOf(server).role === 'Leader'
       ? !hasQuorum(server)
@@ -183,44 +206,39 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
 }
 
 /** Returns the reason that the cluster has not recovered yet, or undefined if it has. */
-const findShortfall = ({ view, command, timeouts }: RecoveryState): string | undefined => {
-  const leader = leaderOf(view)
-  if (leader === undefined) return `no server became leader in ${timeouts} election timeouts`
+const findShortfall = (recovery: RecoveryState): Shortfall | undefined => {
+  const { view, outage, command, timeouts } = recovery
+  const leader = leaderOf(view, outage)
+  if (leader === undefined)
+    return { symptom: 'no-leader', why: `no server became leader in ${timeouts} election timeouts` }
+  const fault = (symptom: Shortfall['symptom'], predicate: string): Shortfall => ({
+    symptom,
+    why: `leader ${leader} ${predicate}`,
+  })
   const { currentTerm, configuration } = view.statusOf(leader)
-  if (command?.term !== currentTerm) return `leader ${leader} accepts no command`
+  const members = connectedMembers(view, outage, leader)
+  if (!isQuorum(configuration, members))
+    return fault('leader-without-quorum', 'hears from no quorum, but is not replaced')
+  if (command?.term !== currentTerm) return fault('no-command', 'accepts no command')
+  const { index } = command
   const lagging = (field: 'commitIndex' | 'lastApplied', servers: readonly ServerId[]) =>
     servers.filter((server) => {
       const state = view.latest(server)?.state ?? { commitIndex: 0 }
-      return (state[field] ?? Infinity) < command.index
+      return (state[field] ?? Infinity) < index
     })
   if (lagging('commitIndex', [leader]).length > 0)
-    return `leader ${leader} does not commit its entry at index ${command.index}`
-  for (const [field, verb] of [
-    ['commitIndex', 'commit'],
-    ['lastApplied', 'apply'],
+    return fault('no-commit', `does not commit its entry at index ${index}`)
+  // The last phase checks the followers, which can take another round to learn of the commit.
+  if (outage !== NO_OUTAGE) return undefined
+  for (const [symptom, field, verb] of [
+    ['member-lags', 'commitIndex', 'commit'],
+    ['no-apply', 'lastApplied', 'apply'],
   ] as const) {
-    const servers = lagging(field, membersOf(configuration))
-    if (servers.length > 0)
-      return `leader ${leader} committed index ${command.index}, but ${servers.join(' and ')} did not ${verb} it`
+    const servers = lagging(field, members).join(' and ')
+    if (servers !== '')
+      return fault(symptom, `committed index ${index}, but ${servers} did not ${verb} it`)
   }
   return undefined
-}
-
-/**
- * Returns true if the specification itself can elect no leader. With ConfigurationAppliedLate, a leader
- * can apply its own removal and then deny its vote to servers that still need it and have shorter logs.
- */
-const isUnelectable = (view: ScheduleView): boolean => {
-  const { servers, statusOf, options } = view
-  const canWin = (server: ServerId): boolean => {
-    const { configuration, end } = statusOf(server)
-    const supporters = servers.filter((j) => {
-      const [term, index] = statusOf(j).end
-      return term < end[0] || (term === end[0] && index <= end[1])
-    })
-    return votersOf(configuration).includes(server) && isQuorum(configuration, supporters)
-  }
-  return options.ConfigurationAppliedLate && leaderOf(view) === undefined && !servers.some(canWin)
 }
 
 const reportsProgress = ({ servers, latest }: ScheduleView): boolean =>
@@ -229,35 +247,57 @@ const reportsProgress = ({ servers, latest }: ScheduleView): boolean =>
     return state === undefined || (state.role !== undefined && state.commitIndex !== undefined)
   })
 
-/**
- * Yields the inputs of a healed cluster, until the cluster has recovered or is stuck. The messages that
- * are in flight at the start are lost, so that a replay does not depend on them.
- */
-export function* recover(view: ScheduleView): Inputs<Recovery> {
-  const recovery: RecoveryState = { view, positions: new Set(), delivered: [], timeouts: 0 }
+/** Yields the inputs of one phase, until the cluster has committed a command or is stuck. */
+function* runPhase(
+  view: ScheduleView,
+  outage: Outage,
+): Inputs<Shortfall | 'recovered' | 'unknown'> {
+  const recovery: RecoveryState = { view, outage, positions: new Set(), delivered: [], timeouts: 0 }
+  const running = runningServers(view, outage)
   const maxTimeouts = TIMEOUTS_PER_TURN * TURNS_PER_SERVER * view.servers.length
-  view.network.inFlight().forEach(view.network.remove)
-  for (const server of view.servers) yield* finishStep(view, server)
+  const currentLeader = () => leaderOf(view, outage)
   for (let round = 0, idle = 0; round < MAX_ROUNDS; round++) {
     const [positions, timeouts] = [recovery.positions.size, recovery.timeouts]
-    if (leaderOf(view) === undefined || idle >= ELECTION_TIMEOUT_ROUNDS)
-      yield* expireTimers(recovery, leaderOf(view))
+    if (currentLeader() === undefined || idle >= ELECTION_TIMEOUT_ROUNDS)
+      yield* expireTimers(recovery, currentLeader())
     recovery.delivered = []
-    const leader = leaderOf(view)
+    const leader = currentLeader()
     // An election gets a round to itself, because it is faster than the heartbeat interval.
     if (recovery.timeouts > timeouts) yield* deliverAll(recovery)
-    if (leader !== undefined && leader === leaderOf(view)) yield* lead(recovery, leader)
+    if (leader !== undefined && leader === currentLeader()) yield* lead(recovery, leader)
     yield* deliverAll(recovery)
-    if (!reportsProgress(view)) return { kind: 'unknown' }
-    const why = findShortfall(recovery)
-    if (why === undefined) return { kind: 'recovered' }
+    if (!reportsProgress(view)) return 'unknown'
+    const shortfall = findShortfall(recovery)
+    if (shortfall === undefined) return 'recovered'
     idle = recovery.positions.size > positions || recovery.timeouts > timeouts ? 0 : idle + 1
     const isOutOfTimeouts =
-      recovery.timeouts >= maxTimeouts + (leaderOf(view) === undefined ? 0 : 1)
+      recovery.timeouts >= maxTimeouts + (currentLeader() === undefined ? 0 : 1)
     if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts)
-      return view.servers.every(view.isStatusKnown) && !isUnelectable(view)
-        ? { kind: 'stuck', why }
-        : { kind: 'unknown' }
+      return running.every(view.isStatusKnown) && canSpecificationProgress(view, outage)
+        ? shortfall
+        : 'unknown'
   }
-  return { kind: 'unknown' }
+  return 'unknown'
+}
+
+/**
+ * Yields the inputs of a recovery, until the cluster has recovered or is stuck. The messages that are in
+ * flight at the start are lost, so that a replay does not depend on them.
+ */
+export function* recover(view: ScheduleView): Inputs<Recovery> {
+  const phases: RecoveryPhase[] = []
+  let hasRecovered = false
+  view.network.inFlight().forEach(view.network.remove)
+  for (const server of view.servers) yield* finishStep(view, server)
+  for (const chooseOutage of OUTAGES) {
+    // A lease also expires while its holder is down, and its followers vote for no one until then.
+    for (const server of view.servers) yield* tryInput(view, { server, action: 'LeaseLapsed' })
+    const outage = chooseOutage(view)
+    if (outage === undefined) continue
+    phases.push({ ...outage, line: view.nextLine() })
+    const result = yield* runPhase(view, outage)
+    if (typeof result === 'object') return { kind: 'stuck', ...result, phases }
+    hasRecovered = result === 'recovered'
+  }
+  return { kind: hasRecovered ? 'recovered' : 'unknown' }
 }

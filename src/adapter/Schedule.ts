@@ -85,6 +85,8 @@ export interface ScheduleView {
   /** True if the adapter can crash a server in the middle of a step. */
   readonly canCrash: boolean
   readonly network: AdapterNetwork
+  /** Returns the number that the next step's line will have in the trace, where the header is line 1. */
+  readonly nextLine: () => number
   /** Returns the response to a server's last step, or undefined if it has taken none. */
   readonly latest: (server: ServerId) => StepResponse | undefined
   /**

@@ -130,6 +130,7 @@ export const createTranscript = (
 ): Transcript => {
   const network = createNetwork(ready.network === 'ordered')
   const responses = new Map<ServerId, StepResponse>()
+  const lines: TraceLine[] = []
   return {
     view: {
       servers,
@@ -137,9 +138,10 @@ export const createTranscript = (
       does: new Set(ready.does),
       canCrash: ready.can?.includes('crash') === true,
       network,
+      nextLine: () => lines.length + 2,
       latest: (server) => responses.get(server),
     },
-    lines: [],
+    lines,
     observe: (input, response) => {
       const { state, digest, reads } = response
       const sent = response.sent.map((envelope) => ({

@@ -11,6 +11,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import { conformanceSection } from './Deviations.ts'
 import { duration, plural } from './Format.ts'
 import { showProgressWarnings } from './Progress.ts'
+import { showRecovery } from './Recovery.ts'
 import { showSection } from './ReportSection.ts'
 import { safetySection } from './Safety.ts'
 import { showTextChart } from './TextChart.ts'
@@ -127,10 +128,10 @@ const showFailure = (run: RunResult, failure: RunFailure, context: FindingContex
           : 'The leader will not send heartbeats or retry lost requests (§5.2, §5.3).',
       ),
     )
-    .with({ kind: 'stuck' }, ({ why }) =>
+    .with({ kind: 'stuck' }, ({ why, phases }) =>
       section(
         `the cluster is stuck: ${why}`,
-        `From line ${run.scheduled + 2} on, no server crashes and every message is delivered in order.`,
+        ...showRecovery(run.scheduled, phases),
         ...showStalls(run, context.file),
       ),
     )

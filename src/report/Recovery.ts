@@ -1,0 +1,23 @@
+/** Formats the conditions under which a cluster was stuck. */
+import type { RecoveryPhase } from '../adapter/Recovery.ts'
+
+const list = new Intl.ListFormat('en-US')
+
+const showPhase = ({ line, down, cut }: RecoveryPhase): string => {
+  const servers =
+    down.length === 0
+      ? 'every server is up'
+      : `only ${list.format(down)} ${down.length === 1 ? 'is' : 'are'} down`
+  const links = list.format(cut.map(([source, dest]) => `${source}->${dest}`))
+  return `From line ${line}, ${servers} and ${cut.length === 0 ? 'no link is' : `the links ${links} are`} cut.`
+}
+
+/** Formats the phases of a recovery that follows `scheduled` steps. */
+export const showRecovery = (
+  scheduled: number,
+  phases: readonly RecoveryPhase[],
+): readonly string[] => [
+  `The recovery begins at line ${scheduled + 2}. Earlier messages are lost, and working links deliver the rest in order.`,
+  ...phases.map(showPhase),
+  'The specification can make progress in this situation.',
+]
