@@ -209,9 +209,10 @@ func (s *server) perform(e *adapter.Event) (err error) {
 }
 
 // abortTransfer lets the transfer time out. With CheckQuorum, the same timer could make the leader
-// step down, so the leader cancels the transfer by transferring leadership to itself instead.
+// step down, so the leader cancels the transfer by transferring leadership to itself instead. The
+// library ignores that request from a leader that has been removed.
 func (s *server) abortTransfer() {
-	if s.settings.CheckQuorum {
+	if _, isVoter := s.Status().Config.Voters.IDs()[s.ID]; isVoter && s.settings.CheckQuorum {
 		s.Trace.Act(func() { s.TransferLeader(s.ID) })
 	} else {
 		s.SkipElectionTimeout()
