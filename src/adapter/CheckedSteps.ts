@@ -8,7 +8,7 @@ import type { ElectionView } from '../check/state/ElectionView.ts'
 import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
 import { isVoter, membersOf } from '../raft/Configuration.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Server.ts'
 import { createTolerantMonitor } from '../check/runs/tolerantMonitor.ts'
 import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
@@ -88,6 +88,26 @@ const areAlike = (statuses: readonly ElectionView[]): boolean =>
     ),
   ).size === 1
 
+/**
+ * Tracks the followers that granted a vote or pre-vote while they heard from a leader. The checker infers
+ * that the contact had lapsed, but the server's timer may still be running, and only an input can end it.
+ */
+const createInferredLapses = (statusOf: (server: ServerId) => ElectionView) => {
+  const terms = new Map<ServerId, Term>()
+  return {
+    /** Call this before the checker takes the line. */
+    add: ({ server, action, sent = [] }: TraceLine): void => {
+      if (action === 'LeaderContactLapsed') terms.delete(server)
+      else if (sent.some(({ voteGranted }) => voteGranted) && statusOf(server).heardFromLeader)
+        terms.set(server, statusOf(server).currentTerm)
+    },
+    has: (server: ServerId): boolean => {
+      const { role, currentTerm, heardFromLeader } = statusOf(server)
+      return terms.get(server) === currentTerm && role === 'Follower' && !heardFromLeader
+    },
+  }
+}
+
 /** Returns the specification's view of a run. */
 const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcript['view']) => {
   const checker = createChecker(spec, header)
@@ -105,13 +125,18 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
     statuses.set(server, status)
     return status
   }
-  // A server outside the voters may decline to campaign. If the cluster needs it, the recovery fails.
+  const inferredLapses = createInferredLapses(statusOf)
+  // A server may decline to campaign if it is not a voter or is still writing its log. If the cluster
+  // needs it, the recovery fails.
+  const mustCampaign = (server: ServerId): boolean => {
+    const { durableIndex = Infinity } = reportedState(view, server)
+    return checker
+      .electionViews(server)
+      .every(({ configuration, end }) => isVoter(configuration, server) && end[1] <= durableIndex)
+  }
   const isRequired = (input: AdapterInput, does = observed.does): boolean =>
     enabledness(input, does) === 'always' &&
-    (timerOf(observed, input.action) !== 'election' ||
-      checker
-        .electionViews(input.server)
-        .every(({ configuration }) => isVoter(configuration, input.server)))
+    (timerOf(observed, input.action) !== 'election' || mustCampaign(input.server))
   const view: ScheduleView = {
     ...observed,
     statusOf,
@@ -119,6 +144,7 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
     isEnabled: (input) => {
       // A server that adopts higher terms by itself can handle any message in any state.
       if (input.received !== undefined && observed.does.has('UpdateTerm')) return true
+      if (input.action === 'LeaderContactLapsed' && inferredLapses.has(input.server)) return true
       // A real server has one way to read, and uses its lease if it has one.
       const mayUseLease = observed.options.LeaseRead && observed.does.has('ServeRead')
       if (
@@ -140,6 +166,7 @@ const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcri
     view,
     isRequired,
     advance: (line: TraceLine, number: number) => {
+      inferredLapses.add(line)
       const checked = checker.advance({ line, number })
       statuses.delete(line.server)
       return checked

@@ -24,6 +24,7 @@ import {
   campaignWhenTold,
   campaignWithoutQuorum,
   grantToLeader,
+  lapseAgain,
   preCampaign,
   stepDown,
   yieldToCandidate,
@@ -112,6 +113,7 @@ const ALTERNATIVES: Partial<Record<ActionName, Alternative>> = {
   BecomeLeader: ({ expected }) => (expected === undefined ? [] : startTerm(expected)),
   UpdateTerm: (attempt) =>
     attempt.before.line.action === 'UpdateTerm' ? ifDisabled(stepDown)(attempt) : [],
+  LeaderContactLapsed: ifDisabled(lapseAgain),
   QuorumContactLapsed: ifDisabled(stepDown),
   ClientRequest: ({ before }) => requestOtherwise(before),
   AdvanceCommitIndex: ({ before, args, expected }) =>

@@ -34,6 +34,11 @@ export const SAFE_DEVIATIONS = {
     principle: 0,
     summary: 'A leader abandons a leadership transfer as part of another step.',
   },
+  'contact-already-lapsed': {
+    principle: 0,
+    summary:
+      'A follower’s contact with the leader expires after the follower has already acted as if it had none, for example by granting a pre-vote.',
+  },
   'message-ignored': {
     principle: 0,
     summary: 'A server does not act on a message that calls for a change.',

@@ -8,7 +8,7 @@ import type { SafeDeviation } from './Deviations.ts'
 import { positionOf } from './Handlers.ts'
 import { asArgument, currentLeader, pastLeader } from './History.ts'
 import { sending, trueMessage } from './Messages.ts'
-import { type Extension, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
+import { type Extension, hasRole, named, type PartialStep, take, viewAtStart } from './Step.ts'
 
 const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
   const { context, line, server, view } = step
@@ -37,6 +37,12 @@ const hasReasonToResign = (step: PartialStep, term: number): boolean => {
     : field(received, 'voteGranted') === false &&
         hasRole(step, isPreVote ? 'PreCandidate' : 'Candidate')
 }
+
+/** Lets a follower's contact with the leader expire again, which changes nothing. */
+export const lapseAgain: Extension = (step) =>
+  hasRole(step, 'Follower') && step.view.heardFromLeader === false
+    ? named(step, 'contact-already-lapsed')
+    : undefined
 
 /** Makes the server a follower in the logged term. */
 export const stepDown: Extension = (step) => {

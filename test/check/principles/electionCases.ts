@@ -90,6 +90,22 @@ const demoted = (learners: readonly string[]) =>
   }) as const
 
 export const ELECTION_CASES = {
+  'leader contact that lapses after a granted pre-vote': {
+    benign: ['contact-already-lapsed'],
+    cases: [
+      {
+        header: PRE_VOTE,
+        before: [
+          ...VOTED,
+          receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' }),
+          ...replicate(heartbeat),
+          receive(poll, [preVote(poll, true)]),
+        ],
+        benign: [act('s2', 'LeaderContactLapsed')],
+        nearMiss: [act('s1', 'LeaderContactLapsed')],
+      },
+    ],
+  },
   'vote denied without need': {
     benign: ['request-rejected'],
     cases: [
