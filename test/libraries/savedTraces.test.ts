@@ -11,7 +11,9 @@ const DIRECTORY = 'traces/libraries'
  * only `fuzz` detects.
  */
 const FINDINGS: Readonly<Record<string, readonly string[]>> = {
+  'dqlite-0.15.0-transfer-flag-kept': ['campaigned-without-cause at 21', 'message-unusual at 11'],
   'etcd-3.5.0': ['next-index-out-of-range at 90'],
+  'etcd-3.7.0-delayed-pre-vote': [],
   'etcd-3.7.0-trace-log': [],
   'gaggle-2.1.4-conflict': ['LogMatching', 'HandleAppendEntriesRequest.log-different at 30'],
   'gaggle-2.1.4-heartbeat': [
@@ -29,6 +31,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'BecomeLeader.disabled-by-role at 52',
   ],
   'hashicorp-1.8.0-faults': [],
+  'hashicorp-1.8.0-term-lowered': ['TermMonotonicity', 'UpdateTerm.disabled-by-currentTerm at 212'],
   'hashicorp-term-forgotten': ['TermMonotonicity', 'Restart.currentTerm-lower at 134'],
   'lab-vote-forgotten': ['VoteRetention', 'HandleAppendEntriesRequest.votedFor-cleared at 7'],
   'microraft-0.9-own-vote': [

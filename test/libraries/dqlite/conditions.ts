@@ -54,6 +54,16 @@ export const deniesPreVoteOrKeepsFlag = (lines: readonly TraceLine[]): boolean =
       ('type' in m && m.type === 'PreVoteResponse' && m.voteGranted === false),
   )
 
+/** Returns true if the last line is the timeout of a candidate that keeps the flag of a transfer. */
+export const retriesWithFlag = (lines: readonly TraceLine[]): boolean => {
+  const [before, last] = lines.filter(({ server }) => server === lines.at(-1)?.server).slice(-2)
+  return (
+    before?.state?.role === 'Candidate' &&
+    last?.action === 'BecomePreCandidate' &&
+    (last.sent ?? []).some(({ leadershipTransfer }) => leadershipTransfer)
+  )
+}
+
 export const votesForTransferTarget = inFailedStep(({ line, before }, run) => {
   const candidate = receivedAs(line, 'RequestVoteRequest')?.source
   return (

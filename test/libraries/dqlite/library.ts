@@ -1,7 +1,7 @@
 import { because, type Library } from '../runner/Library.ts'
 import { bugs } from './bugs.ts'
 import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
-import { deniesPreVoteOrKeepsFlag } from './conditions.ts'
+import { deniesPreVoteOrKeepsFlag, retriesWithFlag } from './conditions.ts'
 
 const accepted = {
   'acknowledged-beyond-request':
@@ -13,6 +13,8 @@ const accepted = {
   ),
   'message-unusual':
     'A denied pre-vote has the term of the request instead of the voter’s term, and a candidate that times out keeps the flag of a leadership transfer. The name is accepted only for these messages. A run in which the term prevents every election is reported as a bug.',
+  'campaigned-without-cause':
+    'The target of a leadership transfer retries a failed election with the flag of the transfer, and without a pre-vote (`src/convert.c:158-159`, `tickCandidate`). That can depose a leader, but the library has no leases that depend on it. The name is accepted only for such a retry.',
   ...because(
     'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
     'next-index-out-of-range',
@@ -55,7 +57,10 @@ export const dqlite: Library = {
     'The libuv backend does not run, because it uses real files, sockets and timers. Disk operations never fail.',
   ],
   accepted,
-  acceptedIf: { 'message-unusual': deniesPreVoteOrKeepsFlag },
+  acceptedIf: {
+    'message-unusual': deniesPreVoteOrKeepsFlag,
+    'campaigned-without-cause': retriesWithFlag,
+  },
   bugs,
   build: async () => ({ adapter: await buildAdapter(), hasRecorder: true }),
 }

@@ -59,6 +59,18 @@ const racesWithHeartbeat = (lines: readonly TraceLine[]): boolean => {
   return [own.at(-1), own[stepDown]].some((line) => line !== undefined && handlesHeartbeat(line))
 }
 
+/**
+ * Returns true if the last line overwrites its server's term with an earlier one. Every write of a term
+ * follows a comparison, so only a concurrent heartbeat can do that. Its line may come later.
+ */
+const lowersTerm = (lines: readonly TraceLine[]): boolean => {
+  const [before, last] = lines.filter(({ server }) => server === lines.at(-1)?.server).slice(-2)
+  return (
+    last?.action === 'UpdateTerm' &&
+    (last.state?.currentTerm ?? Infinity) < (before?.state?.currentTerm ?? 0)
+  )
+}
+
 /** Returns true if the last line is a restart that has restored entries after the snapshot. */
 const restoresCommittedLogs = (lines: readonly TraceLine[]): boolean => {
   const { commitIndex = 0, snapshot } = lines.at(-1)?.state ?? {}
@@ -140,8 +152,8 @@ export const hashicorp: Library = {
       code: 'raft.go:320-385, 1449, 1480-1485',
       status: issueLink('hashicorp/raft', 695),
       pattern:
-        /^(message-unusual|(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.term-lower)$/,
-      traceCondition: racesWithHeartbeat,
+        /^(message-unusual|(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.term-lower|UpdateTerm\.disabled-by-currentTerm)$/,
+      traceCondition: (lines) => racesWithHeartbeat(lines) || lowersTerm(lines),
       report: 'hashicorp-fast-path',
       reproduce: reproducer('FastPath', 'fast-path'),
     },

@@ -5,6 +5,8 @@ import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRunOf } from '../../check/testTraces.ts'
+import { dqlite } from '../dqlite/library.ts'
+import { hashicorp } from '../hashicorp/library.ts'
 import { openraft } from '../openraft/library.ts'
 import { sofaJraft } from '../sofa-jraft/library.ts'
 import { attributedFailure, attributedTraceFailure } from './attribution.ts'
@@ -30,6 +32,20 @@ test('a restart counts as a bug of openraft only if it interrupted the installat
   const name = 'Restart.snapshot-higher'
   t.is(attribute(openraft, 'early-purge', name, 238), name)
   t.is(attribute(openraft, 'early-purge', name, 50), `other-cause-of-${name}`)
+})
+
+test('a new term counts as the heartbeat race of hashicorp/raft only if it is lower', (t) => {
+  const name = 'UpdateTerm.disabled-by-currentTerm'
+  t.is(attribute(hashicorp, 'term-lowered', name, 212), name)
+  t.is(attribute(hashicorp, 'term-lowered', name, 211), `other-cause-of-${name}`)
+})
+
+test('an unusual campaign of dqlite is accepted only if it retries a transfer', (t) => {
+  const name = 'campaigned-without-cause'
+  const isAcceptedAt = (line: number) =>
+    attribute(dqlite, 'transfer-flag-kept', name, line) === undefined
+  // Line 9 begins an ordinary pre-vote, and line 17 the first election of the transfer.
+  t.deepEqual([9, 17, 21].map(isAcceptedAt), [false, false, true])
 })
 
 test('a harmless failure needs its condition, and hides neither a bug nor a safety violation', (t) => {
