@@ -21,6 +21,7 @@ import type {
 } from '../trace/Adapter.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { failureKey, type ResponseFailure } from './Failure.ts'
+import { isCarriedOut } from './ForbiddenRequests.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
   createTranscript,
@@ -109,12 +110,21 @@ const createInferredLapses = (statusOf: (server: ServerId) => ElectionView) => {
 }
 
 /** Returns the specification's view of a run. */
-const createModel = (spec: CompiledSpec, header: TraceHeader, observed: Transcript['view']) => {
+const createModel = (
+  spec: CompiledSpec,
+  header: TraceHeader,
+  observed: Transcript['view'] & Pick<ScheduleView, 'hasPostponed'>,
+) => {
   const checker = createChecker(spec, header)
   const statuses = new Map<ServerId, ElectionView>()
   const enabledness = ({ server, action, args, received }: AdapterInput, does = observed.does) =>
     checker.enables(
-      { server, action, ...(args && { args }), ...(received && { message: received.message }) },
+      {
+        server,
+        action,
+        ...(args && { args }),
+        ...(received && { message: received.message, shortened: 'original' in received }),
+      },
       { reportedState: reportedState(view, server), automaticActions: does },
     )
   const statusOf = (server: ServerId): ElectionView => {
@@ -253,7 +263,11 @@ export const createCheckedSteps = (
   policy: RunPolicy,
 ): CheckedSteps => {
   const { view: observed, lines, observe } = createTranscript(header, ready)
-  const { view, isRequired, ...model } = createModel(spec, header, observed)
+  let hasPostponed = false
+  const { view, isRequired, ...model } = createModel(spec, header, {
+    ...observed,
+    hasPostponed: () => hasPostponed,
+  })
   const verdict = createVerdict(header, policy)
   const counts = (failure: ResponseFailure): boolean =>
     !('action' in failure && ready.mayDecline?.includes(failure.action) === true) &&
@@ -294,6 +308,9 @@ export const createCheckedSteps = (
     view,
     lines,
     check: (input, response) => {
+      const isWithheld = input.isForbidden === true && !isCarriedOut(view, input, response)
+      hasPostponed = isWithheld && !('refused' in response)
+      if (isWithheld) return undefined
       if ('state' in response) return checkStep(input, response)
       if ('refused' in response) return checkRejection(input, response.refused)
       // A server may ignore any message, because the network could have lost it.

@@ -187,7 +187,7 @@ export interface SavedRun {
 const describeSkips = ({ skipped = 0 }: RunResult): string | undefined =>
   skipped === 0
     ? undefined
-    : `the replay skipped ${skipped} of its inputs, so it may have missed the bug; run fuzz without a trace to search again`
+    : `the replay skipped or altered ${skipped} of its inputs, so it may have missed the bug; run fuzz without a trace to search again`
 
 /** Replays one trace. Returns the reason that the replay cannot pass, if there is one. */
 const replayRun = async (

@@ -1,7 +1,8 @@
 /**
  * A schedule that replays the inputs of a trace. One step of the implementation may cover several actions
  * of the trace, so actions that the implementation takes automatically are not requested. Inputs that are
- * not enabled when their turn comes are skipped, which lets shrinking remove any line.
+ * not enabled when their turn comes are skipped, which lets shrinking remove any line. A forbidden
+ * request is given only if its line says that it was forbidden in the recorded run too.
  */
 import { receivedBy } from '../check/search/Received.ts'
 import { type ActionName, actions } from '../raft/Actions.ts'
@@ -15,7 +16,9 @@ import {
   type TraceLine,
 } from '../trace/RaftTrace.ts'
 import type { RunPlan } from './AdapterRun.ts'
+import { give, isForbidden } from './ForbiddenRequests.ts'
 import {
+  asSent,
   copiesOf,
   distance,
   isHeartbeat,
@@ -25,6 +28,7 @@ import {
   messageTypeOf,
   type Schedule,
   type ScheduleView,
+  shorten,
 } from './Schedule.ts'
 import {
   clusterOf,
@@ -32,10 +36,17 @@ import {
   crashPointOf,
   newerCopiesOf,
   replayNoteOf,
+  wasForbidden,
 } from './Transcript.ts'
 
 /** The input for a trace line, or the reason that the line has none. */
 type Translation = AdapterInput | 'automatic' | 'skipped'
+
+/** A message to deliver. It is exact if it is the one that was recorded. */
+interface Delivery {
+  readonly received: AdapterEnvelope
+  readonly isExact: boolean
+}
 
 /**
  * Returns a sent message with the recorded type, sender and recipient. Prefers the copy that the line
@@ -43,21 +54,29 @@ type Translation = AdapterInput | 'automatic' | 'skipped'
  * the most similar message in flight.
  */
 const findSentMessage = (
-  { network }: ScheduleView,
+  { network, canShorten }: ScheduleView,
   recorded: ObservedMessage,
-  newerCopies: number | undefined,
-): AdapterEnvelope | undefined => {
+  line: TraceLine,
+): Delivery | undefined => {
+  const isShortened = line.shortened === true
   const inFlight = network.inFlight().filter(({ message }) => isSameKind(recorded, message))
-  const copies = copiesOf(network, recorded)
-  const identified = newerCopies === undefined ? undefined : copies[newerCopies]
-  if (identified && (!network.isOrdered || inFlight.includes(identified))) return identified
-  return (
-    inFlight.find((each) => copies.includes(each)) ??
-    (network.isOrdered ? undefined : copies[0]) ??
-    inFlight
-      .toReversed()
-      .toSorted((a, b) => distance(recorded, a.message) - distance(recorded, b.message))[0]
+  const isInFlight = (copy: AdapterEnvelope): boolean => inFlight.includes(asSent(copy))
+  const copies = copiesOf(network, recorded, isShortened).filter(
+    (copy) => !isShortened || canShorten(copy),
   )
+  const newerCopies = newerCopiesOf(line)
+  const identified = newerCopies === undefined ? undefined : copies[newerCopies]
+  if (identified && (!network.isOrdered || isInFlight(identified)))
+    return { received: identified, isExact: true }
+  const equal = copies.findLast(isInFlight) ?? (network.isOrdered ? undefined : copies[0])
+  if (equal !== undefined) return { received: equal, isExact: newerCopies === undefined }
+  const [similar] = inFlight
+    .map((sent) =>
+      isShortened && canShorten(sent) ? shorten(sent, recorded.entries?.length ?? 0) : sent,
+    )
+    .toReversed()
+    .toSorted((a, b) => distance(recorded, a.message) - distance(recorded, b.message))
+  return similar && { received: similar, isExact: false }
 }
 
 /** Returns the input for an action, or undefined if the line lacks an argument other than the command. */
@@ -93,10 +112,8 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
         message.dest === sendsTo(line),
     )
 
+/** Translates a line that receives no message. */
 const translate = (view: ScheduleView, line: TraceLine): Translation => {
-  const message = receivedBy(line)
-  if (message !== undefined)
-    return receive(view, line, findSentMessage(view, message, newerCopiesOf(line)))
   const names = namesOf(line)
   const action = names.find((name) => isRequestable(view, name))
   if (action === undefined)
@@ -105,7 +122,11 @@ const translate = (view: ScheduleView, line: TraceLine): Translation => {
   const input = isHeartbeat(view, action)
     ? { server: line.server, action }
     : withArguments(line, action)
-  return input !== undefined && view.isEnabled(input) ? input : 'skipped'
+  if (input === undefined) return 'skipped'
+  if (view.isEnabled(input)) return input
+  return wasForbidden(line) && isForbidden(view, input)
+    ? { ...input, isForbidden: true }
+    : 'skipped'
 }
 
 /** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
@@ -123,11 +144,14 @@ export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
       if (completesCrash(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      const input = translate(view, line)
+      const message = receivedBy(line)
+      const delivery = message && findSentMessage(view, message, line)
+      const input = message ? receive(view, line, delivery?.received) : translate(view, line)
       const crash = crashPointOf(line)
-      if (input === 'skipped' || (crash !== undefined && !view.canCrash)) skipped++
+      const isAltered = delivery?.isExact === false || (crash !== undefined && !view.canCrash)
+      if (input === 'skipped' || isAltered) skipped++
       if (typeof input === 'string') continue
-      yield crash !== undefined && view.canCrash ? { ...input, crash } : input
+      yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
     }
     return skipped
   }

@@ -91,7 +91,7 @@ function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inp
 }
 
 /** Has a server finish its work after an input. A new candidate requests votes. */
-function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
+export function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
   yield* takeOwnSteps(view, server, OWN_STEPS)
   const { role, configuration } = view.statusOf(server)
   if (role === roleBefore || (role !== 'Candidate' && role !== 'PreCandidate')) return undefined
@@ -122,7 +122,7 @@ function* deliverAll(recovery: RecoveryState): Inputs {
   return undefined
 }
 
-function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
+export function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
   if (view.does.has('AppendEntries'))
     return yield* tryInput(view, ...HEARTBEAT_ACTIONS.map((action) => ({ server, action })))
   const { configuration, end } = view.statusOf(server)

@@ -49,11 +49,27 @@ export const distance = (a: ObservedMessage, b: ObservedMessage): number => {
   ).length
 }
 
-/** Returns the sent messages that equal `message`, from newest to oldest. Their notes may differ. */
-export const copiesOf = (network: AdapterNetwork, message: ObservedMessage) =>
+/** Returns a request with only its first `count` entries, as if the leader used smaller batches. */
+export const shorten = (original: AdapterEnvelope, count: number): AdapterEnvelope => {
+  const { entries = [] } = original.message
+  if (entries.length <= count) return original
+  const message = { ...original.message, entries: entries.slice(0, count) }
+  return { ...original, message, original }
+}
+
+/** Returns the message as it was sent. */
+export const asSent = (envelope: AdapterEnvelope): AdapterEnvelope => envelope.original ?? envelope
+
+/**
+ * Returns the sent messages that equal `message`, from newest to oldest. Their notes may differ. If
+ * `isShortened`, returns the shortened copies of longer requests instead.
+ */
+export const copiesOf = (network: AdapterNetwork, message: ObservedMessage, isShortened: boolean) =>
   network
     .history()
-    .filter((sent) => isSameKind(message, sent.message) && distance(message, sent.message) === 0)
+    .filter((sent) => isSameKind(message, sent.message))
+    .map((sent) => (isShortened ? shorten(sent, message.entries?.length ?? 0) : sent))
+    .filter((copy) => isShortened === 'original' in copy && distance(message, copy.message) === 0)
     .toReversed()
 
 export const createNetwork = (isOrdered = false): AdapterNetwork => {
@@ -68,7 +84,7 @@ export const createNetwork = (isOrdered = false): AdapterNetwork => {
     inFlight: () => inFlight,
     history: () => sent,
     remove: (envelope) => {
-      const at = inFlight.indexOf(envelope)
+      const at = inFlight.indexOf(asSent(envelope))
       inFlight = inFlight.filter(
         (each, k) => k > at || (k < at && !(isOrdered && isOnSameLink(each, envelope))),
       )
@@ -84,6 +100,8 @@ export interface ScheduleView {
   readonly does: ReadonlySet<ActionName>
   /** True if the adapter can crash a server in the middle of a step. */
   readonly canCrash: boolean
+  /** Returns true if the adapter can deliver this request without its last entries. */
+  readonly canShorten: (request: AdapterEnvelope) => boolean
   readonly network: AdapterNetwork
   /** Returns the number that the next step's line will have in the trace, where the header is line 1. */
   readonly nextLine: () => number
@@ -98,12 +116,14 @@ export interface ScheduleView {
   readonly isStatusKnown: (server: ServerId) => boolean
   /** Returns false if the input must not be given to the server in its current state. */
   readonly isEnabled: (input: AdapterInput) => boolean
+  /** Returns true if the last input was forbidden, and its server neither refused it nor carried it out. */
+  readonly hasPostponed: () => boolean
 }
 
 /** A sequence of inputs that ends with a value. The view reflects each response before the next input. */
 export type Inputs<Result = undefined> = Generator<AdapterInput, Result, undefined>
 
-/** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip. */
+/** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip or alter. */
 export type Schedule = (view: ScheduleView) => Inputs<number>
 
 /** Returns the state that a server reported last. */
@@ -140,6 +160,13 @@ export const timerOf = (
 /** Returns true if a schedule may request the input now. */
 export const mayRequest = (view: ScheduleView, input: AdapterInput): boolean =>
   isRequestable(view, input.action) && view.isEnabled(input)
+
+/** Returns the input with which a message's recipient handles it. */
+export const handlerOf = (received: AdapterEnvelope): AdapterInput => {
+  const { message } = received
+  const action = 'type' in message ? (`Handle${message.type}` as const) : 'UpdateTerm'
+  return { server: message.dest, action, received }
+}
 
 /**
  * Yields the inputs that deliver a message: UpdateTerm, if the recipient needs it as a separate step,

@@ -14,9 +14,12 @@ import type { ObservedMessage } from '../trace/Observed.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../trace/RaftTrace.ts'
 import {
   type AdapterNetwork,
+  asSent,
   copiesOf,
   createNetwork,
+  handlerOf,
   HEARTBEAT_ACTIONS,
+  messageTypeOf,
   type ScheduleView,
 } from './Schedule.ts'
 
@@ -59,11 +62,11 @@ export const replayNoteOf = ({ note }: TraceHeader): t.TypeOf<typeof replayNoteC
  * tell them apart. A replay cannot match on the note itself, which may differ in another process.
  */
 const countNewerCopies = (network: AdapterNetwork, received: AdapterEnvelope) => {
-  const copies = copiesOf(network, received.message)
+  const copies = copiesOf(network, received.message, 'original' in received).map(asSent)
   if (copies.every(({ note }) => note === received.note)) return undefined
   // The gallery delivers messages from a network of its own, which shares only the notes.
-  const at = copies.includes(received)
-    ? copies.indexOf(received)
+  const at = copies.includes(asSent(received))
+    ? copies.indexOf(asSent(received))
     : copies.findIndex(({ note }) => note === received.note)
   return at < 0 ? undefined : at
 }
@@ -73,17 +76,19 @@ const countNewerCopies = (network: AdapterNetwork, received: AdapterEnvelope) =>
  * middle of the step adds a Restart.
  */
 export const lineOf = (input: AdapterInput, network: AdapterNetwork): TraceLine => {
-  const { server, action, args, received, crash } = input
+  const { server, action, args, received, crash, isForbidden } = input
   const newerCopies = received && countNewerCopies(network, received)
   const note = {
     ...(crash !== undefined && { crash }),
     ...(newerCopies !== undefined && { newerCopies }),
+    ...(isForbidden && { forbidden: true }),
   }
   return {
     server,
     ...(crash === undefined ? { action } : { actions: [action, 'Restart'], interrupted: true }),
     ...(args && { args }),
     ...(received && { message: received.message }),
+    ...(received?.original && { shortened: true }),
     ...(Object.keys(note).length > 0 && { note }),
   }
 }
@@ -99,6 +104,10 @@ export const crashPointOf = (line: TraceLine): number | undefined => countInNote
 /** Returns the number of equal messages that were sent after the one that a line receives, if it says. */
 export const newerCopiesOf = (line: TraceLine): number | undefined =>
   countInNote(line, 'newerCopies')
+
+/** Returns true if a line's input was given although the server had to refuse or postpone it. */
+export const wasForbidden = ({ note }: TraceLine): boolean =>
+  isObject(note) && note['forbidden'] === true
 
 /** Returns true if a line only shows the state after a crash that the previous line's input included. */
 export const completesCrash = (line: TraceLine): boolean =>
@@ -116,9 +125,27 @@ const withActualHeartbeat = (
   return { ...input, action: action ?? input.action }
 }
 
+/** Returns true if `message` is a response of the type and to the server that `request` calls for. */
+const respondsTo = ({ message: request }: AdapterEnvelope, message: ObservedMessage): boolean =>
+  message.dest === request.source &&
+  messageTypeOf(message) === messageTypeOf(request)?.replace('Request', 'Response')
+
+/**
+ * Returns a line for a step's input, and one for the request that arrived in the middle of the step. A
+ * correct server acts as if it had handled them in this order.
+ */
+const splitStep = (step: TraceLine, received: AdapterEnvelope, network: AdapterNetwork) => {
+  const { sent = [] } = step
+  const second = lineOf(handlerOf(received), network)
+  return [
+    { ...step, sent: sent.filter((message) => !respondsTo(received, message)) },
+    { ...second, sent: sent.filter((message) => respondsTo(received, message)) },
+  ]
+}
+
 /** A run's trace, and the part of a schedule's view that does not need the specification. */
 export interface Transcript {
-  readonly view: Omit<ScheduleView, 'statusOf' | 'isStatusKnown' | 'isEnabled'>
+  readonly view: Omit<ScheduleView, 'statusOf' | 'isStatusKnown' | 'isEnabled' | 'hasPostponed'>
   readonly lines: TraceLine[]
   /** Stores a server's response and puts its messages in flight. Returns the lines for the step. */
   readonly observe: (input: AdapterInput, response: StepResponse) => readonly TraceLine[]
@@ -137,6 +164,7 @@ export const createTranscript = (
       options: optionsNamed(options),
       does: new Set(ready.does),
       canCrash: ready.can?.includes('crash') === true,
+      canShorten: ({ note }) => note === undefined || ready.can?.includes('shorten') === true,
       network,
       nextLine: () => lines.length + 2,
       latest: (server) => responses.get(server),
@@ -153,7 +181,11 @@ export const createTranscript = (
       const line = { ...lineOf(withActualHeartbeat(input, messages), network), sent: messages }
       network.send(sent)
       const after = { state, ...(digest !== undefined && { digest }) }
-      if (input.crash === undefined) return [{ ...line, ...after, ...(reads && { reads }) }]
+      if (input.crash === undefined) {
+        const steps = input.meanwhile ? splitStep(line, input.meanwhile, network) : [line]
+        const end = { ...after, ...(reads && { reads }) }
+        return steps.map((step) => (step === steps.at(-1) ? { ...step, ...end } : step))
+      }
       if (messages.length === 0) return [{ ...line, ...after }]
       // The messages come from the state before the crash, which the response does not show.
       const { actions: [action = input.action] = [], ...step } = line

@@ -63,7 +63,8 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
   const [action = 'step'] = namesOf(line)
   const isHeartbeat = /^(AppendEntries|InstallSnapshot)$/.test(action) && line.args === undefined
   const local = isHeartbeat ? 'Heartbeat timeout' : [action, ...Object.values(args)].join(' ')
-  const input = message ? showMessage(message) : local
+  const shortened = line.shortened === true ? ', shortened' : ''
+  const input = message ? showMessage(message) + shortened : local
   const known = summaryOf(before)
   const isNewTerm = state.currentTerm !== before.currentTerm
   const changes = summaryOf(state).filter(

@@ -71,11 +71,13 @@ export interface LostResponse {
   readonly lost: string
 }
 
-/** A sent message, to be delivered to its recipient unchanged. */
+/** A sent message, to be delivered to its recipient. */
 export interface AdapterEnvelope {
   readonly message: ObservedMessage & { readonly dest: ServerId }
   /** Opaque data that the sending adapter attaches for the recipient. */
   readonly note?: unknown
+  /** The request that was sent, if this is a copy without its last entries. */
+  readonly original?: AdapterEnvelope
 }
 
 /** A request for one server to take a step. */
@@ -91,6 +93,8 @@ export interface AdapterInput {
   readonly crash?: number
   /** A message to deliver while the server is in the middle of this step. */
   readonly meanwhile?: AdapterEnvelope
+  /** True if the server must refuse or postpone this request. The adapter is not told. */
+  readonly isForbidden?: boolean
 }
 
 const TIMERS = ['election', 'heartbeat'] as const
@@ -124,10 +128,17 @@ const withNote = ({ message, note }: AdapterEnvelope): unknown =>
   note === undefined ? message : { ...message, note }
 
 /** Serializes the request for one server to take a step. */
-export const inputText = ({ received, meanwhile, ...event }: AdapterInput): string =>
+export const inputText = ({
+  server,
+  action,
+  args,
+  crash,
+  received,
+  meanwhile,
+}: AdapterInput): string =>
   JSON.stringify({
     event: {
-      ...event,
+      ...{ server, action, args, crash },
       ...(received && { message: withNote(received) }),
       ...(meanwhile && { meanwhile: withNote(meanwhile) }),
     },

@@ -57,6 +57,8 @@ export interface TraceLine {
   readonly args?: ObservedArguments
   /** The message that the server received. */
   readonly message?: ObservedMessage
+  /** True if a test removed the last entries of that message, an AppendEntries request, in transit. */
+  readonly shortened?: boolean
   readonly state?: ObservedState
   /** Every message that the step sent, in any order. */
   readonly sent?: readonly ObservedMessage[]
@@ -207,6 +209,7 @@ export const TraceLine = closed<TraceLine>(
       }),
     ),
     message: optional(ObservedMessage),
+    shortened: optional(flag),
     state: optional(ObservedState),
     sent: optional(list(ObservedMessage)),
     digest: optional(text('a digest (a string)')),

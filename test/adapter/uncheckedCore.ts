@@ -40,6 +40,7 @@ export const uncheckedCore = (cluster: InitRequest, rules: Rules = {}) => {
     statusOf: (id) => statuses.get(id) ?? statusOf(serverOf(id)),
     isEnabled: (input) => isSome(attempt(input, {})),
     isStatusKnown: () => true,
+    hasPostponed: () => false,
   }
   const take = (input: AdapterInput): void => {
     const taken = attempt(input, rules)

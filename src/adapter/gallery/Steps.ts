@@ -8,6 +8,7 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { Index, ServerId } from '../../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { MessageType } from '../../trace/Variables.ts'
+import { shorten } from '../Schedule.ts'
 import {
   perform,
   type GalleryCluster,
@@ -296,8 +297,7 @@ export const shortenRequest = (
     request.note === undefined || c.can?.includes('shorten') === true,
     'the test needs to shorten a request, but the adapter does not list "shorten" in "can"',
   )
-  const entries = messageField(request, 'entries').slice(0, index - prevLogIndexOf(request))
-  return { ...request, message: { ...request.message, entries } }
+  return shorten(request, index - prevLogIndexOf(request))
 }
 
 /**

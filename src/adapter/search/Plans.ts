@@ -11,11 +11,18 @@ import type { InitRequest } from '../../trace/Adapter.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import type { RunPlan } from '../AdapterRun.ts'
 import type { AdapterClient, AdapterResult } from '../Client.ts'
-import { type FaultMix, randomWalk } from './RandomWalk.ts'
+import type { Inputs, Schedule } from '../Schedule.ts'
+import { type Chooser, createChooser, type FaultMix } from './Choices.ts'
+import { leaderRounds } from './LeaderRounds.ts'
+import { randomWalk } from './RandomWalk.ts'
 import type { SituationCounts } from './Situations.ts'
 
 /** The cluster sizes, in rotation. Small clusters reach the same situations in fewer steps. */
 const SIZES = [3, 4, 2, 3, 1, 5, 3, 4, 3, 6, 3, 2, 4, 3, 5, 3, 7]
+/** The cluster sizes for leader rounds, which need a minority to leave behind. */
+const ROUNDS_SIZES = [3, 4, 3, 4, 5]
+/** The number of runs with leader rounds that follow the walks of one cluster. */
+const ROUNDS_PER_WALK = 3
 export const MAX_CLUSTER_SIZE = 7
 /** The maximum number of consecutive runs of one cluster. */
 const MAX_REPEATS = 2
@@ -75,14 +82,17 @@ export const probe = async (client: AdapterClient): AdapterResult<SupportedClust
 const pick = <A>(rng: Rng, first: A, ...others: readonly A[]): A =>
   rng.oneOf([first, ...others]) ?? first
 
-/** Returns the settings of a random walk. */
-export const randomMix = (rng: Rng): FaultMix => ({
+const randomMix = (rng: Rng): FaultMix => ({
   load: pick(rng, 0.05, 0.2, 0.8),
   loss: pick(rng, 0, 0, 0.05, 0.2),
   reordering: pick(rng, 0, 0.2, 0.9),
   duplication: pick(rng, 0, 0.03, 0.15),
+  shortening: pick(rng, 0, 0.1, 0.4),
+  impatience: pick(rng, 0, 0.3, 1, 1),
   partition: pick(rng, 0, 0.02, 0.05),
-  crash: pick(rng, 0, 0, 0.02),
+  asymmetry: pick(rng, 0, 0.3, 0.7),
+  isolation: pick(rng, 0.2, 0.5, 0.65),
+  crash: pick(rng, 0, 0.02),
   batchSize: pick(rng, 1, 1, 3, 6),
   weights: {
     timeout: pick(rng, 0.05, 0.2, 0.6),
@@ -111,7 +121,7 @@ const randomCluster = (
     )
   const options = OPTIONS.filter((option) => chosen.includes(option))
   const canGrow = options.includes('JointConsensus') || options.includes('SingleServerChanges')
-  const voters = canGrow ? Math.max(1, servers.length - rng.below(3)) : servers.length
+  const voters = canGrow ? Math.max(1, servers.length - pick(rng, 0, 0, 1, 1, 2)) : servers.length
   return {
     servers,
     ...(voters < servers.length && { initialVoters: servers.slice(0, voters) }),
@@ -121,7 +131,7 @@ const randomCluster = (
 }
 
 /**
- * Yields the plans of a search, forever. A cluster gets further runs while they reach new situations.
+ * Yields the plans of a search, forever. A cluster gets further walks while they reach new situations.
  * The plans depend on the seed and on the implementation's responses, but not on time.
  */
 export function* searchPlans(
@@ -130,14 +140,26 @@ export function* searchPlans(
   counts: SituationCounts,
 ): Generator<RunPlan, never, undefined> {
   const rng = newRng(seed)
-  const sizes = SIZES.filter((size) => supported.sizes.includes(size))
+  const clusterFor = (wanted: readonly number[], turn: number): InitRequest => {
+    const sizes = wanted.filter((size) => supported.sizes.includes(size))
+    return randomCluster(rng, sizes[turn % sizes.length] ?? supported.sizes[0] ?? 3, supported)
+  }
+  const planOf = (cluster: InitRequest, play: (chooser: Chooser) => Inputs): RunPlan => {
+    const [runSeed, mix] = [rng.below(2 ** 32), randomMix(rng)]
+    const schedule: Schedule = function* (view) {
+      yield* play(createChooser(view, runSeed, mix, counts))
+      return 0
+    }
+    return { cluster, schedule, mode: 'recovery' }
+  }
   for (let turn = 0; ; turn++) {
-    const cluster = randomCluster(rng, sizes[turn % sizes.length] ?? 3, supported)
+    const cluster = clusterFor(SIZES, turn)
     const steps = pick(rng, 30, 60, 100) * Math.min(cluster.servers.length, 5)
     for (let k = 0, known = -1; k < MAX_REPEATS && counts.size > known; k++) {
       known = counts.size
-      const schedule = randomWalk(rng.below(2 ** 32), steps, randomMix(rng), counts)
-      yield { cluster, schedule, mode: 'recovery' }
+      yield planOf(cluster, (chooser) => randomWalk(chooser, steps))
     }
+    for (let k = 0; k < ROUNDS_PER_WALK; k++)
+      yield planOf(clusterFor(ROUNDS_SIZES, ROUNDS_PER_WALK * turn + k), leaderRounds)
   }
 }

@@ -71,7 +71,9 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
     case 'PreVoteResponse':
       return [m.voteGranted, state.votesGranted?.includes(source), state.votesGranted?.length]
     case 'AppendEntriesRequest':
-      return (m.term ?? currentTerm) < currentTerm ? [] : appendFeatures(state, end[1], m)
+      return (m.term ?? currentTerm) < currentTerm
+        ? []
+        : [...appendFeatures(state, end[1], m), role === 'Candidate' && state.votesGranted?.length]
     case 'InstallSnapshotRequest':
       return [
         ...[m.done, m.offset === 0, compare(lastIncludedIndex, state.commitIndex)],
@@ -111,6 +113,10 @@ export const situationOf = (view: ScheduleView, input: AdapterInput): string => 
     ...common,
     ...[voteOf(state, server), end[0] === currentTerm, compare(state.commitIndex, end[1])],
     ...[compare(state.snapshot?.lastIncludedIndex, 0), compare(state.durableIndex, end[1])],
-    ...[configuration.voters.length === 1, typeof state.transferTarget === 'string'],
+    ...[
+      input.isForbidden,
+      configuration.voters.length === 1,
+      typeof state.transferTarget === 'string',
+    ],
   ].join()
 }

@@ -24,7 +24,7 @@ import { closure, contactVariants } from './InternalActions.ts'
 export type Enabledness = 'always' | 'sometimes' | 'never'
 
 /** An input, described like a trace line but without the resulting state and sent messages. */
-export type ProposedInput = Pick<TraceLine, 'server' | 'args' | 'message'> & {
+export type ProposedInput = Pick<TraceLine, 'server' | 'args' | 'message' | 'shortened'> & {
   readonly action: ActionName
 }
 

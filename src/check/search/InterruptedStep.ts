@@ -15,7 +15,7 @@ export const mayBeUndone = ({ interrupted, sent, actions }: TraceLine): boolean 
 export const searchInterruptedStep = (
   context: CheckContext,
   states: readonly State[],
-  { server, actions: [action = 'Restart'] = [], args, message, state = {} }: TraceLine,
+  { server, actions: [action = 'Restart'] = [], args, message, shortened, state = {} }: TraceLine,
   options: LineSearchOptions,
 ): LineSearchResult => {
   const input = { server, action, ...(args && { args }), ...(message && { message }) }

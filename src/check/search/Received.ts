@@ -2,7 +2,7 @@
 import type { SafeDeviation } from '../principles/Deviations.ts'
 import { sendEarlier } from '../principles/Messages.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import type { FunctionValue } from '../../tla/Embedding.ts'
+import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -13,7 +13,7 @@ import {
   type FieldDifference,
 } from '../observed/Observation.ts'
 import type { Mismatch } from './Path.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import {
   acknowledgesLostEntries,
@@ -216,6 +216,30 @@ const lookUpMessage = (
   return responses?.map((message) => ({ message, unchecked: false }))
 }
 
+/**
+ * Returns the requests that match the logged fields once their last entries are removed. The sender could
+ * have sent each of them instead, because a request may carry any number of entries.
+ */
+const shortenedRequests = (
+  { context: { sent, vocabulary }, i, budget }: LineSearch,
+  observed: ObservedMessage,
+): readonly CandidateMessage[] => {
+  const { entries = [], ...otherFields } = observed
+  const found = new Set<FunctionValue>()
+  const shorten = (request: FunctionValue): boolean => {
+    const all = field(request, 'entries') as SequenceValue | undefined
+    if (all !== undefined && all.length > entries.length) {
+      const values = request.values.map((it) => (it === all ? prefix(all, entries.length) : it))
+      found.add(vocabulary.interner.fn(request.domain, values) as FunctionValue)
+    }
+    return --budget.left > 0
+  }
+  sent.forEachTo(i, shorten, otherFields)
+  return [...found]
+    .filter((message) => matchesMessage(message, observed))
+    .map((message) => ({ message, unchecked: false }))
+}
+
 /** Returns the messages that match the logged fields, ignoring the network's delivery order. */
 const matchingMessages = (
   search: LineSearch,
@@ -237,7 +261,10 @@ const matchingMessages = (
     if (requests.length === 0) budget.mismatches.push(neverSent(context, observed))
     return requests
   }
-  const certain = lookUpMessage(search, observed, views)
+  const certain =
+    line.shortened === true
+      ? shortenedRequests(search, observed)
+      : lookUpMessage(search, observed, views)
   if (certain?.length === 0) budget.mismatches.push(neverSent(context, observed))
   if (certain !== undefined) return certain
   const known = withImpliedFields(options, observed)

@@ -146,7 +146,7 @@ test('a replay supplies a missing command, and skips an incomplete input', async
     'run.ndjson': text,
   })
   t.is(code, 3)
-  t.regex(stdout, /inconclusive: run\.ndjson: the replay skipped 1 of its inputs/)
+  t.regex(stdout, /inconclusive: run\.ndjson: the replay skipped or altered 1 of its inputs/)
   t.regex(stdout, /replayed +1 trace, 2 events, 1 input skipped/)
 })
 

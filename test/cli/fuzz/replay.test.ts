@@ -2,6 +2,7 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
+import { specIo } from '../specIo.ts'
 import { firstIn, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
 
 interface NotedMessage {
@@ -69,4 +70,27 @@ test('a run that is saved from a gallery test has no timeout that the specificat
   t.regex(stdout, /^fuzz-AppliedSurvivesTheStateMachine\.ndjson: known bug /)
   t.true(idleTimeouts > 0)
   t.is(await main(['check', 'fuzz-AppliedSurvivesTheStateMachine.ndjson'], io), 0)
+})
+
+test('check accepts a shortened request only if its line says so, and a longer one was sent', async (t) => {
+  const request = { type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 }
+  const fields = { ...request, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
+  const entries = [{ term: 1, value: 'x' }]
+  const check = (line: object) => {
+    const lines = [
+      { format: 'raft-trace', version: 1, servers: ['s1', 's2'] },
+      { server: 's1', action: 'Timeout' },
+      { server: 's2', action: 'HandleRequestVoteRequest' },
+      { server: 's1', action: 'HandleRequestVoteResponse', sent: [] },
+      { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [{ ...fields, entries }] },
+      { server: 's2', action: 'HandleAppendEntriesRequest', ...line },
+    ]
+    const text = lines.map((each) => `${JSON.stringify(each)}\n`).join('')
+    return main(['check', '--strict', 'run.ndjson'], specIo({ 'run.ndjson': text }).io)
+  }
+  const message = { ...fields, entries: [] }
+  t.not(await check({ message, shortened: true }), 1)
+  t.is(await check({ message }), 1)
+  t.is(await check({ message: { ...message, leaderCommit: 1 }, shortened: true }), 1)
+  t.is(await check({ message: { ...fields, entries }, shortened: true }), 1)
 })

@@ -37,7 +37,6 @@ export const dragonboat: Library = {
     'Each update is saved in one write and before the next input, as the engine does with `SaveRaftState`.',
     'A server applies an entry only after it has saved its `commitIndex`, although the engine may apply it first. The specification needs a durable `commitIndex` for configurations that take effect when applied.',
     'As with etcd-io/raft, a run is inconclusive if a removed leader leaves the remaining servers unable to win an election.',
-    'The search gives only inputs that the specification allows, because it could not check the steps after any other input. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
   ],
   accepted: {
     'next-index-out-of-range': STALE_REJECTION,

@@ -32,7 +32,6 @@ export const etcd: Library = {
     'A server finishes every write before its next input, even with `AsyncStorageWrites`, and syncs every `HardState`. Our specification has no asynchronous term or vote, and it needs a durable `commitIndex` for configurations that take effect when applied.',
     'A snapshot is written together with its `HardState`, because `loadState` panics unless the commit index lies within the stored log.',
     'Lease-based reads are not tested. The search has no clock, and the documentation of `ReadOnlyLeaseBased` says that with unbounded clock drift, “ReadIndex is not safe”.',
-    'The search gives only inputs that the specification allows, because it could not check the steps after any other input. For example, it requests no membership change during a transfer, or before the leader has committed an entry from its term.',
     'A leader sends a snapshot only if it lists every current member. `restore` ignores a snapshot that lacks its recipient, and logs that this “should never happen”.',
     'A leader that applies its own removal can leave the remaining servers unable to elect a leader, if they need its vote and its log is longer. The specification has the same limit with `ConfigurationAppliedLate`, so these runs count as inconclusive.',
     'The conflict hints in rejections are used, but not compared, because the specification has a different kind of hint.',

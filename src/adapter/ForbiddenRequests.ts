@@ -1,0 +1,69 @@
+/**
+ * Requests that a client can make at any time, but that a leader must not carry out yet. They test its
+ * guards. A leader may refuse such a request, ignore it or queue it, and none of that is part of the trace.
+ */
+import { observedLastIndex } from '../check/observed/Observation.ts'
+import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
+import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
+import { type Inputs, messageTypeOf, reportedState, type ScheduleView } from './Schedule.ts'
+
+/** Returns true if the input asks for a change of the voters that would make sense at another time. */
+const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {
+  const { j = server, newVoters = [] } = args ?? {}
+  const { configuration } = view.statusOf(server)
+  const { voters } = configuration
+  if (action === 'RemoveServer') return voters.includes(j) && voters.length > 1
+  // With CatchUp, the decision to promote a learner may belong to the caller.
+  if (view.options.CatchUp) return false
+  if (action === 'AddServer') return !isVoter(configuration, j)
+  return newVoters.length > 0 && !sameServers(serverSet(newVoters), voters)
+}
+
+/**
+ * Returns true if an input that is not enabled is one that its server must guard against: a membership
+ * change or a read that comes too early, a command during a transfer, or a transfer to a non-voter.
+ */
+export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean => {
+  const { server, action, args: { j = server, newVoters = [] } = {} } = input
+  const { role, configuration } = view.statusOf(server)
+  const state = reportedState(view, server)
+  const isObservable = observedLastIndex(state) !== undefined && view.isStatusKnown(server)
+  if (role !== 'Leader' || !isObservable) return false
+  if (![j, ...newVoters].every((id) => view.servers.includes(id))) return false
+  if (action === 'ClientRequest') return typeof state.transferTarget === 'string'
+  if (action === 'TransferLeadership')
+    return state.transferTarget === null && j !== server && !isVoter(configuration, j)
+  // The leader may hold a lease, under which it can serve the read at once.
+  if (action === 'BeginReadRound') return !view.options.LeaseRead
+  return changesVoters(view, input)
+}
+
+/** Returns true if a response shows that the server carried out a forbidden request. Call it before the view changes. */
+export const isCarriedOut = (
+  view: ScheduleView,
+  { server, action }: AdapterInput,
+  response: EventResponse,
+): boolean => {
+  if (!('state' in response)) return false
+  const { state, sent, reads } = response
+  const { transferTarget, readIndex = 0, commitIndex = 0 } = state
+  if (action === 'TransferLeadership')
+    return (
+      typeof transferTarget === 'string' ||
+      sent.some(({ message }) => messageTypeOf(message) === 'TimeoutNowRequest')
+    )
+  // A read that waits for a higher index than commitIndex is only postponed.
+  if (action === 'BeginReadRound')
+    return (reads?.served ?? []).length > 0 || (0 < readIndex && readIndex <= commitIndex)
+  return observedLastIndex(state) !== observedLastIndex(reportedState(view, server))
+}
+
+/**
+ * Gives an input. Restarts a server that may have queued a forbidden request, because it could otherwise
+ * carry out the request in a later step, which the trace would not explain.
+ */
+export function* give(view: ScheduleView, input: AdapterInput): Inputs {
+  yield input
+  if (view.hasPostponed()) yield { server: input.server, action: 'Restart' }
+  return undefined
+}

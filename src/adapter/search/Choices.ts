@@ -1,0 +1,208 @@
+/** The random choices that all schedules of the search make: arguments, faults and delayed messages. */
+import { type ActionName, actions } from '../../raft/Actions.ts'
+import type { ServerId } from '../../raft/Server.ts'
+import { newRng, type Rng } from '../../sim/Rng.ts'
+import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
+import { ACTIONS, type ObservedArguments } from '../../trace/RaftTrace.ts'
+import { give, isForbidden } from '../ForbiddenRequests.ts'
+import {
+  asSent,
+  handlerOf,
+  type Inputs,
+  isHeartbeat,
+  isRequestable,
+  isSameKind,
+  mayRequest,
+  reportedState,
+  type ScheduleView,
+  shorten,
+} from '../Schedule.ts'
+import { type SituationCounts, situationOf } from './Situations.ts'
+
+/** The settings that differ from one run to the next. */
+export interface FaultMix {
+  /** The rate of inputs other than messages, relative to the rate at which one message arrives. */
+  readonly load: number
+  /** The probabilities that a delivery loses its message, picks it out of order, or repeats an old one. */
+  readonly loss: number
+  readonly reordering: number
+  readonly duplication: number
+  /** The probability that a request arrives without its last entries, if the adapter supports that. */
+  readonly shortening: number
+  /** The probability that a leader gets a request although it must refuse or postpone it. */
+  readonly impatience: number
+  /** The probability per step that a partition begins or ends. */
+  readonly partition: number
+  /** The probability that a partition blocks only one direction. */
+  readonly asymmetry: number
+  /** The probability that a leader of a round never reaches a quorum. */
+  readonly isolation: number
+  /** The probability that a server crashes in the middle of a step, if its adapter supports that. */
+  readonly crash: number
+  /** The weights of inputs other than messages, relative to a heartbeat. */
+  readonly weights: Readonly<Record<InputKind, number>>
+  /** The maximum number of commands that arrive together, and of entries that a request asks for. */
+  readonly batchSize: number
+}
+
+type InputKind = 'timeout' | 'restart' | 'command' | 'snapshot' | 'change' | 'read'
+
+export const KINDS: Partial<Record<ActionName, InputKind>> = {
+  ...{ Timeout: 'timeout', BecomePreCandidate: 'timeout', QuorumContactLapsed: 'timeout' },
+  ...{ TransferLeadership: 'timeout', Restart: 'restart', TakeSnapshot: 'snapshot' },
+  ...{ ClientRequest: 'command', RegisterClient: 'command', SessionRequest: 'command' },
+  ...{ AddLearner: 'change', RemoveLearner: 'change', StartRound: 'change' },
+  ...{ AddServer: 'change', RemoveServer: 'change', ChangeConfiguration: 'change' },
+  ...{ BeginReadRound: 'read', ServeLeaseRead: 'read', LeaseLapsed: 'read' },
+}
+
+/** A step has few writes and sends, so later crash points would only repeat its end. */
+const MAX_CRASH_POINT = 3
+
+/** The state of a random schedule. */
+export interface Chooser {
+  readonly view: ScheduleView
+  readonly rng: Rng
+  readonly mix: FaultMix
+  readonly counts: SituationCounts
+  /** The actions that may be requested and that receive no message. */
+  readonly localActions: readonly ActionName[]
+  readonly nextCommand: () => string
+}
+
+export const createChooser = (
+  view: ScheduleView,
+  seed: number,
+  mix: FaultMix,
+  counts: SituationCounts,
+): Chooser => {
+  const localActions = ACTIONS.filter(
+    (action) => !actions[action].parameters.includes('m') && isRequestable(view, action),
+  )
+  let commands = 0
+  return { view, rng: newRng(seed), mix, counts, localActions, nextCommand: () => `v${++commands}` }
+}
+
+/** Shuffles items so that heavier ones tend to come first (Efraimidis and Spirakis, 2006). Omits those without weight. */
+export const shuffle = <A>(
+  rng: Rng,
+  items: readonly A[],
+  weightOf: (item: A) => number = () => 1,
+): A[] =>
+  items
+    .map((item) => ({ item, key: -Math.log(rng.fraction()) / weightOf(item) }))
+    .filter(({ key }) => Number.isFinite(key))
+    .toSorted((a, b) => a.key - b.key)
+    .map(({ item }) => item)
+
+export const timesSeen = ({ view, counts }: Chooser, input: AdapterInput): number =>
+  counts.get(situationOf(view, input)) ?? 0
+
+/** Returns random arguments for an action, which may not be enabled. */
+const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): ObservedArguments => {
+  const { view, rng, mix } = chooser
+  const { configuration, end } = view.statusOf(server)
+  const { commitIndex = 0, nextIndex = {}, log = [], snapshot } = reportedState(view, server)
+  const j =
+    rng.oneOf(view.servers.filter((id) => id !== server || action === 'RemoveServer')) ?? server
+  const given: Required<ObservedArguments> = {
+    j,
+    n: 1 + rng.below(action === 'SessionRequest' ? 3 : 2),
+    v: chooser.nextCommand(),
+    c: (snapshot?.lastIncludedIndex ?? 0) + 1 + log.findLastIndex((entry) => entry.registration),
+    N: commitIndex + 1 + rng.below(Math.max(1, end[1] - commitIndex)),
+    newVoters: view.servers.filter((id) => configuration.voters.includes(id) !== rng.happens(0.35)),
+  }
+  if (action === 'AppendEntries')
+    return {
+      j,
+      n: Math.min(rng.below(mix.batchSize + 2), Math.max(0, end[1] + 1 - (nextIndex[j] ?? end[1]))),
+    }
+  if (action === 'SessionRequest' && (given.c === 0 || rng.happens(0.3)))
+    return { c: 1 + rng.below(end[1] + 1), n: given.n, v: given.v }
+  return Object.fromEntries(
+    Object.entries(given).filter(([name]) => actions[action].parameters.some((p) => p === name)),
+  )
+}
+
+/** Returns an input with random arguments, if it is enabled. Sometimes returns a forbidden request too. */
+export const instantiate = (
+  chooser: Chooser,
+  server: ServerId,
+  action: ActionName,
+): AdapterInput | undefined => {
+  const { view, rng, mix } = chooser
+  const hasArguments = actions[action].parameters.length > 1 && !isHeartbeat(view, action)
+  const args = hasArguments ? argumentsOf(chooser, server, action) : undefined
+  const input = { server, action, ...(args && { args }) }
+  if (args?.newVoters?.length === 0) return undefined
+  if (view.isEnabled(input)) return input
+  return rng.happens(mix.impatience) && isForbidden(view, input)
+    ? { ...input, isForbidden: true }
+    : undefined
+}
+
+/** Returns the message, or sometimes a request without its last entries. */
+export const maybeShorten = (
+  { view, rng, mix }: Chooser,
+  sent: AdapterEnvelope,
+): AdapterEnvelope => {
+  const { length } = sent.message.entries ?? []
+  return length > 0 && view.canShorten(sent) && rng.happens(mix.shortening)
+    ? shorten(sent, rng.below(length))
+    : sent
+}
+
+/** Returns the message whose delivery would be the least seen situation, and how often that was seen. */
+export const findRarest = (chooser: Chooser, messages: readonly AdapterEnvelope[]) =>
+  messages
+    .map((sent) => maybeShorten(chooser, sent))
+    .map((envelope) => ({ envelope, seen: timesSeen(chooser, handlerOf(envelope)) }))
+    .toSorted((a, b) => a.seen - b.seen)[0]
+
+/** Returns the input, sometimes with a crash. It favors rare situations in which a follower's log grows. */
+const maybeCrash = (chooser: Chooser, input: AdapterInput): AdapterInput => {
+  const { view, rng, mix } = chooser
+  if (!view.canCrash || mix.crash === 0 || input.action === 'Restart' || input.isForbidden)
+    return input
+  const crashing = { ...input, crash: 1 + rng.below(MAX_CRASH_POINT) }
+  const { prevLogIndex = 0, entries = [] } = input.received?.message ?? {}
+  const [, last] = view.statusOf(input.server).end
+  const mayWrite = prevLogIndex <= last && last < prevLogIndex + entries.length
+  const boost = mayWrite ? 50 / (1 + timesSeen(chooser, crashing)) : 0
+  return rng.happens(mix.crash * (1 + boost)) ? crashing : input
+}
+
+/** Returns the message that precedes `received` on its link and has the same type, if it can arrive now. */
+const predecessorOf = ({ network }: ScheduleView, received: AdapterEnvelope) =>
+  network.isOrdered
+    ? undefined
+    : network
+        .history()
+        .slice(0, network.history().indexOf(asSent(received)))
+        .findLast(({ message }) => isSameKind(message, received.message))
+
+function* giveCounted({ view, counts }: Chooser, input: AdapterInput): Inputs {
+  const situation = situationOf(view, input)
+  counts.set(situation, (counts.get(situation) ?? 0) + 1)
+  return yield* give(view, input)
+}
+
+/**
+ * Gives an input and counts its situation. A command may start a batch. A message may cause a crash, after
+ * which the previous message arrives and meets whatever the interrupted step has written.
+ */
+export function* commitTo(chooser: Chooser, chosen: AdapterInput): Inputs {
+  const { view, rng, mix } = chooser
+  const input = maybeCrash(chooser, chosen)
+  const { server, action, received, crash } = input
+  yield* giveCounted(chooser, input)
+  for (let k = action === 'ClientRequest' ? rng.below(mix.batchSize) : 0; k > 0; k--) {
+    const next = instantiate(chooser, server, action)
+    if (next !== undefined) yield* giveCounted(chooser, next)
+  }
+  const earlier = crash !== undefined && received && predecessorOf(view, received)
+  if (!earlier || !mayRequest(view, handlerOf(earlier))) return undefined
+  view.network.remove(earlier)
+  return yield* giveCounted(chooser, handlerOf(earlier))
+}

@@ -1,0 +1,330 @@
+/**
+ * A schedule that plays an adversary, one leader at a time. Each round elects a server with a bare quorum,
+ * gives it a few requests, and lets only some servers hear of each. Logs and configurations therefore
+ * diverge within a few dozen steps, which a random walk rarely achieves (compare Twins, Bano et al., 2021).
+ */
+import type { ActionName } from '../../raft/Actions.ts'
+import { isVoter, membersOf } from '../../raft/Configuration.ts'
+import { isQuorum } from '../../raft/Quorum.ts'
+import type { ServerId } from '../../raft/Server.ts'
+import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
+import { finishStep, sendHeartbeats } from '../Recovery.ts'
+import {
+  electionAction,
+  handlerOf,
+  type Inputs,
+  mayRequest,
+  messageTypeOf,
+  reportedState,
+  type ScheduleView,
+} from '../Schedule.ts'
+import {
+  type Chooser,
+  commitTo,
+  findRarest,
+  instantiate,
+  KINDS,
+  maybeShorten,
+  shuffle,
+} from './Choices.ts'
+import { termAt } from './Situations.ts'
+
+const ROUNDS = 8
+/** Ends an exchange in which the servers never stop sending. */
+const MAX_DELIVERIES = 40
+/** A candidate's first attempts may only teach it the current term. */
+const MAX_ATTEMPTS = 3
+/** The number of earlier messages to a server that are examined for a rare situation. */
+const SAMPLE_SIZE = 16
+
+const isLeader = (view: ScheduleView, server: ServerId): boolean =>
+  view.statusOf(server).role === 'Leader'
+
+/** Orders servers by how up-to-date their logs are (§5.4.1). */
+const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
+  statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]
+
+/** Returns the first voters of `others` that make a quorum with `server`, or undefined if they cannot. */
+const bareQuorum = (view: ScheduleView, server: ServerId, others: readonly ServerId[]) => {
+  const { configuration } = view.statusOf(server)
+  const voters = others.filter((j) => j !== server && isVoter(configuration, j))
+  return Array.from({ length: voters.length + 1 }, (_, k) => voters.slice(0, k)).find((some) =>
+    isQuorum(configuration, [server, ...some]),
+  )
+}
+
+/** Gives an input, and has the server finish its step. */
+function* take(run: Chooser, input: AdapterInput): Inputs {
+  const { role } = run.view.statusOf(input.server)
+  yield* commitTo(run, input)
+  return yield* finishStep(run.view, input.server, role)
+}
+
+/** Gives the first of the inputs that is enabled. */
+function* offer(run: Chooser, ...choices: readonly AdapterInput[]): Inputs {
+  const input = choices.find((each) => mayRequest(run.view, each))
+  return input && (yield* take(run, input))
+}
+
+function* receive(run: Chooser, envelope: AdapterEnvelope): Inputs {
+  const handler = handlerOf(envelope)
+  run.view.network.remove(envelope)
+  yield* offer(run, { ...handler, action: 'UpdateTerm' })
+  return yield* offer(run, handler)
+}
+
+/**
+ * Delivers the messages between `server` and `peers`, starting at position `since` of the network's
+ * history, until the server's leadership begins or ends. All other messages are held back.
+ */
+function* exchange(
+  run: Chooser,
+  server: ServerId,
+  peers: readonly ServerId[],
+  since: number,
+): Inputs {
+  const { view, rng, mix } = run
+  const wasLeader = isLeader(view, server)
+  let left = rng.happens(2 * mix.loss) ? 1 + rng.below(2 * peers.length + 1) : MAX_DELIVERIES
+  for (let k = since; left > 0 && isLeader(view, server) === wasLeader; k++) {
+    const envelope = view.network.history()[k]
+    if (envelope === undefined) break
+    const { source = '', dest } = envelope.message
+    const isHeard =
+      source === server ? peers.includes(dest) : dest === server && peers.includes(source)
+    if (!isHeard || !view.network.inFlight().includes(envelope)) continue
+    left--
+    yield* receive(run, maybeShorten(run, envelope))
+  }
+  return undefined
+}
+
+/** Returns the earlier messages that can still arrive. */
+const heldMessages = ({ network }: ScheduleView): readonly AdapterEnvelope[] =>
+  network.isOrdered ? network.inFlight() : network.history()
+
+/** Delivers earlier messages to a server, the more likely the rarer their situation is. */
+function* revisit(run: Chooser, server: ServerId): Inputs {
+  const { view, rng, mix } = run
+  for (let k = 0; k < MAX_ATTEMPTS; k++) {
+    const held = heldMessages(view).filter(({ message }) => message.dest === server)
+    const rarest = findRarest(run, shuffle(rng, held).slice(0, SAMPLE_SIZE))
+    if (rarest === undefined || !rng.happens(mix.duplication + 1 / (1 + rarest.seen))) break
+    yield* receive(run, rarest.envelope)
+  }
+  return undefined
+}
+
+/**
+ * Delivers the last request of each type that a leader sent to each peer in an earlier term, and the
+ * responses. They carry the current term, but refer to requests that the leader may have forgotten.
+ */
+function* deliverOldRequests(run: Chooser, server: ServerId, peers: readonly ServerId[]): Inputs {
+  const { view } = run
+  const { currentTerm } = view.statusOf(server)
+  const since = view.network.history().length
+  for (const peer of peers)
+    for (const type of ['InstallSnapshotRequest', 'AppendEntriesRequest']) {
+      const old = heldMessages(view).findLast(
+        ({ message }) =>
+          message.source === server &&
+          message.dest === peer &&
+          messageTypeOf(message) === type &&
+          (message.term ?? currentTerm) < currentTerm,
+      )
+      if (old !== undefined) yield* receive(run, old)
+    }
+  return yield* exchange(run, server, peers, since)
+}
+
+/** May have a server take a snapshot or restart, and then delivers earlier messages to it. */
+function* disturb(run: Chooser, server: ServerId): Inputs {
+  const { view, rng, mix } = run
+  if (rng.happens(mix.weights.snapshot / 6)) yield* offer(run, { server, action: 'TakeSnapshot' })
+  if (!isLeader(view, server) && rng.happens(mix.weights.restart / 2))
+    yield* offer(run, { server, action: 'Restart' })
+  return yield* revisit(run, server)
+}
+
+/** Returns the first of `candidates` that can win an election among `servers`, followed by its voters. */
+const findElectable = (
+  { view }: Chooser,
+  candidates: readonly ServerId[],
+  servers: readonly ServerId[],
+) => {
+  for (const server of candidates) {
+    const supporters = servers
+      .filter((j) => compareLogs(view, j, server) <= 0)
+      .toSorted((a, b) => Number(isLeader(view, a)) - Number(isLeader(view, b)))
+    const voters = bareQuorum(view, server, supporters)
+    if (voters && isVoter(view.statusOf(server).configuration, server)) return [server, ...voters]
+  }
+  return undefined
+}
+
+/** Returns true if the reported states show that a server lacks an entry that another one has committed. */
+const lacksCommittedEntry = (view: ScheduleView, server: ServerId): boolean =>
+  view.servers.some((j) => {
+    const { commitIndex = 0 } = reportedState(view, j)
+    const [own, committed] = [server, j].map((id) => termAt(reportedState(view, id), commitIndex))
+    return view.statusOf(server).end[1] < commitIndex || (own ?? committed) !== (committed ?? own)
+  })
+
+/** Returns a server that can win although it lacks a committed entry, with its voters. Raft has none. */
+const findUsurper = (run: Chooser) => {
+  const { view } = run
+  const lacking = view.servers.filter((j) => lacksCommittedEntry(view, j))
+  return findElectable(run, lacking, view.servers)
+}
+
+/** Has a server campaign among some voters, all of which have lost contact with their leader. */
+function* campaign(run: Chooser, [server, ...voters]: readonly ServerId[]): Inputs {
+  const { view } = run
+  if (server === undefined) return undefined
+  const isSticky = view.options.PreVote || view.options.CheckQuorum
+  for (const each of [server, ...voters]) {
+    if (isLeader(view, each) && (each === server || isSticky))
+      yield* offer(
+        run,
+        ...(run.rng.happens(0.5) ? [{ server: each, action: 'QuorumContactLapsed' } as const] : []),
+        { server: each, action: 'Restart' },
+      )
+    if (view.statusOf(each).heardFromLeader)
+      yield* offer(run, { server: each, action: 'LeaderContactLapsed' })
+  }
+  for (let k = 0; k < MAX_ATTEMPTS && !isLeader(view, server); k++) {
+    const since = view.network.history().length
+    const { currentTerm } = view.statusOf(server)
+    const isBehind = voters.some((j) => view.statusOf(j).currentTerm > currentTerm)
+    yield* offer(run, { server, action: electionAction(view) })
+    yield* exchange(run, server, voters, since)
+    if (!isBehind) break
+  }
+  return undefined
+}
+
+/** Chooses a candidate and its voters. It favors the worst log that can win, and the last leader. */
+const chooseSide = (run: Chooser, last: ServerId | undefined): readonly ServerId[] => {
+  const { view, rng } = run
+  const servers = shuffle(rng, view.servers)
+  const worstFirst = servers.toSorted((a, b) => compareLogs(view, a, b))
+  const lastFirst = last === undefined ? servers : [last, ...servers]
+  const candidates = rng.oneOf([worstFirst, worstFirst, worstFirst, servers, lastFirst, []]) ?? []
+  const side = findElectable(run, candidates, rng.happens(0.5) ? worstFirst : servers)
+  // An arbitrary side should usually lose, but a server that miscounts or misjudges logs lets it win.
+  return side ?? servers.slice(0, 1 + rng.below(servers.length))
+}
+
+/** Returns how often a leader gets a request, relative to the others. */
+const weightOf = ({ mix }: Chooser, action: ActionName): number => {
+  const kind = KINDS[action]
+  if (kind === undefined || kind === 'restart') return 0
+  if (kind === 'timeout') return action === 'TransferLeadership' ? mix.weights.timeout / 2 : 0
+  return mix.weights[kind] * (kind === 'change' && !action.endsWith('Learner') ? 3 : 1)
+}
+
+/** Gives a leader random requests until it accepts one. */
+function* request(run: Chooser, server: ServerId): Inputs {
+  const { view, rng, localActions } = run
+  const before = view.latest(server)
+  const actions = shuffle(rng, localActions, (each) => weightOf(run, each))
+  // Random arguments often make no sense, so each action gets several tries.
+  for (const action of actions.flatMap((each) => [each, each, each])) {
+    const input = instantiate(run, server, action)
+    if (input !== undefined) yield* take(run, input)
+    if (view.latest(server) !== before) break
+  }
+  return undefined
+}
+
+/** Lets `peers` hear from a leader. The links to the other servers may work in one direction. */
+function* replicate(
+  run: Chooser,
+  server: ServerId,
+  peers: readonly ServerId[],
+  since: number,
+): Inputs {
+  const { view, rng, mix } = run
+  const isOneWay = rng.happens(mix.asymmetry / 4)
+  if ((peers.length === 0 && !isOneWay) || !isLeader(view, server)) return undefined
+  if (findUsurper(run) !== undefined) return undefined
+  const requests = view.network
+    .history()
+    .slice(since)
+    .filter(({ message }) => message.source === server)
+  // Delivering only the latest request to each server saves steps, and leaves the others for later.
+  const latest = new Map(requests.map((envelope) => [envelope.message.dest, envelope]))
+  const next = view.network.history().length
+  for (const [dest, envelope] of latest)
+    if ((isOneWay || peers.includes(dest)) && view.network.inFlight().includes(envelope))
+      yield* receive(run, maybeShorten(run, envelope))
+  yield* exchange(run, server, peers, next)
+  for (let k = 0; k < MAX_ATTEMPTS && isLeader(view, server); k++) {
+    const isBehind = peers.some(
+      (j) => compareLogs(view, j, server) !== 0 || (k === 0 && !latest.has(j)),
+    )
+    if (!rng.happens(isBehind ? 0.85 : 0.15)) break
+    const start = view.network.history().length
+    yield* sendHeartbeats(view, server)
+    yield* exchange(run, server, peers, start)
+  }
+  if (rng.happens(0.3)) yield* deliverOldRequests(run, server, peers)
+  yield* disturb(run, rng.oneOf(peers) ?? server)
+  return yield* disturb(run, server)
+}
+
+/** Plays a leader's term. It may first reach a quorum, and then it may reach only a minority. */
+function* lead(run: Chooser, [server = '', ...voters]: readonly ServerId[], since: number): Inputs {
+  const { view, rng, mix } = run
+  const others = shuffle(rng, view.servers).filter((j) => j !== server)
+  const followers = rng.happens(0.5) ? [...new Set([...voters, ...others])] : others
+  const reach = (isCutOff: boolean): readonly ServerId[] => {
+    const { configuration } = view.statusOf(server)
+    const members = followers.filter((j) => membersOf(configuration).includes(j))
+    const quorum = bareQuorum(view, server, members) ?? members
+    const learners = members.filter((j) => !isVoter(configuration, j))
+    const minority = [...quorum.slice(0, -1), ...learners]
+    return rng.oneOf(isCutOff ? [[], [], [], minority] : [quorum, quorum, members]) ?? []
+  }
+  const phases = rng.happens(mix.isolation) ? [true] : rng.oneOf([[false], [false, true]])
+  for (const isCutOff of phases ?? []) {
+    const count = rng.oneOf(isCutOff ? [0, 1, 1, 1, 2, 3] : [0, 0, 1, 1, 2]) ?? 0
+    if (count === 0 || (!isCutOff && rng.happens(0.6)))
+      yield* replicate(run, server, reach(isCutOff), since)
+    for (let k = 0; k < count && isLeader(view, server); k++) {
+      const start = view.network.history().length
+      yield* request(run, server)
+      if (k === count - 1 || rng.happens(0.6)) yield* replicate(run, server, reach(isCutOff), start)
+    }
+  }
+  return undefined
+}
+
+/** Plays one round, and returns the server that was to lead it. */
+function* playRound(run: Chooser, last: ServerId | undefined): Inputs<ServerId | undefined> {
+  const { view, rng } = run
+  // An earlier leader that has not noticed its successor may carry on.
+  const [earlier] = shuffle(rng, view.servers).filter((server) => isLeader(view, server))
+  const usurper = findUsurper(run)
+  const carriesOn = usurper === undefined && earlier !== undefined && rng.happens(0.2)
+  const side = carriesOn ? [earlier] : (usurper ?? chooseSide(run, last))
+  const rest = shuffle(rng, view.servers).filter((server) => !side.includes(server))
+  // The other side of the partition may hold an election of its own.
+  if (rest.length > 0 && rng.happens(0.2))
+    yield* campaign(run, findElectable(run, rest, rest) ?? rest)
+  const since = view.network.history().length
+  if (!carriesOn) yield* campaign(run, side)
+  for (const server of side) yield* revisit(run, server)
+  yield* lead(run, side, since)
+  for (const server of rest.filter((each) => isLeader(view, each)))
+    yield* offer(run, { server, action: 'ServeLeaseRead' }, { server, action: 'BeginReadRound' })
+  yield* disturb(run, rng.oneOf(view.servers) ?? '')
+  return side[0]
+}
+
+export function* leaderRounds(chooser: Chooser): Inputs {
+  // Long batches would spend most steps on catching up.
+  const run = { ...chooser, mix: { ...chooser.mix, batchSize: Math.min(chooser.mix.batchSize, 3) } }
+  for (let k = 0, last: ServerId | undefined; k < ROUNDS; k++) last = yield* playRound(run, last)
+  return undefined
+}

@@ -1,0 +1,87 @@
+import test from 'ava'
+import { failureName } from '../../src/adapter/Failure.ts'
+import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
+import { mutants } from '../mutants/mutants.ts'
+import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
+import { replayOf, runOn } from './runs.ts'
+
+const core = () => coreAdapter({ grain: 'step' })
+
+const election: readonly TraceLine[] = [
+  { server: 's1', action: 'Timeout' },
+  { server: 's2', message: { type: 'RequestVoteRequest', source: 's1' } },
+  { server: 's1', message: { type: 'RequestVoteResponse', source: 's2' } },
+]
+
+const removal: TraceLine = { server: 's1', action: 'RemoveServer', args: { j: 's3' } }
+const earlyRemoval = replayOf(
+  ['SingleServerChanges'],
+  [...election, { ...removal, note: { forbidden: true } }],
+)
+
+const unguarded = () => {
+  const mutant = mutants.find(({ name }) => name === 'ServerRemovedBeforeItsTermIsCommitted')
+  return coreAdapter({ grain: 'step', rules: mutant?.replaces ?? {} })
+}
+
+test('a forbidden request fails a server that carries it out, and its line says that it was forbidden', async (t) => {
+  const run = await runOn(unguarded(), earlyRemoval)
+  t.is(run.failure && failureName(run.failure), 'entry-appended-without-cause')
+  t.deepEqual(run.lines.at(-1)?.note, { forbidden: true })
+})
+
+test('a request that has become forbidden since it was recorded is skipped', async (t) => {
+  const run = await runOn(unguarded(), replayOf(['SingleServerChanges'], [...election, removal]))
+  t.like(run, { failure: undefined, skipped: 1 })
+})
+
+test('refusing a forbidden request is neither a failure nor a skipped input', async (t) => {
+  t.like(await runOn(core(), earlyRemoval), { failure: undefined, skipped: 0, scheduled: 3 })
+})
+
+test('a server that may have queued a forbidden request is restarted', async (t) => {
+  const respond = core()
+  let previous = '{}'
+  const queues = (line: string): string => {
+    const { event } = JSON.parse(line) as { event?: AdapterEvent }
+    if (event?.action !== 'RemoveServer') return (previous = respond(line))
+    return JSON.stringify({ ...(JSON.parse(previous) as object), sent: [] })
+  }
+  const { failure, lines } = await runOn(queues, earlyRemoval)
+  t.is(failure, undefined)
+  t.deepEqual(lines.slice(election.length).flatMap(namesOf), ['Restart'])
+})
+
+/** Returns a run in which s2 receives only the first entry of a request with two. */
+const withShortRequest = (fields: Partial<TraceLine>, leaderCommit = 0) =>
+  replayOf(
+    [],
+    [
+      ...election,
+      { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
+      { server: 's1', action: 'ClientRequest', args: { v: 'y' } },
+      {
+        server: 's2',
+        message: {
+          type: 'AppendEntriesRequest',
+          source: 's1',
+          leaderCommit,
+          entries: [{ term: 1, value: 'x' }],
+        },
+        ...fields,
+      },
+    ],
+  )
+
+test('a shortened request is replayed exactly', async (t) => {
+  const run = await runOn(core(), withShortRequest({ shortened: true }))
+  t.like(run, { failure: undefined, skipped: 0 })
+  t.like(run.lines.at(-1), { shortened: true, state: { log: [{ value: 'x' }] } })
+  t.is(run.lines.at(-1)?.state?.log?.length, 1)
+  t.deepEqual((await runOn(core(), replayOf([], run.lines))).lines, run.lines)
+})
+
+test('a replay that delivers a message that is only similar is not exact', async (t) => {
+  t.like(await runOn(core(), withShortRequest({})), { scheduled: 6, skipped: 0 })
+  t.like(await runOn(core(), withShortRequest({}, 1)), { scheduled: 6, skipped: 1 })
+})
