@@ -51,5 +51,6 @@ export const failureKey = (failure: RunFailure): string =>
   match(failure)
     .with({ kind: 'crash' }, ({ message, stderr }) => `crash: ${crashReason(message, stderr)}`)
     .with({ kind: 'timer' }, ({ timer }) => `${timer}-timer`)
-    .with({ kind: P.union('checked', 'rejected', 'omitted', 'hang', 'stuck') }, failureName)
+    .with({ kind: 'stuck' }, ({ symptom }) => `stuck: ${symptom}`)
+    .with({ kind: P.union('checked', 'rejected', 'omitted', 'hang') }, failureName)
     .exhaustive()
