@@ -109,6 +109,14 @@ const createInferredLapses = (statusOf: (server: ServerId) => ElectionView) => {
   }
 }
 
+/** Describes an input in the fields of a trace line. */
+const proposalOf = ({ server, action, args, received }: AdapterInput) => ({
+  server,
+  action,
+  ...(args && { args }),
+  ...(received && { message: received.message, shortened: 'original' in received }),
+})
+
 /** Returns the specification's view of a run. */
 const createModel = (
   spec: CompiledSpec,
@@ -117,16 +125,11 @@ const createModel = (
 ) => {
   const checker = createChecker(spec, header)
   const statuses = new Map<ServerId, ElectionView>()
-  const enabledness = ({ server, action, args, received }: AdapterInput, does = observed.does) =>
-    checker.enables(
-      {
-        server,
-        action,
-        ...(args && { args }),
-        ...(received && { message: received.message, shortened: 'original' in received }),
-      },
-      { reportedState: reportedState(view, server), automaticActions: does },
-    )
+  const enabledness = (input: AdapterInput, does = observed.does) =>
+    checker.enables(proposalOf(input), {
+      reportedState: reportedState(view, input.server),
+      automaticActions: does,
+    })
   const statusOf = (server: ServerId): ElectionView => {
     const status =
       statuses.get(server) ??

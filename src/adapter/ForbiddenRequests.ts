@@ -5,6 +5,7 @@
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
+import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, messageTypeOf, reportedState, type ScheduleView } from './Schedule.ts'
 
 /** Returns true if the input asks for a change of the voters that would make sense at another time. */
@@ -18,6 +19,14 @@ const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInpu
   if (action === 'AddServer') return !isVoter(configuration, j)
   return newVoters.length > 0 && !sameServers(serverSet(newVoters), voters)
 }
+
+const hasUnappliedChange = ({
+  log = [],
+  snapshot,
+  lastApplied = Infinity,
+}: ObservedState): boolean =>
+  (snapshot?.lastIncludedIndex ?? 0) + 1 + log.findLastIndex((entry) => entry.configuration) >
+  lastApplied
 
 /**
  * Returns true if an input that is not enabled is one that its server must guard against: a membership
@@ -35,7 +44,9 @@ export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean =>
     return state.transferTarget === null && j !== server && !isVoter(configuration, j)
   // The leader may hold a lease, under which it can serve the read at once.
   if (action === 'BeginReadRound') return !view.options.LeaseRead
-  return changesVoters(view, input)
+  // If a change takes effect only when it is applied, it need not wait for a commit in the leader's term.
+  const mustWait = !view.options.ConfigurationAppliedLate || hasUnappliedChange(state)
+  return mustWait && changesVoters(view, input)
 }
 
 /** Returns true if a response shows that the server carried out a forbidden request. Call it before the view changes. */

@@ -64,7 +64,7 @@ export const asSent = (envelope: AdapterEnvelope): AdapterEnvelope => envelope.o
  * Returns the sent messages that equal `message`, from newest to oldest. Their notes may differ. If
  * `isShortened`, returns the shortened copies of longer requests instead.
  */
-export const copiesOf = (network: AdapterNetwork, message: ObservedMessage, isShortened: boolean) =>
+export const copiesOf = (network: AdapterNetwork, message: ObservedMessage, isShortened = false) =>
   network
     .history()
     .filter((sent) => isSameKind(message, sent.message))

@@ -35,6 +35,15 @@ test('a request that has become forbidden since it was recorded is skipped', asy
   t.like(run, { failure: undefined, skipped: 1 })
 })
 
+test("with late configurations, a change need not wait for a commit in the leader's term", async (t) => {
+  const options = ['SingleServerChanges', 'ConfigurationAppliedLate'] as const
+  const run = await runOn(unguarded(), {
+    ...earlyRemoval,
+    cluster: { ...earlyRemoval.cluster, options },
+  })
+  t.like(run, { failure: undefined, skipped: 1 })
+})
+
 test('refusing a forbidden request is neither a failure nor a skipped input', async (t) => {
   t.like(await runOn(core(), earlyRemoval), { failure: undefined, skipped: 0, scheduled: 3 })
 })

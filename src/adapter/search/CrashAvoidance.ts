@@ -33,7 +33,8 @@ export const createCrashAvoidance = (): CrashAvoidance => {
           if (next.done === true) return next.value
           const kinds = [next.value.action, situationOf(view, next.value)]
           for (const kind of kinds) add(kind, 1)
-          if (kinds.some((kind) => (credit.get(kind) ?? 0) < 0)) continue
+          // The restart that discards a queued request is not optional.
+          if (kinds.some((kind) => (credit.get(kind) ?? 0) < 0) && !view.hasPostponed()) continue
           pending = kinds
           yield next.value
           pending = []

@@ -203,13 +203,12 @@ function* campaign(run: Chooser, [server, ...voters]: readonly ServerId[]): Inpu
   return undefined
 }
 
-/** Chooses a candidate and its voters. It favors the worst log that can win, and the last leader. */
-const chooseSide = (run: Chooser, last: ServerId | undefined): readonly ServerId[] => {
+/** Chooses a candidate and its voters. It favors the worst log that can win. */
+const chooseSide = (run: Chooser): readonly ServerId[] => {
   const { view, rng } = run
   const servers = shuffle(rng, view.servers)
   const worstFirst = servers.toSorted((a, b) => compareLogs(view, a, b))
-  const lastFirst = last === undefined ? servers : [last, ...servers]
-  const candidates = rng.oneOf([worstFirst, worstFirst, worstFirst, servers, lastFirst, []]) ?? []
+  const candidates = rng.happens(0.12) ? [] : (rng.oneOf([worstFirst, worstFirst, servers]) ?? [])
   const side = findElectable(run, candidates, rng.happens(0.5) ? worstFirst : servers)
   // An arbitrary side should usually lose, but a server that miscounts or misjudges logs lets it win.
   return side ?? servers.slice(0, 1 + rng.below(servers.length))
@@ -268,46 +267,88 @@ function* replicate(
     yield* sendHeartbeats(view, server)
     yield* exchange(run, server, peers, start)
   }
-  if (rng.happens(0.3)) yield* deliverOldRequests(run, server, peers)
   yield* disturb(run, rng.oneOf(peers) ?? server)
   return yield* disturb(run, server)
+}
+
+/** Gives a leader `count` requests, and lets the servers that `reach` returns hear of most of them. */
+function* serve(
+  run: Chooser,
+  server: ServerId,
+  count: number,
+  reach: () => readonly ServerId[],
+): Inputs {
+  const { view, rng } = run
+  for (let k = 0; k < count && isLeader(view, server); k++) {
+    const start = view.network.history().length
+    yield* request(run, server)
+    if (k === count - 1 || rng.happens(0.6)) yield* replicate(run, server, reach(), start)
+  }
+  return undefined
+}
+
+/**
+ * May let a leader reach all members after a snapshot. It may then restart and be reelected, so that its
+ * earlier requests arrive in its next term.
+ */
+function* reconnect(run: Chooser, server: ServerId): Inputs {
+  const { view, rng, mix } = run
+  const peers = membersOf(view.statusOf(server).configuration).filter((j) => j !== server)
+  const now = (): number => view.network.history().length
+  if (isLeader(view, server) && rng.happens(Math.min(0.7, mix.weights.snapshot / 3))) {
+    yield* offer(run, { server, action: 'TakeSnapshot' })
+    yield* replicate(run, server, peers, now())
+  }
+  if (isLeader(view, server) && rng.happens(1.5 * mix.weights.restart)) {
+    yield* offer(run, { server, action: 'Restart' })
+    const since = now()
+    yield* campaign(run, findElectable(run, [server], shuffle(rng, view.servers)) ?? [])
+    yield* replicate(run, server, peers, since)
+  }
+  return isLeader(view, server) ? yield* deliverOldRequests(run, server, peers) : undefined
+}
+
+/** Asks each leader other than `current` for a read, which would be stale if it were served. */
+function* readAtOtherLeaders(run: Chooser, current: ServerId): Inputs {
+  for (const server of run.view.servers.filter((j) => j !== current && isLeader(run.view, j)))
+    yield* offer(run, { server, action: 'ServeLeaseRead' }, { server, action: 'BeginReadRound' })
+  return undefined
 }
 
 /** Plays a leader's term. It may first reach a quorum, and then it may reach only a minority. */
 function* lead(run: Chooser, [server = '', ...voters]: readonly ServerId[], since: number): Inputs {
   const { view, rng, mix } = run
   const others = shuffle(rng, view.servers).filter((j) => j !== server)
-  const followers = rng.happens(0.5) ? [...new Set([...voters, ...others])] : others
+  const followers = rng.happens(0.7) ? [...new Set([...voters, ...others])] : others
   const reach = (isCutOff: boolean): readonly ServerId[] => {
     const { configuration } = view.statusOf(server)
     const members = followers.filter((j) => membersOf(configuration).includes(j))
     const quorum = bareQuorum(view, server, members) ?? members
     const learners = members.filter((j) => !isVoter(configuration, j))
     const minority = [...quorum.slice(0, -1), ...learners]
-    return rng.oneOf(isCutOff ? [[], [], [], minority] : [quorum, quorum, members]) ?? []
+    return (
+      rng.oneOf(isCutOff ? [[], [], [], minority] : [quorum, quorum, quorum, quorum, members]) ?? []
+    )
   }
-  const phases = rng.happens(mix.isolation) ? [true] : rng.oneOf([[false], [false, true]])
-  for (const isCutOff of phases ?? []) {
-    const count = rng.oneOf(isCutOff ? [0, 1, 1, 1, 2, 3] : [0, 0, 1, 1, 2]) ?? 0
-    if (count === 0 || (!isCutOff && rng.happens(0.6)))
-      yield* replicate(run, server, reach(isCutOff), since)
-    for (let k = 0; k < count && isLeader(view, server); k++) {
-      const start = view.network.history().length
-      yield* request(run, server)
-      if (k === count - 1 || rng.happens(0.6)) yield* replicate(run, server, reach(isCutOff), start)
-    }
+  const isConnected = !rng.happens(mix.isolation)
+  if (isConnected) {
+    const count = rng.oneOf([0, 1, 1, 2]) ?? 0
+    if (count === 0 || rng.happens(0.6)) yield* replicate(run, server, reach(false), since)
+    yield* serve(run, server, count, () => reach(false))
+    yield* readAtOtherLeaders(run, server)
+    if (findUsurper(run) === undefined) yield* reconnect(run, server)
   }
-  return undefined
+  if (isConnected && rng.happens(0.6)) return undefined
+  return yield* serve(run, server, rng.oneOf([0, 1, 1, 1, 2, 3]) ?? 0, () => reach(true))
 }
 
-/** Plays one round, and returns the server that was to lead it. */
-function* playRound(run: Chooser, last: ServerId | undefined): Inputs<ServerId | undefined> {
+function* playRound(run: Chooser): Inputs {
   const { view, rng } = run
   // An earlier leader that has not noticed its successor may carry on.
   const [earlier] = shuffle(rng, view.servers).filter((server) => isLeader(view, server))
   const usurper = findUsurper(run)
   const carriesOn = usurper === undefined && earlier !== undefined && rng.happens(0.2)
-  const side = carriesOn ? [earlier] : (usurper ?? chooseSide(run, last))
+  const side = carriesOn ? [earlier] : (usurper ?? chooseSide(run))
   const rest = shuffle(rng, view.servers).filter((server) => !side.includes(server))
   // The other side of the partition may hold an election of its own.
   if (rest.length > 0 && rng.happens(0.2))
@@ -316,15 +357,13 @@ function* playRound(run: Chooser, last: ServerId | undefined): Inputs<ServerId |
   if (!carriesOn) yield* campaign(run, side)
   for (const server of side) yield* revisit(run, server)
   yield* lead(run, side, since)
-  for (const server of rest.filter((each) => isLeader(view, each)))
-    yield* offer(run, { server, action: 'ServeLeaseRead' }, { server, action: 'BeginReadRound' })
-  yield* disturb(run, rng.oneOf(view.servers) ?? '')
-  return side[0]
+  return yield* disturb(run, rng.oneOf(view.servers) ?? '')
 }
 
+/** Yields the inputs of a fixed number of rounds. */
 export function* leaderRounds(chooser: Chooser): Inputs {
   // Long batches would spend most steps on catching up.
   const run = { ...chooser, mix: { ...chooser.mix, batchSize: Math.min(chooser.mix.batchSize, 3) } }
-  for (let k = 0, last: ServerId | undefined; k < ROUNDS; k++) last = yield* playRound(run, last)
+  for (let k = 0; k < ROUNDS; k++) yield* playRound(run)
   return undefined
 }
