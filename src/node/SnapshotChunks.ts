@@ -22,7 +22,7 @@ const withTwoChunks = (m: ObservedMessage): ObservedMessage => {
  * that request as a duplicate of the first one.
  */
 export const inTwoChunks = (line: TraceLine): TraceLine => {
-  const { action, args, message, shortened, state, sent = [] } = line
+  const { action, args, message, state, sent = [] } = line
   const needsMore = sent.some((m) => !isRequest(m) && (m.offset ?? 0) > 0)
   const offsets = Object.entries(state?.snapshotOffset ?? {}).map(
     ([peer, offset]) => [peer, Math.min(offset, 1)] as const,

@@ -90,6 +90,12 @@ test('a shortened request is replayed exactly', async (t) => {
   t.deepEqual((await runOn(core(), replayOf([], run.lines))).lines, run.lines)
 })
 
+test('a shortened request may be interrupted by a crash', async (t) => {
+  const run = await runOn(core(), withShortRequest({ shortened: true, note: { crash: 1 } }))
+  t.like(run, { failure: undefined, skipped: 0 })
+  t.like(run.lines.at(-1), { shortened: true, interrupted: true, sent: [] })
+})
+
 test('a replay that delivers a message that is only similar is not exact', async (t) => {
   t.like(await runOn(core(), withShortRequest({})), { scheduled: 6, skipped: 0 })
   t.like(await runOn(core(), withShortRequest({}, 1)), { scheduled: 6, skipped: 1 })

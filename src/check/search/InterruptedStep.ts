@@ -18,7 +18,13 @@ export const searchInterruptedStep = (
   { server, actions: [action = 'Restart'] = [], args, message, shortened, state = {} }: TraceLine,
   options: LineSearchOptions,
 ): LineSearchResult => {
-  const input = { server, action, ...(args && { args }), ...(message && { message }) }
+  const input = {
+    server,
+    action,
+    ...(args && { args }),
+    ...(message && { message }),
+    ...(shortened && { shortened }),
+  }
   const step = searchLine(context, states, input, options)
   // The server may have ignored a disabled action, but it cannot receive a message that was never sent.
   if (step.nodes.length === 0 && step.mismatches.some(({ _tag }) => _tag !== 'NotEnabled'))
