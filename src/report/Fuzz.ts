@@ -73,7 +73,7 @@ const showReached = (
     ...labeled(
       'replayed',
       replay
-        ? `${plural(replay.traces, 'trace')}, ${plural(replay.inputs, 'event')}, ${plural(replay.skippedInputs, 'input')} skipped as not enabled`
+        ? `${plural(replay.traces, 'trace')}, ${plural(replay.inputs, 'event')}, ${plural(replay.skippedInputs, 'input')} skipped or altered`
         : '',
     ),
     ...labeled(

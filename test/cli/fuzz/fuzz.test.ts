@@ -232,10 +232,10 @@ const electS1 = [
   receive('RequestVoteResponse', 's2', 's1'),
 ]
 
-/** Returns the inputs with which s1 sends a heartbeat to s2 and learns that it holds an entry. */
+/** Returns the inputs with which s1 sends a heartbeat to s2 and learns how many entries it holds. */
 const replicate = (matchIndex: number) => [
   { server: 's1', action: 'AppendEntries' },
-  receive('AppendEntriesRequest', 's1', 's2', { prevLogIndex: matchIndex - 1 }),
+  receive('AppendEntriesRequest', 's1', 's2', { prevLogIndex: Math.max(0, matchIndex - 1) }),
   receive('AppendEntriesResponse', 's2', 's1', { matchIndex }),
 ]
 
@@ -267,7 +267,7 @@ test('only a voter must campaign when its election timer fires', async (t) => {
       { servers: ['s1', 's2', 's3'] },
       ...electS1,
       { server: 's1', action: 'ClientRequest' },
-      ...replicate(1),
+      ...replicate(0),
       ...replicate(1),
       { server: 's1', action: 'RemoveServer', args: { j: removed } },
       { server: 's1', action: 'Restart' },
@@ -360,7 +360,7 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
       { servers: ['s1', 's2'] },
       ...electS1,
       { server: 's1', action: 'ClientRequest' },
-      ...replicate(1),
+      ...replicate(0),
       ...replicate(1),
     )
     return fuzzOn(respond, ['run.ndjson', ...flags], given)
