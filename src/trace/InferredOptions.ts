@@ -91,14 +91,20 @@ export interface InferredOptions {
   readonly names: () => readonly OptionName[]
 }
 
-/** Returns a collector that infers options from the trace lines passed to it. */
-export const createInferredOptions = (): InferredOptions => {
+/**
+ * Returns a collector that infers options from the trace lines passed to it. With `on-append` membership,
+ * a configuration that lags behind the log is a bug rather than a sign of ConfigurationAppliedLate.
+ */
+export const createInferredOptions = (membership?: TraceHeader['membership']): InferredOptions => {
   const inferred = new Set<Evidence>()
   return {
     add: (line) => {
       for (const option of inLine(line)) inferred.add(option)
     },
-    names: () => normalize(inferred),
+    names: () =>
+      normalize(inferred).filter(
+        (name) => name !== 'ConfigurationAppliedLate' || membership !== 'on-append',
+      ),
   }
 }
 

@@ -9,11 +9,15 @@ import { validTrace } from '../check/testTraces.ts'
 /** Options that can change a run's behavior without leaving direct evidence in any trace line. */
 const mayBeUndetected = ['ConfigurationAppliedLate'] as const
 
-test('a learner that is appended but not yet in effect implies ConfigurationAppliedLate', (t) => {
-  const inferred = createInferredOptions()
+test('a learner that is not yet in effect implies ConfigurationAppliedLate, unless the header rules it out', (t) => {
   const log = [{ term: 1, configuration: { voters: ['s1'], learners: ['s2'] } }]
-  inferred.add({ server: 's1', state: { log, configuration: { voters: ['s1'], learners: [] } } })
-  t.true(inferred.names().includes('ConfigurationAppliedLate'))
+  const isInferred = (membership?: 'on-append') => {
+    const inferred = createInferredOptions(membership)
+    inferred.add({ server: 's1', state: { log, configuration: { voters: ['s1'], learners: [] } } })
+    return inferred.names().includes('ConfigurationAppliedLate')
+  }
+  t.true(isInferred())
+  t.false(isInferred('on-append'))
 })
 
 test('simulated runs conform when their options are omitted from the header', async (t) => {

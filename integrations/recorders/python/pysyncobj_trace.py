@@ -337,6 +337,7 @@ HEADER = {
     "implementation": {"name": "pysyncobj", "version": VERSION},
     "network": "ordered",
     "logMayLoseTail": True,
+    "membership": "on-append",
     "complete": ["steps", "received"],
 }
 

@@ -75,7 +75,7 @@ const resolveHeader = async (
   { header, files }: RunFiles,
   options: RunOptions,
 ): Promise<TraceHeader> => {
-  const inferred = createInferredOptions()
+  const inferred = createInferredOptions(header.membership)
   if (header.options === undefined)
     for (const { source } of files)
       for await (const { line } of scanLines(source)) inferred.add(line)
