@@ -100,7 +100,7 @@ export const needsTerminatedMember = (run: RunResult): boolean => {
   if (failure?.kind === 'rejected') return isTerminated(failure.server)
   const leader = [...states.values()].find(({ role }) => role === 'Leader')
   if (leader === undefined) return votersIn(latestOf(states)).some(isTerminated)
-  const lagging = laggingFollowersOf(leader)
+  const lagging = laggingFollowersOf(leader, run)
   return lagging.length > 0 && lagging.every(isTerminated)
 }
 

@@ -57,6 +57,7 @@ export const microRaft: Library = {
       pattern:
         /^(CommitQuorum$|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)/,
       condition: conditions.halfCommits,
+      traceCondition: (lines) => conditions.halfCommits({ lines }),
       report: 'microraft-split-brain',
       reproduce: reproducer('SplitBrain'),
     },

@@ -2,6 +2,7 @@
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import { termAt } from '../../../src/adapter/search/Situations.ts'
 import { STALL_EXCHANGES } from '../../../src/check/progress/ProgressResult.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {
   atLastStep,
   changeIndexesOf,
@@ -50,6 +51,27 @@ export const installsStaleSnapshot = atLastStep(({ message, before }) => {
 export const crashesInCompaction = atLastStep(
   ({ action, hasCrashed }) => action === 'TakeSnapshot' && hasCrashed,
 )
+
+/** Returns true if a leader appended a membership change while an earlier one was uncommitted. */
+export const changesDuringChange = atLastStep(
+  ({ action, before }) =>
+    (action === 'AddServer' || action === 'RemoveServer') &&
+    changeIndexesOf(before).some((index) => index > (before.commitIndex ?? 0)),
+)
+
+/** Returns the indexes of the membership changes that a line of the recorder adds to the log. */
+const recordedChanges = ({ state: { logTail } = {} }: TraceLine): readonly number[] =>
+  logTail?.entries.flatMap((entry, k) => (entry.configuration ? logTail.from + k : [])) ?? []
+
+export const recordsChangeDuringChange = (lines: readonly TraceLine[]): boolean => {
+  const [previous = 0, last] = lines.flatMap(recordedChanges).slice(-2)
+  const { lastLogIndex, commitIndex = 0 } = lines.at(-1)?.state ?? {}
+  return last === lastLogIndex && previous > commitIndex
+}
+
+/** The recorder shows a restart before the server applies its committed entries again. */
+export const recordsRestartWithChange = (lines: readonly TraceLine[]): boolean =>
+  lines.slice(-1).some((line) => line.action === 'Restart' && recordedChanges(line).length > 0)
 
 /** Returns true if the step applied a membership change that is not the last one in the log. */
 export const reappliesChange = atLastStep(({ before, after }) =>
@@ -103,6 +125,6 @@ export const conflictIsOverwritten = (run: RunResult): boolean => {
           (attempts[k + 1]?.[0]?.prevLogIndex ?? 0) >= prevLogIndex
         )
       })
-  const lagging = laggingFollowersOf(heartbeats.at(-1)?.after ?? {})
+  const lagging = laggingFollowersOf(heartbeats.at(-1)?.after ?? {}, run)
   return lagging.length > 0 && lagging.every(isInLoop)
 }

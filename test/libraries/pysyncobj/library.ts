@@ -31,7 +31,8 @@ const bugs: readonly LibraryBug[] = [
       'A resent batch deletes the entries after it, which happens once several batches are in flight. We observed lost writes after the leader failed, with the default batch size.',
     code: 'syncobj.py:991-1004',
     status: NO_REPORT,
-    pattern: /^(AcknowledgedEntriesKept$|HandleAppendEntriesRequest\.log-shorter)/,
+    pattern:
+      /^(AcknowledgedEntriesKept$|log-changed-without-cause$|HandleAppendEntriesRequest\.log-shorter)/,
     condition: conditions.truncatesWithoutConflict,
     report: 'pysyncobj-log-truncation',
     reproduce: reproducer('log_truncation'),
@@ -97,6 +98,9 @@ const bugs: readonly LibraryBug[] = [
       'The check for a pending change has no effect. The documentation tells callers to wait for each change; we observed a lost write with a caller that does not.',
     code: 'syncobj.py:1361-1369',
     status: NO_REPORT,
+    pattern: /^(OneChangeAtATime|(Add|Remove)Server\.disabled-by-commitIndex)$/,
+    condition: conditions.changesDuringChange,
+    traceCondition: conditions.recordsChangeDuringChange,
     galleryTests: ['ServerRemovedDuringAChange'],
     report: 'pysyncobj-concurrent-changes',
     reproduce: reproducer('concurrent_changes'),
@@ -123,6 +127,7 @@ const bugs: readonly LibraryBug[] = [
     status: `No report found; ${issueLink('bakwc/PySyncObj', 133)} is related`,
     pattern: /^(\w+\.configuration-different|stuck)$/,
     condition: conditions.ignoresChangesAtRestart,
+    traceCondition: conditions.recordsRestartWithChange,
     report: 'pysyncobj-change-reapplied',
     reproduce: reproducer('restart_membership', 'change_reapplied'),
   },
@@ -174,7 +179,7 @@ export const pySyncObj: Library = {
   version: VERSION,
   released: '2026-08-30',
   harness:
-    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know, except for the vote requests of a removed server. Commands arrive at the leader or at a follower, which forwards them. The recorder stops at the first crash in the middle of a step, because it delays sends and would hide a late write. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
+    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know, except for the vote requests of a removed server. Commands arrive at the leader or at a follower, which forwards them. The recorder stops at the first crash in the middle of a step, because it delays sends and would hide a late write. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then. The adapter holds back membership changes during that time.',
   lacks: {
     PreVote: 'An election timeout increments the term at once (`syncobj.py:635-640`).',
     CheckQuorum:

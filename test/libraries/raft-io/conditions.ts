@@ -1,5 +1,6 @@
 /** Tests whether a failed run has the cause of a known bug. */
 import { isDeepStrictEqual } from 'node:util'
+import { termAt } from '../../../src/adapter/search/Situations.ts'
 import {
   indexedLog,
   inFailedStep,
@@ -7,6 +8,12 @@ import {
   receivedAs,
   votersIn,
 } from '../runner/FailedStep.ts'
+
+export const changesBeforeOwnCommit = inFailedStep(
+  ({ line: { action }, before }) =>
+    (action === 'AddServer' || action === 'RemoveServer') &&
+    termAt(before, before.commitIndex ?? 0) !== before.currentTerm,
+)
 
 /** The adapter shows a read probe as an AppendEntries request with a read round. */
 export const echoesStaleProbe = inFailedStep(({ line, before }) => {

@@ -3,6 +3,7 @@ import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
 import type { Library } from '../runner/Library.ts'
 import { cargoBuild } from '../runner/tools.ts'
 import {
+  changesBeforeOwnCommit,
   commitsOnlyTheRequest,
   countsFormerVoter,
   echoesStaleProbe,
@@ -45,6 +46,8 @@ export const raftIo: Library = {
         'Two successive leaders each remove a server during a partition. We observed the loss of a committed write.',
       code: 'src/node.rs:884, 1824',
       status: 'No report found',
+      pattern: /^(ChangeAfterOwnCommit|entry-appended-without-cause)$/,
+      condition: changesBeforeOwnCommit,
       galleryTests: ['ChangeBeforeItsTermIsCommitted'],
       report: 'raft-io-change-too-early',
       reproduce: reproducer('change_too_early'),

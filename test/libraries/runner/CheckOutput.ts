@@ -6,6 +6,12 @@ import type { SafetyResult } from '../../../src/safety/SafetyResult.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runJson } from './tools.ts'
 
+interface Location {
+  /** Defaults to the file of the run. */
+  readonly file?: string
+  readonly line: number
+}
+
 /** The parts of the output of `check --json` that the library tests read. */
 export interface CheckOutput {
   readonly file: string
@@ -14,14 +20,14 @@ export interface CheckOutput {
   readonly violations: readonly {
     readonly rule: string
     readonly waived: boolean
-    readonly witness: readonly { readonly line: number }[]
+    readonly witness: readonly Location[]
   }[]
   /** The deviations, in the order of their first lines. */
   readonly deviations: readonly {
     readonly name: string
     readonly kind: string
     readonly accepted: boolean
-    readonly first: { readonly line: number }
+    readonly first: Location
   }[]
   readonly rules: SafetyResult['rules']
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
@@ -51,12 +57,14 @@ export const failuresOf = ({ deviations, violations }: CheckFailures): readonly 
   ...violations.flatMap(({ rule, waived }) => (waived ? [] : rule)),
 ]
 
-/** Returns the lines of a run in one file, through the line at which the named failure first shows. */
+/** Returns the lines of the file in which the named failure first shows, through the failing line. */
 export const linesThrough = (output: CheckFailures, failure: string): readonly TraceLine[] => {
   const deviation = output.deviations.find(({ name }) => name === failure)
-  const witness = output.violations.find(({ rule }) => rule === failure)?.witness ?? []
-  return readFileSync(output.file, 'utf8')
+  const violation = output.violations.find(({ rule }) => rule === failure)
+  const locations = deviation === undefined ? (violation?.witness ?? []) : [deviation.first]
+  const file = locations.at(-1)?.file
+  return readFileSync(file ?? output.file, 'utf8')
     .split('\n')
-    .slice(1, deviation?.first.line ?? Math.max(...witness.map(({ line }) => line)))
+    .slice(1, Math.max(...locations.filter((it) => it.file === file).map(({ line }) => line)))
     .map((text) => JSON.parse(text) as TraceLine)
 }

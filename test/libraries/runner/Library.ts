@@ -43,7 +43,7 @@ export interface LibraryBug {
    * bugs could match too, such as `stuck`.
    */
   readonly condition?: (run: RunResult) => boolean
-  /** The same for a threaded library. It gets the lines of the run, which end with the failing one. */
+  /** The same for a recorded trace. It gets the lines of one file, which end with the failing one. */
   readonly traceCondition?: (lines: readonly TraceLine[]) => boolean
   /** The gallery tests that show the bug. */
   readonly galleryTests?: readonly string[]

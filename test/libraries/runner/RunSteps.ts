@@ -21,7 +21,7 @@ export interface RunStep {
 }
 
 /** Returns the steps of a run. A crash and the restart that follows it are one step. */
-export const stepsOf = ({ lines }: RunResult): readonly RunStep[] => {
+export const stepsOf = ({ lines }: Pick<RunResult, 'lines'>): readonly RunStep[] => {
   const states = new Map<ServerId, ObservedState>()
   return lines.flatMap((line, k) => {
     if (completesCrash(line)) return []
@@ -38,15 +38,19 @@ export const stepsOf = ({ lines }: RunResult): readonly RunStep[] => {
 /** Returns a condition that tests the step at which a run failed. It also gets that server's earlier steps. */
 export const atLastStep =
   (test: (step: RunStep, earlier: readonly RunStep[]) => boolean) =>
-  (run: RunResult): boolean => {
+  (run: Pick<RunResult, 'lines'>): boolean => {
     const own = stepsOf(run).filter(({ server }) => server === run.lines.at(-1)?.server)
     const last = own.at(-1)
     return last !== undefined && test(last, own.slice(0, -1))
   }
 
-/** Returns the last state of each server that has taken a step. */
+/** Returns false if the server was down in the phase of the recovery in which the cluster got stuck. */
+const isUp = ({ failure }: RunResult, server: ServerId): boolean =>
+  failure?.kind !== 'stuck' || failure.phases.at(-1)?.down.includes(server) !== true
+
+/** Returns the last state of each server that has taken a step and is not down. */
 export const finalStatesOf = (run: RunResult): ReadonlyMap<ServerId, ObservedState> =>
-  new Map(stepsOf(run).map(({ server, after }) => [server, after]))
+  new Map(stepsOf(run).flatMap(({ server, after }) => (isUp(run, server) ? [[server, after]] : [])))
 
 export const snapshotIndexOf = ({ snapshot }: ObservedState): Index =>
   snapshot?.lastIncludedIndex ?? 0
@@ -60,8 +64,8 @@ export const changeIndexesOf = (state: ObservedState): readonly Index[] =>
     entry.configuration === undefined ? [] : snapshotIndexOf(state) + 1 + k,
   )
 
-/** Returns the followers that have not acknowledged a leader's whole log. */
-export const laggingFollowersOf = (leader: ObservedState): readonly ServerId[] =>
+/** Returns the followers that are not down, but have not acknowledged a leader's whole log. */
+export const laggingFollowersOf = (leader: ObservedState, run: RunResult): readonly ServerId[] =>
   Object.entries(leader.matchIndex ?? {}).flatMap(([j, index]) =>
-    index < lastIndexOf(leader) ? j : [],
+    index < lastIndexOf(leader) && isUp(run, j) ? j : [],
   )

@@ -54,6 +54,12 @@ export const attributedFailure = (
     : OTHER_CAUSE + name
 }
 
+/** Returns true if the first failure in a recorder's trace meets the `traceCondition` of a known bug. */
+export const showsKnownBug = (library: Library, output: CheckFailures): boolean => {
+  const [name = ''] = failuresOf(output)
+  return bugsMatching(library, name).some((bug) => bug.traceCondition?.(linesThrough(output, name)))
+}
+
 /**
  * Returns the name for a checked trace, or undefined if the trace did not fail. A harmless failure
  * that is outside the proof can cause further deviations, so only a known bug or a violated safety rule

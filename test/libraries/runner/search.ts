@@ -17,8 +17,9 @@ import { MAX_LINE_LENGTH } from '../../../src/trace/read.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
 import { attributedFailure, attributedTraceFailure } from './attribution.ts'
-import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
+import { checkFiles, tracesIn } from './CheckOutput.ts'
 import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
+import { checkRecordings, copyRecording } from './recordings.ts'
 import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './tools.ts'
 
 type Counts = Record<string, number>
@@ -100,16 +101,6 @@ const addRun = ({ library, totals }: Search, run: RunSummary): string | undefine
     : undefined
 }
 
-/** Checks the recorder's traces of runs that passed through the adapter. */
-const checkRecordings = async ({ library, problems }: Search, directories: readonly string[]) => {
-  const runs = directories.map(tracesIn)
-  if (runs.flat().length === 0) return void problems.push('no passing run was recorded')
-  for (const output of await checkFiles(runs.flat(), acceptedDeviations(library)))
-    if (output.verdict === 'failed')
-      problems.push(`${output.file}: only the recorder's trace fails: ${failuresOf(output).join()}`)
-  for (const files of runs) problems.push(...(await falseDeclarations(files)))
-}
-
 const orThrow = E.getOrElseW(({ message, request, stderr }: AdapterFailure) => {
   throw new Error(`the adapter failed: ${message}\nrequest: ${request}\n${stderr}`)
 })
@@ -143,13 +134,14 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
       const isRecorded = hasRecorder && !existsSync(join(live, 'torn'))
       if (isRecorded && failure === undefined && recordings.length < RECORDED_RUNS) {
         recordings.push(`${live}-${totals.runs}`)
-        cpSync(live, `${live}-${totals.runs}`, { recursive: true })
+        copyRecording(live, `${live}-${totals.runs}`, lines)
       }
     }
   } finally {
     await client.close()
   }
-  if (hasRecorder) await checkRecordings(search, recordings)
+  if (hasRecorder)
+    search.problems.push(...(await checkRecordings(library, recordings, harness.policy.accept)))
 }
 
 const searchThreaded = async (search: Search, { record }: ThreadedHarness) => {
