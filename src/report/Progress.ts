@@ -1,14 +1,15 @@
 /** Formats the warnings and the result of the progress tracker. */
-import type {
-  FollowerProgress,
-  FollowerStall,
-  ProgressGap,
-  ProgressResult,
-  ProgressWarning,
-  Repetition,
-  ReplicationStatus,
-  RequestOutline,
-  ResponseOutline,
+import {
+  type FollowerProgress,
+  type FollowerStall,
+  type ProgressGap,
+  type ProgressResult,
+  type ProgressWarning,
+  type Repetition,
+  type ReplicationStatus,
+  type RequestOutline,
+  type ResponseOutline,
+  STALL_EXCHANGES,
 } from '../check/progress/ProgressResult.ts'
 import { count, plural } from './Format.ts'
 import { showLocation } from './Safety.ts'
@@ -102,6 +103,7 @@ export const showProgressWarnings = (warnings: readonly ProgressWarning[]): read
 const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
   leader: 'No server is known to be the leader at the end.',
   responses: 'The trace shows no response to this leader.',
+  silence: `A follower is behind and has not responded to ${STALL_EXCHANGES} requests or more. It is down or partitioned, or it drops them without logging them.`,
   matchIndex: 'Some responses do not show how far the follower is.',
   nextIndex: 'The trace does not show how the leader reacts to a rejection.',
   lastLogIndex: "The trace does not show where the leader's log ends.",

@@ -28,8 +28,8 @@ export interface TrackedFollower {
   hidesProbe: boolean
   furthestChunk: Chunk
   lastChunk: Chunk
-  /** True if the leader has sent a request since the previous response. */
-  awaitsResponse: boolean
+  /** The number of requests that the leader has sent since the previous response. */
+  unanswered: number
   request: RequestOutline | undefined
   response: { readonly outline: ResponseOutline; readonly at: TraceLocation } | undefined
   /** The exchanges since the last one that had an effect, or may have had one. */
@@ -49,7 +49,7 @@ export const newFollower = (): TrackedFollower => ({
   hidesProbe: false,
   furthestChunk: NO_CHUNK,
   lastChunk: NO_CHUNK,
-  awaitsResponse: false,
+  unanswered: 0,
   request: undefined,
   response: undefined,
   ineffective: undefined,
@@ -88,7 +88,7 @@ export const recordProbe = (follower: TrackedFollower, prevLogIndex: Index): voi
 }
 
 export const recordRequest = (follower: TrackedFollower, request: RequestOutline): void => {
-  follower.awaitsResponse = true
+  follower.unanswered += 1
   follower.request = request
   if (request.type !== 'AppendEntriesRequest') return
   const { prevLogIndex, entries = 0 } = request
@@ -183,7 +183,7 @@ export const recordResponse = (
   const { at, lastLogIndex, endsExchange } = receipt
   const effect = effectOf(follower, outline, receipt)
   follower.response = { outline, at }
-  follower.awaitsResponse = false
+  follower.unanswered = 0
   if (effect === undefined) recordUnknownResponse(follower, lastLogIndex)
   else if (effect === 'reset') follower.ineffective = undefined
   else if (effect === 'none' && endsExchange)

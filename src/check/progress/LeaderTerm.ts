@@ -259,7 +259,7 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
   const matchIndex =
     ofPeer(line.state?.matchIndex, source) ?? (carried.matchIndex ? follower.match : undefined)
   leader.hasResponse = true
-  const endsExchange = follower.awaitsResponse || !leader.logsSends
+  const endsExchange = follower.unanswered > 0 || !leader.logsSends
   follower.showsProbe ||= carried.nextIndex
   // A response without a term may be from an earlier one, so its index proves nothing.
   const trusted =

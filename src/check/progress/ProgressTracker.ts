@@ -12,7 +12,7 @@ import type { LoggedMessage } from '../../safety/MonitoredStep.ts'
 import { sameVoters, type VoterSets } from '../../safety/Voters.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
-import { lacks, newFollower } from './Exchanges.ts'
+import { lacks, newFollower, type TrackedFollower } from './Exchanges.ts'
 import {
   allVoters,
   configurationIn,
@@ -86,31 +86,18 @@ const readStalls = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarnin
 const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =>
   followerIdsOf(run, leader).flatMap((follower): readonly ProgressWarning[] => {
     const { ignored } = servers.get(follower)?.participant ?? {}
-    const { response, awaitsResponse } = leader.followers.get(follower) ?? newFollower()
-    return ignored?.term === leader.term && (awaitsResponse || response === undefined)
+    const { response, unanswered } = leader.followers.get(follower) ?? newFollower()
+    return ignored?.term === leader.term && (unanswered > 0 || response === undefined)
       ? [{ kind: 'leader-ignored', leader: leader.id, follower, ...ignored }]
       : []
   })
-
-/**
- * Returns true if a server has applied its own removal while another still counts it as a voter.
- * The specification itself may then be unable to elect a leader.
- */
-const awaitsRemovedVoter = (run: RunTraits, servers: Servers): boolean => {
-  if (!run.appliesLate) return false
-  const campaigning = [...servers.values()].filter(({ participant }) => participant.failed)
-  const counted = new Set(campaigning.flatMap(({ voters }) => allVoters(voters)))
-  return [...servers].some(([id, { voters }]) => counted.has(id) && !allVoters(voters).includes(id))
-}
 
 const warningsOf = (
   run: RunTraits,
   leader: LeaderTerm | undefined,
   servers: Servers,
 ): readonly ProgressWarning[] => {
-  const elections = awaitsRemovedVoter(run, servers)
-    ? undefined
-    : findElectionStall(servers, leader?.term)
+  const elections = findElectionStall(servers, leader?.term)
   const stalls =
     leader === undefined
       ? []
@@ -150,8 +137,11 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
     linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
   const voters = run.fixedVoters ?? leader.voters
   const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
+  const isSilent = (follower: TrackedFollower): boolean =>
+    follower.unanswered >= STALL_EXCHANGES && lacks(follower, lastLogIndex)
   const gaps: readonly (ProgressGap | false)[] = [
     !isAlone && !leader.hasResponse && 'responses',
+    leader.hasResponse && followers.some(isSilent) && 'silence',
     followers.some(({ match, hiddenMatch }) => hiddenMatch > match) && 'matchIndex',
     followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
     !showsLogEnd && 'lastLogIndex',
@@ -174,6 +164,7 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
     case 'commitIndex':
       return [`state.${gap}`]
     case 'leader':
+    case 'silence':
     case 'commit':
       return []
   }

@@ -238,9 +238,6 @@ test('failed elections cause a warning only if a quorum responds and has no lead
     kindsOf([...failed, { server: 's3', state: { role: 'Leader', currentTerm: 17 } }]),
     [],
   )
-  const removed = [...failed, { server: 's2', state: { configuration: { voters: ['s1', 's3'] } } }]
-  t.deepEqual(kindsOf(removed, { membership: 'on-append' }), ['elections-fail'])
-  t.deepEqual(kindsOf(removed, { membership: 'on-apply' }), [])
 })
 
 test('a leader from the header is tracked', (t) => {
@@ -291,7 +288,7 @@ test('an old commit is no evidence of progress', (t) => {
   const committed = [accept(49, { commitIndex: 48 }), accept(49, { commitIndex: 49 })]
   t.is(resultOf(committed).progress, 'no stall found')
   const waiting = times(40, () => [append(49, 1, { commitIndex: 49 })])
-  t.deepEqual(resultOf([...committed, ...waiting]).gaps, ['commit'])
+  t.deepEqual(resultOf([...committed, ...waiting]).gaps, ['silence', 'commit'])
 })
 
 test('a report of many stuck followers stays short', (t) => {

@@ -58,3 +58,12 @@ for (const [path, code, ...parts] of CASES)
     t.is(await main(['progress', 'run.ndjson'], io), code, stdout())
     for (const part of parts) t.true(stdout().includes(part), stdout())
   })
+
+test('progress is inconclusive if a server drops requests without logging them', async (t) => {
+  // The trace of a correct run in which s3 crashes would be the same.
+  const lines = readFileSync(buggy('ra-candidate-ignores-snapshot'), 'utf8').split('\n')
+  const logged = lines.filter((line) => !line.includes('"HandleInstallSnapshotRequest"'))
+  const { io, stdout } = specIo({ 'run.ndjson': logged.join('\n') })
+  t.is(await main(['progress', 'run.ndjson'], io), 3)
+  t.regex(stdout(), /s3 has no logged response in this term\.\n.* drops them without logging them/)
+})

@@ -294,3 +294,23 @@ test('progress --json prints the analysis as one document', async (t) => {
     ],
   )
 })
+
+test('progress explains the deadlock that late configurations allow', async (t) => {
+  const trace = traceOf(
+    ...['cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate', 'timeout s1', 'deliver'],
+    ...['client s1 x', 'deliver', 'remove s1 through s1', 'deliver s1 s2', 'client s1 y', 'deliver s2 s1', 'drop * *'],
+    ...Array.from({ length: 20 }, () => ['timeout s2', 'deliver']).flat(),
+  )
+  const { code, lines } = await runProgress({ 'run.ndjson': trace })
+  t.is(code, 1)
+  t.deepEqual(lines, [
+    'run.ndjson:73: there is no leader, and no server can currently win an election',
+    '  s1 is a follower in term 21; the trace does not show it hearing from a leader.',
+    '     It will not start an election, because it is not a voter.',
+    '  s2 is a candidate in term 21; it last heard from a leader (s1, term 1) at line 11.',
+    "     It cannot win the next election: s1 would deny the vote because its log is more up-to-date than s2's log (last index 2, last term 1).",
+    'run.ndjson: progress: stuck',
+    'run.ndjson:17: warning: the run ends with no leader after repeated failed elections',
+    '  s2 lost 19 elections from line 17 to line 71, although a quorum responded.',
+  ])
+})
