@@ -35,7 +35,7 @@ export interface Harness {
 export interface RunPlan {
   readonly cluster: InitRequest
   readonly schedule: Schedule
-  /** `recovery` heals the network after the schedule, and expects the cluster to commit a command. */
+  /** `recovery` follows the schedule with a recovery, in which the cluster must commit commands. */
   readonly mode: 'schedule' | 'recovery'
 }
 
@@ -47,7 +47,7 @@ export interface RunResult {
   readonly scheduled: number
   /** The number of planned inputs that the schedule skipped. Undefined if it did not finish. */
   readonly skipped?: number | undefined
-  /** True if every member committed a command after the network had healed. */
+  /** True if every member committed a command in the last phase of the recovery. */
   readonly hasRecovered: boolean
   readonly failure?: RunFailure | undefined
   /** The keys of the known findings that the run continued after. */

@@ -2,13 +2,10 @@
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import { crashPointOf } from '../../../src/adapter/Transcript.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { finalStatesOf, lastPhaseStartOf } from '../runner/RunSteps.ts'
 
 const isSoleVoter = (server: string, { configuration }: ObservedState): boolean =>
   configuration?.voters?.join() === server
-
-const finalStates = (lines: readonly TraceLine[]): ReadonlyMap<string, ObservedState> =>
-  new Map(lines.flatMap(({ server, state }) => (state ? [[server, state] as const] : [])))
 
 /** Returns true if a sole voter sent a commit index, and lost it by crashing in the same step. */
 export const sentUnsavedCommit = ({ lines }: RunResult): boolean =>
@@ -26,9 +23,10 @@ export const sentUnsavedCommit = ({ lines }: RunResult): boolean =>
  * Returns true if the recovery has no leader, and requests the vote of a former observer that does not
  * know of its promotion and never responds.
  */
-export const needsObserverVote = ({ lines, scheduled }: RunResult): boolean => {
-  const states = finalStates(lines)
-  const sent = lines.slice(scheduled).flatMap((line) => line.sent ?? [])
+export const needsObserverVote = (run: RunResult): boolean => {
+  const { lines } = run
+  const states = finalStatesOf(run)
+  const sent = lines.slice(lastPhaseStartOf(run)).flatMap((line) => line.sent ?? [])
   const isSilentObserver = (id = ''): boolean =>
     lines.some(({ state }) => state?.configuration?.learners?.includes(id)) &&
     states.get(id)?.configuration?.voters?.includes(id) !== true &&

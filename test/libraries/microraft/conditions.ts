@@ -8,6 +8,7 @@ import {
   finalStatesOf,
   laggingFollowersOf,
   lastIndexOf,
+  lastPhaseStartOf,
   type RunStep,
   snapshotIndexOf,
 } from '../runner/RunSteps.ts'
@@ -119,6 +120,6 @@ export const missesHigherTerm = (run: RunResult): boolean => {
     (message?.term ?? 0) > (latest.currentTerm ?? 0) + 1
   return (
     [...states.values()].every(({ role }) => role !== 'Leader') &&
-    run.lines.slice(run.scheduled).some(isDenied)
+    run.lines.slice(lastPhaseStartOf(run)).some(isDenied)
   )
 }

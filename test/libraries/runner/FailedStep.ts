@@ -2,6 +2,7 @@
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { lastPhaseStartOf } from './RunSteps.ts'
 
 export interface ServerStep {
   readonly line: TraceLine
@@ -55,11 +56,11 @@ export const votersIn = (state: ObservedState, { header }: RunResult): readonly 
   header.initialVoters ??
   header.servers
 
-/** Returns the steps that deny a vote or a pre-vote after the network has healed, if no server leads. */
+/** Returns the steps that deny a vote or a pre-vote in the last phase of the recovery, if no server leads. */
 export const denialsWithoutLeader = (run: RunResult): readonly ServerStep[] =>
-  run.failure?.kind === 'stuck' && run.failure.why.startsWith('no server became leader')
+  run.failure?.kind === 'stuck' && run.failure.symptom === 'no-leader'
     ? stepsOf(run)
-        .slice(run.scheduled)
+        .slice(lastPhaseStartOf(run))
         .filter(({ line }) => line.sent?.some(({ voteGranted }) => voteGranted === false))
     : []
 

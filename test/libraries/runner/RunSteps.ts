@@ -44,6 +44,10 @@ export const atLastStep =
     return last !== undefined && test(last, own.slice(0, -1))
   }
 
+/** Returns the number of lines before the phase of the recovery in which the cluster got stuck. */
+export const lastPhaseStartOf = ({ failure, lines }: RunResult): number =>
+  failure?.kind === 'stuck' ? (failure.phases.at(-1)?.line ?? 2) - 2 : lines.length
+
 /** Returns false if the server was down in the phase of the recovery in which the cluster got stuck. */
 const isUp = ({ failure }: RunResult, server: ServerId): boolean =>
   failure?.kind !== 'stuck' || failure.phases.at(-1)?.down.includes(server) !== true
