@@ -9,6 +9,7 @@ import {
   reportedState,
   type ScheduleView,
 } from './Schedule.ts'
+import { termAt } from './search/Situations.ts'
 
 export interface Outage {
   /** The servers that take no steps and receive nothing. They keep their state. */
@@ -40,7 +41,7 @@ export const leaderOf = (view: ScheduleView, outage: Outage): ServerId | undefin
     .toSorted((a, b) => view.statusOf(b).currentTerm - view.statusOf(a).currentTerm)[0]
 
 /** Returns a positive number if the log of `a` is more up-to-date than the log of `b` (§5.4.1). */
-const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
+export const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
   statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]
 
 /** Returns false if a server trusts a leader, and no input can make the time pass that ends this trust. */
@@ -134,12 +135,25 @@ const partialPartition = (view: ScheduleView): Outage | undefined => {
   }
 }
 
+/** Returns true if some server is known to have an entry that the leader will overwrite. */
+const hasConflictingLog = (view: ScheduleView): boolean => {
+  const leader = leaderOf(view, NO_OUTAGE)
+  return (
+    leader !== undefined &&
+    view.servers.some((server) => {
+      const [term, index] = view.statusOf(server).end
+      const expected = termAt(reportedState(view, leader), index) ?? term
+      return index > view.statusOf(leader).end[1] || term !== expected
+    })
+  )
+}
+
 /**
- * The phases of a recovery. Each returns its outage, or undefined if it does not apply. The second one
- * replaces the leader of the first with the servers that were down, whose logs may conflict with the rest.
+ * The phases of a recovery. Each returns its outage, or undefined if it does not apply. A second bare
+ * quorum costs another election, which is worthwhile only if the servers that were down have conflicting logs.
  */
 export const OUTAGES: readonly ((view: ScheduleView) => Outage | undefined)[] = [
   bareQuorum,
-  (view) => partialPartition(view) ?? bareQuorum(view),
+  (view) => partialPartition(view) ?? (hasConflictingLog(view) ? bareQuorum(view) : undefined),
   () => NO_OUTAGE,
 ]

@@ -1,5 +1,5 @@
 /**
- * The end of a run. The cluster must commit a command in each of three phases: with a bare quorum,
+ * The end of a run. The cluster must commit a command in up to three phases: with a bare quorum,
  * with another bare quorum or under a partial partition, and with every server. The phases depend only on
  * the servers' states, so a replay repeats them.
  *
@@ -16,6 +16,7 @@ import { internalActions } from '../raft/step.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import {
   canSpecificationProgress,
+  compareLogs,
   connectedMembers,
   leaderOf,
   NO_OUTAGE,
@@ -195,7 +196,7 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
   const action = electionAction(view)
   const candidates = silent.filter(
     (server) => view.statusOf(server).role !== 'Leader' && mayRequest(view, { server, action }),
-  )
+  ).toSorted((a, b) => compareLogs(view, b, a))
   const turn = Math.floor(recovery.timeouts / TIMEOUTS_PER_TURN)
   const server = candidates[turn % candidates.length]
   if (server === undefined && leader !== undefined) return undefined

@@ -55,7 +55,7 @@ test('a voter that rejects every shorter log is stuck with the second bare quoru
   const commands = ['a', 'b'].map((v) => ({ action: 'ClientRequest', args: { v } }) as const)
   t.like(outcomeOf(withLeaderInputs(clusterOf(3, [], rules), commands)), {
     symptom: 'no-leader',
-    outages: [['s3'], ['s1']],
+    outages: [['s2'], ['s1']],
   })
   t.is(outcomeOf(withLeaderInputs(clusterOf(3, []), commands)), 'recovered')
 })
@@ -87,7 +87,7 @@ test('a follower that ignores leaderCommit is stuck once every server is up', (t
   }
   t.deepEqual(outcomeOf(clusterOf(3, [], rules)), {
     symptom: 'member-lags',
-    outages: [['s1'], ['s2'], []],
+    outages: [['s1'], []],
   })
 })
 
