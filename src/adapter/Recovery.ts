@@ -194,9 +194,11 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
     yield* tryInput(view, { server, action: 'LeaderContactLapsed' })
   }
   const action = electionAction(view)
-  const candidates = silent.filter(
-    (server) => view.statusOf(server).role !== 'Leader' && mayRequest(view, { server, action }),
-  ).toSorted((a, b) => compareLogs(view, b, a))
+  const candidates = silent
+    .filter(
+      (server) => view.statusOf(server).role !== 'Leader' && mayRequest(view, { server, action }),
+    )
+    .toSorted((a, b) => compareLogs(view, b, a))
   const turn = Math.floor(recovery.timeouts / TIMEOUTS_PER_TURN)
   const server = candidates[turn % candidates.length]
   if (server === undefined && leader !== undefined) return undefined

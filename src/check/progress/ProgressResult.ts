@@ -119,7 +119,14 @@ export interface ReplicationStatus {
 
 /** The evidence that a trace lacks for a result other than `inconclusive`. */
 export type ProgressGap =
-  'leader' | 'responses' | 'silence' | 'matchIndex' | 'nextIndex' | 'lastLogIndex' | 'commitIndex' | 'commit'
+  | 'leader'
+  | 'responses'
+  | 'silence'
+  | 'matchIndex'
+  | 'nextIndex'
+  | 'lastLogIndex'
+  | 'commitIndex'
+  | 'commit'
 
 export interface ProgressResult {
   /**

@@ -297,8 +297,20 @@ test('progress --json prints the analysis as one document', async (t) => {
 
 test('progress explains the deadlock that late configurations allow', async (t) => {
   const trace = traceOf(
-    ...['cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate', 'timeout s1', 'deliver'],
-    ...['client s1 x', 'deliver', 'remove s1 through s1', 'deliver s1 s2', 'client s1 y', 'deliver s2 s1', 'drop * *'],
+    ...[
+      'cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate',
+      'timeout s1',
+      'deliver',
+    ],
+    ...[
+      'client s1 x',
+      'deliver',
+      'remove s1 through s1',
+      'deliver s1 s2',
+      'client s1 y',
+      'deliver s2 s1',
+      'drop * *',
+    ],
     ...Array.from({ length: 20 }, () => ['timeout s2', 'deliver']).flat(),
   )
   const { code, lines } = await runProgress({ 'run.ndjson': trace })
