@@ -56,7 +56,7 @@ def entry_of(raw):
     command, index, term = raw
     if command[0] == MEMBERSHIP:
         voters = voters_after.get((index, term))
-        return {"term": term} | ({"configuration": {"voters": voters}} if voters else {})
+        return {"term": term} | ({"configuration": {"voters": voters, "learners": []}} if voters else {})
     return {"term": term, "value": None if command[0] == NO_OP else command_string(command)}
 
 

@@ -197,6 +197,8 @@ impl Recorder {
     /// messages of the `LightReady` that it returned.
     pub fn after_advance<T: Storage>(&mut self, node: &RawNode<T>, sent: &[Message]) {
         if self.trace.on() {
+            // A leader may have appended the entry that leaves a joint configuration.
+            self.update_configurations(node);
             // The messages include any that `apply_conf_change` has queued, which are on its line.
             self.record_step(node, json!({}), sent.strip_prefix(&self.queued[..]).unwrap_or(sent), None);
         }
