@@ -35,7 +35,6 @@ export const raftRs: Library = {
     'Each `Ready` is written before the next input, because the specification cannot combine asynchronous writes with configurations that take effect when applied. A snapshot is written together with the hard state, because `load_state` panics unless the commit index lies within the stored log.',
     'Committed entries are applied at once, because the adapter has no separate step for that. It writes the commit index first, as the documentation advises (“persisting commit index with or before applying entries”).',
     'Lease-based reads are not tested. The search has no clock, and `Config` offers them only “if you don’t care about the read consistency”.',
-    'The search requests a single-server change only after the leader has committed an entry from its term, although the library accepts one earlier. The specification forbids the earlier request, so the steps after it could not be checked.',
     'A membership change is not proposed while `has_pending_conf` is true, because the library would replace it with an empty entry.',
     'A `MsgReadIndexResp` is dropped if it would advance the follower’s commit index, because the trace cannot show that message.',
     'Election priorities, group commit, `request_snapshot` and the demotion of voters are not tested, because the specification has no actions for them.',
