@@ -315,6 +315,20 @@ function* readAtOtherLeaders(run: Chooser, current: ServerId): Inputs {
   return undefined
 }
 
+/** Has the other servers elect a leader and commit a command, unnoticed by `server`, which then gets a read. */
+function* supersede(run: Chooser, server: ServerId): Inputs {
+  const { view, rng } = run
+  const rest = shuffle(rng, view.servers).filter((j) => j !== server)
+  const side = findElectable(run, rest, rest) ?? []
+  const [successor, ...voters] = side
+  if (successor === undefined) return undefined
+  yield* campaign(run, side)
+  const since = view.network.history().length
+  yield* offer(run, { server: successor, action: 'ClientRequest', args: { v: run.nextCommand() } })
+  yield* replicate(run, successor, voters, since)
+  return yield* readAtOtherLeaders(run, successor)
+}
+
 /** Plays a leader's term. It may first reach a quorum, and then it may reach only a minority. */
 function* lead(run: Chooser, [server = '', ...voters]: readonly ServerId[], since: number): Inputs {
   const { view, rng, mix } = run
@@ -337,6 +351,8 @@ function* lead(run: Chooser, [server = '', ...voters]: readonly ServerId[], sinc
     yield* serve(run, server, count, () => reach(false))
     yield* readAtOtherLeaders(run, server)
     if (findUsurper(run) === undefined) yield* reconnect(run, server)
+    if (view.options.ReadIndex && isLeader(view, server) && rng.happens(mix.weights.read))
+      return yield* supersede(run, server)
   }
   if (isConnected && rng.happens(0.6)) return undefined
   return yield* serve(run, server, rng.oneOf([0, 1, 1, 1, 2, 3]) ?? 0, () => reach(true))
