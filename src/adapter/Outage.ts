@@ -3,6 +3,7 @@ import { membersOf } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId } from '../raft/Server.ts'
 import {
+  compareLogs,
   electionAction,
   isRequestable,
   mayRequest,
@@ -39,10 +40,6 @@ export const leaderOf = (view: ScheduleView, outage: Outage): ServerId | undefin
   runningServers(view, outage)
     .filter((server) => view.statusOf(server).role === 'Leader')
     .toSorted((a, b) => view.statusOf(b).currentTerm - view.statusOf(a).currentTerm)[0]
-
-/** Returns a positive number if the log of `a` is more up-to-date than the log of `b` (§5.4.1). */
-export const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
-  statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]
 
 /** Returns false if a server trusts a leader, and no input can make the time pass that ends this trust. */
 const canForgetLeader = (view: ScheduleView, server: ServerId): boolean =>

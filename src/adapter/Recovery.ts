@@ -16,7 +16,6 @@ import { internalActions } from '../raft/step.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import {
   canSpecificationProgress,
-  compareLogs,
   connectedMembers,
   leaderOf,
   NO_OUTAGE,
@@ -26,6 +25,7 @@ import {
   runningServers,
 } from './Outage.ts'
 import {
+  compareLogs,
   deliver,
   electionAction,
   HEARTBEAT_ACTIONS,

@@ -126,6 +126,10 @@ export type Inputs<Result = undefined> = Generator<AdapterInput, Result, undefin
 /** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip or alter. */
 export type Schedule = (view: ScheduleView) => Inputs<number>
 
+/** Returns a positive number if the log of `a` is more up-to-date than the log of `b` (§5.4.1). */
+export const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
+  statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]
+
 /** Returns the state that a server reported last. */
 export const reportedState = (view: ScheduleView, server: ServerId): ObservedState =>
   view.latest(server)?.state ?? {}

@@ -10,6 +10,7 @@ import type { ServerId } from '../../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import { finishStep, sendHeartbeats } from '../Recovery.ts'
 import {
+  compareLogs,
   electionAction,
   handlerOf,
   type Inputs,
@@ -39,10 +40,6 @@ const SAMPLE_SIZE = 16
 
 const isLeader = (view: ScheduleView, server: ServerId): boolean =>
   view.statusOf(server).role === 'Leader'
-
-/** Orders servers by how up-to-date their logs are (§5.4.1). */
-const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
-  statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]
 
 /** Returns the first voters of `others` that make a quorum with `server`, or undefined if they cannot. */
 const bareQuorum = (view: ScheduleView, server: ServerId, others: readonly ServerId[]) => {
