@@ -64,6 +64,16 @@ export const retriesWithFlag = (lines: readonly TraceLine[]): boolean => {
   )
 }
 
+/** A leader changes the membership after committing every earlier change, but no entry from its term. */
+export const changesBeforeOwnCommit = inFailedStep(({ line, before }) => {
+  const { commitIndex = 0, currentTerm, snapshot } = before
+  return (
+    line.action?.endsWith('Server') === true &&
+    (lastChangeOf(before)?.index ?? 0) <= commitIndex &&
+    (termAt(before, commitIndex) ?? snapshot?.lastIncludedTerm) !== currentTerm
+  )
+})
+
 export const votesForTransferTarget = inFailedStep(({ line, before }, run) => {
   const candidate = receivedAs(line, 'RequestVoteRequest')?.source
   return (

@@ -206,6 +206,7 @@ void report_step(const struct server *s, const rjson *event, const rjson *state)
     adapter_attach(json, &message, sizeof message);
   }
   if (rjson_get(event, "crash") != NULL) {
+    rjson_add_bool(line, "interrupted", true);
     raft_trace_record(trace, line);
     line = rjson_new();
     rjson_add_string(line, "action", "Restart");

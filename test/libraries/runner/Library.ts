@@ -14,7 +14,7 @@ export interface SteppedHarness {
   /**
    * True if the adapter runs the library's recorder from `integrations/recorders`. After each run, the
    * directory in `RAFT_TRACE` must hold the recorder's trace of that run and no other trace. A file
-   * named `torn` exempts a run in which a crash separated two writes that the recorder treats as one.
+   * named `torn` exempts a run in which a crash separated two effects that the recorder treats as one.
    */
   readonly hasRecorder?: true
 }

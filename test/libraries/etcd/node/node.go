@@ -48,7 +48,8 @@ type Node struct {
 	Disk  *Disk
 	// ReadStates collects the confirmed reads, until the caller removes them.
 	ReadStates []raft.ReadState
-	// IsTorn is true if the server has ever crashed between the two writes of a Ready.
+	// IsTorn is true if the server has ever crashed between the two writes of a Ready, or between
+	// sending its entries and writing them.
 	IsTorn bool
 
 	settings Settings
@@ -181,6 +182,7 @@ func (n *Node) Process(crashAfter int) []*pb.Message {
 		outgoing, local := n.route(ready.Messages)
 		if n.settings.ParallelWrites && n.IsLeader() && raft.IsEmptyHardState(ready.HardState) {
 			n.send(e, outgoing)
+			n.IsTorn = n.IsTorn || e.hasCrashed() && len(ready.Entries) > 0
 			n.write(e, ready)
 		} else {
 			n.write(e, ready)
