@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { ReadyResponse } from '../trace/Adapter.ts'
 import { executeRun, type Harness, type RunPlan, type RunResult } from './AdapterRun.ts'
 import type { AdapterClient } from './Client.ts'
-import { failureKey } from './Failure.ts'
+import { allKeys, failureKey } from './Failure.ts'
 import { type FuzzFinding, isSevere } from './Findings.ts'
 import type { GalleryFinding } from './gallery/GalleryBug.ts'
 import { emptyTotals, type RunTotals } from './RunTotals.ts'
@@ -102,27 +102,23 @@ export const startCampaign = (given: Harness, settings: FuzzSettings): Campaign 
   const harness = { ...given, client, policy: { ...given.policy, known } }
   const startMs = settings.now()
   const note: Campaign['note'] = (source, run) => {
-    const { failure } = run
-    // The deviations in the step that violates a safety rule are part of the same finding.
-    if (failure !== undefined)
-      for (const key of failure.kind === 'checked' ? failure.names : [failureKey(failure)])
-        known.add(key)
+    for (const key of allKeys(run.failure)) known.add(key)
     return { source, run, foundAfterMs: settings.now() - startMs }
   }
   return {
     ...{ harness, settings, results, note },
     isNew: ({ failure }) => failure !== undefined && !known.has(failureKey(failure)),
     shrink: async (source, run) => {
-      const foundMs = settings.now()
+      // Later runs must not depend on how far shrinking got in its time.
+      const found = note(source, run)
+      const deadlineMs = settings.now() + (isSevere(run) ? SEVERE_SHRINK_MS : SHRINK_MS)
       const shrunk = await shrinkRun(harness, run, () => {
         settings.onProgress(`shrinking ${source}`)
-        return settings.now() > foundMs + (isSevere(run) ? SEVERE_SHRINK_MS : SHRINK_MS)
+        return settings.now() > deadlineMs
       })
-      return {
-        ...note(source, shrunk ?? run),
-        ...(shrunk === undefined ? { isFlaky: true } : { shrunkFrom: scheduleOf(run).length }),
-        foundAfterMs: foundMs - startMs,
-      }
+      return shrunk === undefined
+        ? { ...found, isFlaky: true }
+        : { ...found, run: shrunk, shrunkFrom: scheduleOf(run).length }
     },
     report: (finding) => {
       results.findings.push(finding)

@@ -54,3 +54,9 @@ export const failureKey = (failure: RunFailure): string =>
     .with({ kind: 'stuck' }, ({ symptom }) => `stuck: ${symptom}`)
     .with({ kind: P.union('checked', 'rejected', 'omitted', 'hang') }, failureName)
     .exhaustive()
+
+/** Returns the keys of everything that a failure shows. One step can violate a rule and also deviate. */
+export const allKeys = (failure: RunFailure | undefined): readonly string[] => {
+  if (failure === undefined) return []
+  return failure.kind === 'checked' ? failure.names : [failureKey(failure)]
+}

@@ -8,7 +8,7 @@ import type { ServerId, Term } from '../raft/Server.ts'
 import type { InitRequest } from '../trace/Adapter.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { executeRun, type Harness, type RunResult } from './AdapterRun.ts'
-import { failureKey } from './Failure.ts'
+import { allKeys } from './Failure.ts'
 import { recordedSchedule } from './RecordedSchedule.ts'
 import { clusterOf } from './Transcript.ts'
 
@@ -19,10 +19,10 @@ export const scheduleOf = ({ lines, scheduled, failure }: RunResult): readonly T
 interface Shrinking {
   readonly harness: Harness
   readonly isOutOfTime: () => boolean
+  /** The keys of the original failure. A candidate must have all of them, and the same first one. */
+  readonly keys: readonly string[]
   best: RunResult
 }
-
-const keyOf = ({ failure }: RunResult): string | undefined => failure && failureKey(failure)
 
 /** Executes a candidate, and keeps it if it fails in the same way as the best run so far. */
 const attempt = async (
@@ -30,14 +30,15 @@ const attempt = async (
   lines: readonly TraceLine[],
   cluster: InitRequest = clusterOf(shrinking.best.header),
 ): Promise<boolean> => {
-  const { best } = shrinking
+  const { best, keys } = shrinking
   // A candidate may need fewer of the earlier findings, but no others.
   const policy = { ...shrinking.harness.policy, known: new Set(best.tolerated) }
   const harness = { ...shrinking.harness, policy }
   const mode = best.failure?.kind === 'stuck' ? 'recovery' : 'schedule'
   const result = await executeRun(harness, { cluster, schedule: recordedSchedule(lines), mode })
   if (E.isLeft(result) || 'refused' in result.right) return false
-  if (keyOf(result.right) !== keyOf(best)) return false
+  const shown = allKeys(result.right.failure)
+  if (shown[0] !== keys[0] || !keys.every((key) => shown.includes(key))) return false
   shrinking.best = result.right
   return true
 }
@@ -144,7 +145,7 @@ export const shrinkRun = async (
   run: RunResult,
   isOutOfTime: () => boolean,
 ): Promise<RunResult | undefined> => {
-  const shrinking: Shrinking = { harness, isOutOfTime, best: run }
+  const shrinking: Shrinking = { harness, isOutOfTime, keys: allKeys(run.failure), best: run }
   if (!(await attempt(shrinking, scheduleOf(run)))) return undefined
   const extent = (): number =>
     scheduleOf(shrinking.best).length + shrinking.best.header.servers.length
