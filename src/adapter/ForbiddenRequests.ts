@@ -4,9 +4,11 @@
  */
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
+import type { ServerId } from '../raft/Server.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, messageTypeOf, reportedState, type ScheduleView } from './Schedule.ts'
+import { termAt } from './search/Situations.ts'
 
 /** Returns true if the input asks for a change of the voters that would make sense at another time. */
 const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {
@@ -29,6 +31,17 @@ const hasUnappliedChange = ({
   lastApplied
 
 /**
+ * Returns false if a leader has committed all of its entries from earlier terms. No earlier leader can
+ * have committed more (§5.4), so it can safely begin a read.
+ */
+const mayLagInCommits = (view: ScheduleView, server: ServerId): boolean => {
+  const { currentTerm, end } = view.statusOf(server)
+  const state = reportedState(view, server)
+  const { commitIndex = 0 } = state
+  return commitIndex < end[1] && termAt(state, commitIndex + 1) !== currentTerm
+}
+
+/**
  * Returns true if an input that is not enabled is one that its server must guard against: a membership
  * change or a read that comes too early, a command during a transfer, or a transfer to a non-voter.
  */
@@ -43,7 +56,7 @@ export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean =>
   if (action === 'TransferLeadership')
     return state.transferTarget === null && j !== server && !isVoter(configuration, j)
   // The leader may hold a lease, under which it can serve the read at once.
-  if (action === 'BeginReadRound') return !view.options.LeaseRead
+  if (action === 'BeginReadRound') return !view.options.LeaseRead && mayLagInCommits(view, server)
   // If a change takes effect only when it is applied, it need not wait for a commit in the leader's term.
   const mustWait = !view.options.ConfigurationAppliedLate || hasUnappliedChange(state)
   return mustWait && changesVoters(view, input)
