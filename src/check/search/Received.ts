@@ -307,7 +307,8 @@ const deliverableMessages = (
     ? matching.filter(({ message }) => !acknowledgesLostEntries(context, message))
     : matching
   const found = kept.length > 0 ? kept : matching
-  if (links === undefined) return found
+  // A shortened request can stem from several requests, so its place in the send order is unknown.
+  if (links === undefined || search.line.shortened === true) return found
   const late = found.map(({ message }) => links.overtaken(message))
   const deliverable = found.filter((_, k) => late[k] === undefined)
   const first = late.find((overtaken) => overtaken !== undefined)

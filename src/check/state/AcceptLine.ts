@@ -123,7 +123,7 @@ export const acceptLine = (
   const { undo, links, logsMessages } = context
   const i = context.vocabulary.server(line.server)
   if (lookaheadCache.size > 0) lookaheadCache.clear()
-  links?.received(received, number)
+  if (line.shortened !== true) links?.received(received, number)
   if (context.options.LeaseRead) trackLease(context, line, nodes[0]?.view.currentTerm ?? 0)
   if (context.options.AsynchronousStorage) recordCounted(context, line, nodes)
   if (line.message !== undefined) undo.add(logsMessages, line.server)

@@ -5,6 +5,17 @@ import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { merged } from '../merge/mergedRuns.ts'
+import {
+  accepted,
+  append,
+  entry,
+  PROPOSED,
+  receive,
+  replicate,
+  send,
+  TWO_ENTRIES,
+} from '../principles/traceLines.ts'
 import { firstFinding } from '../testTraces.ts'
 
 const header: TraceHeader = {
@@ -103,4 +114,17 @@ test('a message sent during the trace may also have been sent before the trace b
 test('a message cannot predate the trace if its term exceeds the initial term of its sender', async (t) => {
   t.is((await check([receives(request(1))], cut)).conformance, 'conforms')
   t.is((await check([receives(request(2))], cut)).conformance, 'deviates')
+})
+
+test('a shortened request conforms on an ordered network, also in per-server logs', async (t) => {
+  const shortened = append('s2', [0, 0], [entry(1)])
+  const lines: readonly TraceLine[] = [
+    ...PROPOSED,
+    ...replicate(append('s2', [0, 0])),
+    send(append('s2', [0, 0], TWO_ENTRIES)),
+    { ...receive(shortened, [accepted(shortened, 1)]), shortened: true },
+    receive(accepted(shortened, 1)),
+  ]
+  t.is((await check(lines)).conformance, 'conforms')
+  t.deepEqual((await merged({ header, lines })).deviations, [])
 })
