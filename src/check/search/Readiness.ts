@@ -5,7 +5,7 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { mayOmitMessage, receivedBy } from './Received.ts'
+import { mayOmitMessage, receivedBy, shortenedRequests } from './Received.ts'
 import { inferAcknowledgment } from './Responses.ts'
 import type { CheckContext } from './CheckContext.ts'
 import type { ServerView } from '../observed/ServerView.ts'
@@ -43,5 +43,9 @@ export const readinessOf = (
   }
   const message = vocabulary.completeMessage(observed, inferAcknowledgment(observed, line, views))
   if (message === undefined) return 'Open'
-  return sent.has(message) && arrives(message) ? 'Ready' : 'Waits'
+  const isSent =
+    line.shortened === true
+      ? shortenedRequests(context, vocabulary.server(line.server), observed).length > 0
+      : sent.has(message)
+  return isSent && arrives(message) ? 'Ready' : 'Waits'
 }

@@ -220,9 +220,11 @@ const lookUpMessage = (
  * Returns the requests that match the logged fields once their last entries are removed. The sender could
  * have sent each of them instead, because a request may carry any number of entries.
  */
-const shortenedRequests = (
-  { context: { sent, vocabulary }, i, budget }: LineSearch,
+export const shortenedRequests = (
+  { sent, vocabulary }: CheckContext,
+  i: Value,
   observed: ObservedMessage,
+  budget = { left: Infinity },
 ): readonly CandidateMessage[] => {
   const { entries = [], ...otherFields } = observed
   const found = new Set<FunctionValue>()
@@ -263,7 +265,7 @@ const matchingMessages = (
   }
   const certain =
     line.shortened === true
-      ? shortenedRequests(search, observed)
+      ? shortenedRequests(context, i, observed, budget)
       : lookUpMessage(search, observed, views)
   if (certain?.length === 0) budget.mismatches.push(neverSent(context, observed))
   if (certain !== undefined) return certain

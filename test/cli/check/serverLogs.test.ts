@@ -44,6 +44,33 @@ test('per-server files that exchange messages are merged into one run', async (t
   t.is(code, 0)
 })
 
+test('a shortened request waits for the longer one, even if an equal request was sent', async (t) => {
+  const heartbeat = {
+    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+  } as const
+  const response = {
+    ...{ type: 'AppendEntriesResponse', source: 's2', dest: 's1', term: 1 },
+    ...{ success: true, matchIndex: 0 },
+  } as const
+  const receipt = {
+    server: 's2',
+    action: 'HandleAppendEntriesRequest',
+    message: heartbeat,
+  } as const
+  const longer = { ...heartbeat, entries: [{ term: 1, value: 'x' }] }
+  const { stdout } = await check({
+    's1.ndjson': file([
+      ...s1Lines,
+      { server: 's1', action: 'AppendEntries', sent: [heartbeat] },
+      { server: 's1', action: 'HandleAppendEntriesResponse', message: response },
+      { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [longer] },
+    ]),
+    's2.ndjson': file([...s2Lines, receipt, { ...receipt, shortened: true }]),
+  })
+  t.regex(stdout, /conformance: conforms/)
+})
+
 test('files with lines from several servers are checked as separate runs', async (t) => {
   const run = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
   const { code, stdout } = await check({ 'a.ndjson': run, 'b.ndjson': run })
