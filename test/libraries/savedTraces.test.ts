@@ -11,6 +11,10 @@ const DIRECTORY = 'traces/libraries'
  * only `fuzz` detects.
  */
 const FINDINGS: Readonly<Record<string, readonly string[]>> = {
+  'dqlite-0.15.0-own-end-acknowledged': [
+    'AcknowledgedEntriesKept',
+    'AppendEntriesResponse.matchIndex-higher at 18',
+  ],
   'dqlite-0.15.0-transfer-flag-kept': ['campaigned-without-cause at 21', 'message-unusual at 11'],
   'etcd-3.5.0': ['next-index-out-of-range at 90'],
   'etcd-3.7.0-delayed-pre-vote': [],

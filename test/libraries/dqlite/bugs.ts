@@ -39,7 +39,8 @@ export const bugs: readonly LibraryBug[] = [
       'With four voters, two successive leaders each remove a server and find disjoint quorums. We observed the loss of an acknowledged write.',
     code: 'src/membership.c:13-33',
     status: `No report found. ${STILL_OCCURS}`,
-    pattern: /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-commitIndex)$/,
+    pattern:
+      /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-commitIndex)$/,
     condition: changesBeforeOwnCommit,
     galleryTests: ['ChangeBeforeItsTermIsCommitted'],
     ...reported('change-too-early'),
@@ -74,9 +75,9 @@ export const bugs: readonly LibraryBug[] = [
       'It responds to a new leader’s heartbeat with the end of its own log, and the leader counts that index for its own entries. We observed the loss of an acknowledged write, with three voters and no crash.',
     code: 'src/recv_append_entries.c:128',
     status: `No report found. The line is unchanged, but since 0.17.1 a new leader first sends a barrier entry (${commit('29bb302')}), and the reproducer passes on 0.18.1.`,
-    // The monitor takes an acknowledgment as evidence of the follower's log when it checks a vote.
+    // The monitor takes an acknowledgment as evidence of the follower's log when it checks later steps.
     pattern:
-      /^(AcknowledgedEntriesHeld|ElectionRestriction|AppendEntriesResponse\.matchIndex-higher)$/,
+      /^(AcknowledgedEntries(Held|Kept)|ElectionRestriction|AppendEntriesResponse\.matchIndex-higher)$/,
     condition: acknowledgesOwnEnd,
     galleryTests: ['AcknowledgesItsLastIndex'],
     ...reported('stale-entries-acknowledged'),

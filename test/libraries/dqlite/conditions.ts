@@ -17,6 +17,8 @@ import {
 const termAt = (state: ObservedState, index = 0): number | undefined =>
   indexedLog(state).find((entry) => entry.index === index)?.term
 
+const hasSnapshot = ({ snapshot }: ObservedState): boolean => (snapshot?.lastIncludedIndex ?? 0) > 0
+
 /** Returns the index that a step acknowledges, or 0. */
 const acknowledgedBy = ({ line }: ServerStep): number =>
   line.sent?.find(({ success }) => success === true)?.matchIndex ?? 0
@@ -186,17 +188,13 @@ export const lostEntryAfterRestart = (run: RunResult): boolean => {
 /** A leader replaces a follower's only configuration entry after its snapshot. */
 export const rollsBackIntoSnapshot = inFailedStep((step) => {
   const [change, ...later] = indexedLog(step.before).filter(({ configuration }) => configuration)
-  return (
-    step.before.snapshot !== undefined &&
-    later.length === 0 &&
-    replacesEntry(step, change?.index ?? 0)
-  )
+  return hasSnapshot(step.before) && later.length === 0 && replacesEntry(step, change?.index ?? 0)
 })
 
 /** A follower with a snapshot receives a current request that starts at the first entry. */
 export const resendsCompactedStart = inFailedStep(({ line, before }) => {
   const { term = -1, prevLogIndex } = receivedAs(line, 'AppendEntriesRequest') ?? {}
-  return before.snapshot !== undefined && prevLogIndex === 0 && term >= (before.currentTerm ?? 0)
+  return hasSnapshot(before) && prevLogIndex === 0 && term >= (before.currentTerm ?? 0)
 })
 
 /** A voter keeps denying a pre-vote for a past term to a server whose log is ahead of its own. */

@@ -86,6 +86,8 @@ rjson *state_json(struct server *s) {
   if (snapshot != NULL)
     add_snapshot(rjson_add_object(state, "snapshot"), snapshot->index, snapshot->term,
                  &snapshot->configuration);
+  else
+    rjson_add_int(rjson_add_object(state, "snapshot"), "lastIncludedIndex", 0);
   if (s->slow_disk)
     add_shifted(state, "durableIndex", r->last_stored);
   if (r->state == RAFT_LEADER)

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import { type RunResult, uncheckedRun } from '../../../src/adapter/AdapterRun.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
@@ -13,6 +13,12 @@ import { attributedFailure, attributedTraceFailure } from './attribution.ts'
 import type { Library, LibraryBug } from './Library.ts'
 
 const specFor = createSpecCache(await raftSpecification())
+
+const readTrace = (file: string) =>
+  readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line)) as [TraceHeader, ...TraceLine[]]
 
 /** Returns the name under which a search would count a deviation at a line of a saved trace. */
 const attribute = (library: Library, trace: string, name: string, line: number) =>
@@ -103,11 +109,7 @@ test('a failure with the name of a known bug is unexplained unless it meets the 
 
 test('a run of an adapter fails at any occurrence of an accepted name that misses its condition', async (t) => {
   const name = 'acknowledged-beyond-request'
-  const text = readFileSync('traces/deviations/ack-beyond-request.ndjson', 'utf8')
-  const [header, ...once] = text
-    .trim()
-    .split('\n')
-    .map((line): unknown => JSON.parse(line)) as [TraceHeader, ...TraceLine[]]
+  const [header, ...once] = readTrace('traces/deviations/ack-beyond-request.ndjson')
   const lines = [...once, ...once.slice(-1), ...once.slice(-1)]
   const { safety, conformance } = await checkedRunOf([header, ...lines])
   const results = { safety, ...(conformance && { conformance }) }
@@ -124,4 +126,24 @@ test('a run of an adapter fails at any occurrence of an accepted name that misse
   t.is(nameUpTo(lines.length), undefined)
   t.is(nameUpTo(once.length), name)
   t.is(nameUpTo(0), `other-cause-of-${name}`)
+})
+
+test('a missing entry counts as a bug of dqlite only if its acknowledgment was false', async (t) => {
+  const name = 'AcknowledgedEntriesKept'
+  const [header, ...lines] = readTrace('traces/libraries/dqlite-0.15.0-own-end-acknowledged.ndjson')
+  const { safety } = await checkedRunOf([header, ...lines])
+  const run: RunResult = {
+    ...uncheckedRun(header, lines, { kind: 'checked', names: [name] }),
+    results: { safety },
+  }
+  t.is(attributedFailure(dqlite, run, specFor(header)), name)
+  const withEntries = lines.map((line) =>
+    line.message?.entries === undefined
+      ? line
+      : { ...line, message: { ...line.message, entries: [{ term: 1 }] } },
+  )
+  t.is(
+    attributedFailure(dqlite, { ...run, lines: withEntries }, specFor(header)),
+    `other-cause-of-${name}`,
+  )
 })
