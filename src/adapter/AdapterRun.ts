@@ -6,6 +6,7 @@ import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import {
+  type AdapterInput,
   type InitRequest,
   initText,
   inputText,
@@ -57,9 +58,14 @@ export interface RunResult {
 }
 
 /** Returns the bug that a crash or a hang shows. A protocol error stays a `Left`. */
-export const asRunFailure = (failure: AdapterFailure): E.Either<AdapterFailure, RunFailure> => {
+export const asRunFailure = (
+  failure: AdapterFailure,
+  input?: AdapterInput,
+): E.Either<AdapterFailure, RunFailure> => {
   const { kind, message, stderr } = failure
-  return kind === 'protocol' ? E.left(failure) : E.right({ kind, message, stderr })
+  return kind === 'protocol'
+    ? E.left(failure)
+    : E.right({ kind, message, stderr, during: input?.action })
 }
 
 const protocolError = (message: string, request: string) =>
@@ -84,7 +90,7 @@ const drive = async <A>(
     const response = await client.send(next.value)
     if (E.isLeft(response)) {
       steps.lines.push(lineOf(next.value, steps.view.network))
-      return E.map((failure: RunFailure) => ({ failure }))(asRunFailure(response.left))
+      return E.map((failure: RunFailure) => ({ failure }))(asRunFailure(response.left, next.value))
     }
     const ending = steps.check(next.value, response.right)
     if (ending !== undefined) return endRun(ending, inputText(next.value))

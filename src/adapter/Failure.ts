@@ -3,6 +3,7 @@ import { match, P } from 'ts-pattern'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { AdapterTimer } from '../trace/Adapter.ts'
+import { crashSignature } from './CrashReport.ts'
 import type { Recovery } from './Recovery.ts'
 
 /** A bug that one response reveals. */
@@ -25,7 +26,13 @@ export type ResponseFailure =
 export type RunFailure =
   | ResponseFailure
   | Extract<Recovery, { readonly kind: 'stuck' }>
-  | { readonly kind: 'crash' | 'hang'; readonly message: string; readonly stderr: string }
+  | {
+      readonly kind: 'crash' | 'hang'
+      readonly message: string
+      readonly stderr: string
+      /** The action that the process was asked to take. Absent if it failed in `init`. */
+      readonly during?: ActionName | undefined
+    }
 
 /** Returns a short name for a failure, such as the violated rule, `rejected-Timeout` or `crash`. */
 export const failureName = (failure: RunFailure): string => {
@@ -33,26 +40,18 @@ export const failureName = (failure: RunFailure): string => {
   return 'action' in failure ? `${failure.kind}-${failure.action}` : failure.kind
 }
 
-/** Matches the line in which Go, Rust, C, Java, Python or Node says why it stopped. */
-const REASON =
-  /^(panic|fatal error):|panicked at|[Aa]ssertion|(Error|Exception)(:|$)|Sanitizer: |terminate called/
-
-/** Matches a position in a source file, or else a value that can differ from one run to the next. */
-const POSITION_OR_VALUE = /(\w\.[a-z]{1,4}:\d+)|\[.*\]|\{.*\}|\b0x\w+|\b[\da-f]{6,}\b|-?\d+/g
-
-/** Returns the reason for a crash, without the terms, indexes and addresses of the particular run. */
-export const crashReason = (message: string, stderr: string): string =>
-  (stderr.split('\n').findLast((line) => !/^\s+at /.test(line) && REASON.test(line)) ?? message)
-    .trim()
-    .replace(POSITION_OR_VALUE, (_value, position?: string) => position ?? '_')
-
 /** Returns a text that is equal for two failures if they appear to show the same bug. */
 export const failureKey = (failure: RunFailure): string =>
   match(failure)
-    .with({ kind: 'crash' }, ({ message, stderr }) => `crash: ${crashReason(message, stderr)}`)
+    .with(
+      { kind: 'crash' },
+      ({ message, stderr, during = 'init' }) =>
+        `crash: ${crashSignature(stderr, `${message} in ${during}`)}`,
+    )
+    .with({ kind: 'hang' }, ({ during = 'init' }) => `hang in ${during}`)
     .with({ kind: 'timer' }, ({ timer }) => `${timer}-timer`)
     .with({ kind: 'stuck' }, ({ symptom }) => `stuck: ${symptom}`)
-    .with({ kind: P.union('checked', 'rejected', 'omitted', 'hang') }, failureName)
+    .with({ kind: P.union('checked', 'rejected', 'omitted') }, failureName)
     .exhaustive()
 
 /** Returns the keys of everything that a failure shows. One step can violate a rule and also deviate. */

@@ -2,6 +2,7 @@
 import { match } from 'ts-pattern'
 import type { RunResult } from '../adapter/AdapterRun.ts'
 import { ADAPTER_TRACE } from '../adapter/CheckedSteps.ts'
+import { findCrashReport } from '../adapter/CrashReport.ts'
 import type { RunFailure } from '../adapter/Failure.ts'
 import { brokenPrecautions, type FuzzFinding, severityOf } from '../adapter/Findings.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
@@ -82,13 +83,18 @@ const showIgnoredMessage = ({ lines }: RunResult): readonly string[] => {
     : []
 }
 
-const showStderr = (stderr: string): readonly string[] =>
-  stderr.trim() === ''
-    ? []
-    : [
-        'Last lines of standard error:',
-        ...indented(stderr.trimEnd().split('\n').slice(-STDERR_LINES)),
-      ]
+/** Quotes the start of the crash report, or else the end of standard error. */
+const showStderr = (stderr: string, verbose: boolean): readonly string[] => {
+  if (stderr.trim() === '') return []
+  const all = stderr.trimEnd().split('\n')
+  const report = findCrashReport(stderr) ?? all.slice(-STDERR_LINES)
+  // The last line of a long traceback has the exception.
+  const excerpt =
+    report.length > STDERR_LINES
+      ? [...report.slice(0, STDERR_LINES - 2), '...', ...report.slice(-1)]
+      : report
+  return ['From its standard error:', ...indented(verbose ? all : excerpt)]
+}
 
 const showStalls = ({ header, lines }: RunResult, file: string): readonly string[] => {
   const tracker = createProgressTracker(header)
@@ -136,7 +142,7 @@ const showFailure = (run: RunResult, failure: RunFailure, context: FindingContex
       ),
     )
     .with({ kind: 'crash' }, { kind: 'hang' }, ({ kind, message, stderr }) =>
-      section(`${kind}: ${message}`, ...showStderr(stderr)),
+      section(`${kind}: ${message}`, ...showStderr(stderr, context.verbose)),
     )
     .exhaustive()
 }
@@ -169,6 +175,11 @@ const showChart = (run: RunResult, verbose: boolean): readonly string[] => {
       ]
 }
 
+const NONDETERMINISTIC =
+  'A replay did not fail in the same way. Make the adapter deterministic: no clock, threads or unseeded randomness.'
+const AFTER_CLEANUP =
+  'A new process does not fail on this request, so look at how the adapter discards its previous cluster.'
+
 const showOrigin = (
   { source, run, shrunkFrom, isFlaky, foundAfterMs }: FuzzFinding,
   isDetailed: boolean,
@@ -196,11 +207,7 @@ const showOrigin = (
       : [
           'The test may have removed the last entries of a request, as a smaller batch size would.',
         ]),
-    ...(isFlaky === true
-      ? [
-          'A replay did not fail in the same way. Make the adapter deterministic: no clock, threads or unseeded randomness.',
-        ]
-      : []),
+    ...(isFlaky === true ? [run.lines.length === 0 ? AFTER_CLEANUP : NONDETERMINISTIC] : []),
   ]
 }
 

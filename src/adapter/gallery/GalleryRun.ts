@@ -4,7 +4,7 @@ import { createChecker } from '../../check/Checker.ts'
 import { type CheckPolicy, isWaived } from '../../check/Verdict.ts'
 import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import { inputText } from '../../trace/Adapter.ts'
+import { type AdapterInput, inputText } from '../../trace/Adapter.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { asRunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
@@ -49,8 +49,8 @@ const MAX_HANGS = 3
 
 /** Returns a subject that records its most recent run. A failure of the process aborts that run. */
 const recordingSubject = (client: AdapterClient, recording: Recording): GallerySubject => {
-  const abort = (failure: AdapterFailure): never => {
-    const bug = asRunFailure(failure)
+  const abort = (failure: AdapterFailure, input?: AdapterInput): never => {
+    const bug = asRunFailure(failure, input)
     if (E.isLeft(bug)) recording.protocolError = failure
     else recording.failure = bug.right
     if (failure.kind === 'hang') recording.hangs++
@@ -81,7 +81,7 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
             abort({ kind: 'protocol', message, request: inputText(input), stderr: '' })
           transcript?.lines.push(line)
         }
-      return E.getOrElseW(abort)(response)
+      return E.isLeft(response) ? abort(response.left, input) : response.right
     },
   }
 }

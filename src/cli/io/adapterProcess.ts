@@ -8,7 +8,7 @@ import type { AdapterProcess, ProcessFailure } from '../../adapter/Client.ts'
 import { show } from '../../trace/explain.ts'
 
 /** The number of characters of standard error to keep. */
-const STDERR_TAIL_LENGTH = 4000
+const STDERR_TAIL_LENGTH = 16_000
 /** How long the process has to exit after its standard input is closed. */
 const GRACE_MS = 1000
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const

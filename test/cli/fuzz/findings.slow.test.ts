@@ -1,7 +1,6 @@
 /** Tests that one `fuzz` command reports every distinct finding. */
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { crashReason } from '../../../src/adapter/Failure.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
@@ -90,7 +89,7 @@ test('the report shows the damage that a broken precaution does', async (t) => {
 test('the summary has one flag that accepts all deviations', async (t) => {
   const deviates = () => misreporting(basic(), 'lastLogIndex', 'leaderCommit')
   const { stdout } = await fuzzOn(deviates(), searchOnly(2))
-  const [, names = ''] = /pass --accept (\S+,\S+)\n$/.exec(stdout) ?? []
+  const [, names = ''] = /\nIf the .* pass --accept (\S+,\S+)\n/.exec(stdout) ?? []
   t.like(await fuzzOn(deviates(), [...searchOnly(2), '--accept', names]), { code: 0 }, stdout)
 })
 
@@ -120,26 +119,6 @@ test('the search avoids a crash that it has found, so that its runs get further'
   const { totals } = JSON.parse(stdout) as { readonly totals: { readonly recovered: number } }
   t.true(totals.recovered >= 20, `${totals.recovered} runs recovered`)
 })
-
-for (const [language, output] of [
-  [
-    'Go',
-    'panic: tocommit(5) is out of range [lastIndex(3)]\n\ngoroutine 1 [running]:\npanic({0x5a})',
-  ],
-  ['Rust', "thread 'main' (5) panicked at src/raft.rs:12:9:\nindex 5 is out of range"],
-  ['C', "adapter: raft.c:12: append: Assertion `n > 5' failed.\nAborted"],
-  [
-    'Java',
-    'Exception in thread "main" java.lang.IllegalStateException: term 5\n\tat a.Error(B.java:5)',
-  ],
-  ['Python', 'Traceback (most recent call last):\n  File "a.py", line 5\nKeyError: 5'],
-] as const)
-  test(`the reason for a ${language} crash ignores the values of the run and the earlier output`, (t) => {
-    const reason = crashReason('exited', output)
-    t.not(reason, 'exited')
-    t.is(crashReason('exited', `Error: earlier\n${output.replaceAll('5', '71')}`), reason)
-    t.not(crashReason('exited', output.replace(/12|tocommit|State|Key/, '9')), reason)
-  })
 
 /** Runs `fuzz` with jobs that run in memory, one after another. */
 const fuzzWithJobs = (adapter: () => Responder, flags: readonly string[]) => {

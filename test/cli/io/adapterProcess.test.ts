@@ -34,9 +34,9 @@ test('the adapter command runs in a shell', async (t) => {
 })
 
 test('a process that exits is reported with its exit code and the end of its standard error', async (t) => {
-  const { responses, stderrTail } = await exchange('yes no | head -n 5000 >&2; exit 7', ['a', 'b'])
+  const { responses, stderrTail } = await exchange('yes no | head -n 10000 >&2; exit 7', ['a', 'b'])
   t.deepEqual(responses, [left('exited with code 7', 'crash'), left('exited with code 7', 'crash')])
-  t.is(stderrTail.length, 4000)
+  t.is(stderrTail.length, 16_000)
 })
 
 test('a process that is killed is reported with the signal', async (t) => {
