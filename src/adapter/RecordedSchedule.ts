@@ -149,9 +149,13 @@ export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
       const input = message ? receive(view, line, delivery?.received) : translate(view, line)
       const crash = crashPointOf(line)
       const isAltered = delivery?.isExact === false || (crash !== undefined && !view.canCrash)
-      if (input === 'skipped' || isAltered) skipped++
-      if (typeof input === 'string') continue
-      yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
+      const before = view.latest(line.server)
+      if (typeof input !== 'string')
+        yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
+      // Declining the last input, or a forbidden one, can be the very fix that the replay tests.
+      const mustTake = typeof input !== 'string' && !input.isForbidden && k < lines.length - 1
+      const isDeclined = mustTake && view.latest(line.server) === before
+      if (input === 'skipped' || isAltered || isDeclined) skipped++
     }
     return skipped
   }
