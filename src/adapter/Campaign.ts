@@ -33,6 +33,16 @@ export interface FuzzSettings {
   readonly onFinding: (finding: FuzzFinding) => Promise<void>
 }
 
+export interface SearchTally {
+  runs: number
+  events: number
+  /** With several seeds, this is the most that one of them reached. */
+  situations: number
+  refused: number
+  /** The number of runs since the last new finding. */
+  quietRuns: number
+}
+
 /** The results so far, as plain JSON values. A phase that has not run has no results. */
 export interface FuzzResults {
   readonly findings: FuzzFinding[]
@@ -50,8 +60,7 @@ export interface FuzzResults {
     readonly rejection?: string | undefined
   }
   gallery?: readonly GalleryFinding[]
-  /** With several seeds, `situations` is the most that one of them reached. */
-  search?: { runs: number; events: number; situations: number; refused: number }
+  search?: SearchTally
   /** `gaps` has a sentence for each trace that was not replayed and checked in full. */
   replay?: { traces: number; inputs: number; skippedInputs: number; readonly gaps: string[] }
 }

@@ -211,13 +211,16 @@ const createVerdict = (header: TraceHeader, { strict, known = new Set() }: RunPo
   const tolerated = new Set<string>()
   const tolerates = (key: string): boolean => {
     if (known.has(key)) tolerated.add(key)
-    return known.has(key)
+    return tolerated.has(key)
   }
   const findFailure = (violations: readonly SafetyViolation[]): ResponseFailure | undefined => {
+    const before = tolerated.size
     // After a property is violated, no later step says anything about the implementation.
     const rules = violations
       .filter((it) => !isWaived(it, header) && (it.kind === 'property' || !tolerates(it.rule)))
       .map(({ rule }) => rule)
+    // The deviations in a step that violates a known rule are part of that finding.
+    if (tolerated.size > before) for (const { name } of tally.failures()) tolerated.add(name)
     const deviations = tally.failures().flatMap(({ name }) => (tolerates(name) ? [] : name))
     const names = [...rules, ...deviations]
     return names.length === 0 ? undefined : { kind: 'checked', names }

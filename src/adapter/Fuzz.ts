@@ -18,6 +18,7 @@ import {
   exhaustPlan,
   type FuzzResults,
   type FuzzSettings,
+  type SearchTally,
   startCampaign,
 } from './Campaign.ts'
 import type { AdapterClient, AdapterResult } from './Client.ts'
@@ -101,6 +102,14 @@ const testGallery = async (
   return E.right(undefined)
 }
 
+const emptyTally = (): SearchTally => ({
+  runs: 0,
+  events: 0,
+  situations: 0,
+  refused: 0,
+  quietRuns: 0,
+})
+
 /** The number of refused clusters in a row after which the search gives up. */
 const MAX_REFUSALS = 1000
 
@@ -109,7 +118,7 @@ const search = async (campaign: Campaign, supported: SupportedClusters): Adapter
   const counts: SituationCounts = new Map()
   const plans = searchPlans(settings.seed, supported, counts)
   const crashes = createCrashAvoidance()
-  const tally = (results.search = { runs: 0, events: 0, situations: 0, refused: 0 })
+  const tally = (results.search = emptyTally())
   let [refusals, searchedMs] = [0, 0]
   while (refusals < MAX_REFUSALS && !campaign.isOver()) {
     if (tally.runs > 0 && !settings.continues(tally.runs, searchedMs)) break
@@ -131,6 +140,7 @@ const search = async (campaign: Campaign, supported: SupportedClusters): Adapter
       runs: tally.runs + 1,
       events: tally.events + run.lines.length,
       situations: counts.size,
+      quietRuns: campaign.isNew(run) ? 0 : tally.quietRuns + 1,
     })
     addRun(results.totals, run)
     crashes.learn(run)
@@ -172,8 +182,8 @@ export const addSearch = (
   results.findings.push(...findings)
   addTotals(results.totals, totals)
   if (search === undefined) return
-  const tally = (results.search ??= { runs: 0, events: 0, situations: 0, refused: 0 })
-  for (const key of ['runs', 'events', 'refused'] as const) tally[key] += search[key]
+  const tally = (results.search ??= emptyTally())
+  for (const key of ['runs', 'events', 'refused', 'quietRuns'] as const) tally[key] += search[key]
   tally.situations = Math.max(tally.situations, search.situations)
 }
 
@@ -215,7 +225,9 @@ const replayRun = async (
   tally.inputs += run.scheduled
   tally.skippedInputs += run.skipped ?? 0
   addRun(results.totals, run)
-  if (run.scheduled === 0) return E.right('none of its inputs is enabled')
+  // A cluster can be stuck from the start, and its saved run is then only a recovery.
+  if (run.scheduled === 0 && replayNoteOf(header).scheduled !== 0)
+    return E.right('none of its inputs is enabled')
   if (!showsState(run)) return E.right(TOO_LITTLE)
   return E.right(run.results?.conformance?.stop?.reason ?? describeSkips(run))
 }

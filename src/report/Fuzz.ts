@@ -1,12 +1,6 @@
 /** Formats the results of `fuzz` as text and as JSON. */
 import type { FuzzResults } from '../adapter/Campaign.ts'
-import {
-  brokenPrecautions,
-  findingName,
-  isSevere,
-  type Severity,
-  severityOf,
-} from '../adapter/Findings.ts'
+import { brokenPrecautions, findingName, type Severity, severityOf } from '../adapter/Findings.ts'
 import { findInconclusiveness, fuzzVerdict } from '../adapter/Fuzz.ts'
 import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
 import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
@@ -181,14 +175,26 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   ...{ stuck: 'stuck', unexplained: 'unexplained', suspicious: 'suspicious', benign: 'benign' },
 }
 
-/** Returns one flag that accepts all deviations, except those in a run that violates a safety rule. */
-const showAcceptHint = (findings: readonly SavedFinding[], strict: boolean): readonly string[] => {
+/** Returns the advice that ends a report with several findings. */
+const showNextSteps = (
+  { search }: FuzzResults,
+  findings: readonly SavedFinding[],
+  strict: boolean,
+): readonly string[] => {
+  if (findings.length < 2) return []
   const deviations = findings.flatMap(({ run }) =>
-    isSevere(run) || brokenPrecautions(run).length > 0
-      ? []
-      : (run.results?.conformance?.deviations ?? []).filter((each) => failsRun(each, strict)),
+    (run.results?.conformance?.deviations ?? []).filter((each) => failsRun(each, strict)),
   )
-  return deviations.length > 0 && findings.length > 1 ? [showAcceptFlag(deviations)] : []
+  const isUnsafe = findings.some(({ run }) => /property|precaution/.test(severityOf(run)))
+  const advice = isUnsafe
+    ? 'Next: fix the safety violations. Some of the deviations may be their causes or their consequences.'
+    : showAcceptFlag(deviations)
+  return [
+    ...(deviations.length > 0 ? [advice] : []),
+    ...(search !== undefined && 2 * search.quietRuns < search.runs
+      ? ['The second half of the search still had new findings, so a longer one may have more.']
+      : []),
+  ]
 }
 
 /** Lists the findings with one line each. */
@@ -200,8 +206,9 @@ const showSummary = (results: FuzzResults, findings: readonly SavedFinding[], st
   )
   const rows = findings.flatMap((finding) => {
     const { run, file = findingName(finding) } = finding
-    const rules = brokenPrecautions(run)
-    const after = rules.length === 0 ? '' : ` (after ${rules.join(', ')})`
+    const [cause, ...more] = new Set([...brokenPrecautions(run), ...run.tolerated])
+    const rest = more.length === 0 ? '' : ` and ${more.length} more`
+    const after = cause === undefined ? '' : ` (after ${cause}${rest})`
     return labeled(SEVERITY_LABELS[severityOf(run)], `${file}${after}`)
   })
   return [
@@ -210,7 +217,7 @@ const showSummary = (results: FuzzResults, findings: readonly SavedFinding[], st
     ...(others.length === 0
       ? []
       : [`Other gallery tests that observed their symptom: ${others.join(', ')}`]),
-    ...showAcceptHint(findings, strict),
+    ...showNextSteps(results, findings, strict),
   ]
 }
 
@@ -226,20 +233,22 @@ export const showFuzzResults = (
   const { gallery = [], replay } = results
   const table = context.verbose && gallery.length > 0 ? ['', ...showFindings(gallery)] : []
   const drawsAll = context.verbose || replay !== undefined
+  const missed = showNotReached(results)
+  const coverage = [
+    ...['Reached:', ...showReached(results, context.verbose)],
+    ...(missed.length === 0 ? [] : ['Not reached:', ...missed]),
+    ...table,
+  ]
   if (findings.length > 0)
     return [
       ...findings.flatMap((each, k) => [...showFinding(each, context, drawsAll || k === 0), '']),
       ...showSummary(results, findings, context.strict),
-      ...table,
+      ...(context.verbose ? coverage : []),
     ]
   const why = findInconclusiveness(results)
-  const missed = showNotReached(results)
   return [
     `${nameOf(results)}: ${why === undefined ? 'no bug found' : `inconclusive: ${why}`}`,
-    'Reached:',
-    ...showReached(results, context.verbose),
-    ...(missed.length === 0 ? [] : ['Not reached:', ...missed]),
-    ...table,
+    ...coverage,
   ]
 }
 

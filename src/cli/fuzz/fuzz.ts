@@ -1,4 +1,5 @@
 /** The `fuzz` command, which drives an implementation through its adapter and looks for bugs. */
+import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Harness } from '../../adapter/AdapterRun.ts'
@@ -56,6 +57,9 @@ const RESPONSE_TIMEOUT = 10
 /** Without a terminal, as in CI, a line of progress is printed this often. */
 const LOG_INTERVAL_MS = 10_000
 
+/** The number of lines of standard error that explain a failed adapter. */
+const STDERR_LINES = 50
+
 const isGalleryTest = (name: string): boolean => gallery.some((bug) => bug.name === name)
 
 /** Quotes an argument for a POSIX shell, unless it has only harmless characters. */
@@ -95,6 +99,7 @@ const settingsOf = (
   options: FuzzOptions,
   io: Io,
   show: (text: () => string) => void,
+  saved: string[],
 ): FuzzSettings => {
   const { seed, seconds, runs, only = PHASES, accept } = options
   const startMs = io.now()
@@ -113,20 +118,28 @@ const settingsOf = (
       loggedMs = io.now()
       io.stderr([text()])
     },
-    // Saving a run at once keeps it if the command is interrupted. Jobs would save the same bug repeatedly.
+    // Saving a run at once keeps it if the command is interrupted or the adapter fails.
     onFinding: async (finding) => {
-      if (!options.job && finding.run.lines.length > 0) await saveRun(io, options.save, finding)
+      const directory = options.job ? join(options.save, `fuzz-seed-${seed}`) : options.save
+      if (finding.run.lines.length > 0) saved.push((await saveRun(io, directory, finding)).file)
     },
   }
 }
 
-const problemOf = ({ message, request, stderr }: AdapterFailure): Problem => ({
+const problemOf = (
+  { message, request, stderr }: AdapterFailure,
+  saved: readonly string[],
+): Problem => ({
   message: `the adapter failed: ${message}`,
   details: [
     `request: ${abbreviate(request, 1000)}`,
     ...(stderr === ''
       ? []
-      : ['last lines of its standard error:', ...stderr.trimEnd().split('\n')]),
+      : [
+          'last lines of its standard error:',
+          ...stderr.trimEnd().split('\n').slice(-STDERR_LINES),
+        ]),
+    ...(saved.length === 0 ? [] : [`earlier findings were saved as ${saved.join(', ')}`]),
   ],
 })
 
@@ -145,14 +158,15 @@ const test = async (
     policy: { accept: accept.filter((name) => !isGalleryTest(name)), waive, strict },
   }
   const line = statusLine(io)
-  const settings = settingsOf(options, io, line.update)
+  const saved: string[] = []
+  const settings = settingsOf(options, io, line.update, saved)
   const testing =
     files.length > 0 ? replayRuns(harness, settings, traces.right) : fuzz(harness, settings)
   const results = await testing.finally(() => {
     line.clear()
     return harness.client.close()
   })
-  if (E.isLeft(results)) return E.left(problemOf(results.left))
+  if (E.isLeft(results)) return E.left(problemOf(results.left, saved))
   const { sizes, rejection = '' } = results.right.supported ?? {}
   return sizes?.length === 0 && results.right.findings.length === 0
     ? E.left({ message: `the adapter refused every cluster: ${rejection}` })
@@ -164,7 +178,15 @@ const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
   const { jobs, seed, seconds, runs, failFast, only = PHASES } = options
   return Array.from({ length: jobs }, (_, k) => [
     ...sameRules(options),
-    ...['--job', '--seed', String(seed + k), '--only', k === 0 ? only.join() : 'search'],
+    ...[
+      '--job',
+      '--save',
+      options.save,
+      '--seed',
+      String(seed + k),
+      '--only',
+      k === 0 ? only.join() : 'search',
+    ],
     ...(runs === undefined ? ['--seconds', String(seconds)] : ['--runs', String(runs)]),
     ...(failFast ? ['--fail-fast'] : []),
   ])
@@ -257,7 +279,10 @@ const fuzzOptions = (): readonly Option[] => [
   acceptOption(isGalleryTest),
   waiveOption(),
   new Option('--strict', 'fail on benign deviations too, unless they are accepted'),
-  new Option('--verbose', 'show the whole run, every gallery test, and the details of a finding'),
+  new Option(
+    '--verbose',
+    'show whole runs, every gallery test, the coverage, and the details of each finding',
+  ),
   new Option('--init-timeout <seconds>', 'time limit for the adapter to create a cluster')
     .argParser(integer(1, 3600))
     .default(INIT_TIMEOUT),

@@ -63,6 +63,10 @@ export const saveRun = async (
 ): Promise<{ readonly file: string; readonly problem?: Problem }> => {
   const { header, lines } = finding.run
   const text = [headerText(header), ...lines.map(lineText), ''].join('\n')
+  const holds = async (file: string): Promise<boolean> =>
+    (await io.isFile(file)) && E.toUnion(await io.readText(file)) === text
+  // A replay that repeats its trace exactly needs no copy of it.
+  if (await holds(finding.source)) return { file: finding.source }
   const name = findingName(finding).replace(/[^\w.-]/g, '-')
   for (let k = 1; ; k++) {
     const file = join(directory, `fuzz-${name}${k === 1 ? '' : `-${k}`}.ndjson`)
@@ -70,6 +74,6 @@ export const saveRun = async (
       const saved = await io.createFiles(new Map([[file, text]]))
       return E.isLeft(saved) ? { file, problem: saved.left } : { file }
     }
-    if (E.toUnion(await io.readText(file)) === text) return { file }
+    if (await holds(file)) return { file }
   }
 }

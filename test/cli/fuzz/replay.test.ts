@@ -3,7 +3,7 @@ import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
-import { firstIn, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
+import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
 
 interface NotedMessage {
   readonly type: string
@@ -93,4 +93,40 @@ test('check accepts a shortened request only if its line says so, and a longer o
   t.is(await check({ message }), 1)
   t.is(await check({ message: { ...message, leaderCommit: 1 }, shortened: true }), 1)
   t.is(await check({ message: { ...fields, entries }, shortened: true }), 1)
+})
+
+test('a replay is inconclusive if a server declines an input that later ones may depend on', async (t) => {
+  const core = basic()
+  const declines: Responder = (line) =>
+    line.includes('"v":"command"')
+      ? '{"refused":"busy"}'
+      : core(line).replace('"ready":true', '$&,"mayDecline":["ClientRequest"]')
+  const inputs = ['Timeout', 'ClientRequest', 'Restart'].map((action) => ({ server: 's1', action }))
+  const replay = (length: number) =>
+    fuzzOn(declines, ['run.ndjson'], traceOf({ servers: ['s1'] }, ...inputs.slice(0, length)))
+  t.like(await replay(3), { code: 3 })
+  t.like(await replay(2), { code: 0 })
+})
+
+test('the run of a cluster that was stuck from the start passes after the fix', async (t) => {
+  const core = basic()
+  const deaf: Responder = (line) => (line.includes('"message"') ? '{"lost":"deaf"}' : core(line))
+  const { stdout, files } = await fuzzOn(deaf, firstIn(1))
+  t.regex(stdout, /the cluster is stuck[^]* to 0 events/)
+  t.like(await fuzzOn(basic(), ['run.ndjson'], savedRun(files)), { code: 0 })
+})
+
+test('a protocol error names the runs that were saved before it', async (t) => {
+  const core = basic()
+  let hasCrashed = false
+  const respond: Responder = (line) => {
+    if (line.includes('"Timeout"')) {
+      hasCrashed = true
+      throw new Error('panic')
+    }
+    return hasCrashed && line.includes('"s4"') ? 'a stray line' : core(line)
+  }
+  const { code, stderr, files } = await fuzzOn(respond, searchOnly(20))
+  t.deepEqual([code, files.has('fuzz-crash.ndjson')], [2, true])
+  t.regex(stderr, /earlier findings were saved as fuzz-crash\.ndjson/)
 })
