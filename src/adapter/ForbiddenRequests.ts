@@ -41,6 +41,12 @@ const mayLagInCommits = (view: ScheduleView, server: ServerId): boolean => {
   return commitIndex < end[1] && termAt(state, commitIndex + 1) !== currentTerm
 }
 
+/** Returns true if a leader has begun a transfer, and does not report whether it is still pending. */
+const mayHideTransfer = (view: ScheduleView, server: ServerId): boolean =>
+  view.options.LeadershipTransfer &&
+  reportedState(view, server).transferTarget === undefined &&
+  view.isEnabled({ server, action: 'AbortTransfer' })
+
 /**
  * Returns true if an input that is not enabled is one that its server must guard against: a membership
  * change or a read that comes too early, a command during a transfer, or a transfer to a non-voter.
@@ -57,6 +63,7 @@ export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean =>
     return state.transferTarget === null && j !== server && !isVoter(configuration, j)
   // The leader may hold a lease, under which it can serve the read at once.
   if (action === 'BeginReadRound') return !view.options.LeaseRead && mayLagInCommits(view, server)
+  if (mayHideTransfer(view, server)) return false
   // If a change takes effect only when it is applied, it need not wait for a commit in the leader's term.
   const mustWait = !view.options.ConfigurationAppliedLate || hasUnappliedChange(state)
   return mustWait && changesVoters(view, input)

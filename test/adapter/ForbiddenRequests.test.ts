@@ -3,11 +3,15 @@ import test from 'ava'
 import { isForbidden } from '../../src/adapter/ForbiddenRequests.ts'
 import type { ScheduleView } from '../../src/adapter/Schedule.ts'
 import { createTranscript, headerOf } from '../../src/adapter/Transcript.ts'
+import type { ObservedState } from '../../src/trace/Observed.ts'
 
 /** Returns the view of a leader in term 2 whose entries have the given terms. */
 const leaderWith = (terms: readonly number[], commitIndex: number): ScheduleView => {
   const servers = ['s1', 's2', 's3']
-  const header = headerOf({ servers, options: ['ReadIndex'] })
+  const header = headerOf({
+    servers,
+    options: ['ReadIndex', 'LeadershipTransfer', 'SingleServerChanges'],
+  })
   return {
     ...createTranscript(header, { ready: true, does: [] }).view,
     latest: () => ({ state: { log: terms.map((term) => ({ term })), commitIndex }, sent: [] }),
@@ -27,4 +31,19 @@ test('an early read is forbidden only while an entry from an earlier term is unc
   // raft-io begins such reads without waiting for a commit in its own term.
   t.false(isForbidden(leaderWith([1, 1], 2), read))
   t.false(isForbidden(leaderWith([1, 1, 2], 2), read))
+})
+
+test('a membership change is forbidden during a transfer only if the leader reports the transfer', (t) => {
+  const isForbiddenWith = (state: ObservedState) =>
+    isForbidden(
+      {
+        ...leaderWith([2], 1),
+        latest: () => ({ state: { log: [{ term: 2 }], commitIndex: 1, ...state }, sent: [] }),
+        isEnabled: ({ action }) => action === 'AbortTransfer',
+      },
+      { server: 's1', action: 'RemoveServer', args: { j: 's3' } },
+    )
+  t.true(isForbiddenWith({ transferTarget: 's2' }))
+  // raft-io ends a transfer as soon as it has sent TimeoutNow.
+  t.false(isForbiddenWith({}))
 })

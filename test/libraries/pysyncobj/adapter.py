@@ -38,7 +38,7 @@ class Run:
 
     def __init__(self, ids, voters, options):
         self.directory = TemporaryDirectory()
-        self.transfer_targets = {}  # the target of each pending transfer, by leader and term
+        self.transfer_targets = {}
         self.voters_at = {(1, 0): voters}  # the voters in effect at each raw (index, term)
         voters_after.clear()
         if traces := os.environ.get("RAFT_TRACE"):
@@ -94,7 +94,6 @@ class Run:
         """Gives a server an input other than a message. Returns a response only if it is refused."""
         server, args = self.cluster.servers[i], event.get("args", {})
         seconds, errors = 0.0, []
-        leadership = i, server.raftCurrentTerm
 
         def on_result(_, error):
             errors.append(error)
@@ -110,19 +109,17 @@ class Run:
                 self.cluster.restart(i)
             case "TakeSnapshot":
                 server.forceLogCompaction()
-            case "AddServer" | "RemoveServer" if leadership in self.transfer_targets:
-                return {"refused": "the adapter is waiting to transfer leadership"}
             case "AddServer":
                 server.addNodeToCluster(Id(args["j"]), on_result)
             case "RemoveServer":
                 server.removeNodeFromCluster(Id(args["j"]), on_result)
             # The library has no pending transfers: it sends TimeoutNow at once or denies the request.
             case "TransferLeadership":
-                self.transfer_targets[leadership] = Id(args["j"])
+                self.transfer_targets[i] = Id(args["j"])
             case "AbortTransfer":
-                del self.transfer_targets[leadership]
+                del self.transfer_targets[i]
             case "TimeoutNow":
-                server.transferLeadership(self.transfer_targets[leadership], on_result)
+                server.transferLeadership(self.transfer_targets[i], on_result)
             case action:
                 return {"refused": f"the library has no {action}"}
         self.cluster.tick(i, seconds)
