@@ -116,14 +116,15 @@ final class MicroRaftSteps {
     /**
      * Records the receipt of a snapshot chunk. A follower can fetch chunks from any server that has
      * the snapshot. The final chunk is recorded as the entire snapshot, sent by the leader. Any
-     * other chunk is recorded as an empty chunk, which only identifies the leader.
+     * other chunk is recorded only if it changes the server's term or role.
      */
     private void recordChunk(InstallSnapshotRequest chunk, Map<String, Object> now, List<Map<String, Object>> sent) {
         RaftEndpoint leader = chunk.isSenderLeader() || state.leader() == null ? chunk.getSender() : state.leader();
         var fullSnapshot = with(encodeSnapshot(chunk), "source", name(leader), "dest", name(state.localEndpoint()), "term", chunk.getTerm());
-        var message = log.snapshotIndex() != lastSnapshotIndex ? fullSnapshot : with(fullSnapshot, "data", List.of(), "done", false);
         var line = fields("action", "HandleInstallSnapshotRequest", "state", with(now, "snapshot", encoder.snapshot()));
-        if (!now.equals(before)) trace.record(with(line, "message", message));
+        if (log.snapshotIndex() != lastSnapshotIndex) trace.record(with(line, "message", fullSnapshot));
+        else if (changed(now, "currentTerm")) trace.record(fields("action", "UpdateTerm", "message", fullSnapshot, "state", now));
+        else if (!now.equals(before)) trace.record(fields("state", now));
         // The response acknowledges the whole snapshot, even if the chunk did not complete it.
         if (!sent.isEmpty()) trace.record(with(line, "message", fullSnapshot, "sent", sent));
         lastSnapshotIndex = log.snapshotIndex();
@@ -143,6 +144,8 @@ final class MicroRaftSteps {
         if (changed(now, "commitIndex")) return fields();
         if (changed(now, "role")) return fields("action", "QuorumContactLapsed");
         Object target = now.get("transferTarget");
+        boolean onlyRepeatsTransfer = sent.size() == 1 && sent.get(0).get("type").equals("TimeoutNowRequest");
+        if (!changed(now, "transferTarget") && onlyRepeatsTransfer) return fields("action", "TimeoutNow");
         if (!changed(now, "transferTarget")) return sent.isEmpty() ? fields() : fields("action", "AppendEntries");
         return target == null ? fields("action", "AbortTransfer") : fields("action", "TransferLeadership", "args", fields("j", target));
     }
