@@ -5,6 +5,7 @@ import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {
   atLastStep,
+  changeIndexesOf,
   finalStatesOf,
   laggingFollowersOf,
   lastIndexOf,
@@ -35,6 +36,17 @@ export const halfCommits = atLastStep(({ server, message, before, after, sent })
     committed > (before.commitIndex ?? 0) &&
     voters.length > 2 &&
     2 * voters.filter(stores).length === voters.length
+  )
+})
+
+/** Returns true if a leader changes the membership, and only a pending transfer should have stopped it. */
+export const changesDuringTransfer = atLastStep(({ action = '', before }) => {
+  const { transferTarget, commitIndex = 0, currentTerm } = before
+  return (
+    /^(Add|Remove)(Server|Learner)$/.test(action) &&
+    typeof transferTarget === 'string' &&
+    termAt(before, commitIndex) === currentTerm &&
+    changeIndexesOf(before).every((index) => index <= commitIndex)
   )
 })
 

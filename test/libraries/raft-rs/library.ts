@@ -1,7 +1,9 @@
+import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from '../etcd/removedLeader.ts'
 import { cargoReproducer } from '../runner/cargo.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
+import { finalStatesOf } from '../runner/RunSteps.ts'
 import { cargoBuild } from '../runner/tools.ts'
 
 const STALE_REJECTION = `A delayed rejection can lower \`nextIndex\` to \`matchIndex\` or below, and the leader only resends entries (${issueLink('tikv/raft-rs', 555)}). It was fixed in December 2024, after this release.`
@@ -11,6 +13,23 @@ const keepsTermOnVoteRequest = (lines: readonly TraceLine[]): boolean => {
   const own = lines.filter(({ server, state }) => state && server === lines.at(-1)?.server)
   const [before, after] = own.slice(-2).map(({ state }) => state?.currentTerm)
   return lines.at(-1)?.message?.lastLogIndex !== undefined && before === after
+}
+
+/** Returns true if a leader is behind the term of one of its voters, which does not know that it is one. */
+const needsSilentVoter = (run: RunResult): boolean => {
+  const states = [...finalStatesOf(run)]
+  const [, leader = {}] = states.find(([, { role }]) => role === 'Leader') ?? []
+  const isVoterIn = ({ configuration }: typeof leader, id: string): boolean =>
+    [configuration?.voters, configuration?.newVoters].flat().includes(id)
+  return (
+    !run.header.options?.some((name) => name === 'PreVote' || name === 'CheckQuorum') &&
+    states.some(
+      ([id, state]) =>
+        (state.currentTerm ?? 0) > (leader.currentTerm ?? 0) &&
+        isVoterIn(leader, id) &&
+        !isVoterIn(state, id),
+    )
+  )
 }
 
 export const raftRs: Library = {
@@ -104,6 +123,30 @@ export const raftRs: Library = {
       condition: ({ failure }) =>
         failure?.kind === 'crash' && /raft-0\.7\.0\/src\/raft\.rs:943:/.test(failure.stderr),
       reproduce: cargoReproducer('raft-rs', 'raft', 'removed_leader_panic'),
+    },
+    {
+      title: 'A new voter with a higher term ignores the leader that needs it',
+      losesData: false,
+      details:
+        'Without `pre_vote` and `check_quorum`, a server does not respond to a leader from an earlier term, and relies on its own election to depose it. A server that does not yet know that it is a voter never campaigns. We observed a connected majority that commits nothing while the third voter is down.',
+      code: 'src/raft.rs:1393-1420',
+      status: 'No report found',
+      pattern: /^stuck$/,
+      condition: needsSilentVoter,
+      reproduce: cargoReproducer('raft-rs', 'raft', 'silent_new_voter'),
+    },
+    {
+      title: 'A server panics if it denies a pre-vote in term 0',
+      losesData: false,
+      details:
+        'A new server writes its first entry, as the documentation does, and crashes before it writes the hard state. It restarts in term 0 with a log that makes it deny a pre-vote. We observed the panic.',
+      code: 'src/raft.rs:640, src/lib.rs:312-337',
+      status: `${issueLink('tikv/raft-rs', 511)} reports the same panic with election priorities.`,
+      pattern: /^crash$/,
+      condition: ({ failure }) =>
+        failure?.kind === 'crash' &&
+        failure.stderr.includes('term should be set when sending MsgRequestPreVoteResponse'),
+      reproduce: cargoReproducer('raft-rs', 'raft', 'term_zero_panic'),
     },
   ],
   build: async () => ({

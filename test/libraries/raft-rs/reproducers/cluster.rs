@@ -91,8 +91,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Creates nodes 1 through `size`, of which the first are voters. Node 1 commits the value "old".
-    pub fn start(voters: u64, size: u64) -> Cluster {
+    /// Creates nodes 1 through `size`, of which the first are voters.
+    pub fn new(voters: u64, size: u64) -> Cluster {
         let mut cluster = Cluster::default();
         for id in 1..=size {
             let node = open(id, MemStorage::new_with_conf_state((1..=voters, [])), 0);
@@ -103,6 +103,12 @@ impl Cluster {
                 crashes_before_hard_state: false,
             });
         }
+        cluster
+    }
+
+    /// Creates a cluster like `new`, in which node 1 commits the value "old".
+    pub fn start(voters: u64, size: u64) -> Cluster {
+        let mut cluster = Cluster::new(voters, size);
         cluster.act(1, |node| node.campaign().unwrap());
         cluster.write(1, "old");
         cluster

@@ -58,7 +58,11 @@ impl Server {
         self.reads.enter_term(self.node.raft.term);
         while self.node.has_ready() {
             let mut ready = self.node.ready();
-            self.send(ready.take_messages(), step)?;
+            let sent = self.send(ready.take_messages(), step);
+            if sent.is_err() && !ready.entries().is_empty() {
+                Recording::mark_torn();
+            }
+            sent?;
             self.persist(&ready, step)?;
             self.send(ready.take_persisted_messages(), step)?;
             self.apply(&ready.take_committed_entries());
