@@ -7,7 +7,7 @@ import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
 import type { Library } from './Library.ts'
 
 const deliveryOf = ({ server, message = {} }: TraceLine): string =>
-  [server, message.term, message.prevLogIndex, message.entries?.length].join()
+  [server, message.term, message.prevLogIndex, message.leaderCommit, message.entries?.length].join()
 
 /**
  * Copies the recording of a run. A recorder cannot know that the search has shortened a request, so the
