@@ -82,6 +82,10 @@ const isStale = (timer: AdapterTimer, server: ServerId, status: ElectionView): b
   return role === 'Leader' || (!isVoter(configuration, server) && !heardFromLeader)
 }
 
+/** Returns true if a server has applied its own removal. A leader may then leave further commits to the next one. */
+const hasAppliedRemoval = ({ options, statusOf }: ScheduleView, server: ServerId): boolean =>
+  options.ConfigurationAppliedLate && !isVoter(statusOf(server).configuration, server)
+
 const areAlike = (statuses: readonly ElectionView[]): boolean =>
   new Set(
     statuses.map(({ role, currentTerm, end, configuration }) =>
@@ -186,7 +190,9 @@ const createModel = (
     },
     /** Returns the automatic actions that a server has left undone after its step. */
     pendingActions: (server: ServerId, { state }: StepResponse) =>
-      checker.pendingActions(server, { reportedState: state, automaticActions: observed.does }),
+      checker
+        .pendingActions(server, { reportedState: state, automaticActions: observed.does })
+        .filter((action) => action !== 'AdvanceCommitIndex' || !hasAppliedRemoval(view, server)),
     /** Returns the timer that a server needs after its step, if it is not pending. */
     findMissingTimer: (server: ServerId, { timers }: StepResponse): AdapterTimer | undefined => {
       if (timers === undefined) return undefined
