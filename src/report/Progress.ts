@@ -110,6 +110,7 @@ const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
   commitIndex: "The trace does not show the leader's commitIndex.",
   commit:
     'The trace shows no recent commit by this leader. Record a longer run with client commands.',
+  read: 'A read has waited for a long time, and the trace does not show whether the leader could serve it.',
 }
 
 const showFollower = ({ server, matchIndex, lastResponse }: FollowerProgress): string => {

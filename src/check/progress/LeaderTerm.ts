@@ -16,7 +16,7 @@ import {
   repeated,
   type TrackedFollower,
 } from './Exchanges.ts'
-import { addTo, type UnservedRead, readAfter } from './UnservedRead.ts'
+import { addTo, type QuorumTest, type UnservedRead, readAfter } from './UnservedRead.ts'
 import type { ResponseOutline } from './ProgressResult.ts'
 import { receivedType } from './Received.ts'
 
@@ -26,6 +26,8 @@ export interface RunTraits {
   /** True if a variable that is logged at all is logged whenever it changes. */
   readonly logsChanges: boolean
   readonly mayLoseLines: boolean
+  /** True if the lines of different servers in one file are in causal order. */
+  readonly isOrdered: boolean
   readonly mayCompact: boolean
   readonly writesInBackground: boolean
   /** True if a configuration takes effect when it is applied rather than appended. */
@@ -42,6 +44,8 @@ export interface LeaderTerm {
   readonly followers: Map<ServerId, TrackedFollower>
   /** The voters of the latest configuration that the leader has logged. */
   voters: VoterSets | undefined
+  /** The value of `configuredUpTo` when the leader logged that configuration. */
+  votersAt: Index | undefined
   /** The learners of that configuration, if it shows them. */
   learners: readonly ServerId[] | undefined
   /** The joint configuration that the leader has appended but not yet committed. */
@@ -79,6 +83,7 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   term,
   followers: new Map(),
   voters: undefined,
+  votersAt: undefined,
   learners: undefined,
   joint: undefined,
   hasResponse: false,
@@ -203,25 +208,27 @@ export const responseOn = (line: TraceLine): ResponseOutline | undefined => {
     : undefined
 }
 
-/**
- * Returns true if a quorum is known to store the entry at `index`. If the voters are unknown, every
- * server to which the leader sends requests must store it.
- */
-const isReplicated = (leader: LeaderTerm, voters: VoterSets | undefined, index: Index): boolean => {
-  const stores = (id: ServerId): boolean =>
-    (id === leader.id ? leader.durableIndex : (leader.followers.get(id)?.match ?? 0)) >= index
-  if (voters !== undefined) return isQuorum(voters, stores)
-  const knowsMembers = leader.logsSends && !leader.hidesRecipients
-  return knowsMembers && [leader.id, ...leader.followers.keys()].every(stores)
+/** Returns the index of the last entry that can affect the leader's configuration. */
+const configuredUpTo = (run: RunTraits, leader: LeaderTerm): Index | undefined =>
+  run.appliesLate ? leader.commitIndex : leader.lastLogIndex
+
+/** Returns the leader's voters, unless the trace omits them or may have omitted a change. */
+export const currentVoters = (run: RunTraits, leader: LeaderTerm): VoterSets | undefined =>
+  run.fixedVoters ??
+  (run.logsChanges || leader.votersAt === configuredUpTo(run, leader) ? leader.voters : undefined)
+
+/** Returns a test for a quorum. If the voters are unknown, only all servers are sure to be one. */
+export const quorumTestOf = (run: RunTraits, leader: LeaderTerm): QuorumTest => {
+  const voters = currentVoters(run, leader)
+  return (has) => (voters === undefined ? [...run.servers].every(has) : isQuorum(voters, has))
 }
 
 /** Returns the first index that the leader could commit (§5.4.2), if there is known to be one. */
-const findCommittable = (run: RunTraits, leader: LeaderTerm, state: ObservedState) => {
+const findCommittable = (run: RunTraits, leader: LeaderTerm) => {
   const index = Math.max((leader.commitIndex ?? Infinity) + 1, leader.ownFrom)
-  if (index > leader.lastLogIndex) return undefined
-  return isReplicated(leader, run.fixedVoters ?? votersOf(state.configuration), index)
-    ? index
-    : undefined
+  const stores = (id: ServerId): boolean =>
+    (id === leader.id ? leader.durableIndex : (leader.followers.get(id)?.match ?? 0)) >= index
+  return index <= leader.lastLogIndex && quorumTestOf(run, leader)(stores) ? index : undefined
 }
 
 /** Notes the omitted fields among those that show how far a response's sender is. */
@@ -327,6 +334,7 @@ const recordRead = (
   const read = (leader.read = readAfter(leader.read, line, at))
   if (read === undefined) return
   read.until = at
+  read.lines += 1
   const sent: readonly LoggedMessage[] = line.sent ?? []
   for (const { dest, entries } of sent)
     if (dest !== undefined && leader.followers.has(dest))
@@ -354,10 +362,11 @@ export const recordLeaderLine = (
   recordMembers(run, leader, line)
   recordPeers(run, leader, state)
   for (const m of sent ?? []) recordSend(run, leader, m)
+  if (configurationIn(run, state)?.voters) leader.votersAt = configuredUpTo(run, leader)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
   recordRead(leader, line, responder, at)
   if (responder === undefined) return
-  leader.committable = findCommittable(run, leader, state)
+  leader.committable = findCommittable(run, leader)
   if (leader.committable === undefined) responder.uncommitted = undefined
   else if (leader.showsCommitIndex || leader.carried.commitIndex)
     responder.uncommitted = repeated(responder.uncommitted, at)

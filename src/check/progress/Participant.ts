@@ -5,8 +5,15 @@ import type { LoggedMessage } from '../../safety/MonitoredStep.ts'
 import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { repeated } from './Exchanges.ts'
+import type { LeaderTerm, RunTraits } from './LeaderTerm.ts'
 import { type ElectionStall, type Repetition, STALL_EXCHANGES } from './ProgressResult.ts'
 import { isLeaderRequest, receivedType } from './Received.ts'
+
+/** The phase of a server's own election, and its term if the trace shows it. */
+interface Candidacy {
+  readonly isPreVote: boolean
+  readonly term: Term | undefined
+}
 
 export interface Participant {
   /** The latest requests in a row, all from one term, to which the server has not reacted. */
@@ -15,6 +22,9 @@ export interface Participant {
   leaderTerm: Term
   /** The elections that the server has started or been asked to vote in since that contact. */
   elections: number
+  /** The latest election that it has started since then, and the value of `elections` after it. */
+  started: { readonly at: TraceLocation; readonly elections: number } | undefined
+  candidacy: Candidacy | undefined
   /** The servers that have responded to its current election, if it has one. */
   responders: Set<ServerId> | undefined
   /** Its latest elections in a row that failed although a quorum responded. */
@@ -25,12 +35,16 @@ export const newParticipant = (): Participant => ({
   ignored: undefined,
   leaderTerm: -1,
   elections: 0,
+  started: undefined,
+  candidacy: undefined,
   responders: undefined,
   failed: undefined,
 })
 
 const mayRespondToLeader = ({ type }: LoggedMessage): boolean =>
   type === undefined || type === 'AppendEntriesResponse' || type === 'InstallSnapshotResponse'
+
+const acceptsEntries = ({ success }: LoggedMessage): boolean => success === true
 
 /** Returns true if a line that receives a request of `term` shows no reaction to it. */
 const ignores = ({ state = {}, sent }: TraceLine, term: Term): boolean => {
@@ -49,6 +63,8 @@ const recordLeaderRequest = (self: Participant, line: TraceLine, term: Term, at:
 const recordContact = (self: Participant, term: Term): void => {
   self.leaderTerm = term
   self.elections = 0
+  self.started = undefined
+  self.candidacy = undefined
   self.responders = undefined
   self.failed = undefined
 }
@@ -57,6 +73,33 @@ const recordContact = (self: Participant, term: Term): void => {
 interface Standing {
   readonly term: Term
   readonly voters: VoterSets
+}
+
+/** Returns the candidacy that a line shows by its action, its role or its requests. */
+const candidacyOn = (line: TraceLine): Candidacy | undefined => {
+  const { role, currentTerm } = line.state ?? {}
+  const names = namesOf(line)
+  const sent: readonly LoggedMessage[] = line.sent ?? []
+  const asksForPreVote = sent.some(({ type }) => type === 'PreVoteRequest')
+  if (role === 'PreCandidate' || asksForPreVote || names.includes('BecomePreCandidate'))
+    return { isPreVote: true, term: currentTerm }
+  const request = sent.find(({ type }) => type === 'RequestVoteRequest')
+  return role === 'Candidate' || request !== undefined || names.includes('Timeout')
+    ? { isPreVote: false, term: currentTerm ?? request?.term }
+    : undefined
+}
+
+/** Returns true if a line starts an election. The vote that follows a pre-vote is the same election. */
+const startsElection = (self: Participant, line: TraceLine, now: Candidacy): boolean => {
+  const names = namesOf(line)
+  if (names.length > 0) return names.includes('Timeout') || names.includes('BecomePreCandidate')
+  const { candidacy: before, responders } = self
+  if (before === undefined) return true
+  if (before.isPreVote !== now.isPreVote) return now.isPreVote
+  if (!now.isPreVote) return (now.term ?? 0) > (before.term ?? Infinity)
+  // A pre-vote keeps the term, so a new one shows only by asking a server that has responded.
+  const sent: readonly LoggedMessage[] = line.sent ?? []
+  return sent.some(({ type, dest = '' }) => type === 'PreVoteRequest' && responders?.has(dest))
 }
 
 const recordElection = (
@@ -70,11 +113,18 @@ const recordElection = (
   if (type === 'RequestVoteRequest' || type === 'PreVoteRequest') self.elections += 1
   if (source !== undefined && (type === 'RequestVoteResponse' || type === 'PreVoteResponse'))
     self.responders?.add(source)
-  if (!namesOf(line).some((name) => name === 'Timeout' || name === 'BecomePreCandidate')) return
+  if (line.state?.role === 'Follower') self.candidacy = undefined
+  const candidacy = candidacyOn(line)
+  if (candidacy === undefined) return
+  const starts = startsElection(self, line, candidacy)
+  if (starts || candidacy.term !== undefined || candidacy.isPreVote !== self.candidacy?.isPreVote)
+    self.candidacy = candidacy
+  if (!starts) return
   const { responders } = self
   const reachedQuorum = responders !== undefined && isQuorum(voters, (id) => responders.has(id))
   self.failed = reachedQuorum ? repeated(self.failed, at) : undefined
   self.elections += 1
+  self.started = { at, elections: self.elections }
   self.responders = new Set([line.server])
 }
 
@@ -90,26 +140,41 @@ export const recordOwnLine = (
     recordLeaderRequest(self, line, requestTerm, at)
     recordContact(self, requestTerm)
   }
+  if (sent?.some(acceptsEntries)) recordContact(self, Math.max(term, self.leaderTerm))
   if (sent?.some(mayRespondToLeader) || namesOf(line).includes('Restart')) self.ignored = undefined
   recordElection(self, line, voters, at)
   if (state?.role === 'Leader') recordContact(self, term)
 }
 
 /**
+ * Returns true if a server has lost contact with a leader whose term it has not left. A trace may
+ * omit heartbeats, so the server must have started a recent election, and not have responded since.
+ */
+const hasLost = (run: RunTraits, leader: LeaderTerm, id: ServerId, self: Participant): boolean => {
+  const { started, elections, leaderTerm } = self
+  // A server that has never heard from this leader may be about to.
+  if (started === undefined || leaderTerm < leader.term) return false
+  const response = leader.followers.get(id)?.response?.at
+  const hasResponded =
+    run.isOrdered && response?.file === started.at.file && response.line > started.at.line
+  return elections - started.elections < STALL_EXCHANGES && !hasResponded
+}
+
+/**
  * Returns the longest series of failed elections by one candidate, if a quorum has had no leader for
  * as many elections as a warning needs. An election that reaches no quorum ends a series, because
- * faults explain it. `leaderTerm` is the term of a server that still claims to lead, which
- * the others may be about to hear from.
+ * faults explain it. `leader` is a server that still claims to lead.
  */
 export const findElectionStall = (
+  run: RunTraits,
   servers: ReadonlyMap<ServerId, Standing & { readonly participant: Participant }>,
-  leaderTerm = -1,
+  leader: LeaderTerm | undefined,
 ): ElectionStall | undefined => {
   const leaderless = new Map(
     [...servers].filter(
-      ([, { term, participant }]) =>
+      ([id, { term, participant }]) =>
         participant.elections >= STALL_EXCHANGES &&
-        (term > leaderTerm || participant.leaderTerm >= leaderTerm),
+        (leader === undefined || term > leader.term || hasLost(run, leader, id, participant)),
     ),
   )
   return [...leaderless]

@@ -127,6 +127,7 @@ export type ProgressGap =
   | 'lastLogIndex'
   | 'commitIndex'
   | 'commit'
+  | 'read'
 
 export interface ProgressResult {
   /**

@@ -16,9 +16,11 @@ import { lacks, newFollower, type TrackedFollower } from './Exchanges.ts'
 import {
   allVoters,
   configurationIn,
+  currentVoters,
   type LeaderTerm,
   logEndOf,
   newLeaderTerm,
+  quorumTestOf,
   recordLeaderLine,
   responseOn,
   type RunTraits,
@@ -30,7 +32,7 @@ import {
   type Participant,
   recordOwnLine,
 } from './Participant.ts'
-import { findReadStall } from './UnservedRead.ts'
+import { findReadStall, isOverdue } from './UnservedRead.ts'
 import {
   type ProgressGap,
   type ProgressResult,
@@ -76,18 +78,19 @@ const followerIdsOf = (run: RunTraits, leader: LeaderTerm): readonly ServerId[] 
 
 const readStalls = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
   const { id, term, read, hidesRecipients } = leader
-  const voters = run.fixedVoters ?? leader.voters
+  const voters = allVoters(currentVoters(run, leader))
   if (hidesRecipients || run.mayLoseLines) return []
-  const stall = read && voters && findReadStall(read, id, voters)
+  const stall = read && findReadStall(read, id, voters, quorumTestOf(run, leader))
   return stall ? [{ ...stall, leader: id, term }] : []
 }
 
-/** Returns the members that ignore the leader, unless the leader has received their response. */
+/** Returns the members that ignore the leader, unless it has received a recent response. */
 const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =>
   followerIdsOf(run, leader).flatMap((follower): readonly ProgressWarning[] => {
     const { ignored } = servers.get(follower)?.participant ?? {}
     const { response, unanswered } = leader.followers.get(follower) ?? newFollower()
-    return ignored?.term === leader.term && (unanswered > 0 || response === undefined)
+    return ignored?.term === leader.term &&
+      (unanswered >= STALL_EXCHANGES || response === undefined)
       ? [{ kind: 'leader-ignored', leader: leader.id, follower, ...ignored }]
       : []
   })
@@ -97,7 +100,7 @@ const warningsOf = (
   leader: LeaderTerm | undefined,
   servers: Servers,
 ): readonly ProgressWarning[] => {
-  const elections = findElectionStall(servers, leader?.term)
+  const elections = findElectionStall(run, servers, leader)
   const stalls =
     leader === undefined
       ? []
@@ -130,7 +133,7 @@ const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
 
 /** Returns the reasons why a stall could have gone unnoticed. */
 const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
-  const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit } = leader
+  const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit, read } = leader
   const followers = [...leader.followers.values()]
   const commits =
     (lastLogIndex > 0 && (commitIndex ?? 0) >= lastLogIndex) ||
@@ -146,6 +149,7 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
     followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
     !showsLogEnd && 'lastLogIndex',
     commitIndex === undefined ? 'commitIndex' : !commits && 'commit',
+    read !== undefined && isOverdue(read, followers.length + 1) && 'read',
   ]
   return gaps.filter((gap) => gap !== false)
 }
@@ -163,6 +167,9 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
     case 'lastLogIndex':
     case 'commitIndex':
       return [`state.${gap}`]
+    case 'read':
+      if (leader.hidesRecipients) return ['type and dest in sent']
+      return currentVoters(run, leader) === undefined ? ['state.configuration'] : []
     case 'leader':
     case 'silence':
     case 'commit':
@@ -194,6 +201,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
     servers: new Set(servers),
     logsChanges: complete.includes('changes') && header.mayLoseLines !== true,
     mayLoseLines: header.mayLoseLines === true,
+    isOrdered: header.order !== 'per-server',
     mayCompact: options.includes('Compaction'),
     writesInBackground: options.includes('AsynchronousStorage'),
     appliesLate: membership === 'on-apply' || options.includes('ConfigurationAppliedLate'),

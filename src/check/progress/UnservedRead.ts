@@ -1,9 +1,11 @@
 /** Follows a read that a leader has begun but not served (dissertation §6.4). */
 import type { ServerId } from '../../raft/Server.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
-import { isQuorum, type VoterSets } from '../../safety/Voters.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { type ReadStall, STALL_EXCHANGES } from './ProgressResult.ts'
+
+/** Returns true if the servers that satisfy `has` are known to form a quorum. */
+export type QuorumTest = (has: (id: ServerId) => boolean) => boolean
 
 export interface UnservedRead {
   readonly id: string
@@ -14,6 +16,8 @@ export interface UnservedRead {
   readonly asked: Map<ServerId, number>
   /** For each server that has responded, the exchanges in which nothing else held up the read. */
   readonly answered: Map<ServerId, number>
+  /** The number of the leader's lines since the read began. */
+  lines: number
   until: TraceLocation
 }
 
@@ -22,6 +26,7 @@ const unservedRead = (latest: UnservedRead['latest']): UnservedRead => ({
   latest,
   asked: new Map(),
   answered: new Map(),
+  lines: 0,
   until: latest.since,
 })
 
@@ -47,24 +52,29 @@ export const addTo = (counts: Map<ServerId, number>, id: ServerId, n: number): v
   counts.set(id, (counts.get(id) ?? 0) + n)
 }
 
+/** Returns true if a read has waited as long as a stall would take, whatever the reason. */
+export const isOverdue = ({ lines, asked, answered }: UnservedRead, members: number): boolean =>
+  Math.max(lines / members, ...asked.values(), ...answered.values()) >= STALL_EXCHANGES
+
 /**
  * Returns the evidence that the leader is at fault: a quorum keeps responding, or the leader never
  * asks the voters that would complete a quorum. Neither is true of a leader that is only partitioned.
+ * `voters` is empty if they are unknown.
  */
 export const findReadStall = (
   { id: read, since, until, asked, answered }: UnservedRead,
   leader: ServerId,
-  voters: VoterSets,
+  voters: readonly ServerId[],
+  isQuorum: QuorumTest,
 ): Omit<ReadStall, 'leader' | 'term'> | undefined => {
-  const formsQuorum = (has: (id: ServerId) => boolean) =>
-    isQuorum(voters, (id) => id === leader || has(id))
+  const formsQuorum = (has: (id: ServerId) => boolean) => isQuorum((id) => id === leader || has(id))
   const isConfirmed = formsQuorum((id) => answered.has(id))
   const isStalled = isConfirmed
     ? formsQuorum((id) => (answered.get(id) ?? 0) >= STALL_EXCHANGES)
-    : formsQuorum((id) => answered.has(id) || !asked.has(id))
+    : voters.length > 0 && formsQuorum((id) => answered.has(id) || !asked.has(id))
   if (!isStalled) return undefined
   const exchanges = Math.max(0, ...(isConfirmed ? answered : asked).values())
-  const unasked = [...new Set([...voters.voters, ...voters.newVoters])].filter(
+  const unasked = [...new Set(voters)].filter(
     (id) => !isConfirmed && id !== leader && !asked.has(id),
   )
   return { kind: 'read-stalled', read, exchanges, since, until, unasked }

@@ -156,6 +156,26 @@ test('a commit stalls only if a quorum stores an entry of the current term', (t)
   )
 })
 
+const CHANGING = { options: ['SingleServerChanges'] } as const
+
+test('if the voters can change, a commit stalls only on a known quorum', (t) => {
+  const kindsAfter = (state: ObservedState, header?: Partial<TraceHeader>) =>
+    kindsOf([append(49, 0, { commitIndex: 49, ...state }), ...uncommitted({})], {
+      ...CHANGING,
+      ...header,
+    })
+  const configuration = { voters: ['s1', 's2', 's3'] }
+  t.deepEqual(kindsAfter({ configuration }), ['commit-stalled'])
+  t.deepEqual(kindsAfter({}), [])
+  t.deepEqual(kindsAfter({}, { servers: ['s1', 's2'] }), ['commit-stalled'])
+  const servers = ['s1', 's2', 's3', 's4', 's5']
+  t.deepEqual(kindsAfter({ configuration: { voters: servers } }, { servers }), [])
+  // Entry 50 may be a membership change.
+  const earlier = { configuration, lastLogIndex: 49 }
+  t.deepEqual(kindsAfter(earlier), [])
+  t.deepEqual(kindsAfter(earlier, { complete: ['changes'] }), ['commit-stalled'])
+})
+
 test('an omitted commitIndex is unchanged only if the header says so', (t) => {
   const lines = uncommitted({}).map((line, k) => (k === 0 ? line : { ...line, state: {} }))
   t.deepEqual(kindsOf(lines), [])
@@ -197,6 +217,15 @@ test('a read stalls if a quorum responds or is not asked, but not if it is unrea
   t.like(resultOf([...second, reading({ served: ['r1'] }), ...answered]).warnings, [{ read: 'r2' }])
 })
 
+test('an overdue read is inconclusive if the trace cannot show who is at fault', (t) => {
+  const lines = [reading({ begun: ['r1'] }), ...times(20, () => CAUGHT_UP)]
+  t.like(resultOf(lines, CHANGING), { gaps: ['read'], missingFields: ['state.configuration'] })
+  t.deepEqual(resultOf(lines, { mayLoseLines: true }).gaps, ['read'])
+  t.deepEqual(resultOf([...lines, { server: 's1', sent: [{}] }]).gaps, ['read'])
+  t.deepEqual(kindsOf(lines, { ...CHANGING, servers: ['s1', 's2'] }), ['read-stalled'])
+  t.is(resultOf(lines.slice(0, 5), CHANGING).progress, 'no stall found')
+})
+
 test('a server ignores the leader only if its own lines show no reaction', (t) => {
   const kindsAfter = (line: Partial<TraceLine>, m: ObservedMessage = {}, ...rest: Lines) => {
     const message = { type: 'AppendEntriesRequest', source: 's1', term: 2, ...m } as ObservedMessage
@@ -216,6 +245,7 @@ test('a server ignores the leader only if its own lines show no reaction', (t) =
   t.deepEqual(kindsAfter({ sent: [] }, { type: 'InstallSnapshotRequest', offset: 1 }), [])
   t.deepEqual(kindsAfter({ sent: [] }, {}, { server: 's2', sent: [{ success: true }] }), [])
   t.deepEqual(kindsAfter({ state: { role: 'Candidate' } }, {}, accept(50)), [])
+  t.deepEqual(kindsAfter({ sent: [] }, {}, accept(50), append(50, 0)), [])
 })
 
 test('failed elections cause a warning only if a quorum responds and has no leader', (t) => {
@@ -238,6 +268,40 @@ test('failed elections cause a warning only if a quorum responds and has no lead
     kindsOf([...failed, { server: 's3', state: { role: 'Leader', currentTerm: 17 } }]),
     [],
   )
+})
+
+/** Returns the lines, without actions, of an election in which `voter` denies its vote. */
+const denied = (
+  kind: 'PreVote' | 'RequestVote',
+  server: string,
+  voter: string,
+  term = 2,
+): Lines => [
+  { server, state: { currentTerm: term }, sent: [{ type: `${kind}Request`, dest: voter }] },
+  { server: voter, state: { currentTerm: term }, message: { type: `${kind}Request` } },
+  { server, message: { type: `${kind}Response`, source: voter } },
+]
+
+test('failed elections are counted without action names', (t) => {
+  const preVote = () => denied('PreVote', 's1', 's2')
+  const vote = (k: number) => denied('RequestVote', 's1', 's2', k + 1)
+  for (const election of [preVote, vote, (k: number) => [...preVote(), ...vote(k)]])
+    t.like(resultOf(times(20, election)).warnings, [{ kind: 'elections-fail', exchanges: 19 }])
+  t.deepEqual(kindsOf(times(20, () => vote(1))), [])
+})
+
+test('a server that may still follow the leader does not count as leaderless', (t) => {
+  const message = { type: 'AppendEntriesRequest', term: 2 } as const
+  const led = [...CAUGHT_UP, { server: 's2', message }, { server: 's3', message }]
+  const disrupted = times(20, () => denied('PreVote', 's3', 's2'))
+  const timeout = denied('PreVote', 's2', 's3')
+  t.deepEqual(kindsOf([...led, ...disrupted]), [])
+  t.deepEqual(kindsOf([...led, ...timeout, ...disrupted]), [])
+  const lost = [...led, ...disrupted, ...timeout]
+  t.deepEqual(kindsOf(lost), ['elections-fail'])
+  t.deepEqual(kindsOf([...lost, accept(50)]), [])
+  t.deepEqual(kindsOf([...lost, accept(50)], { order: 'per-server' }), ['elections-fail'])
+  t.deepEqual(kindsOf([...lost, { server: 's2', sent: [{ success: true }] }]), [])
 })
 
 test('a leader from the header is tracked', (t) => {
