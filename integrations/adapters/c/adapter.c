@@ -101,13 +101,17 @@ static const char *missing_option(const rjson *cluster) {
   return rjson_string(option, NULL);
 }
 
-// Replaces all servers with new ones, and fills in the response to init or reset.
-static void start(const rjson *cluster, rjson *response) {
+// Destroys all servers.
+static void stop(void) {
   for (int id = 1; id <= ADAPTER_MAX_SERVERS; id++) {
     if (servers[id] != NULL)
       server_destroy(servers[id]);
     servers[id] = NULL;
   }
+}
+
+// Creates the servers, and fills in the response to init or reset.
+static void start(const rjson *cluster, rjson *response) {
   const char *missing = missing_option(cluster);
   if (!FILLED_IN) {
     rjson_add_string(response, "refused",
@@ -152,4 +156,4 @@ static void step(const rjson *event, rjson *response) {
   server_state(s, rjson_add_object(response, "state"));
 }
 
-int main(void) { return adapter_serve(start, step); }
+int main(void) { return adapter_serve(start, step, stop); }

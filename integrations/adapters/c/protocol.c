@@ -314,8 +314,11 @@ void adapter_stub(const char *name) {
   _exit(2);
 }
 
-// Replaces the cluster. The old one's memory lasts until `start` has destroyed its servers.
-static void replace_cluster(adapter_handler *start, const rjson *init, rjson *response) {
+// Replaces the cluster. The old one's names and copies last until `stop` has destroyed its servers.
+static void replace_cluster(adapter_handler *start, void (*stop)(void), const rjson *init,
+                            rjson *response) {
+  if (stop != NULL)
+    stop();
   struct cluster old = current, empty = {rjson_new(), NULL, 0, 0};
   rjson_add_all(empty.init, init);
   current = empty;
@@ -334,7 +337,8 @@ static bool lists_servers(const rjson *init) {
 }
 
 // Responds to a request. Returns false if it is not part of the protocol.
-static bool serve(const rjson *request, adapter_handler *start, adapter_handler *step) {
+static bool serve(const rjson *request, adapter_handler *start, adapter_handler *step,
+                  void (*stop)(void)) {
   const rjson *event = rjson_get(request, "event");
   const rjson *init = rjson_bool(request, "reset") ? current.init : rjson_get(request, "init");
   bool is_event = adapter_id(rjson_string(event, "server")) != 0 && rjson_string(event, "action");
@@ -346,7 +350,7 @@ static bool serve(const rjson *request, adapter_handler *start, adapter_handler 
   else if (rjson_count(init, "servers") > ADAPTER_MAX_SERVERS)
     rjson_add_string(response, "refused", "the cluster has too many servers");
   else
-    replace_cluster(start, init, response);
+    replace_cluster(start, stop, init, response);
   pthread_mutex_lock(&lock);
   if (rjson_get(response, "state") != NULL)
     rjson_add_all(rjson_add_array(response, "sent"), sent);
@@ -366,7 +370,7 @@ static bool read_line(rtext *line) {
   return line->size > 0;
 }
 
-int adapter_serve(adapter_handler *start, adapter_handler *step) {
+int adapter_serve(adapter_handler *start, adapter_handler *step, void (*stop)(void)) {
   responses = dup(STDOUT_FILENO);
   raft_trace_require(responses >= 0 && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0, "standard output");
   setvbuf(stdout, NULL, _IONBF, 0); // A crash must not lose your Raft's last log lines.
@@ -375,7 +379,7 @@ int adapter_serve(adapter_handler *start, adapter_handler *step) {
   bool is_valid = true;
   while (is_valid && read_line(&line)) {
     rjson *request = parse(&line);
-    is_valid = serve(request, start, step);
+    is_valid = serve(request, start, step, stop);
     rjson_free(request);
   }
   if (!is_valid)

@@ -61,7 +61,10 @@ typedef void adapter_handler(const rjson *request, rjson *response);
 // Responds to requests until standard input closes, and returns the exit code. Calls `start` with
 // the fields of `init`, also for a reset, and `step` with those of `event`. If a response has
 // `state`, this function adds `sent`. Anything else on standard output goes to standard error.
-int adapter_serve(adapter_handler *start, adapter_handler *step);
+//
+// Before each `start`, calls `stop` unless it is NULL. The old cluster's IDs are still valid during
+// that call, and any messages are discarded.
+int adapter_serve(adapter_handler *start, adapter_handler *step, void (*stop)(void));
 
 // Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
 void adapter_stub(const char *name);

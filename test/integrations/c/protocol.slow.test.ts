@@ -1,5 +1,6 @@
 /** Tests the JSON code and the main loop of the C adapter skeleton, as both C and C++. */
 import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
@@ -55,6 +56,28 @@ for (const [language, compiler] of Object.entries(compilers)) {
       const quoted = malformed.map((bytes) => `"${bytes}"`)
       t.deepEqual(echo(quoted, 'latin1'), escaped)
       t.deepEqual(echo(escaped), escaped)
+      return Promise.resolve()
+    }),
+  )
+
+  test.serial(`as ${language}, a server can send while a smaller cluster replaces it`, (t) =>
+    withTemporaryDirectory((directory) => {
+      const adapter = join(directory, 'adapter.c')
+      const create = 'struct server *s = (struct server *)malloc(sizeof *s); s->id = id; return s;'
+      const destroy =
+        'fputs(rjson_string(adapter_send("", s->id, 1, 0), "source"), stderr); free(s);'
+      const source = readFileSync('integrations/adapters/c/adapter.c', 'utf8')
+        .replace('FILLED_IN = false', 'FILLED_IN = true')
+        .replace('adapter_stub("server_create");', create)
+        .replace('adapter_stub("server_destroy");', destroy)
+      writeFileSync(adapter, source)
+      const run = compile(t, directory, [
+        ...compiler,
+        adapter,
+        'integrations/adapters/c/protocol.c',
+      ])
+      const inits = ['{"init":{"servers":["a","b"]}}', '{"init":{"servers":["c"]}}']
+      t.like(run([...inits, '{"reset":true}']), { status: 0, stderr: 'abc' })
       return Promise.resolve()
     }),
   )

@@ -245,4 +245,4 @@ static void step(const rjson *event, rjson *response) {
   rjson_free(before);
 }
 
-int main(void) { return adapter_serve(create_cluster, step); }
+int main(void) { return adapter_serve(create_cluster, step, NULL); }
