@@ -255,8 +255,10 @@ static inline const char *raft_trace_variable(const char *name) {
 }
 
 // Creates a directory and its parents, and returns the path of `name` in it. Punctuation in the
-// name becomes "_". If the directory cannot be created, the caller's use of the path fails.
-static inline rtext raft_trace_path(const char *directory, const char *name, const char *suffix) {
+// name becomes "_". If the name is a server ID, only a colon does, and the rest is percent-encoded
+// so that IDs stay distinct. If the directory cannot be created, the caller's use of the path fails.
+static inline rtext raft_trace_path(const char *directory, const char *name, bool is_id,
+                                    const char *suffix) {
   rtext path = {NULL, 0, 0};
   for (const char *c = directory; *c != '\0'; c++) {
     rtext_append(&path, c, 1);
@@ -266,7 +268,12 @@ static inline rtext raft_trace_path(const char *directory, const char *name, con
   rtext_put(&path, "/");
   for (const char *c = name; *c != '\0'; c++) {
     bool is_letter = (*c >= 'a' && *c <= 'z') || (*c >= 'A' && *c <= 'Z') || (*c & 0x80) != 0;
-    rtext_append(&path, is_letter || strchr("0123456789.-", *c) != NULL ? c : "_", 1);
+    char piece[4] = "_";
+    if (is_letter || strchr("0123456789.-", *c) != NULL)
+      piece[0] = *c;
+    else if (is_id && *c != ':')
+      snprintf(piece, sizeof piece, "%%%02x", (unsigned char)*c);
+    rtext_put(&path, piece);
   }
   rtext_put(&path, suffix);
   return path;
@@ -310,7 +317,7 @@ static inline void raft_trace_start_run(const char *name) {
   for (unsigned n = 1; !is_done; n++) {
     char suffix[16];
     snprintf(suffix, sizeof suffix, "-%u", n);
-    rtext run = raft_trace_path(root, name, suffix);
+    rtext run = raft_trace_path(root, name, false, suffix);
     is_done = mkdir(run.data, 0777) == 0;
     raft_trace_require(is_done ? setenv("RAFT_TRACE_RUN", run.data, 1) == 0 : errno == EEXIST,
                        run.data);
@@ -368,7 +375,7 @@ static inline raft_trace *raft_trace_open(const char *server, const char *const 
     trace = (raft_trace *)raft_trace_allocate(sizeof *trace);
     pthread_mutex_init(&trace->lock, NULL);
     rtext_put(&trace->server, server);
-    trace->path = raft_trace_path(run != NULL ? run : root, server, ".ndjson");
+    trace->path = raft_trace_path(run != NULL ? run : root, server, true, ".ndjson");
     trace->file = open(trace->path.data, O_RDWR | O_CREAT | O_APPEND, 0666);
     raft_trace_require(trace->file >= 0, trace->path.data);
     trace->restarted = raft_trace_resume(trace->file, trace->path.data);

@@ -17,6 +17,12 @@ def _file_name(name):
     return re.sub(r"[^\w.-]", "_", name)
 
 
+def _trace_name(server):
+    """Returns a distinct file name for each ID, by percent-encoding punctuation other than a colon."""
+    name = re.sub(r"[^A-Za-z0-9.:\x80-\U0010ffff-]", lambda c: f"%{ord(c[0]):02x}", server)
+    return name.replace(":", "_") + ".ndjson"
+
+
 def start_run(name):
     """Starts a new run, so that one process can record many tests.
 
@@ -67,7 +73,7 @@ class Recorder:
             return
         directory = os.environ.get("RAFT_TRACE_RUN") or directory
         os.makedirs(directory, exist_ok=True)
-        self._file = open(os.path.join(directory, _file_name(server) + ".ndjson"), "a+b")
+        self._file = open(os.path.join(directory, _trace_name(server)), "a+b")
         # Remove the partial line that a killed server may have left at the end of the file.
         self._file.seek(0)
         self.restarted = self._file.truncate(self._file.read().rfind(b"\n") + 1) > 0

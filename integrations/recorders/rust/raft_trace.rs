@@ -71,7 +71,7 @@ impl Recorder {
         };
         let run = THREAD_RUN.with(|own| own.borrow().clone());
         let dir = run.or_else(|| LATEST_RUN.lock().unwrap().clone()).unwrap_or(root);
-        let path = dir.join(file_name(&server) + ".ndjson");
+        let path = dir.join(trace_name(&server));
         let opened = create_dir_all(&dir).and_then(|()| resume(&path));
         let (file, last_line) = opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {}", path.display(), error));
         let server = format!(r#""server":{}"#, quoted(server));
@@ -126,6 +126,16 @@ fn root() -> Option<PathBuf> {
 
 fn file_name(name: impl Display) -> String {
     name.to_string().replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_")
+}
+
+/// Returns a distinct file name for each ID, by percent-encoding punctuation other than a colon.
+fn trace_name(server: impl Display) -> String {
+    let encode = |c: char| match c {
+        ':' => "_".to_string(),
+        _ if !c.is_ascii() || c.is_alphanumeric() || ".-".contains(c) => c.to_string(),
+        _ => format!("%{:02x}", c as u32),
+    };
+    server.to_string().chars().map(encode).collect::<String>() + ".ndjson"
 }
 
 /// Opens a file for appending, after removing the partial line that a killed server may have left

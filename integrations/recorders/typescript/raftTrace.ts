@@ -36,6 +36,12 @@ const toJsonLine = (line: object): string => `${JSON.stringify(line)}\n`
 
 const fileName = (name: string): string => name.replace(/[^\p{L}\p{N}.-]/gu, '_')
 
+/** Returns a distinct file name for each ID, by percent-encoding punctuation other than a colon. */
+const traceName = (server: string): string => {
+  const encode = (c: string) => `%${c.charCodeAt(0).toString(16).padStart(2, '0')}`
+  return `${server.replace(/[^A-Za-z\d.:\P{ASCII}-]/gu, encode).replace(/:/g, '_')}.ndjson`
+}
+
 /**
  * Starts a new run, so that one process can record many tests. Recorders that this process or its
  * children open afterward write to a new subdirectory of RAFT_TRACE. Its name ends in the first
@@ -76,7 +82,7 @@ export const openRecorder = (
   if (root === '') return { on: false, restarted: false, record: noop, flush: noop, close: noop }
   const directory = env['RAFT_TRACE_RUN'] ?? root
   mkdirSync(directory, { recursive: true })
-  const path = join(directory, `${fileName(server)}.ndjson`)
+  const path = join(directory, traceName(server))
   const file = openSync(path, 'a')
   // Remove the partial line that a killed server may have left at the end of the file.
   const completeLength = readFileSync(path).lastIndexOf('\n') + 1

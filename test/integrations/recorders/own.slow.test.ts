@@ -76,8 +76,9 @@ for (const [language, { build, run }] of Object.entries(programs))
     succeeds('RAFT_TRACE=traces/1', ...run, 's3', NOTE)
     t.deepEqual(linesIn(join(cwd, 'traces/1')), linesIn(`${PROGRAMS}/run`))
     const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
+    // These runs have a server with the ID `n:/_1`.
     for (const n of [1, 2])
-      t.deepEqual(linesIn(join(cwd, `traces/1/a_test-${n}`)), [['s1.ndjson', [header]]])
+      t.deepEqual(linesIn(join(cwd, `traces/1/a_test-${n}`)), [['n_%2f%5f1.ndjson', [header]]])
 
     const { status, stderr } = start('RAFT_TRACE=traces/1/s1.ndjson', ...run, 's1', NOTE)
     t.not(status, 0)

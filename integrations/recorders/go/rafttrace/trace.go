@@ -45,6 +45,7 @@ const runVariable = "RAFT_TRACE_RUN"
 var (
 	recorders       sync.Map // path -> open *Recorder
 	unsafeFileChars = regexp.MustCompile(`[^\w.-]`)
+	unsafeIDChars   = regexp.MustCompile(`[^[:alnum:][:^ascii:].:-]`)
 )
 
 // On reports whether recording is enabled, that is, whether RAFT_TRACE is set.
@@ -151,8 +152,10 @@ func currentRun() string {
 	return os.Getenv("RAFT_TRACE")
 }
 
+// tracePath returns a distinct path for each ID, by percent-encoding punctuation other than a colon.
 func tracePath(run, server string) string {
-	return filepath.Join(run, unsafeFileChars.ReplaceAllString(server, "_")+".ndjson")
+	name := unsafeIDChars.ReplaceAllStringFunc(server, func(c string) string { return fmt.Sprintf("%%%02x", c[0]) })
+	return filepath.Join(run, strings.ReplaceAll(name, ":", "_")+".ndjson")
 }
 
 func with(object, extra Object) Object {

@@ -46,7 +46,7 @@ public final class Recorder implements AutoCloseable {
         this.server = server;
         if (ROOT.isEmpty()) return;
         Path run = THREAD_RUN.get() != null ? THREAD_RUN.get() : latestRun;
-        Path path = run.resolve(fileName(server) + ".ndjson");
+        Path path = run.resolve(traceName(server));
         try {
             Files.createDirectories(path.getParent());
             file = new RandomAccessFile(path.toFile(), "rw");
@@ -145,6 +145,16 @@ public final class Recorder implements AutoCloseable {
 
     private static String fileName(String name) {
         return name.replaceAll("[^\\p{L}\\p{N}.-]", "_");
+    }
+
+    /** Returns a distinct file name for each ID, by percent-encoding punctuation other than a colon. */
+    private static String traceName(String server) {
+        StringBuilder name = new StringBuilder();
+        for (char c : server.toCharArray()) {
+            if (c > 127 || Character.isLetterOrDigit(c) || c == '.' || c == '-') name.append(c);
+            else name.append(c == ':' ? "_" : String.format("%%%02x", (int) c));
+        }
+        return name + ".ndjson";
     }
 
     private void buffer(Map<String, Object> first, Map<String, ?> rest) {

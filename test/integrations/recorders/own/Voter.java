@@ -29,7 +29,7 @@ final class Voter {
 
         for (int k = 0; k < 2; k++) {
             Recorder.startRun("a test");
-            new Recorder("s1", servers, fields()).close();
+            new Recorder("n:/_1", servers, fields()).close();
         }
     }
 }

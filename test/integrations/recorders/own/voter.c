@@ -46,7 +46,7 @@ int main(int count, char **args) {
 
   for (int k = 0; k < 2; k++) {
     raft_trace_start_run("a test");
-    raft_trace_close(raft_trace_open("s1", servers, 3, NULL));
+    raft_trace_close(raft_trace_open("n:/_1", servers, 3, NULL));
   }
   return 0;
 }

@@ -35,6 +35,6 @@ func main() {
 	trace.Close()
 
 	for range 2 {
-		rafttrace.OpenIn(rafttrace.NewRun("a test"), "s1", servers, nil).Close()
+		rafttrace.OpenIn(rafttrace.NewRun("a test"), "n:/_1", servers, nil).Close()
 	}
 }

@@ -35,4 +35,4 @@ trace.close()
 
 for _ in range(2):
     start_run("a test")
-    Recorder("s1", servers).close()
+    Recorder("n:/_1", servers).close()

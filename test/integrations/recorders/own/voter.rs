@@ -29,6 +29,6 @@ fn main() {
 
     for _ in 0..2 {
         raft_trace::start_run("a test");
-        raft_trace::Recorder::open("s1", &servers, "{}");
+        raft_trace::Recorder::open("n:/_1", &servers, "{}");
     }
 }

@@ -23,5 +23,5 @@ trace.close()
 
 for (let k = 0; k < 2; k++) {
   startRun('a test')
-  openRecorder('s1', servers).close()
+  openRecorder('n:/_1', servers).close()
 }
