@@ -24,7 +24,7 @@ import type { AdapterClient, AdapterFailure, AdapterResult } from './Client.ts'
 import type { RunFailure } from './Failure.ts'
 import { recover } from './Recovery.ts'
 import type { Inputs, Schedule } from './Schedule.ts'
-import { headerOf, lineOf } from './Transcript.ts'
+import { headerOf } from './Transcript.ts'
 
 /** Everything that the runs of one implementation share. */
 export interface Harness {
@@ -89,7 +89,7 @@ const drive = async <A>(
     if (next.done === true) return E.right({ value: next.value })
     const response = await client.send(next.value)
     if (E.isLeft(response)) {
-      steps.lines.push(lineOf(next.value, steps.view.network))
+      steps.addUnanswered(next.value)
       return E.map((failure: RunFailure) => ({ failure }))(asRunFailure(response.left, next.value))
     }
     const ending = steps.check(next.value, response.right)

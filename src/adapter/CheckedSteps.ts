@@ -21,7 +21,7 @@ import type {
 } from '../trace/Adapter.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { failureKey, type ResponseFailure } from './Failure.ts'
-import { isCarriedOut } from './ForbiddenRequests.ts'
+import { isCarriedOut, sideEffectsOf } from './ForbiddenRequests.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
 import {
   createTranscript,
@@ -29,6 +29,7 @@ import {
   hasNoEffect,
   lineOf,
   type Transcript,
+  withWithheld,
 } from './Transcript.ts'
 
 /** A reason to end a run after a response. */
@@ -65,7 +66,9 @@ export interface CheckedEnd {
 export interface CheckedSteps {
   readonly view: ScheduleView
   /** The trace so far, without its header. */
-  readonly lines: TraceLine[]
+  readonly lines: readonly TraceLine[]
+  /** Ends the trace with an input that got no response. */
+  readonly addUnanswered: (input: AdapterInput) => void
   /** Checks the response to an input. Returns undefined if the run can continue. */
   readonly check: (input: AdapterInput, response: EventResponse) => StepEnding | undefined
   /** Returns the results. Call it once, after the last input. */
@@ -129,11 +132,15 @@ const createModel = (
 ) => {
   const checker = createChecker(spec, header)
   const statuses = new Map<ServerId, ElectionView>()
-  const enabledness = (input: AdapterInput, does = observed.does) =>
+  const enabledness = (input: AdapterInput, does = observed.does, assumesApplied = false) =>
     checker.enables(proposalOf(input), {
       reportedState: reportedState(view, input.server),
       automaticActions: does,
+      assumesApplied,
     })
+  const appliesItself = observed.does.has('ApplyEntry')
+  const leaseOf = (server: ServerId) =>
+    enabledness({ server, action: 'ServeLeaseRead' }, observed.does, appliesItself)
   const statusOf = (server: ServerId): ElectionView => {
     const status =
       statuses.get(server) ??
@@ -162,13 +169,11 @@ const createModel = (
       // A server that adopts higher terms by itself can handle any message in any state.
       if (input.received !== undefined && observed.does.has('UpdateTerm')) return true
       if (input.action === 'LeaderContactLapsed' && inferredLapses.has(input.server)) return true
-      // A real server has one way to read, and uses its lease if it has one.
+      // A real server has one way to read, and uses its lease if it has one. If the responses leave that
+      // open, it gets no read, because the trace could name the wrong action.
+      if (input.action === 'ServeLeaseRead') return leaseOf(input.server) === 'always'
       const mayUseLease = observed.options.LeaseRead && observed.does.has('ServeRead')
-      if (
-        input.action === 'BeginReadRound' &&
-        mayUseLease &&
-        enabledness({ ...input, action: 'ServeLeaseRead' }) !== 'never'
-      )
+      if (input.action === 'BeginReadRound' && mayUseLease && leaseOf(input.server) !== 'never')
         return false
       const timer = timerOf(observed, input.action)
       const timers = observed.latest(input.server)?.timers
@@ -281,19 +286,27 @@ export const createCheckedSteps = (
     hasPostponed: () => hasPostponed,
   })
   const verdict = createVerdict(header, policy)
+  /** The forbidden requests that were not carried out, and that no line mentions yet. */
+  let withheld: readonly AdapterInput[] = []
+  /** Adds a line to the trace, and returns its number. The header is line 1. */
+  const record = (line: TraceLine): number => {
+    const own = withheld.filter(({ server }) => server === line.server)
+    withheld = withheld.filter(({ server }) => server !== line.server)
+    return lines.push(withWithheld(line, own)) + 1
+  }
   const counts = (failure: ResponseFailure): boolean =>
     !('action' in failure && ready.mayDecline?.includes(failure.action) === true) &&
     !verdict.tolerates(failureKey(failure))
   const checkRejection = (input: AdapterInput, why: string): StepEnding | undefined => {
     const failure = { kind: 'rejected', server: input.server, action: input.action, why } as const
     if (!isRequired(input) || !counts(failure)) return undefined
-    lines.push(lineOf(input, view.network))
+    record(lineOf(input, view.network))
     return failure
   }
   const checkLine = (line: TraceLine): StepEnding | undefined => {
     const why = findInvalidLine(header, line)
     if (why !== undefined) return { kind: 'invalid', why }
-    return verdict.add(model.advance(line, lines.push(line) + 1)) // The header is line 1.
+    return verdict.add(model.advance(line, record(line)))
   }
   const findOmission = (server: ServerId, response: StepResponse): ResponseFailure | undefined => {
     const timer = model.findMissingTimer(server, response)
@@ -316,13 +329,22 @@ export const createCheckedSteps = (
     }
     return findOmission(input.server, response)
   }
+  const checkWithheld = (input: AdapterInput, response: EventResponse): StepEnding | undefined => {
+    withheld = [...withheld, input]
+    const state = 'state' in response && sideEffectsOf(view, input.server, response.state)
+    if (!state) return undefined
+    observe(input, { state, sent: [] })
+    // The server did not take the requested action, so the checker must infer what it did instead.
+    return checkLine({ server: input.server, state })
+  }
   return {
     view,
     lines,
+    addUnanswered: (input) => void record(lineOf(input, view.network)),
     check: (input, response) => {
       const isWithheld = input.isForbidden === true && !isCarriedOut(view, input, response)
       hasPostponed = isWithheld && !('refused' in response)
-      if (isWithheld) return undefined
+      if (isWithheld) return checkWithheld(input, response)
       if ('state' in response) return checkStep(input, response)
       if ('refused' in response) return checkRejection(input, response.refused)
       // A server may ignore any message, because the network could have lost it.

@@ -1,13 +1,19 @@
 /**
  * Requests that a client can make at any time, but that a leader must not carry out yet. They test its
- * guards. A leader may refuse such a request, ignore it or queue it, and none of that is part of the trace.
+ * guards. A leader may refuse such a request, ignore it or queue it. The request is then *withheld*.
  */
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
-import { type Inputs, messageTypeOf, reportedState, type ScheduleView } from './Schedule.ts'
+import {
+  type Inputs,
+  isSameJson,
+  messageTypeOf,
+  reportedState,
+  type ScheduleView,
+} from './Schedule.ts'
 import { termAt } from './search/Situations.ts'
 
 /** Returns true if the input asks for a change of the voters that would make sense at another time. */
@@ -69,6 +75,10 @@ export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean =>
   return mustWait && changesVoters(view, input)
 }
 
+/** Returns the last log index in a server's new state, which may omit a snapshot that it reported before. */
+const lastIndexIn = (state: ObservedState, before: ObservedState): number | undefined =>
+  observedLastIndex(state, before.snapshot?.lastIncludedIndex)
+
 /** Returns true if a response shows that the server carried out a forbidden request. Call it before the view changes. */
 export const isCarriedOut = (
   view: ScheduleView,
@@ -86,7 +96,31 @@ export const isCarriedOut = (
   // A read that waits for a higher index than commitIndex is only postponed.
   if (action === 'BeginReadRound')
     return (reads?.served ?? []).length > 0 || (0 < readIndex && readIndex <= commitIndex)
-  return observedLastIndex(state) !== observedLastIndex(reportedState(view, server))
+  const before = reportedState(view, server)
+  return (lastIndexIn(state, before) ?? 0) > (observedLastIndex(before) ?? Infinity)
+}
+
+/** The fields that can outlast a restart or affect safety. A queued request may show in the others. */
+const LASTING_FIELDS: readonly (keyof ObservedState)[] = [
+  ...(['currentTerm', 'votedFor', 'role', 'commitIndex', 'configuration', 'snapshot'] as const),
+  ...(['log', 'logTail', 'logLength', 'lastLogIndex', 'lastLogTerm', 'durableIndex'] as const),
+]
+
+/**
+ * Returns the lasting part of a server's state after a withheld request, or undefined if the state shows
+ * that this part is unchanged. For example, a leader may append a no-op entry when it queues a read.
+ */
+export const sideEffectsOf = (
+  view: ScheduleView,
+  server: ServerId,
+  state: ObservedState,
+): ObservedState | undefined => {
+  const before = reportedState(view, server)
+  const fields = LASTING_FIELDS.filter((field) => state[field] !== undefined)
+  const isUnchanged =
+    lastIndexIn(state, before) !== undefined &&
+    fields.every((field) => isSameJson(state[field], before[field]))
+  return isUnchanged ? undefined : Object.fromEntries(fields.map((field) => [field, state[field]]))
 }
 
 /**

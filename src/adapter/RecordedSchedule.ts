@@ -21,6 +21,7 @@ import {
   asSent,
   copiesOf,
   distance,
+  type Inputs,
   isHeartbeat,
   isRequestable,
   isSameKind,
@@ -37,6 +38,7 @@ import {
   newerCopiesOf,
   replayNoteOf,
   wasForbidden,
+  withheldBefore,
 } from './Transcript.ts'
 
 /** The input for a trace line, or the reason that the line has none. */
@@ -129,6 +131,10 @@ const translate = (view: ScheduleView, line: TraceLine): Translation => {
     : 'skipped'
 }
 
+/** Returns true if a line has no input of its own, and only shows the state after a withheld request. */
+const showsSideEffects = (line: TraceLine): boolean =>
+  namesOf(line).length === 0 && withheldBefore(line).length > 0
+
 /** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
 const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): boolean =>
   before !== undefined &&
@@ -136,12 +142,29 @@ const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): b
   before.server === line.server &&
   JSON.stringify(before.message) === JSON.stringify(line.message)
 
+/** Repeats the requests that the server withheld before a line. Returns the number that it had to skip. */
+function* repeatWithheld(view: ScheduleView, line: TraceLine, next?: TraceLine): Inputs<number> {
+  let skipped = 0
+  // The restart that discards a queued request has a line of its own, unless shrinking has removed it.
+  const following = showsSideEffects(line) ? next : line
+  const isRestartNext = following?.server === line.server && following.action === 'Restart'
+  const requests = withheldBefore(line)
+  for (const request of requests) {
+    const input = translate(view, { ...request, note: { forbidden: true } })
+    if (typeof input === 'string' || input.isForbidden !== true) skipped++
+    else if (isRestartNext && request === requests.at(-1)) yield input
+    else yield* give(view, input)
+  }
+  return skipped
+}
+
 /** Returns a schedule that replays the inputs in `lines`, in order. */
 export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
   function* (view) {
     let skipped = 0
     for (const [k, line] of lines.entries()) {
-      if (completesCrash(line)) continue
+      skipped += yield* repeatWithheld(view, line, lines[k + 1])
+      if (completesCrash(line) || showsSideEffects(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
       const message = receivedBy(line)

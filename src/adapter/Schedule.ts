@@ -33,7 +33,7 @@ export const isSameKind = (a: ObservedMessage, b: ObservedMessage): boolean =>
   a.source === b.source && a.dest === b.dest && messageTypeOf(a) === messageTypeOf(b)
 
 /** Compares JSON values. The order of keys does not matter, because saving a run changes it. */
-const isSameJson = (a: unknown, b: unknown): boolean => {
+export const isSameJson = (a: unknown, b: unknown): boolean => {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((item, k) => isSameJson(item, b[k]))
   if (isObject(a) && isObject(b))

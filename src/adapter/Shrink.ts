@@ -62,9 +62,9 @@ const rewriteInputs = (
   replace: (key: string, value: unknown) => unknown,
 ): readonly TraceLine[] =>
   lines.map((line) => {
-    const { server, args, message } = line
-    const input = JSON.stringify({ server, args, message }, replace)
-    return { ...line, ...(JSON.parse(input) as Pick<TraceLine, 'server' | 'args' | 'message'>) }
+    const { server, args, message, note } = line
+    const input = JSON.stringify({ server, args, message, note }, replace)
+    return { ...line, ...(JSON.parse(input) as Partial<TraceLine>) }
   })
 
 /**

@@ -11,7 +11,7 @@ import type {
 } from '../trace/Adapter.ts'
 import { isObject } from '../trace/Codec.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
-import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../trace/RaftTrace.ts'
+import { FORMAT, type TraceHeader, TraceLine, VERSION } from '../trace/RaftTrace.ts'
 import {
   type AdapterNetwork,
   asSent,
@@ -108,6 +108,22 @@ export const newerCopiesOf = (line: TraceLine): number | undefined =>
 /** Returns true if a line's input was given although the server had to refuse or postpone it. */
 export const wasForbidden = ({ note }: TraceLine): boolean =>
   isObject(note) && note['forbidden'] === true
+
+/** Notes the forbidden requests that the server withheld since its previous line, so that a replay repeats them. */
+export const withWithheld = (line: TraceLine, requests: readonly AdapterInput[]): TraceLine => {
+  if (requests.length === 0) return line
+  const withheld = requests.map(({ action, args }) => ({ action, ...(args && { args }) }))
+  return { ...line, note: { ...(isObject(line.note) && line.note), withheld } }
+}
+
+/** Returns a line for each valid request that `withWithheld` noted. */
+export const withheldBefore = ({ server, note }: TraceLine): readonly TraceLine[] => {
+  const requests: unknown = isObject(note) && note['withheld']
+  return (Array.isArray(requests) ? requests : [])
+    .filter(isObject)
+    .map(({ action, args }): unknown => ({ server, action, ...(args !== undefined && { args }) }))
+    .filter(TraceLine.is)
+}
 
 /** Returns true if a line only shows the state after a crash that the previous line's input included. */
 export const completesCrash = (line: TraceLine): boolean =>

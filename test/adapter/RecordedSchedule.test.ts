@@ -61,6 +61,81 @@ test('a server that may have queued a forbidden request is restarted', async (t)
   t.deepEqual(lines.slice(election.length).flatMap(namesOf), ['Restart'])
 })
 
+/** Returns the core, except that `instead` responds to one action. */
+const replacing = (action: string, instead: (respond: (event: object) => string) => string) => {
+  const respond = core()
+  return (line: string): string =>
+    (JSON.parse(line) as { event?: AdapterEvent }).event?.action === action
+      ? instead((event) => respond(JSON.stringify({ event: { server: 's1', ...event } })))
+      : respond(line)
+}
+
+const command = { action: 'ClientRequest', args: { v: 'x' } } as const
+
+test('an entry that a leader appends when it postpones a read is in the trace, and replays', async (t) => {
+  const appends = replacing('BeginReadRound', (respond) => respond(command))
+  const read: TraceLine = { server: 's1', action: 'BeginReadRound', note: { forbidden: true } }
+  const reelection = election.map((line) =>
+    line.message ? { ...line, message: { ...line.message, term: 2 } } : line,
+  )
+  const restart: TraceLine = { server: 's1', action: 'Restart' }
+  const lines = [...election, { server: 's1', ...command }, restart, ...reelection, read]
+  const run = await runOn(appends, replayOf(['ReadIndex'], lines))
+  t.is(run.failure, undefined)
+  t.like(run.lines.at(-1), { action: 'Restart', state: { log: [{ term: 1 }, { term: 2 }] } })
+  const replay = await runOn(appends, replayOf(['ReadIndex'], run.lines))
+  t.is(replay.skipped, 0)
+  t.deepEqual(replay.lines, run.lines)
+})
+
+test('a forbidden request is not carried out just because the response omits the log', async (t) => {
+  const ignores = replacing('RemoveServer', () => '{"state":{"role":"Leader"},"sent":[]}')
+  const { failure, lines } = await runOn(ignores, earlyRemoval)
+  t.is(failure, undefined)
+  t.deepEqual(lines.slice(election.length).flatMap(namesOf), ['Restart'])
+})
+
+test('a finding that a refused request causes in a later step replays', async (t) => {
+  const appends = replacing('RemoveServer', (respond) => respond(command) && '{"refused":"busy"}')
+  const lines: readonly TraceLine[] = [
+    ...election,
+    { ...removal, note: { forbidden: true } },
+    { server: 's1', action: 'Restart' },
+  ]
+  const run = await runOn(appends, replayOf(['SingleServerChanges'], lines))
+  t.is(run.failure && failureName(run.failure), 'Restart.log-longer')
+  const replay = await runOn(appends, replayOf(['SingleServerChanges'], run.lines))
+  t.deepEqual([replay.failure, replay.lines], [run.failure, run.lines])
+})
+
+const HIDDEN = ['lastApplied', 'readRound', 'readIndex', 'readAcks', 'leaseWindow']
+
+test('a leader that reports little of its state gets a lease read only after a read round', async (t) => {
+  const respond = core()
+  const sparse = (line: string): string =>
+    JSON.stringify(JSON.parse(respond(line)), (key, value: unknown) =>
+      key === 'state'
+        ? { ...(value as object), ...Object.fromEntries(HIDDEN.map((field) => [field, undefined])) }
+        : value,
+    )
+  const exchange = (readRound: number): readonly TraceLine[] => [
+    { server: 's2', message: { type: 'AppendEntriesRequest', source: 's1', readRound } },
+    { server: 's1', message: { type: 'AppendEntriesResponse', source: 's2', readRound } },
+  ]
+  const leaseRead: TraceLine = { server: 's1', action: 'ServeLeaseRead' }
+  const lines: readonly TraceLine[] = [
+    ...['s1', 's2'].map((server) => ({ server, action: 'LeaderContactLapsed' }) as const),
+    ...[...election, ...exchange(0), leaseRead],
+    { server: 's1', action: 'BeginReadRound' },
+    ...[...exchange(1), leaseRead],
+  ]
+  const options = ['LeaderNoOp', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] as const
+  const run = await runOn(sparse, replayOf(options, lines))
+  t.is(run.failure, undefined)
+  const reads = run.lines.flatMap(namesOf).filter((name) => name.includes('Read'))
+  t.deepEqual(reads, ['BeginReadRound', 'ServeLeaseRead'])
+})
+
 /** Returns a run in which s2 receives only the first entry of a request with two. */
 const withShortRequest = (fields: Partial<TraceLine>, leaderCommit = 0) =>
   replayOf(

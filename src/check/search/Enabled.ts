@@ -58,6 +58,8 @@ export interface InputContext {
   readonly reportedState: ObservedState
   /** The actions that the implementation takes automatically as part of a step. */
   readonly automaticActions: ReadonlySet<ActionName>
+  /** True if a server that does not report lastApplied is taken to have applied all committed entries. */
+  readonly assumesApplied?: boolean
 }
 
 /**
@@ -87,12 +89,12 @@ const canTake = (
     return deliver(search, start, m, action, inputContext).length > 0 ? 'always' : 'never'
   // A lease without a read round exists only if heartbeats renew it, which an adapter need not do.
   if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0) return 'never'
+  if (action === 'ServeLeaseRead' && start.view.readRound === 0) return 'never'
   if (!dependsOnApplied.has(action))
     return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
   if (attempt(search, start, action).length > 0) return 'always'
-  return inputContext.reportedState.lastApplied === undefined && byName(start)
-    ? 'sometimes'
-    : 'never'
+  if (inputContext.reportedState.lastApplied !== undefined || !byName(start)) return 'never'
+  return inputContext.assumesApplied === true ? 'always' : 'sometimes'
 }
 
 /** For each internal action, the fields that reveal whether it ran. Any one of them is enough. */
