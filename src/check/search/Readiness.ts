@@ -43,9 +43,9 @@ export const readinessOf = (
   }
   const message = vocabulary.completeMessage(observed, inferAcknowledgment(observed, line, views))
   if (message === undefined) return 'Open'
-  const isSent =
+  const isDeliverable =
     line.shortened === true
       ? shortenedRequests(context, vocabulary.server(line.server), observed).length > 0
-      : sent.has(message)
-  return isSent && arrives(message) ? 'Ready' : 'Waits'
+      : sent.has(message) && arrives(message)
+  return isDeliverable ? 'Ready' : 'Waits'
 }
