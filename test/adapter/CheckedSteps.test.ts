@@ -20,6 +20,7 @@ import {
   preVoteRequest,
   propose,
   receive,
+  replicate,
   send,
   type TraceLines,
   vote,
@@ -95,4 +96,25 @@ test('a voter may ignore its election timeout only while it is writing its log',
   t.is(await failureAfter(act('s2', 'Timeout', writing)), undefined)
   t.is(await failureAfter(completed), undefined)
   t.is(await failureAfter(completed, act('s2', 'Timeout', written)), 'checked')
+})
+
+test('a leader need not commit any more entries once it has applied its own removal', async (t) => {
+  const failureAfterRemoving = async (j: string) => {
+    const voters = ['s1', 's2', 's3'].filter((id) => id !== j)
+    const change = { term: 1, configuration: { voters, newVoters: [], learners: [] } }
+    const lines = [
+      ...[...ELECTED, propose('s1')],
+      ...replicate(append('s2', [0, 0], [entry(1)]), { commitIndex: 1 }),
+      act('s1', 'ApplyEntry'),
+      ...[{ ...act('s1', 'RemoveServer'), args: { j } }, propose('s1')],
+      ...replicate(append('s2', [1, 1], [change], 1), { commitIndex: 2 }),
+      act('s1', 'ApplyEntry'),
+      ...replicate(append('s2', [2, 1], [entry(1)], 2), { commitIndex: 2 }),
+      ...replicate(append('s3', [0, 0], [entry(1), change, entry(1)], 2), { commitIndex: 2 }),
+    ]
+    const does = ['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const
+    return (await play(['SingleServerChanges', 'ConfigurationAppliedLate'], does, lines)).failure
+  }
+  t.is(await failureAfterRemoving('s1'), undefined)
+  t.is(await failureAfterRemoving('s3'), 'omitted')
 })
