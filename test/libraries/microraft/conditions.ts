@@ -39,14 +39,18 @@ export const halfCommits = atLastStep(({ server, message, before, after, sent })
   )
 })
 
-/** Returns true if a leader changes the membership, and only a pending transfer should have stopped it. */
-export const changesDuringTransfer = atLastStep(({ action = '', before }) => {
+/**
+ * Returns true if a leader with a pending transfer accepts a membership change that is otherwise allowed,
+ * or a command while a change is uncommitted.
+ */
+export const appendsDuringTransfer = atLastStep(({ action = '', before, after }) => {
   const { transferTarget, commitIndex = 0, currentTerm } = before
+  const isChanging = changeIndexesOf(before).some((index) => index > commitIndex)
+  const mayChange = !isChanging && termAt(before, commitIndex) === currentTerm
   return (
-    /^(Add|Remove)(Server|Learner)$/.test(action) &&
     typeof transferTarget === 'string' &&
-    termAt(before, commitIndex) === currentTerm &&
-    changeIndexesOf(before).every((index) => index <= commitIndex)
+    lastIndexOf(after) === lastIndexOf(before) + 1 &&
+    (action === 'ClientRequest' ? isChanging : /^(Add|Remove)/.test(action) && mayChange)
   )
 })
 

@@ -39,7 +39,7 @@ export const microRaft: Library = {
     'committed-by-unusual-quorum':
       'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run counts as a bug.',
     'entry-appended-without-cause':
-      'A leader accepts a membership change during a leadership transfer, which can only delay the transfer (`RaftNodeImpl.canReplicateNewOperation`). The name is accepted only if the change would be allowed without the transfer.',
+      'During a leadership transfer, a leader accepts a membership change, and also commands while a change is uncommitted (`RaftNodeImpl.canReplicateNewOperation`). This can only delay the transfer. The name is accepted only in these two cases, and only if the request would be allowed without the transfer.',
     'Restart.log-shorter':
       'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps. The name is accepted only if the server has led its current term, and loses only uncommitted entries from that term.',
     'HandleAppendEntriesResponse.readIndex-lower':
@@ -49,7 +49,7 @@ export const microRaft: Library = {
   },
   acceptedIf: {
     'Restart.log-shorter': conditions.losesOwnEntries,
-    'entry-appended-without-cause': (lines) => conditions.changesDuringTransfer({ lines }),
+    'entry-appended-without-cause': (lines) => conditions.appendsDuringTransfer({ lines }),
   },
   bugs: [
     {
