@@ -66,6 +66,20 @@ export const retriesWithFlag = (lines: readonly TraceLine[]): boolean => {
   )
 }
 
+/**
+ * Returns true if the last line receives TimeoutNow from a later term, or a rejection that leaves nextIndex
+ * at or below matchIndex.
+ */
+export const ignoresTimeoutNowOrRejection = (lines: readonly TraceLine[]): boolean => {
+  const [before, last] = lines.filter(({ server }) => server === lines.at(-1)?.server).slice(-2)
+  if (last === undefined) return false
+  const { nextIndex, matchIndex } = last.state ?? {}
+  const { source = '', success } = receivedAs(last, 'AppendEntriesResponse') ?? {}
+  return success === false
+    ? (nextIndex?.[source] ?? Infinity) <= (matchIndex?.[source] ?? 0)
+    : (receivedAs(last, 'TimeoutNowRequest')?.term ?? 0) > (before?.state?.currentTerm ?? Infinity)
+}
+
 /** A leader changes the membership after committing every earlier change, but no entry from its term. */
 export const changesBeforeOwnCommit = inFailedStep(({ line, before }) => {
   const { commitIndex = 0, currentTerm, snapshot } = before

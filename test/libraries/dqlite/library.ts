@@ -1,7 +1,11 @@
 import { because, type Library } from '../runner/Library.ts'
 import { bugs } from './bugs.ts'
 import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
-import { deniesPreVoteOrKeepsFlag, retriesWithFlag } from './conditions.ts'
+import {
+  deniesPreVoteOrKeepsFlag,
+  ignoresTimeoutNowOrRejection,
+  retriesWithFlag,
+} from './conditions.ts'
 
 const accepted = {
   'acknowledged-beyond-request':
@@ -20,6 +24,8 @@ const accepted = {
     'next-index-out-of-range',
     'RefusalBelowMatchIndex',
   ),
+  'message-ignored':
+    'A second delayed rejection leaves such a nextIndex as it is. A server that learns of a term from TimeoutNow adopts the term, but does not campaign if its log is behind (`src/recv_timeout_now.c:47-61`). The name is accepted only for these messages.',
   CommitsWhatItHolds:
     'The test shortens a request. The library always sends through the end of its log (`src/replication.c:83`), so leaderCommit never exceeds the last entry of a real request.',
 }
@@ -59,6 +65,7 @@ export const dqlite: Library = {
   accepted,
   acceptedIf: {
     'message-unusual': deniesPreVoteOrKeepsFlag,
+    'message-ignored': ignoresTimeoutNowOrRejection,
     'campaigned-without-cause': retriesWithFlag,
   },
   bugs,

@@ -179,8 +179,12 @@ void open_traces(const rjson *header) {
 }
 
 // Returns a trace line with the input of an event.
-static rjson *line_for(const rjson *event) {
+static rjson *line_for(const struct raft *r, const rjson *event) {
   rjson *line = rjson_new();
+  // A promotion that waits for its server to catch up has not changed the membership yet.
+  if (rjson_is(event, "action", "AddServer") && r->state == RAFT_LEADER &&
+      r->leader_state.promotee_id != 0)
+    return line;
   const char *action = rjson_string(event, "action");
   // A heartbeat timeout can send either kind of request, so its action is left out.
   if (strcmp(action, "AppendEntries") != 0 && strcmp(action, "InstallSnapshot") != 0)
@@ -198,7 +202,7 @@ static rjson *line_for(const rjson *event) {
 
 void report_step(const struct server *s, const rjson *event, const rjson *state) {
   raft_trace *trace = traces[s->id - 1];
-  rjson *line = line_for(event), *sent = rjson_add_array(line, "sent");
+  rjson *line = line_for(&s->raft, event), *sent = rjson_add_array(line, "sent");
   for (size_t k = 0; k < s->sent; k++) {
     struct raft_message message = s->outbox[k];
     rjson *json = report_message(s, &message);
