@@ -93,7 +93,8 @@ const showStderr = (stderr: string, verbose: boolean): readonly string[] => {
     report.length > STDERR_LINES
       ? [...report.slice(0, STDERR_LINES - 2), '...', ...report.slice(-1)]
       : report
-  return ['From its standard error:', ...indented(verbose ? all : excerpt)]
+  const lines = (verbose ? all : excerpt).map((line) => line.replaceAll('\t', '    '))
+  return ['From its standard error:', ...indented(lines)]
 }
 
 const showStalls = ({ header, lines }: RunResult, file: string): readonly string[] => {
