@@ -1,6 +1,7 @@
 /** Tests that a saved run is exact and small. */
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
+import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
@@ -129,4 +130,17 @@ test('a protocol error names the runs that were saved before it', async (t) => {
   const { code, stderr, files } = await fuzzOn(respond, searchOnly(20))
   t.deepEqual([code, files.has('fuzz-crash.ndjson')], [2, true])
   t.regex(stderr, /earlier findings were saved as fuzz-crash\.ndjson/)
+})
+
+test('no phase makes up a request, such as one that begins a term without its no-op', async (t) => {
+  const core = basic({ options: ['LeaderNoOp'] })
+  const firstEntries: unknown[] = []
+  const respond: Responder = (line) => {
+    const { event } = JSON.parse(line) as { event?: { message?: ObservedMessage } }
+    const { prevLogTerm, entries: [first] = [] } = event?.message ?? {}
+    if (first !== undefined && first.term !== prevLogTerm) firstEntries.push(first.value)
+    return core(line)
+  }
+  t.like(await fuzzOn(respond, ['--runs', '1']), { code: 0 })
+  t.deepEqual(new Set(firstEntries), new Set([null]))
 })
