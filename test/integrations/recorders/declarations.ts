@@ -157,7 +157,7 @@ function* everyChangeIsLogged(lines: readonly LocatedLine[]): Iterable<string> {
 /** Requires a leader's configuration to follow, or not to follow, the change that it appends. */
 function* changesTakeEffectAsDeclared(
   lines: readonly LocatedLine[],
-  { membership }: TraceHeader,
+  { membership, complete = [] }: TraceHeader,
 ): Iterable<string> {
   const votersOf = ({ configuration: { voters, newVoters = [] } = {} }: ObservedState) =>
     voters && JSON.stringify([voters.toSorted(), newVoters.toSorted()])
@@ -166,6 +166,8 @@ function* changesTakeEffectAsDeclared(
     if (membership === 'fixed') yield `${line.at}: the voters change`
     const appended = line.state?.logTail?.entries.findLast((it) => it.configuration !== undefined)
     if (after.role !== 'Leader' || appended === undefined) continue
+    // An omitted configuration is unchanged only if the header says so.
+    if (line.state?.configuration === undefined && !complete.includes('changes')) continue
     const expected = votersOf(membership === 'on-append' ? appended : before)
     if (expected !== undefined && votersOf(after) !== expected)
       yield `${line.at}: the leader's voters are not ${expected}`
