@@ -2,7 +2,7 @@
  * Checks an implementation's responses, one at a time. Each step becomes a trace line and is validated
  * in the same way as by `check`. The specification also decides which inputs may come next.
  */
-import { type CheckedLine, createChecker } from '../check/Checker.ts'
+import { type CheckedLine, type Checker, createChecker } from '../check/Checker.ts'
 import { type ConformanceResult, createTally } from '../check/ConformanceResult.ts'
 import type { ElectionView } from '../check/state/ElectionView.ts'
 import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
@@ -116,6 +116,17 @@ const createInferredLapses = (statusOf: (server: ServerId) => ElectionView) => {
   }
 }
 
+/**
+ * Returns false if a server may decline to campaign, because it is not a voter or is still writing its
+ * log. If the cluster needs it, the recovery fails.
+ */
+const mustCampaign = (view: ScheduleView, checker: Checker, server: ServerId): boolean => {
+  const { durableIndex = Infinity } = reportedState(view, server)
+  return checker
+    .electionViews(server)
+    .every(({ configuration, end }) => isVoter(configuration, server) && end[1] <= durableIndex)
+}
+
 /** Describes an input in the fields of a trace line. */
 const proposalOf = ({ server, action, args, received }: AdapterInput) => ({
   server,
@@ -150,17 +161,9 @@ const createModel = (
     return status
   }
   const inferredLapses = createInferredLapses(statusOf)
-  // A server may decline to campaign if it is not a voter or is still writing its log. If the cluster
-  // needs it, the recovery fails.
-  const mustCampaign = (server: ServerId): boolean => {
-    const { durableIndex = Infinity } = reportedState(view, server)
-    return checker
-      .electionViews(server)
-      .every(({ configuration, end }) => isVoter(configuration, server) && end[1] <= durableIndex)
-  }
   const isRequired = (input: AdapterInput, does = observed.does): boolean =>
     enabledness(input, does) === 'always' &&
-    (timerOf(observed, input.action) !== 'election' || mustCampaign(input.server))
+    (timerOf(observed, input.action) !== 'election' || mustCampaign(view, checker, input.server))
   const view: ScheduleView = {
     ...observed,
     statusOf,

@@ -158,6 +158,20 @@ function* repeatWithheld(view: ScheduleView, line: TraceLine, next?: TraceLine):
   return skipped
 }
 
+/** Gives the input of a line. Returns false if the input was skipped, altered or declined. */
+function* repeatLine(view: ScheduleView, line: TraceLine, isLast: boolean): Inputs<boolean> {
+  const message = receivedBy(line)
+  const delivery = message && findSentMessage(view, message, line)
+  const input = message ? receive(view, line, delivery?.received) : translate(view, line)
+  const crash = crashPointOf(line)
+  const isExact = delivery?.isExact !== false && (crash === undefined || view.canCrash)
+  if (typeof input === 'string') return input === 'automatic' && isExact
+  const before = view.latest(line.server)
+  yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
+  // Declining the last input, or a forbidden one, can be the very fix that the replay tests.
+  return isExact && (isLast || input.isForbidden === true || view.latest(line.server) !== before)
+}
+
 /** Returns a schedule that replays the inputs in `lines`, in order. */
 export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
   function* (view) {
@@ -167,18 +181,7 @@ export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
       if (completesCrash(line) || showsSideEffects(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      const message = receivedBy(line)
-      const delivery = message && findSentMessage(view, message, line)
-      const input = message ? receive(view, line, delivery?.received) : translate(view, line)
-      const crash = crashPointOf(line)
-      const isAltered = delivery?.isExact === false || (crash !== undefined && !view.canCrash)
-      const before = view.latest(line.server)
-      if (typeof input !== 'string')
-        yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
-      // Declining the last input, or a forbidden one, can be the very fix that the replay tests.
-      const mustTake = typeof input !== 'string' && !input.isForbidden && k < lines.length - 1
-      const isDeclined = mustTake && view.latest(line.server) === before
-      if (input === 'skipped' || isAltered || isDeclined) skipped++
+      if (!(yield* repeatLine(view, line, k === lines.length - 1))) skipped++
     }
     return skipped
   }
