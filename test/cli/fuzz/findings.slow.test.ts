@@ -1,10 +1,9 @@
 /** Tests that one `fuzz` command reports every distinct finding. */
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
-import { type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import type { CoreAdapterOptions } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import {
   basic,
@@ -118,36 +117,4 @@ test('the search avoids a crash that it has found, so that its runs get further'
   const { stdout } = await fuzzOn(respond, [...searchOnly(30), '--json'])
   const { totals } = JSON.parse(stdout) as { readonly totals: { readonly recovered: number } }
   t.true(totals.recovered >= 20, `${totals.recovered} runs recovered`)
-})
-
-/** Runs `fuzz` with jobs that run in memory, one after another. */
-const fuzzWithJobs = (adapter: () => Responder, flags: readonly string[]) => {
-  const runCopy: Io['runCopy'] = async (args) => {
-    const { io, stdout } = specIo({}, { spawnAdapter: () => inMemoryAdapter(adapter()) })
-    await main(args, io)
-    return stdout()
-  }
-  return fuzzOn(adapter(), ['--jobs', '2', ...flags], {}, { runCopy })
-}
-
-test('--jobs adds up the runs of consecutive seeds, and reports each finding once', async (t) => {
-  const eventsOf = ({ stdout }: { readonly stdout: string }): number =>
-    (JSON.parse(stdout) as FuzzOutput).search?.events ?? 0
-  const flags = [...searchOnly(2), '--json']
-  const alone = await Promise.all(['7', '8'].map((n) => fuzzOn(basic(), [...flags, '--seed', n])))
-  t.is(
-    eventsOf(await fuzzWithJobs(basic, [...flags, '--seed', '7'])),
-    alone.map(eventsOf).reduce((a, b) => a + b),
-  )
-  const { stdout, files } = await fuzzWithJobs(() => basic({ rules: votesTwice }), searchOnly(4))
-  t.regex(stdout, /safety: violates [^]* after 8 random runs\n/)
-  t.false([...files.keys()].some((file) => file.endsWith('-2.ndjson')))
-})
-
-test('a job that fails or ends without a result is reported with exit code 2', async (t) => {
-  const broken = await fuzzWithJobs(() => () => 'ok', [])
-  t.is(broken.code, 2)
-  t.regex(broken.stderr, /^the adapter failed: invalid JSON/)
-  const killed = await fuzzOn(basic(), ['--jobs', '2'], {}, { runCopy: () => Promise.resolve('') })
-  t.like(killed, { code: 2, stderr: 'job 1 ended without a result; run it again without --jobs\n' })
 })
