@@ -16,7 +16,7 @@ import {
 } from './Schedule.ts'
 import { termAt } from './search/Situations.ts'
 
-/** Returns true if the input asks for a change of the voters that would make sense at another time. */
+/** Returns true if the input asks for a membership change that would make sense at another time. */
 const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {
   const { j = server, newVoters = [] } = args ?? {}
   const { configuration } = view.statusOf(server)

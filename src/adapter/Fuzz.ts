@@ -41,7 +41,7 @@ import { headerOf, replayNoteOf } from './Transcript.ts'
 const TOO_LITTLE =
   'the responses show too little; report currentTerm, role, commitIndex and the log in "state"'
 
-/** Finds the clusters that the adapter accepts. A crash in `init` is a finding, and counts as a refusal. */
+/** Finds the clusters that the adapter accepts. A crash in `init` is a finding, and the cluster counts as refused. */
 const probeClusters = (campaign: Campaign): AdapterResult<SupportedClusters> => {
   const { client } = campaign.harness
   let hasHung = false
