@@ -15,7 +15,7 @@ const keepsTermOnVoteRequest = (lines: readonly TraceLine[]): boolean => {
   return lines.at(-1)?.message?.lastLogIndex !== undefined && before === after
 }
 
-/** Returns true if a leader is behind the term of one of its voters, which does not know that it is one. */
+/** Returns true if a leader has a lower term than one of its voters, which does not know that it is one. */
 const needsSilentVoter = (run: RunResult): boolean => {
   const states = [...finalStatesOf(run)]
   const [, leader = {}] = states.find(([, { role }]) => role === 'Leader') ?? []
