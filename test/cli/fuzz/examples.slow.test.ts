@@ -73,16 +73,19 @@ for (const [command, bugs] of Object.entries(examples)) {
 test('with --jobs and --fail-fast, the first finding ends every job', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'fuzz-'))
   t.teardown(() => rmSync(directory, { recursive: true }))
+  // Only the job that starts its adapter first gets the bug, so the other one would search all day.
+  const injectOnce = `mkdir '${directory}/taken' 2>/dev/null && export RAFT_BUG=VotesTwice`
   const { status, stdout } = spawnSync(
     process.execPath,
     [
       ...['build/src/cli/bin.js', 'fuzz', '--jobs', '2', '--fail-fast', '--seconds', '86400'],
-      ...['--adapter', 'RAFT_BUG=CommitsOldTerm python3 examples/adapters/raft.py'],
-      ...['--response-timeout', String(TEST_TIMEOUT_S), '--save', join(directory, 'runs')],
+      ...['--adapter', `${injectOnce}; python3 examples/adapters/raft.py`],
+      ...['--response-timeout', String(TEST_TIMEOUT_S), '--init-timeout', String(TEST_TIMEOUT_S)],
+      ...['--save', join(directory, 'runs')],
     ],
     { encoding: 'utf8' },
   )
   t.is(status, 1)
-  t.regex(stdout, /violates CommitOwnTerm\n[^]*\nraft\.py: 1 finding/)
-  t.true(readdirSync(join(directory, 'runs')).includes('fuzz-CommitOwnTerm.ndjson'))
+  t.regex(stdout, /violates SingleVote\n[^]*\nraft\.py: 1 finding/)
+  t.true(readdirSync(join(directory, 'runs')).includes('fuzz-SingleVote.ndjson'))
 })
