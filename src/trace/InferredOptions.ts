@@ -92,8 +92,8 @@ export interface InferredOptions {
 }
 
 /**
- * Returns a collector that infers options from the trace lines passed to it. With `on-append` membership,
- * a configuration that lags behind the log is a bug rather than a sign of ConfigurationAppliedLate.
+ * Returns a collector that infers options from the trace lines passed to it. It never infers
+ * ConfigurationAppliedLate if `membership` is `on-append`, because a late configuration is then a bug.
  */
 export const createInferredOptions = (membership?: TraceHeader['membership']): InferredOptions => {
   const inferred = new Set<Evidence>()
