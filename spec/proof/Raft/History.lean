@@ -115,6 +115,19 @@ private theorem committed_eq (H : Records s a) (R : Refines s a) (J : Justifies 
     obtain ⟨rfl, known⟩ := H.of_ahead R J chosen.1.2
     rw [J.server.committedBy_eq known]
 
+/-- `Record` copies each new entry from the log of the server that takes the step. -/
+theorem mem_committedLog {entry} (H : Records s a) (R : Refines s a) (J : Justifies i a a' s s')
+    (h : Record s s') (mem : entry ∈ s'.committedLog) :
+    entry ∈ s.committedLog ∨ entry ∈ s'.log i := by
+  simp only [State.committedLog, H.committed_eq R J h, List.map_append, List.map_map,
+    Function.comp_def, List.map_id', List.mem_append, List.drop_take] at mem
+  refine mem.imp_right fun new => ?_
+  have nonempty := List.length_pos_of_mem new
+  rw [List.length_take] at nonempty
+  rw [show s'.log i = _ from J.server.log]
+  exact List.drop_subset_drop_left _ (H.of_ahead R J (j := i) (by omega)).2
+    (List.mem_of_mem_take new)
+
 /-- `Record` keeps the history variables in agreement with the history. -/
 theorem step (H : Records s a) (R : Refines s a) (J : Justifies i a a' s s') (h : Record s s') :
     Records s' a' := by
