@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { specificationSource, writeTranslation } from '../../scripts/proof.ts'
+import { specificationSource, writeCoreTranslation, writeTranslation } from '../../scripts/proof.ts'
 import { findLake, PROOF_DIRECTORY } from '../../scripts/proof/Lean.ts'
 import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts'
 import { translationAgrees } from './Differential.ts'
@@ -32,6 +32,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (isLeft(lake)) return reportError(lake.left)
   const problem = writeTranslation(source, PROOF_DIRECTORY)
   if (problem !== undefined) return reportError(problem)
+  const core = writeCoreTranslation(PROOF_DIRECTORY)
+  if (isLeft(core)) return reportError(core.left)
 
   process.stderr.write('checking the proof ...\n')
   const { status, output } = await lake.right(PROOF_DIRECTORY, ['build'])

@@ -1,0 +1,44 @@
+/**
+ * Chooses Lean names. The translator's own variables end with an apostrophe, so they never clash
+ * with a name from TypeScript.
+ */
+import { demand } from './Rejection.ts'
+
+/** Words that need quoting in Lean. */
+const KEYWORDS = new Set(
+  `_ Prop Sort Type abbrev at attribute axiom by calc class def deriving do else end example exists
+  export extends for forall from fun have if import in inductive infix instance let local macro match
+  matches meta mut mutual namespace nofun nomatch notation opaque open partial postfix prefix private
+  protected public repeat return scoped section show sorry structure suffices syntax then theorem to
+  universe unless unsafe until using variable where while with`.split(/\s+/),
+)
+
+/** The names from outside the core that the generated code uses. */
+const RESERVED = new Set(
+  'Bool Core Empty Inhabited Int Js List Option String Unit _root_ decide max min none some'.split(
+    ' ',
+  ),
+)
+
+/** The start of the name of each structure whose type has no name in TypeScript. */
+export const ANONYMOUS_PREFIX = 'Has_'
+
+const quoted = (name: string): string => {
+  demand(/^[A-Za-z_]\w*$/.test(name), `expected only letters, digits and _ in the name ${name}`)
+  return KEYWORDS.has(name) ? `«${name}»` : name
+}
+
+/** Returns the Lean name of a field. */
+export const fieldName = (name: string): string => {
+  demand(!(name in Object.prototype), `every object inherits the field ${name}`)
+  return quoted(name)
+}
+
+/** Returns the Lean name of a variable, a constant or a type. */
+export const declaredName = (name: string): string => {
+  demand(
+    !RESERVED.has(name) && !name.startsWith(ANONYMOUS_PREFIX),
+    `the name ${name} would hide another name in Lean`,
+  )
+  return quoted(name)
+}
