@@ -6,9 +6,9 @@
 (*                                                                             *)
 (* `raft-conformance check` evaluates these actions for a line that Raft does  *)
 (* not match. The theorem principles_are_safe shows that Raft keeps the        *)
-(* properties of Figure 3 with them. It does not cover reads: the conjuncts    *)
-(* marked "Reads" protect ReadIndex and LeaseRead, but are not proved to be    *)
-(* sufficient.                                                                 *)
+(* properties of Figure 3 with them, and reads_are_current that ReadIndex      *)
+(* serves no stale read. The conjuncts marked "Leases" protect LeaseRead, but  *)
+(* are not proved to be sufficient.                                            *)
 (*                                                                             *)
 (* An action reads the variables of one server only, and takes any history as  *)
 (* an argument. proof/AnyDeviation.tla gives the range of each argument:       *)
@@ -54,7 +54,7 @@ SendEntries(m, leader) ==
   /\ m.entries = SubSeq(leader.log, m.prevLogIndex + 1, last)
   /\ m.leaderCommit <= leader.commitIndex
   /\ CoversEarlierChanges(Prefix(leader.log, last), m.leaderCommit)
-  /\ m.readRound <= leader.readRound                                                  \* Reads
+  /\ m.readRound <= leader.readRound
   /\ Send(m)
   /\ UNCHANGED serverVars
 
@@ -88,10 +88,10 @@ SendElectionMessage(m) ==
        /\ m.term = currentTerm[i]
        /\ m.lastLogIndex = LastIndex(i)
        /\ m.lastLogTerm = LastTerm(i)
-       /\ LeaseRead /\ m.leadershipTransfer => leadershipTransfer[i]                  \* Reads
+       /\ LeaseRead /\ m.leadershipTransfer => leadershipTransfer[i]                  \* Leases
   /\ m.type = "RequestVoteResponse" /\ m.voteGranted =>
        m.term = currentTerm[i] /\ votedFor[i] = m.dest
-  /\ m.type = "TimeoutNowRequest" => ~LeaseRead                                       \* Reads
+  /\ m.type = "TimeoutNowRequest" => ~LeaseRead                                       \* Leases
   /\ Send(m)
   /\ UNCHANGED serverVars
 
@@ -106,7 +106,7 @@ Respond(m) ==
   /\ m.type \in {"AppendEntriesResponse", "InstallSnapshotResponse"}
   /\ m.term <= currentTerm[i]
   /\ AcknowledgedIn(m) > 0 => m.term = currentTerm[i] /\ AcknowledgedIn(m) <= commitIndex[i]
-  /\ m.type = "AppendEntriesResponse" => m.readRound = 0                              \* Reads
+  /\ m.type = "AppendEntriesResponse" => m.readRound = 0
   /\ Send(m)
   /\ UNCHANGED serverVars
 
@@ -123,8 +123,9 @@ RespondToLeader(m, leader) ==
   /\ \/ n <= commitIndex[i]
      \/ n <= DurableIndex(i) /\ Agrees(i, leader, n)
      \/ n <= leader.commitIndex /\ m.type = "InstallSnapshotResponse"
-  /\ m.type = "AppendEntriesResponse" /\ m.readRound > 0 =>                           \* Reads
-       m.readRound <= leader.readRound /\ (LeaseRead => heardFromLeader[i])
+  /\ m.type = "AppendEntriesResponse" /\ m.readRound > 0 =>
+       /\ m.readRound <= leader.readRound
+       /\ LeaseRead => heardFromLeader[i]                                             \* Leases
   /\ Send(m)
   /\ UNCHANGED serverVars
 
@@ -147,7 +148,7 @@ SetProgress(i, j, matched, next) ==
 \* The argument heard is TRUE if server i now believes that there is a leader.
 Resign(i, t, heard) ==
   /\ t >= currentTerm[i]
-  /\ LeaseRead /\ heardFromLeader[i] => heard                                         \* Reads
+  /\ LeaseRead /\ heardFromLeader[i] => heard                                         \* Leases
   /\ currentTerm' = [currentTerm EXCEPT ![i] = t]
   /\ votedFor'    = [votedFor    EXCEPT ![i] = IF t > currentTerm[i] THEN Nil ELSE @]
   /\ BecomeFollower(i, heard)
@@ -168,11 +169,11 @@ VoteForLeader(i, leader) ==
 MayStand(i) ==
   /\ role[i] # "Leader"
   /\ CoversEarlierChanges(log[i], lastApplied[i] - LastIncluded(i))
-  /\ LeaseRead => ~heardFromLeader[i]                                                 \* Reads
+  /\ LeaseRead => ~heardFromLeader[i]                                                 \* Leases
 
 Campaign(i, toldByLeader) ==
   /\ MayStand(i)
-  /\ LeaseRead => ~toldByLeader                                                       \* Reads
+  /\ LeaseRead => ~toldByLeader                                                       \* Leases
   /\ BeginElection(i, toldByLeader)
   /\ UNCHANGED messages
 
@@ -272,7 +273,7 @@ ForgetCommitIndex(i, n, applied, replayed) ==
   /\ n <= commitIndex[i]
   /\ CoversEarlierChanges(log[i], n - LastIncluded(i))
   /\ role[i] # "Follower" => CoversEarlierChanges(log[i], applied - LastIncluded(i))
-  /\ ReadIndex /\ role[i] = "Leader" => n = commitIndex[i]                            \* Reads
+  /\ ReadIndex /\ role[i] = "Leader" => n = commitIndex[i]
   /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
   /\ lastApplied' = [lastApplied EXCEPT ![i] = applied]
   /\ machine'     = [machine     EXCEPT ![i] = replayed]

@@ -120,7 +120,14 @@ export const RULES: ModuleSignature = {
 export const RAFT: ModuleSignature = {
   namespace: 'Raft',
   root: 'AnyDeviation',
-  definitions: ['SafetySpec', ...FIGURE_3, 'SnapshotSafety', 'PrinciplesSpec'],
+  definitions: [
+    'SafetySpec',
+    ...FIGURE_3,
+    'SnapshotSafety',
+    'AppliedOnce',
+    'ReadsAreCurrent',
+    'PrinciplesSpec',
+  ],
   extension: { name: 'Principles', modules: ['Principles', 'AnyDeviation'] },
   constants: {
     InitialVoters: 'Set Node',

@@ -5,7 +5,7 @@ import type { Expr } from '../../src/tla/Embedding.ts'
 import type { ProofMutant } from './Mutants.ts'
 
 /**
- * The guards that the proof does not use, other than those marked "Reads". Each one keeps a step
+ * The guards that the proof does not use, other than those marked "Leases". Each one keeps a step
  * well formed, or keeps it within the meaning of its action.
  */
 const NOT_FOR_SAFETY: Readonly<Record<string, readonly string[]>> = {
@@ -16,7 +16,6 @@ const NOT_FOR_SAFETY: Readonly<Record<string, readonly string[]>> = {
   ],
   Respond: ['m.term <= currentTerm[i]'],
   SetProgress: ['role[i] = "Leader"', 'j \\in Peers(i)'],
-  MayStand: ['role[i] # "Leader"'],
 }
 
 interface Guard {
@@ -37,13 +36,14 @@ const guardsOf = (source: ModuleSource, module: string): readonly Guard[] => {
   const lines = module.split('\n')
   const textBefore = (line: number, column: number): string =>
     [...lines.slice(0, line - 1), lines[line - 1]?.slice(0, column - 1)].join('\n')
-  const isForReads = ({ span }: Expr): boolean => lines[span.line - 1]?.endsWith('* Reads') === true
+  const isForLeases = ({ span }: Expr): boolean =>
+    lines[span.line - 1]?.endsWith('* Leases') === true
   /** Returns the conjuncts that do not mention the next state, including those after a `=>`. */
   const conjuncts = (node: Expr): readonly Expr[] => {
     if (node.kind === 'Let') return conjuncts(node.body)
     if (node.kind === 'And') return node.items.flatMap(conjuncts)
     const conclusion = node.kind === 'Builtin' && node.operator === '=>' ? node.args[1] : undefined
-    if (conclusion?.kind === 'And' && !isForReads(node)) return conjuncts(conclusion)
+    if (conclusion?.kind === 'And') return conjuncts(conclusion)
     return node.level < 2 ? [node] : []
   }
   return [...specification.definitions.values()]
@@ -57,7 +57,7 @@ const guardsOf = (source: ModuleSource, module: string): readonly Guard[] => {
           name: `${name}.${k + 1}`,
           before,
           text,
-          isUsed: !isForReads(node) && NOT_FOR_SAFETY[name]?.includes(text) !== true,
+          isUsed: !isForLeases(node) && NOT_FOR_SAFETY[name]?.includes(text) !== true,
         }
       }),
     )

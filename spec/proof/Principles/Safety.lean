@@ -34,11 +34,19 @@ private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s
     | exact T.discardConflicting ‹_› action
     | exact T.snapshotAt action
 
-private theorem Tracks.next (T : Tracks s a) (assumptions : Assumptions)
+theorem Tracks.next (T : Tracks s a) (assumptions : Assumptions)
     (step : PrinciplesNext s s') : Justified a s s' :=
   step.Next_Deviate.elim (T.refines.next assumptions) T.deviate
 
-private theorem PrinciplesSpec.next_or_stutters (spec : PrinciplesSpec run) (n) :
+theorem Tracks.init (h : PrinciplesInit s) : Tracks s emptyHistory :=
+  ⟨.init h.SafetyInit.Init, .init h.SafetyInit, by simp [h.pastLeaders]⟩
+
+theorem Tracks.step {i a'} (T : Tracks s a) (J : Justifies i a a' s s') (h : PrinciplesNext s s') :
+    Tracks s' a' :=
+  ⟨T.refines.step J, T.records.step T.refines J h.Record,
+    fun _ past => (T.leader (h.pastLeaders' ▸ past)).advance J.advances⟩
+
+theorem PrinciplesSpec.next_or_stutters (spec : PrinciplesSpec run) (n) :
     PrinciplesNext (run n) (run (n + 1)) ∨ run (n + 1) = run n := by
   refine (spec.2 n).imp_right ?_
   cases run n
@@ -49,16 +57,12 @@ private theorem PrinciplesSpec.next_or_stutters (spec : PrinciplesSpec run) (n) 
 theorem PrinciplesSpec.tracks (spec : PrinciplesSpec run) (assumptions : Assumptions) (n) :
     ∃ a, Tracks (run n) a := by
   induction n with
-  | zero =>
-    have init : PrinciplesInit (run 0) := spec.1
-    exact ⟨emptyHistory, .init init.SafetyInit.Init, .init init.SafetyInit,
-      by simp [init.pastLeaders]⟩
+  | zero => exact ⟨emptyHistory, .init spec.1⟩
   | succ n ih =>
     rcases spec.next_or_stutters n with step | same
     · obtain ⟨a, T⟩ := ih
       obtain ⟨i, a', J⟩ := T.next assumptions step
-      exact ⟨a', T.refines.step J, T.records.step T.refines J step.Record,
-        fun l past => (T.leader (step.pastLeaders' ▸ past)).advance J.advances⟩
+      exact ⟨a', T.step J step⟩
     · exact same ▸ ih
 
 theorem PrinciplesSpec.leaderAppendOnly (spec : PrinciplesSpec run) (assumptions : Assumptions) :

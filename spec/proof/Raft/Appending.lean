@@ -172,7 +172,8 @@ theorem ReachesWithoutCommit.justified (reaches : ReachesWithoutCommit a i v)
     Justified a s s' := by
   obtain ⟨a', A, V, commits⟩ := reaches
   exact ⟨i, a', A, others, server ▸ V, fun _ sent => .inl (messages ▸ sent),
-    by rw [snapshot]; exact Nat.le_refl _, fun _ => .inl (by rw [commits])⟩
+    by rw [snapshot]; exact Nat.le_refl _,
+    fun t => .inl (congrFun commits t), fun t => .inl (congrFun commits t)⟩
 
 /-- The next value of `stored` for each server `j`. -/
 theorem WriteLog.stored_at (h : WriteLog s s' i) (j : Node) : s'.stored j =

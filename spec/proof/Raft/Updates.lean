@@ -44,7 +44,7 @@ theorem Justified.of_update (A : Advances i a a') (V : ValidServer a' i v)
     Justified a s s' := by
   obtain rfl : s'.server i = v := (step i).trans (if_pos rfl)
   exact ⟨i, a', A, fun j other => (step j).trans (if_neg other), V, messages, snapshot,
-    fun t => .inl (congrFun commits t)⟩
+    fun t => .inl (congrFun commits t), fun t => .inl (congrFun commits t)⟩
 
 /-- A step is justified if it changes only messages and variables that safety ignores. -/
 theorem Refines.of_same_servers (R : Refines s a) (i : Node) (messages : SendsValid a s s')
