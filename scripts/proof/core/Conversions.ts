@@ -1,7 +1,7 @@
 /**
- * Converts terms between types that TypeScript considers compatible. JavaScript does nothing at these
- * points, so the converted term must stand for the same value. In particular, a conversion never
- * drops a field, which a later spread or `in` would still see in JavaScript.
+ * Converts terms between types that TypeScript considers compatible. JavaScript does nothing at
+ * these points, so the converted term must stand for the same value. In particular, a conversion
+ * never drops a field, which a later spread or `in` would still see in JavaScript.
  */
 import { demand, reject } from './Rejection.ts'
 import {
@@ -22,7 +22,9 @@ import {
 /** A property's name in JavaScript, and its value. */
 export type PropertyTerm = TypedTerm & { readonly key: string }
 
-/** Returns the field for a property. If the property has one field per type, `typeOf` selects it. */
+/**
+ * Returns the field for a property. If the property has one field per type, `typeOf` selects it.
+ */
 export const fieldOf = (
   structure: CoreType,
   key: string,
@@ -76,7 +78,9 @@ export const buildStructure = (
 const convertEach = (term: string, from: CoreType, to: CoreType): string =>
   `(${term}.map fun x' => ${convert({ term: "x'", type: from }, to)})`
 
-/** Converts an `Option` that keeps or loses its outermost `none`. Returns undefined in other cases. */
+/**
+ * Converts an `Option` that keeps or loses its outermost `none`. Returns undefined in other cases.
+ */
 const convertOption = ({ term, type: from }: TypedTerm, to: CoreType): string | undefined => {
   if (from.kind !== 'Option') return undefined
   if (to.kind === 'Option' && to.absent === from.absent)

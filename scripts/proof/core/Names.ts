@@ -13,9 +13,9 @@ const KEYWORDS = new Set(
   universe unless unsafe until using variable where while with`.split(/\s+/),
 )
 
-/** The names from outside the core that the generated code uses. */
+/** The names that the generated code uses for its own purposes. */
 const RESERVED = new Set(
-  'Bool Core Empty Inhabited Int Js List Option String Unit _root_ decide max min none some'.split(
+  'Bool Core Empty Inhabited Int Js List Option String Unit _root_ decide loop max min none some'.split(
     ' ',
   ),
 )

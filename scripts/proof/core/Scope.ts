@@ -32,7 +32,9 @@ export const typeAt = ({ sources, types }: CoreScope, node: ts.Node): CoreType =
 export const mayBe = ({ sources }: CoreScope, node: ts.Node, flags: ts.TypeFlags): boolean =>
   alternativesOf(sources.checker.getTypeAtLocation(node)).some((type) => type.flags & flags)
 
-/** Translates an expression. A literal takes the type `hint`, but other results may differ from it. */
+/**
+ * Translates an expression. A literal takes the type `hint`, but other results may differ from it.
+ */
 export const infer = (scope: CoreScope, node: ts.Expression, hint?: CoreType): TypedTerm =>
   within(node, () => {
     demand(
