@@ -1,13 +1,14 @@
 /**
- * `npm run verify -- proof`: translates the specification to Lean, checks the proof in `spec/proof`,
- * and compares the translation with the model checker. With `--mutants [NAME...]`, checks instead of
- * the comparison that the proof fails for the mutants of the specification.
+ * `npm run verify -- proof`: translates the specification and the core to Lean, checks the proof in
+ * `spec/proof`, and compares the translations with the model checker and with Node. With
+ * `--mutants [NAME...]`, checks instead that the proof fails for the mutants of the specification.
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { specificationSource, writeCoreTranslation, writeTranslation } from '../../scripts/proof.ts'
 import { findLake, PROOF_DIRECTORY } from '../../scripts/proof/Lean.ts'
 import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts'
+import { coreAgrees } from './core/Differential.ts'
 import { translationAgrees } from './Differential.ts'
 import { proofMutants, proofRejects } from './Mutants.ts'
 
@@ -45,6 +46,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
     const mutants = all.filter(({ name }) => names.length === 0 || names.includes(name))
     return (await proofRejects(source, mutants, lake.right)) ? 0 : 1
   }
+  process.stderr.write('comparing the translated core with Node ...\n')
+  if (!(await coreAgrees(core.right, lake.right, PROOF_DIRECTORY))) return 1
   process.stderr.write('comparing the translation with the model checker ...\n')
   return (await translationAgrees(source, lake.right)) ? 0 : 1
 }
