@@ -28,6 +28,6 @@ CompactStored(i, lastIndex, lastTerm) ==
   stored' = IF AsynchronousStorage
             THEN [stored EXCEPT ![i] =
                     [k \in DOMAIN @ |->
-                       DiscardThrough(@[k], lastIndex - LastIncluded(i), lastTerm)]]
+                       DiscardThrough(@[k], Max(0, lastIndex - LastIncluded(i)), lastTerm)]]
             ELSE stored
 =============================================================================

@@ -34,7 +34,7 @@ MayChange(i) ==
 \* The first index that leader i knows to have its own term, or its last index + 1 if there
 \* is none. BecomeLeader set nextIndex to this index, unless it has been compacted since.
 TermStart(i) ==
-  (LastIndex(i) + 1) - Cardinality({k \in KnownIndexes(i) : TermAt(i, k) = currentTerm[i]})
+  Max(0, (LastIndex(i) + 1) - Cardinality({k \in KnownIndexes(i) : TermAt(i, k) = currentTerm[i]}))
 
 \* A per-peer variable of leader i, with the value n for each server that joins the cluster
 \* in the given configuration.

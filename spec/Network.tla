@@ -14,7 +14,7 @@ WithMessage(m, bag) ==
 \* domain, so DOMAIN messages is exactly the set of messages that can be received.
 WithoutMessage(m, bag) ==
   IF bag[m] = 1 THEN [other \in DOMAIN bag \ {m} |-> bag[other]]
-                ELSE [bag EXCEPT ![m] = @ - 1]
+                ELSE [bag EXCEPT ![m] = Max(0, @ - 1)]
 
 Send(m)                  == messages' = WithMessage(m, messages)
 Discard(m)               == messages' = WithoutMessage(m, messages)

@@ -168,7 +168,7 @@ VoteForLeader(i, leader) ==
 
 MayStand(i) ==
   /\ role[i] # "Leader"
-  /\ CoversEarlierChanges(log[i], lastApplied[i] - LastIncluded(i))
+  /\ CoversEarlierChanges(log[i], Max(0, lastApplied[i] - LastIncluded(i)))
   /\ LeaseRead => ~heardFromLeader[i]                                                 \* Leases
 
 Campaign(i, toldByLeader) ==
@@ -271,8 +271,8 @@ ForgetCommitIndex(i, n, applied, replayed) ==
   /\ LastIncluded(i) <= applied
   /\ applied <= n
   /\ n <= commitIndex[i]
-  /\ CoversEarlierChanges(log[i], n - LastIncluded(i))
-  /\ role[i] # "Follower" => CoversEarlierChanges(log[i], applied - LastIncluded(i))
+  /\ CoversEarlierChanges(log[i], Max(0, n - LastIncluded(i)))
+  /\ role[i] # "Follower" => CoversEarlierChanges(log[i], Max(0, applied - LastIncluded(i)))
   /\ ReadIndex /\ role[i] = "Leader" => n = commitIndex[i]
   /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
   /\ lastApplied' = [lastApplied EXCEPT ![i] = applied]

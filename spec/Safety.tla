@@ -59,7 +59,7 @@ LeaderAppendOnly ==
   [][\A i \in Server :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"
        /\ currentTerm'[i] = currentTerm[i]
-       => LET discarded == snapshot'[i].lastIncludedIndex - LastIncluded(i)
+       => LET discarded == Max(0, snapshot'[i].lastIncludedIndex - LastIncluded(i))
               kept      == SubSeq(log[i], discarded + 1, Len(log[i]))
           IN  /\ Len(log'[i]) >= Len(kept)
               /\ SubSeq(log'[i], 1, Len(kept)) = kept]_<<vars, safetyVars>>
@@ -83,7 +83,7 @@ LeaderCompleteness ==
 \* The state machine that results from applying the first n committed entries in order.
 Replicated(n) ==
   LET after[k \in 0..n] ==
-        IF k = 0 THEN InitialMachine ELSE Applied(after[k - 1], committed[k].entry, k)
+        IF k = 0 THEN InitialMachine ELSE Applied(after[Max(0, k - 1)], committed[k].entry, k)
   IN  after[n]
 
 \* No two servers ever apply different entries at the same index (§5.4.3). This version is
@@ -139,12 +139,12 @@ AppliedOnce ==
   \A k \in 1..Len(committed) :
     LET entry == committed[k].entry IN
     (/\ IsSessionRequest(entry)
-     /\ \E l \in (entry.clientId + 1)..(k - 1) :
+     /\ \E l \in (entry.clientId + 1)..Max(0, k - 1) :
           LET earlier == committed[l].entry IN
           /\ IsSessionRequest(earlier)
           /\ earlier.clientId = entry.clientId
           /\ earlier.sequenceNum >= entry.sequenceNum)
-    => Replicated(k).state = Replicated(k - 1).state
+    => Replicated(k).state = Replicated(Max(0, k - 1)).state
 
 -----------------------------------------------------------------------------
 \* Further properties, which are not in Figure 3.

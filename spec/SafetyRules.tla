@@ -43,6 +43,7 @@ ruleVars == <<currentTerm, log, commitIndex, votes, leaders, leaderLog, acknowle
               leaderCommit>>
 
 Min(a, b) == IF a < b THEN a ELSE b
+Max(a, b) == IF a > b THEN a ELSE b
 SetMax(S) == CHOOSE n \in S : \A m \in S : m <= n
 
 \* The length of the longest common prefix of logs a and b.
@@ -131,7 +132,7 @@ ConfigurationAt(a, k) == IF k = 0 THEN InitialConfiguration ELSE a[k].configurat
 \* configuration before it is treated like any other entry.
 IsChange(a, k) ==
   /\ IsConfigurationEntry(a[k])
-  /\ a[k].configuration # ConfigurationAt(a, LatestConfigurationIndex(a, k - 1))
+  /\ a[k].configuration # ConfigurationAt(a, LatestConfigurationIndex(a, Max(0, k - 1)))
 
 \* The index of the latest change among the first n entries of log a, or 0 if there is none.
 LatestChangeIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsChange(a, k)})
@@ -141,7 +142,7 @@ LatestChangeIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsChange(a, k)})
 \* configuration, and may use the latest one only if it is committed.
 ConfigurationsOf(a, t) ==
   LET latest == LatestChangeIndex(a, Len(a))
-      before == LatestChangeIndex(a, latest - 1)
+      before == LatestChangeIndex(a, Max(0, latest - 1))
   IN  {ConfigurationAt(a, k) :
          k \in IF ~ConfigurationAppliedLate \/ latest = 0 THEN {latest}
                ELSE {before} \cup (IF latest <= CommittedThroughTerm(a, t) THEN {latest} ELSE {})}
@@ -231,7 +232,7 @@ CommitIndexBound(i) ==
 \* is a record of the old configuration, its index, and the new configuration.
 NewChanges(i, t) ==
   LET appended == {k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) : IsChange(leaderLog'[t], k)}
-      before(k) == LatestChangeIndex(leaderLog'[t], k - 1)
+      before(k) == LatestChangeIndex(leaderLog'[t], Max(0, k - 1))
   IN  {[old |-> ConfigurationAt(leaderLog'[t], before(k)), oldIndex |-> before(k),
         new |-> leaderLog'[t][k].configuration] : k \in appended}
 

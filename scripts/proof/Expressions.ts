@@ -12,6 +12,7 @@ type Bound = Node<'SetFilter'>['bound']
 type Argument = Node<'Builtin'>['args'][number]
 type Clause = Node<'Except'>['clauses'][number]
 
+/** No operator here or in `PREFIX` may yield a negative number, because a number is a `Nat`. */
 const INFIX: Readonly<Record<string, string>> = {
   ...{ '=': '=', '#': '≠', '<': '<', '>': '>', '<=': '≤', '>=': '≥', '+': '+', '*': '*' },
   ...{ '=>': '→', '\\in': '∈', '\\notin': '∉', '\\subseteq': '⊆' },
@@ -19,7 +20,7 @@ const INFIX: Readonly<Record<string, string>> = {
 }
 
 const PREFIX: Readonly<Record<string, string>> = {
-  ...{ '~': '¬', '-': 'minus', '..': 'range', ':>': 'Map.single', '@@': 'Map.merge' },
+  ...{ '~': '¬', '..': 'range', ':>': 'Map.single', '@@': 'Map.merge' },
   ...{ SUBSET: 'subsets', DOMAIN: 'domain', Cardinality: 'cardinality', Nat: 'univ (α := Nat)' },
   ...{ Len: 'List.length', SubSeq: 'subSeq', Append: 'append', Head: 'head', Tail: 'tail' },
   SelectLastInSeq: 'selectLast',
@@ -38,6 +39,26 @@ const argument = (node: Argument, scope: LeanScope): string => {
     return reject('this operator argument', node)
   scope.define(node.definition)
   return node.definition.name
+}
+
+const isDifference = (node: Argument): node is Node<'Builtin'> & { operator: '-' } =>
+  node.kind === 'Builtin' && node.operator === '-' && node.args.length === 2
+
+/**
+ * Translates an argument for which a negative number has the same effect as 0. Only such an argument
+ * may be a difference, because Lean's `-` stops at 0.
+ */
+const truncated = (node: Argument, scope: LeanScope): string =>
+  isDifference(node)
+    ? call(node.args.map((arg) => argument(arg, scope)).join(' - '))
+    : argument(node, scope)
+
+/** Returns true for `Max(0, e)`, provided that `Max` has its usual definition. */
+const isMaxWithZero = ({ definition, args: [first] }: Node<'Apply'>, scope: LeanScope): boolean => {
+  const { name, params, body } = definition
+  if (name !== 'Max' || first?.kind !== 'Number' || first.value !== 0) return false
+  const inner = params.reduce((outer, param, k) => bind(outer, param, () => `#${k}`), scope)
+  return expression(body, inner) === '(if (#0 > #1) then #0 else #1)'
 }
 
 /** Translates an expression that must not be Nil, such as the index in `f[transferTarget[i]]`. */
@@ -132,6 +153,7 @@ const application = (node: Node<'Apply'>, scope: LeanScope): string => {
       bind(inner, param, ({ state, taken }) => argument(argumentAt(k), { ...scope, state, taken }))
     return expression(definition.body, params.reduce(substitute, scope))
   }
+  if (isMaxWithZero(node, scope)) return truncated(argumentAt(1), scope)
   if (scope.signature.abstracted.includes(name))
     return level === 0 && args.length === 0 ? name : reject(`a non-constant ${name}`, node)
   if (level === 3) return reject('a temporal operator inside a formula', node)
@@ -153,15 +175,15 @@ const application = (node: Node<'Apply'>, scope: LeanScope): string => {
 
 const builtin = (node: Node<'Builtin'>, scope: LeanScope): string => {
   const { operator } = node
-  const args = node.args.map((arg) => argument(arg, scope))
+  if (operator === '-')
+    return reject('a difference that could be negative', node, 'write Max(0, a - b)')
+  // If a bound is 0 or less, the result is empty or unspecified, whatever that bound is.
+  const args = node.args.map((arg) => (operator === 'SubSeq' ? truncated : argument)(arg, scope))
   const [left = '', right = ''] = args
   const last = node.args.at(-1)
   // Comparing with each element lets a server be compared with Nil.
   if (operator === '\\in' && last?.kind === 'SetEnum' && last.items.length > 0)
     return call(last.items.map((item) => `${left} = ${expression(item, scope)}`).join(' ∨ '))
-  // A negative upper bound gives the same empty sequence as 0, so Lean's `-`, which stops at 0, fits.
-  if (operator === 'SubSeq' && last?.kind === 'Builtin' && last.operator === '-')
-    return call('subSeq', left, right, call(last.args.map((a) => argument(a, scope)).join(' - ')))
   const [infix, prefix] = [INFIX[operator], PREFIX[operator]]
   if (infix !== undefined) return call(left, infix, right)
   return call(prefix ?? reject(`the operator ${operator}`, node), ...args)
@@ -171,6 +193,8 @@ const functionApplication = (node: Node<'FunctionApply'>, scope: LeanScope): str
   const [index, ...others] = node.args
   if (index === undefined || others.length > 0) return reject('f[a, b]', node)
   const fn = expression(node.fn, scope)
+  // A sequence has no element at 0 or below. Lean rejects any other kind of function here.
+  if (isDifference(index)) return call('app', `(${fn} : List _)`, truncated(index, scope))
   return index.kind === 'Number' && (index.value === 1 || index.value === 2)
     ? call(`component${index.value}`, fn)
     : call('app', fn, nonNil(index, scope))

@@ -26,18 +26,22 @@ const KEYWORDS = ['at', 'end', 'from', 'fun', 'have', 'in', 'let', 'open', 'show
 export const RESERVED: ReadonlySet<string> = new Set([
   ...KEYWORDS,
   ...'s run app append cardinality choose domain except filter forAll forSome function'.split(' '),
-  ...'head image minus nil present range recursive selectLast setOf subSeq subsets tail'.split(' '),
+  ...'head image nil present range recursive selectLast setOf subSeq subsets tail'.split(' '),
   ...'univ emptyTuple component1 component2 initially always id some'.split(' '),
-  ...'True False Nat List Map Set Node Command State'.split(' '),
+  ...'True False Nat List Map Set Node Command State Default'.split(' '),
 ])
 
 export const fieldName = (name: string): string => (KEYWORDS.includes(name) ? `«${name}»` : name)
 
 /** Throws a `TlaError` that names a construct and its location. */
-export const reject = (construct: string, { span }: Pick<Expr, 'span'>): never => {
+export const reject = (
+  construct: string,
+  { span }: Pick<Expr, 'span'>,
+  advice = 'rewrite it',
+): never => {
   throw new TlaError({
     code: 'TLA401',
-    message: `${construct} cannot be translated to Lean; rewrite it, or extend scripts/proof`,
+    message: `${construct} cannot be translated to Lean; ${advice}, or extend scripts/proof`,
     span,
   })
 }

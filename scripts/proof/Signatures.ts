@@ -58,7 +58,7 @@ export const RECORDS: Readonly<Record<string, LeanTypes>> = {
 export const NULLABLE_RECORD = 'Vote'
 
 /** The constants that become a whole Lean type. */
-export const SORTS: LeanTypes = { Server: 'Node', Value: 'Command' }
+export const SORTS: LeanTypes = { Server: 'Node', Value: 'Command', AnyMachine: 'Machine' }
 
 export interface ModuleSignature {
   /** The Lean namespace of the translation. */
@@ -73,6 +73,8 @@ export interface ModuleSignature {
   readonly constants: LeanTypes
   /** The members of `constants` that the module defines instead of declaring them. */
   readonly abstracted: readonly string[]
+  /** The operators that stay abstract. The definition of `Op` is translated as `Default.Op`. */
+  readonly operators: LeanTypes
   readonly variables: LeanTypes
   /** The types of parameters. `Op.x` applies only to `Op`, and takes precedence over `x`. */
   readonly parameters: LeanTypes
@@ -95,6 +97,7 @@ export const RULES: ModuleSignature = {
     ...all('Prop', 'ConfigurationAppliedLate MembershipIsFixed'),
   },
   abstracted: ['MembershipIsFixed'],
+  operators: {},
   variables: {
     ...all('Node → Nat', 'currentTerm commitIndex'),
     log: `Node → ${LOG}`,
@@ -139,6 +142,11 @@ export const RAFT: ModuleSignature = {
     AnyEntry: 'Set Entry',
   },
   abstracted: [],
+  operators: {
+    Execute: 'Option Command → Option Command → Execution',
+    DataOf: 'Machine → List Chunk',
+    MachineOf: 'List Chunk → Machine',
+  },
   variables: {
     messages: NETWORK,
     ...all('Node → Nat', 'currentTerm commitIndex lastApplied readRound readIndex readsNeed'),

@@ -89,7 +89,7 @@ const translateDefinition = (
   onPrimed: (param: BoundVariable) => void,
 ): LeanDefinition => {
   const { name, body, level, span } = definition
-  const { parameters, results } = outer.signature
+  const { operators, parameters, results } = outer.signature
   const params: [name: string, type: string][] = STATES[level].map((state) => [
     state,
     level === 3 ? 'Nat → State' : 'State',
@@ -111,12 +111,15 @@ const translateDefinition = (
       : (level === 3 ? temporalFormula : expression)(body, scope)
   const binders = params.map(([param, type]) => ` (${param} : ${type})`).join('')
   const args = params.map(([param]) => param)
+  const fullName = name in operators ? `Default.${name}` : name
   return {
     module: basename(span.file, '.tla'),
     text: `/-- ${basename(span.file)}, line ${span.line} -/
-noncomputable def ${name}${binders}${result === undefined ? '' : ` : ${result}`} :=\n  ${term}\n`,
+noncomputable def ${fullName}${binders}${result === undefined ? '' : ` : ${result}`} :=\n  ${term}\n`,
     conjuncts:
-      level < 3 && isConjunction(body) ? projections(outer.specification, name, args, body) : [],
+      level < 3 && isConjunction(body)
+        ? projections(outer.specification, fullName, args, body)
+        : [],
   }
 }
 
@@ -167,7 +170,8 @@ const translateModule = (
   specification: Specification,
   signature: ModuleSignature,
 ): readonly (readonly [file: string, text: string])[] => {
-  const { namespace, constants, extension } = signature
+  const { namespace, extension } = signature
+  const constants = { ...signature.constants, ...signature.operators }
   const definitions = translateDefinitions(specification, signature)
   const variables = specification.variables.map(
     (variable) =>

@@ -7,7 +7,11 @@ EXTENDS Principles, Safety
 CONSTANTS
   AnyMessage,  \* the messages, entries and natural numbers that an implementation may come up
   AnyEntry,    \* with. The theorem holds for all such sets, including the infinite ones
-  AnyNumber
+  AnyNumber,
+  AnyMachine   \* all values of a state machine, including its sessions
+
+\* The theorems hold for any definitions of Execute, DataOf and MachineOf with this property.
+ASSUME \A whole \in AnyMachine : MachineOf(DataOf(whole)) = whole
 
 VARIABLE
   pastLeaders  \* every earlier state of a leader

@@ -6,7 +6,7 @@ chapter 16 of *Specifying Systems*.
 
 TLA+ has no types, so each value gets a Lean type from `scripts/proof/Signatures.ts`. A Boolean is a
 `Prop`, a number is a `Nat`, and a sequence is a `List`. An expression that has no value of its type,
-such as `0 - 1` or `<<>>[1]`, is `unspecified`.
+such as `<<>>[1]`, is `unspecified`.
 -/
 open Classical
 noncomputable section
@@ -27,8 +27,6 @@ variable {α β : Type}
 
 /-- A value about which nothing can be proved. -/
 opaque unspecified {α β : Type} [Nonempty β] : α → β
-
-def minus (a b : Nat) : Nat := if b ≤ a then a - b else unspecified (a, b)
 
 /-- The constant `Nil`. -/
 class HasNil (α : Type) where

@@ -28,9 +28,6 @@ deriving BEq, Inhabited
 
 def unspecified [Inhabited β] (_ : α) : β := default
 
-/-- A negative difference becomes large, so that it cannot pass for one that stops at 0. -/
-def minus (a b : Nat) : Nat := if b ≤ a then a - b else 1000
-
 class HasNil (α : Type) where
   nil : α
 export HasNil (nil)

@@ -39,11 +39,11 @@ export const inputOf = ({ model, step: [before, after] }: Sample): string => {
 const construct = (type: string, fields: readonly string[]): string =>
   fields.reduce((partial, field) => `withField (${partial}) (${field})`, `some @${type}.mk`)
 
-const decoder = (type: string, keys: readonly string[]): string => {
+const decoder = (type: string, keys: readonly string[], fixed: readonly string[] = []): string => {
   const fields = keys.map((key) =>
     key.endsWith('?') ? `optionalField json "${key.slice(0, -1)}"` : `field json "${key}"`,
   )
-  return `instance : Decode ${type} := ⟨fun json => ${construct(type, fields)}⟩`
+  return `instance : Decode ${type} := ⟨fun json => ${construct(type, [...fields, ...fixed])}⟩`
 }
 
 /** Returns the instances that make a record type executable. */
@@ -79,15 +79,17 @@ export const programOf = (
       .replace(/^[^]*?variable \[Sorts\]/, '')
       .replaceAll('noncomputable def', 'def')
   const calls = formulas.map((name) => `${name} ${ARGUMENTS[definitions.get(name)?.level ?? 0]}`)
+  const operators = Object.keys(signature.operators).map((name) => `some Default.${name}`)
   const names = variables.map(({ name }) => name)
   const changes = names.map((name) => `fieldOr json "${name}" s.${name}`)
   return `${readFileSync('test/proof/Executable.lean', 'utf8')}
 open Executable
 ${bodyOf('Records').replace(/^instance : Nonempty (\w+).*/gm, (_, type: string) => instancesOf(type))}
+instance : Universe Machine := ⟨∅⟩
 ${bodyOf(signature.namespace)}
 ${decoder('State', names)}
 def changed (s : State) (json : Lean.Json) : Option State := ${construct('State', changes)}
-${decoder('Constants', Object.keys(signature.constants))}
+${decoder('Constants', Object.keys(signature.constants), operators)}
 def answers (s s' : State) : List Bool := [${calls.join(', ')}]
 end ${signature.namespace}
 

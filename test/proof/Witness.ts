@@ -70,7 +70,8 @@ const behavior = (name: string, options: string, steps: readonly string[]): Scri
   constants: `
     Value = {"x", "y"}  ClientId = {}  SequenceNum = {}  MaxSessions = 1  VoterSets = {}
     InitialVoters = {"s1", "s2", "s3"}  Options = {${options}}
-    AnyMessage <- WitnessMessages  AnyEntry <- WitnessEntries  AnyNumber = {0, 1, 2}`,
+    AnyMessage <- WitnessMessages  AnyEntry <- WitnessEntries  AnyNumber = {0, 1, 2}
+    AnyMachine = {}`,
   steps: steps.map((step) => String.raw`(${step}) /\ Record /\ RecordLeaders`),
 })
 

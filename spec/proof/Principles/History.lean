@@ -57,10 +57,10 @@ theorem CoversEarlierChanges.within (h : CoversEarlierChanges x n) :
   CoversEarlierChanges.of_drop (b := 0) h (Nat.zero_le n)
 
 theorem ValidServer.coversEarlierChanges (V : ValidServer a i (s.server i))
-    (h : CoversEarlierChanges (app s.log i) (minus n (LastIncluded s i)))
+    (h : CoversEarlierChanges (app s.log i) (n - LastIncluded s i))
     (le : LastIncluded s i ≤ n) : ConfigurationAppliedLate → EarlierChangesWithin (a.log i) n := by
   have log : app s.log i = (a.log i).drop (LastIncluded s i) := V.log
-  rw [log, minus_eq le] at h
+  rw [log] at h
   exact h.of_drop le
 
 theorem committedEntries_eq : CommittedEntries s = s.committedLog :=

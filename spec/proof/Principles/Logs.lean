@@ -87,7 +87,7 @@ theorem snapshotAt (T : Tracks s a) (h : SnapshotAt s s' i n (Replicated s n)) :
   by_cases own : j = i <;>
     simp [State.server, update, own, h.currentTerm', h.votedFor', h.role', h.votesGranted',
       h.matchIndex', h.log', h.snapshot', h.incoming', h.commitIndex', h.lastApplied', h.machine',
-      h.CompactStored.stored_eq known, snapshotOf, within, machine, LastIncluded,
+      h.CompactStored.stored_eq, snapshotOf, within, machine, LastIncluded,
       V.termAt_eq known within, V.latestConfiguration_eq known within, V.lastIndex_eq,
       V.entriesOf_eq known (Nat.le_refl _)]
 

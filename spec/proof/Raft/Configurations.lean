@@ -82,7 +82,7 @@ theorem configurationAfter_eq :
 theorem endsWithChange_append : EndsWithChange (x ++ [entry]) ↔
     IsConfigurationEntry entry ∧ entry.configuration ≠ configurationAfter x := by
   rw [Rules.endsWithChange_iff (List.prefix_refl _) (by simp), List.length_append,
-    List.length_singleton, Rules.IsChange, app_last, minus_eq (Nat.le_add_left 1 _),
+    List.length_singleton, Rules.IsChange, app_last,
     Nat.add_sub_cancel, ← Rules.configurationAt_prefix (List.prefix_append x [entry]) (Nat.le_refl _),
     ← selectLast_eq, ← configurationAfter_eq]
   rfl

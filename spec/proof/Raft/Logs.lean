@@ -57,7 +57,7 @@ theorem lastIndex_eq : LastIndex s i = (a.log i).length := by
 
 theorem entryAt_eq (after : LastIncluded s i < k) (le : k ≤ (a.log i).length) :
     EntryAt s i k = app (a.log i) k := by
-  rw [EntryAt, app_fun, V.log_eq_drop, minus_eq (Nat.le_of_lt after),
+  rw [EntryAt, app_fun, V.log_eq_drop,
     app_list (by omega) (by rw [List.length_drop]; omega), app_list (by omega) le,
     List.getElem_drop]
   congr 1
@@ -79,7 +79,7 @@ theorem lastTerm_eq : LastTerm s i = lastTerm (a.log i) := by
 /-- The entries after index `k` and through index `n`. -/
 theorem entriesOf_eq {n} (known : LastIncluded s i ≤ k) (le : n ≤ (a.log i).length) :
     EntriesOf s i (k + 1) n = ((a.log i).take n).drop k := by
-  rw [EntriesOf, app_fun, V.log_eq_drop, minus_eq (by omega), subSeq]
+  rw [EntriesOf, app_fun, V.log_eq_drop, subSeq]
   split
   · rw [List.drop_eq_nil_of_le (by rw [List.length_take]; omega)]
   · rw [if_pos (by rw [List.length_drop]; omega), ← List.drop_take, List.drop_drop]

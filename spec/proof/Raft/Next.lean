@@ -39,7 +39,7 @@ theorem Refines.next (R : Refines s a) (assumptions : Assumptions) :
     | exact R.duplicateMessage ‹_› action
     | exact R.handleAppendEntriesRequest ‹_› action
     | exact R.handleAppendEntriesResponse ‹_› action
-    | exact R.handleInstallSnapshotRequest ‹_› action
+    | exact R.handleInstallSnapshotRequest assumptions ‹_› action
     | exact R.handleInstallSnapshotResponse ‹_› action
     | exact R.handlePreVoteRequest ‹_› action
     | exact R.handlePreVoteResponse ‹_› action

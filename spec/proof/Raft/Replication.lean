@@ -20,7 +20,7 @@ theorem Refines.appendEntries (R : Refines s a) (h : AppendEntries s s' i j n) :
   have known := h.prevLogIndex_LastIncluded
   have within := h.prevLogIndex_LastIndex
   have send := h.Send
-  generalize minus (app (app s.nextIndex i) j) 1 = prev at known within send
+  generalize app (app s.nextIndex i) j - 1 = prev at known within send
   rw [V.lastIndex_eq] at within
   rw [V.entriesOf_eq known within, V.termAt_eq known (by omega)] at send
   refine R.of_same_servers i (.of_send send ?_) fun _ => by simp_step h []
@@ -72,9 +72,6 @@ private theorem has_previous (matched : LogMatches s m i) : p <+: a.log i := by
 
 private theorem covered_eq : Covered s m i = LastIncluded s i - p.length := by
   rw [Covered, F.index]
-  split
-  · exact minus_eq (by omega)
-  · omega
 
 private theorem hasAll_iff (matched : LogMatches s m i) :
     HasAll s m i ↔ p ++ m.entries <+: a.log i := by

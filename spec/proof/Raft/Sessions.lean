@@ -59,7 +59,7 @@ theorem appliedOnce (wellFormed : ∀ record, record ∈ s.committed → WellFor
     app_list (Nat.le_add_left 1 k) within ▸ wellFormed _ (List.getElem_mem _)
   rintro (_ | k) ⟨positive, within⟩ ⟨request, (_ | l), ⟨registered, before⟩, earlier, duplicate⟩ <;>
     try omega
-  rw [minus_eq positive, Nat.add_sub_cancel] at before ⊢
+  rw [Nat.add_sub_cancel] at before ⊢
   rw [replicated_succ within, (wellFormedAt within).applied_request request]
   generalize (app s.committed (k + 1)).entry = entry at registered duplicate ⊢
   refine Rejects.same_state ?_

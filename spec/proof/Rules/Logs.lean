@@ -216,7 +216,7 @@ theorem configurationAt_prefix {n} (h : p <+: a) (le : n ≤ p.length) :
 theorem endsWithChange_iff (h : p <+: a) (nonempty : p ≠ []) :
     EndsWithChange p ↔ IsChange a p.length := by
   have pos := List.length_pos_iff.2 nonempty
-  simp only [EndsWithChange, nonempty, false_or, IsChange, minus_eq pos,
+  simp only [EndsWithChange, nonempty, false_or, IsChange,
     app_prefix h pos (Nat.le_refl _), configurationAt_prefix h (Nat.sub_le _ 1)]
 
 theorem configurationOf_eq (h : p <+: a) : ConfigurationAt a p.length = configurationOf p := by
@@ -250,7 +250,7 @@ theorem latest_index_spec (h : p <+: a) :
 /-- `LatestChangeIndex` finds the previous configuration if it starts one index earlier. -/
 theorem previous_index_spec (h : p <+: a) (nonempty : p ≠ []) :
     ∃ g, IsPreviousConfiguration p g ∧
-      LatestChangeIndex a (minus p.length 1) = g.length := by
+      LatestChangeIndex a (p.length - 1) = g.length := by
   have pos := List.length_pos_iff.2 nonempty
   have shorter := List.dropLast_prefix p
   have length : p.dropLast.length = p.length - 1 := by simp
@@ -262,7 +262,7 @@ theorem previous_index_spec (h : p <+: a) (nonempty : p ≠ []) :
   · by_cases le : p.length ≤ q.length
     · exact .inr (hq.eq_of_length_le le)
     · exact .inl (maximal q (prefix_of_shorter hq shorter (by omega)) ends)
-  · rw [minus_eq pos, ← length, index]
+  · rw [← length, index]
 
 /-! ## Committed entries -/
 

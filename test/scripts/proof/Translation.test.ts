@@ -14,6 +14,7 @@ const SIGNATURE: ModuleSignature = {
   definitions: ['F'],
   constants: { Flag: 'Prop' },
   abstracted: ['Flag'],
+  operators: { Abstract: 'Nat → Nat' },
   variables: { x: 'Nat', y: 'Nat' },
   parameters: { a: 'Nat', end: 'Nat' },
   results: {},
@@ -34,6 +35,8 @@ const REJECTED: readonly (readonly [definitions: string, location: string, const
   ['F == CASE x = 0 -> 1 [] OTHER -> 2', 'M.tla:4', 'an expression of kind Case'],
   ["F ==\n  ENABLED (x' = 1)", 'M.tla:5', 'an expression of kind Enabled'],
   ['F == x % 2', 'M.tla:4', 'the operator %'],
+  ['F == x \\div 2', 'M.tla:4', 'the operator \\div'],
+  ['F == \\E a \\in Int : a < 0', 'M.tla:4', 'the operator Int'],
   ['F == x > -1', 'M.tla:4', 'the operator -.'],
   ['F == \\E <<a, b>> \\in {} : a = b', 'M.tla:4', 'a tuple of bound variables'],
   ['F == {a + b : a, b \\in {1}}', 'M.tla:4', 'more than one bound variable'],
@@ -67,15 +70,43 @@ const REJECTED: readonly (readonly [definitions: string, location: string, const
   ],
 ]
 
+/** Returns the location and the message of the error that a translation throws. */
+const errorOf = (translation: () => unknown): string => {
+  const result = attempt(translation)
+  if (!isLeft(result)) return 'translated'
+  const { span, message } = result.left
+  return `${span?.file}:${span?.line}: ${message}`
+}
+
 for (const [definitions, location, construct] of REJECTED)
   test(`rejects ${construct} with its file and line: ${definitions.replaceAll('\n', ' ')}`, (t) => {
-    const result = attempt(() => translate(definitions))
-    const { span, message } = isLeft(result)
-      ? result.left
-      : { span: undefined, message: 'translated' }
-    t.is(message, `${construct} cannot be translated to Lean; rewrite it, or extend scripts/proof`)
-    t.is(`${span?.file}:${span?.line}`, location)
+    t.is(errorOf(() => translate(definitions)), `${location}: ${construct} cannot be translated to Lean; rewrite it, or extend scripts/proof`)
   })
+
+const MAX = 'Max(a, end) == IF a > end THEN a ELSE end'
+
+for (const definitions of [
+  "F == x' = IF (x + 19) - y < 0 THEN y ELSE x",
+  'F == 0..(x - 1) = {}',
+  'F == x[(y - 2) + 1]',
+  'F == SubSeq(x, 1, y - (1 - y))',
+  `${MAX} F == Max(0, (x - y) + 1)`,
+  'Max(a, end) == end F == Max(0, x - y)',
+  'F == LET Max(a, b) == b IN Max(0, x - y)',
+])
+  test(`rejects a difference that could be negative: ${definitions}`, (t) => {
+    t.is(
+      errorOf(() => translate(definitions)),
+      'M.tla:4: a difference that could be negative cannot be translated to Lean; write Max(0, a - b), or extend scripts/proof',
+    )
+  })
+
+test('an abstract operator is a constant, and its definition is only a default', (t) => {
+  const text = translate('Abstract(a) == a\nF == Abstract(x)').get('M.lean') ?? ''
+  t.regex(text, /class Constants where\n.*\n {2}Abstract : Nat → Nat\n/)
+  t.deepEqual(text.match(/(?<=def )\S+/g), ['Default.Abstract', 'F'])
+  t.true(text.endsWith('(Abstract s.x)\n'))
+})
 
 const TRANSLATED: readonly (readonly [title: string, definitions: string, term: string])[] = [
   [
@@ -83,6 +114,8 @@ const TRANSLATED: readonly (readonly [title: string, definitions: string, term: 
     "F == LET G(a) == a' = a IN G(x)",
     "(s'.x = s.x)",
   ],
+  ['Max(0, a - b) is the subtraction of Lean', `${MAX} F == Max(0, x - y)`, '(s.x - s.y)'],
+  ['only a sequence takes a difference as its index', 'F == x[y - y]', '(app (s.x : List _) (s.y - s.y))'],
   ['a primed operator reads the next state', "G(a) == x + a\nF == G(y)'", "(G s' s'.y)"],
   [
     'a variable of a LET definition does not capture an argument',
