@@ -111,7 +111,7 @@ export const stepsOf = (
   return steps.map((formula, k) => {
     const [before, [after]] = [state, model.action(`${name}Step${k}`).run([], state)]
     if (after === undefined)
-      throw new Error(`step ${k + 1} of the witness is not enabled: ${formula}`)
+      throw new Error(`step ${k + 1} of the witness ${name} is not enabled: ${formula}`)
     state = after
     return [before, after]
   })

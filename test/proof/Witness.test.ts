@@ -1,9 +1,10 @@
-/** `principles_are_safe` would say nothing about an action that no behavior can take. */
+/** A safety theorem would say nothing about an action that no behavior can take. */
 import test from 'ava'
 import { specificationSource } from '../../scripts/proof.ts'
 import { compileModel, stepsOf } from './Samples.ts'
 import { raft, sourceOf } from './Subjects.ts'
 import { PRINCIPLES_WITNESSES } from './Witness.ts'
+import { theoremsOf, witnessedSpecs } from './WitnessTheorems.ts'
 
 test('some behavior of PrinciplesSpec changes the state with each action of Principles.tla', async (t) => {
   const subject = raft()
@@ -27,4 +28,17 @@ test('some behavior of PrinciplesSpec changes the state with each action of Prin
     first.filter((action) => others.every((untaken) => untaken.includes(action))),
     [],
   )
+})
+
+test('an action or variable is reported as missing if its step is removed', async (t) => {
+  const source = await specificationSource()
+  const missing = witnessedSpecs().map((target) => {
+    const witnesses = target.witnesses.map((each) => ({ ...each, steps: each.steps.slice(0, -1) }))
+    return theoremsOf(source, { ...target, witnesses }).missing
+  })
+  t.deepEqual(missing, [
+    ['commitIndex'],
+    ['QuorumContactLapsed', 'StepDown', 'Restart'],
+    ['VoteForLeader', 'ResumeCampaign'],
+  ])
 })

@@ -1,7 +1,7 @@
 /**
  * `npm run verify -- proof`: translates the specification and the core to Lean, checks the proof in
- * `spec/proof`, and compares the translations with the model checker and with Node. With
- * `--mutants [NAME...]`, checks instead that the proof fails for the mutants of the specification.
+ * `spec/proof` and its witnesses, and compares the translations with the model checker and Node.
+ * With `--mutants [NAME...]`, checks instead that the proof fails for mutants of the specification.
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -11,6 +11,7 @@ import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts
 import { coreAgrees } from './core/Differential.ts'
 import { translationAgrees } from './Differential.ts'
 import { proofMutants, proofRejects } from './Mutants.ts'
+import { witnessesHold } from './WitnessTheorems.ts'
 
 /** Returns 0 if all checks succeed, 1 if one fails, and 2 if the proof cannot be checked. */
 export const main = async (args: readonly string[]): Promise<number> => {
@@ -48,6 +49,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
   }
   process.stderr.write('comparing the translated core with Node ...\n')
   if (!(await coreAgrees(core.right, lake.right, PROOF_DIRECTORY))) return 1
+  process.stderr.write('checking the witnesses ...\n')
+  if (!(await witnessesHold(source, lake.right))) return 1
   process.stderr.write('comparing the translation with the model checker ...\n')
   return (await translationAgrees(source, lake.right)) ? 0 : 1
 }

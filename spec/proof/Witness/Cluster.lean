@@ -1,54 +1,64 @@
-import Basics.Operators
+import Generated.Raft
+import Witness.Evaluation
 /-!
-# A cluster of two servers
+# The cluster of the witnesses
 
-The servers, the commands and the lemmas that the two example behaviors share.
+The servers and the command, and lemmas that evaluate functions of a server or of a term.
 -/
 open Tla Classical
 noncomputable section
 namespace Witness
 
-/-- There are two servers and one command. -/
-scoped instance sorts : Sorts := ⟨Bool, Unit, ⟨[true, false], by simp⟩, ⟨true⟩, ⟨()⟩⟩
+/-- There are three servers and one command. -/
+instance sorts : Sorts := ⟨Fin 3, Unit, ⟨[0, 1, 2], by decide⟩, ⟨0⟩, ⟨()⟩⟩
 
-def s1 : Node := true
-def s2 : Node := false
-def command : Command := ()
+def s1 : Node := (0 : Fin 3)
+def s2 : Node := (1 : Fin 3)
+def s3 : Node := (2 : Fin 3)
+def x : Command := ()
 
-@[scoped simp] theorem s1_ne_s2 : s1 ≠ s2 := Bool.noConfusion
-@[scoped simp] theorem s2_ne_s1 : s2 ≠ s1 := Bool.noConfusion
+@[simp] theorem servers_differ : s1 ≠ s2 ∧ s1 ≠ s3 ∧ s2 ≠ s1 ∧ s2 ≠ s3 ∧ s3 ≠ s1 ∧ s3 ≠ s2 := by
+  and_intros <;> exact Fin.ne_of_val_ne (by decide)
 
-theorem forall_servers {p : Node → Prop} : (∀ i, p i) ↔ p s1 ∧ p s2 :=
-  ⟨fun h => ⟨h s1, h s2⟩, fun h i => Bool.rec h.2 h.1 i⟩
+@[simp] theorem servers_eq : (univ : Set Node) = listed [s1, s2, s3] :=
+  Set.ext fun i => iff_of_true trivial ((by decide : ∀ i : Fin 3, i ∈ [0, 1, 2]) i)
 
-/-- The voters of the initial configuration. -/
-def onlyS1 : Set Node := setOf (· = s1)
+private theorem forall_servers {p : Node → Prop} : (∀ i, p i) ↔ forAll univ p :=
+  ⟨fun h i _ => h i, fun h i => h i trivial⟩
 
-@[scoped simp] theorem mem_onlyS1 {i} : i ∈ onlyS1 ↔ i = s1 := Iff.rfl
+variable {α : Type} {a b c a' b' c' y : α}
 
-@[scoped simp] theorem cardinality_onlyS1 : cardinality onlyS1 = 1 :=
-  cardinality_eq (l := [s1]) (by simp) (by simp)
+/-- The function that maps the three servers to the given values. -/
+def perServer (a b c : α) (i : Node) : α := if i = s1 then a else if i = s2 then b else c
 
-theorem inter_onlyS1 {Q : Set Node} (h : s1 ∈ Q) : Q ∩ onlyS1 = onlyS1 :=
-  Set.ext (by simp +contextual [h])
+@[simp] theorem perServer_apply :
+    perServer a b c s1 = a ∧ perServer a b c s2 = b ∧ perServer a b c s3 = c := by simp [perServer]
+@[simp] theorem perServer_inj :
+    perServer a b c = perServer a' b' c' ↔ a = a' ∧ b = b' ∧ c = c' := by
+  simp [funext_iff, forall_servers]
+@[simp high] theorem except_perServer :
+    except (perServer a b c) s1 y = perServer y b c ∧
+    except (perServer a b c) s2 y = perServer a y c ∧
+    except (perServer a b c) s3 y = perServer a b y := by simp [funext_iff, forall_servers]
+@[simp ↓] theorem function_servers {S} {f : Node → α} :
+    (function S f : Node → α) = perServer (f s1) (f s2) (f s3) := by
+  simp [funext_iff, forall_servers]
 
-@[scoped simp] theorem app_one {α} [Nonempty α] {x : α} {l} : app (x :: l) 1 = x := rfl
+/-- The function that maps term 1 to `first`, and all other terms to `others`. -/
+def perTerm (first others : α) (t : Nat) : α := if t = 1 then first else others
 
-/-- The states that finitely many steps lead to from an initial state. -/
-inductive Reachable {σ : Type} (init : σ → Prop) (next : σ → σ → Prop) : σ → Prop
-  | init {s} : init s → Reachable init next s
-  | step {s s'} : Reachable init next s → next s s' → Reachable init next s'
+@[simp] theorem perTerm_apply : perTerm a b 1 = a := rfl
+@[simp] theorem perTerm_inj : perTerm a b = perTerm a' b' ↔ a = a' ∧ b = b' :=
+  ⟨fun h => ⟨congrFun h 1, congrFun h 0⟩, fun h => by simp [h]⟩
+@[simp high] theorem except_perTerm : except (perTerm a b) 1 y = perTerm y b := by
+  simp +contextual [funext_iff, perTerm]
+@[simp high] theorem function_terms {S} : (function S fun _ => a : Nat → α) = perTerm a a := by
+  simp [funext_iff, perTerm]
 
-/-- A reachable state occurs in an infinite behavior, which stutters from then on. -/
-theorem Reachable.behavior {σ init next} {s : σ} (h : Reachable init next s) :
-    ∃ run : Nat → σ, init (run 0) ∧ (∀ k, next (run k) (run (k + 1)) ∨ run (k + 1) = run k) ∧
-      ∃ n, run n = s := by
-  induction h with
-  | @init s initial => exact ⟨fun _ => s, initial, fun _ => .inr rfl, 0, rfl⟩
-  | @step s s' _ step ih =>
-    obtain ⟨run, initial, steps, n, last⟩ := ih
-    refine ⟨fun k => if k ≤ n then run k else s', by simpa, fun k => ?_, n + 1, if_neg (by omega)⟩
-    have := steps k
-    grind
+open Raft in
+/-- The one recursive definition of the specification, which `simp` cannot simply unfold. -/
+@[simp ↓] theorem replicated_eq [Constants] {s n} : Replicated s n =
+    (List.range' 1 n).foldl (fun m k => Applied m (app s.committed k).entry k) InitialMachine :=
+  recursive_eq (next := fun m k => Applied m (app s.committed k).entry k)
 
 end Witness
