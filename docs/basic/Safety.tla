@@ -73,7 +73,7 @@ LeaderCompleteness ==
 \* The state machine that results from applying the first n committed entries in order.
 Replicated(n) ==
   LET after[k \in 0..n] ==
-        IF k = 0 THEN InitialMachine ELSE Applied(after[k - 1], committed[k].entry)
+        IF k = 0 THEN InitialMachine ELSE Applied(after[Max(0, k - 1)], committed[k].entry)
   IN  after[n]
 
 \* No two servers ever apply different entries at the same index (§5.4.3). This version is

@@ -106,7 +106,12 @@ const call: Rule = (node) => {
   const [, first, second] = argumentsOf(node.children)
   if (/^(Len|Cardinality) \( (<< >>|\{ \}) \)$/.test(node.tokens)) return token(node, '0')
   if (/^Max \( (0|0 - .*) , \d+ \)$/.test(node.tokens)) return second
-  if (/^Max \( \d+ , 0 \)$/.test(node.tokens)) return first
+  if (/^Max \( \d+ , 0( - [\w .]+)? \)$/.test(node.tokens)) return first
+  // Max(Max(0, a), b + 1) is Max(a, b + 1), because b is not negative.
+  if (first !== undefined && /^Max \( Max \( 0 , [^()]* \) , [^-]* \+ 1 \)$/.test(node.tokens)) {
+    const [, , inner = first] = argumentsOf(first.children)
+    return replacedIn(node, first, inPlaceOf(first, inner))
+  }
   return /^SubSeq \( (.*) , 1 , Len \( \1 \) \)$/.test(node.tokens) ? first : undefined
 }
 
