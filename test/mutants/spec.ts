@@ -7,6 +7,7 @@ import { compactionSpecMutants } from './specCompaction.ts'
 import { livenessSpecMutants } from './specLiveness.ts'
 import { membershipSpecMutants } from './specMembership.ts'
 import { readsSpecMutants } from './specReads.ts'
+import { scriptedSpecMutants } from './specScripted.ts'
 import { sessionSpecMutants } from './specSessions.ts'
 import { storageSpecMutants } from './specStorage.ts'
 import type { SpecMutant } from './SpecMutant.ts'
@@ -405,4 +406,5 @@ export const specMutants: readonly SpecMutant[] = [
   ...sessionSpecMutants,
   ...storageSpecMutants,
   ...livenessSpecMutants,
+  ...scriptedSpecMutants,
 ]

@@ -80,7 +80,10 @@ const errorOf = (translation: () => unknown): string => {
 
 for (const [definitions, location, construct] of REJECTED)
   test(`rejects ${construct} with its file and line: ${definitions.replaceAll('\n', ' ')}`, (t) => {
-    t.is(errorOf(() => translate(definitions)), `${location}: ${construct} cannot be translated to Lean; rewrite it, or extend scripts/proof`)
+    t.is(
+      errorOf(() => translate(definitions)),
+      `${location}: ${construct} cannot be translated to Lean; rewrite it, or extend scripts/proof`,
+    )
   })
 
 const MAX = 'Max(a, end) == IF a > end THEN a ELSE end'
@@ -115,7 +118,11 @@ const TRANSLATED: readonly (readonly [title: string, definitions: string, term: 
     "(s'.x = s.x)",
   ],
   ['Max(0, a - b) is the subtraction of Lean', `${MAX} F == Max(0, x - y)`, '(s.x - s.y)'],
-  ['only a sequence takes a difference as its index', 'F == x[y - y]', '(app (s.x : List _) (s.y - s.y))'],
+  [
+    'only a sequence takes a difference as its index',
+    'F == x[y - y]',
+    '(app (s.x : List _) (s.y - s.y))',
+  ],
   ['a primed operator reads the next state', "G(a) == x + a\nF == G(y)'", "(G s' s'.y)"],
   [
     'a variable of a LET definition does not capture an argument',
