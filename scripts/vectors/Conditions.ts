@@ -57,6 +57,8 @@ const NUMERIC_NAMES = /term|index|offset|round|included|applied/i
 const boundaries = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] => {
   const [a, b] = 'args' in expr ? (expr.args as readonly Expr[]) : []
   if (a === undefined || b === undefined) return []
+  // Max(0, a - b) is how the specification subtracts natural numbers, so it is not a condition.
+  if (expr.kind === 'Apply' && quote(expr).startsWith('`Max(0, ')) return []
   if (expr.kind === 'Apply' && ['Min', 'Max'].includes(expr.definition.name))
     return [
       ['boundary', `${quote(expr)} returns its first argument`, b],

@@ -57,7 +57,7 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
     /continues: `~m.done`/,
     /^UpdateTerm, IsDisregarded: `m.term > /,
     /LogAfterSnapshot: `m.lastIncludedIndex <= LastIndex\(i\)` holds at the boundary/,
-    /(LogMatches|Covered): `m.prevLogIndex < LastIncluded\(i\)` fails at the boundary/,
+    /LogMatches: `m.prevLogIndex < LastIncluded\(i\)` fails at the boundary/,
   ],
   'The condition is inside a CHOOSE that picks the same value either way.': [
     /`least <= n` fails at the boundary/,
