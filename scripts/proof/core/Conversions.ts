@@ -83,8 +83,15 @@ const convertEach = (term: string, from: CoreType, to: CoreType): string =>
  */
 const convertOption = ({ term, type: from }: TypedTerm, to: CoreType): string | undefined => {
   if (from.kind !== 'Option') return undefined
-  if (to.kind === 'Option' && to.absent === from.absent)
-    return from.of === NEVER ? 'none' : convertEach(term, from.of, to.of)
+  if (to.kind === 'Option' && to.absent === from.absent) {
+    if (from.of === NEVER) return 'none'
+    // The compiler takes `{ a: null }` for a `{}`, and that for an `{ a?: number }`.
+    demand(
+      from.absent !== 'undefined' || !convertEach('', from.of, to.of).includes('Js.present'),
+      'expected a check for undefined before the value is narrowed further',
+    )
+    return convertEach(term, from.of, to.of)
+  }
   if (to === JSON_VALUE && from.absent === 'null' && from.of === NEVER) return 'Js.Json.null'
   if (from.absent === 'none' || admits(to, from.absent)) return undefined
   // The compiler allows this conversion only where it has ruled out the absent value.

@@ -23,6 +23,9 @@ const RESERVED = new Set(
 /** The start of the name of each structure whose type has no name in TypeScript. */
 export const ANONYMOUS_PREFIX = 'Has_'
 
+/** Returns true if Lean's library could have a type, a module or an instance with this name. */
+export const mayBeNamespace = (name: string): boolean => /^(inst)?[A-Z][^_]*$/.test(name)
+
 const quoted = (name: string): string => {
   demand(/^[A-Za-z_]\w*$/.test(name), `expected only letters, digits and _ in the name ${name}`)
   return KEYWORDS.has(name) ? `«${name}»` : name

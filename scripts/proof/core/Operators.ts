@@ -16,6 +16,7 @@ import {
   sameType,
   type TypedTerm,
 } from './Types.ts'
+import { alternativesOf } from './TypeTable.ts'
 
 /** Translates `left === right`, without enclosing parentheses. */
 const equality = (scope: CoreScope, node: ts.BinaryExpression): string => {
@@ -53,6 +54,14 @@ const hasProperty = (scope: CoreScope, { left, right }: ts.BinaryExpression): st
   const { term, type } = infer(scope, right)
   const field = fieldOf(type, left.text)
   demand(isOptional(field), 'expected a field that can be missing')
+  // The value may be any member of the larger union, but the compiler narrows as if it could not.
+  const members = alternativesOf(scope.sources.checker.getTypeAtLocation(right))
+  demand(
+    members
+      .flatMap((member) => scope.types.unions.get(member)?.types ?? [])
+      .every((other) => members.includes(other) || other.getProperty(left.text) === undefined),
+    `a larger union has another member with the field ${left.text}`,
+  )
   return `${term}.${field.name}.isSome`
 }
 

@@ -28,17 +28,25 @@ export function demand(condition: boolean, reason: string): asserts condition {
   if (!condition) reject(reason)
 }
 
+const reasonOf = (error: unknown): string | undefined => {
+  // Types such as `type T = T[]` unfold forever, in the translator or in the compiler.
+  if (error instanceof RangeError && error.message.includes('call stack'))
+    return 'the code or its type is recursive or too deeply nested'
+  return error instanceof Error && error.cause === UNLOCATED ? error.message : undefined
+}
+
 /** Runs `translate`, and attributes a rejection that has no location yet to `node`. */
 export const within = <A>(node: ts.Node, translate: () => A): A => {
   try {
     return translate()
   } catch (error) {
-    if (!(error instanceof Error) || error.cause !== UNLOCATED) throw error
+    const reason = reasonOf(error)
+    if (reason === undefined) throw error
     const excerpt = node
       .getText()
       .replace(/\s+/g, ' ')
       .replace(/(?<=^.{50}).{4,}/, '...')
-    return rejectAt(node.getSourceFile(), node.getStart(), `${error.message}, in \`${excerpt}\``)
+    return rejectAt(node.getSourceFile(), node.getStart(), `${reason}, in \`${excerpt}\``)
   }
 }
 
