@@ -46,7 +46,8 @@ const isDifference = (node: Argument): node is Node<'Builtin'> & { operator: '-'
 
 /**
  * Translates an argument for which a negative number has the same effect as 0. Only such an argument
- * may be a difference, because Lean's `-` stops at 0.
+ * may be a difference, because Lean's `-` stops at 0. Unspecified values that differ only in such an
+ * argument, such as `s[-1]` and `s[0]`, are therefore equal in Lean.
  */
 const truncated = (node: Argument, scope: LeanScope): string =>
   isDifference(node)
@@ -193,6 +194,9 @@ const functionApplication = (node: Node<'FunctionApply'>, scope: LeanScope): str
   const [index, ...others] = node.args
   if (index === undefined || others.length > 0) return reject('f[a, b]', node)
   const fn = expression(node.fn, scope)
+  // Lean would take a constructor for a sequence, even if its domain includes 0.
+  if (isDifference(index) && fn.includes('(function '))
+    return reject('a difference as the index of a function constructor', node)
   // A sequence has no element at 0 or below. Lean rejects any other kind of function here.
   if (isDifference(index)) return call('app', `(${fn} : List _)`, truncated(index, scope))
   return index.kind === 'Number' && (index.value === 1 || index.value === 2)

@@ -54,7 +54,7 @@ export const bind = (
 
 /** Gives a variable a Lean name that is not taken. Returns the name and the extended scope. */
 export const declare = (scope: LeanScope, variable: BoundVariable): [string, LeanScope] => {
-  let name = variable.name
+  let name = variable.name.replace(/^\d/, '_$&')
   const { definitions, constants } = scope.specification
   const isGlobal = (): boolean => definitions.has(name) || constants.some((c) => c.name === name)
   // TLA+ forbids shadowing, so only a name that we make up can capture a global one.

@@ -136,7 +136,9 @@ const translateDefinitions = (
     // Such a definition does not have a unique name, so a bound variable could capture it.
     if (specification.definitions.get(definition.name) !== definition)
       reject('a LOCAL or instantiated definition', definition)
-    if (RESERVED.has(definition.name)) reject(`the name ${definition.name}`, definition)
+    // Lean would read the name `0x1` as a number, and the operator `--` as a comment.
+    if (RESERVED.has(definition.name) || !/^[A-Za-z_]/.test(definition.name))
+      reject(`the name ${definition.name}`, definition)
     const primed = new Set<BoundVariable>()
     translated.push(translateDefinition(definition, scope, (param) => primed.add(param)))
     primedParams.set(definition, primed)

@@ -40,6 +40,18 @@ const REJECTED: readonly (readonly [definitions: string, location: string, const
   ['F == x > -1', 'M.tla:4', 'the operator -.'],
   ['F == \\E <<a, b>> \\in {} : a = b', 'M.tla:4', 'a tuple of bound variables'],
   ['F == {a + b : a, b \\in {1}}', 'M.tla:4', 'more than one bound variable'],
+  [
+    'F == [k \\in 0..3 |-> k][x - 1]',
+    'M.tla:4',
+    'a difference as the index of a function constructor',
+  ],
+  [
+    'F == LET f == [k \\in Nat |-> k] IN f[x - 1]',
+    'M.tla:4',
+    'a difference as the index of a function constructor',
+  ],
+  ['a -- end == a\nF == 1 -- 2', 'M.tla:4', 'the name --'],
+  ['0b1 == 5\nF == 0b1', 'M.tla:4', 'the name 0b1'],
   ['F == x[1, 2]', 'M.tla:4', 'f[a, b]'],
   ['F == [color |-> 1]', 'M.tla:4', 'a record that has no signature'],
   ['F == UNCHANGED (x + y)', 'M.tla:4', 'UNCHANGED of anything but variables'],
@@ -122,6 +134,11 @@ const TRANSLATED: readonly (readonly [title: string, definitions: string, term: 
     'only a sequence takes a difference as its index',
     'F == x[y - y]',
     '(app (s.x : List _) (s.y - s.y))',
+  ],
+  [
+    'a variable is not a Lean numeral',
+    'F == \\E 0x1 \\in x : 0x1 = y',
+    '(forSome s.x fun _0x1 => (_0x1 = s.y))',
   ],
   ['a primed operator reads the next state', "G(a) == x + a\nF == G(y)'", "(G s' s'.y)"],
   [
