@@ -3,12 +3,14 @@ import { isDeepStrictEqual } from 'node:util'
 import test, { type ExecutionContext } from 'ava'
 import { isNone, isSome } from 'fp-ts/lib/Option.js'
 import type { HostStep } from '../../src/host/HostStep.ts'
+import { operationsOf } from '../../src/host/Outbox.ts'
 import { actions, type Label, runRule } from '../../src/raft/Actions.ts'
 import { afterCrash, afterWrite, diskAfter, diskOf, recover } from '../../src/raft/Disk.ts'
+import { type Effect, persist } from '../../src/raft/Effect.ts'
 import { contentOf, entryAt } from '../../src/raft/Log.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import type { Constants, Disk, OptionName, Server } from '../../src/raft/Server.ts'
-import { internalActions } from '../../src/raft/step.ts'
+import { internalActions, step } from '../../src/raft/step.ts'
 import { serverIds } from '../../src/sim/Config.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { randomRun } from '../check/randomRun.ts'
@@ -25,6 +27,8 @@ const families: readonly (readonly [OptionName[], readonly OptionName[], number[
   [['AsynchronousStorage'], [], [3]],
   [['Compaction'], ['JointConsensus'], [3, 4]],
   [['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'], ['LeadershipTransfer'], [3]],
+  [['ConfigurationAppliedLate', 'SingleServerChanges'], ['Compaction'], [3, 4]],
+  [['AsynchronousStorage', 'JointConsensus'], ['Compaction'], [3]],
 ]
 
 /** Each seed gives a simulation, and a run in which timeouts and requests occur in any state. */
@@ -156,6 +160,78 @@ test('Restart is always enabled, and recovers the state on disk', (t) => {
     const restarted = Restart(constants, after, {})
     const recovered = recover(constants, after.id, afterCrash(diskOf(constants, after)))
     return isSome(restarted) && sameState(restarted.value.server, recovered)
+  })
+})
+
+// The proof covers the rules, but neither `step` nor the host. The next tests check that those two
+// stay within the cluster that spec/proof/Core/Cluster.lean defines.
+
+test('a step equals a replay of its labels', (t) => {
+  always(t, ({ before, after, labels, effects }, constants) => {
+    let server = before
+    const replayed: Effect[] = []
+    for (const label of labels) {
+      const result = runRule(constants, server, label)
+      if (isNone(result)) return false
+      server = result.value.server
+      replayed.push(...result.value.effects)
+    }
+    return sameState(server, after) && isDeepStrictEqual(replayed, effects)
+  })
+})
+
+const isNatural = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0
+
+/**
+ * Returns true if a step's labels satisfy `Label.Allowed`. The proof also needs each message and each
+ * completed write to be real, so the step must take those from its event.
+ */
+const areAllowed = ({ before, event, labels }: Omit<HostStep, 'after'>): boolean => {
+  const events = event._tag === 'Batch' ? event.events : [event]
+  const completed = events.filter(({ _tag }) => _tag === 'WriteCompleted')
+  const isAllowed = (label: Label): boolean => {
+    if ('m' in label)
+      return event._tag === 'Receive' && label.m === event.message && label.m.dest === before.id
+    if ('newVoters' in label) return label.newVoters.length > 0
+    const numbers = Object.values(label).filter((value) => typeof value === 'number')
+    return label.action !== 'Restart' && numbers.every(isNatural)
+  }
+  return (
+    labels.every(isAllowed) &&
+    labels.filter(({ action }) => action === 'CompleteWrite').length <= completed.length
+  )
+}
+
+test('the labels of a step meet the conditions of the proof', (t) => {
+  always(t, areAllowed)
+})
+
+test('the labels also meet them for a misaddressed message and for a change to no voters', (t) => {
+  always(t, ({ before, event: valid }, constants) => {
+    const event =
+      valid._tag === 'Receive'
+        ? { ...valid, message: { ...valid.message, dest: valid.message.source } }
+        : ({ _tag: 'ChangeConfiguration', newVoters: [] } as const)
+    return areAllowed({ before, event, ...step(constants, before, event) })
+  })
+})
+
+test('the host combines the writes of a step without changing the disk, and then sends', (t) => {
+  always(t, (taken, constants) => {
+    const performed = operationsOf(taken).flatMap((operation): readonly Effect[] => {
+      if (operation._tag === 'Record') return []
+      return operation._tag === 'Persist' ? operation.changes.map(persist) : [operation]
+    })
+    const sends = taken.effects.filter(({ _tag }) => _tag === 'Send')
+    const writes = performed.slice(0, performed.length - sends.length)
+    const actual = diskAfter(diskOf(constants, taken.before), writes)
+    const expected = diskAfter(diskOf(constants, taken.before), taken.effects)
+    const flushed = (disk: Disk): Disk => disk.stored.reduce(afterWrite, disk)
+    return (
+      isDeepStrictEqual(performed.slice(writes.length), sends) &&
+      sameState(afterCrash(actual), afterCrash(expected)) &&
+      sameState(flushed(actual), flushed(expected))
+    )
   })
 })
 
