@@ -38,7 +38,7 @@ const corruptFunction = (fn: FunctionValue, interner: Interner, rng: Rng): Value
 
 const corruptValue = (value: Value, interner: Interner, rng: Rng): Value => {
   if (typeof value === 'boolean') return !value
-  // A number never drops to 0, because `nextIndex - 1` would then have no value in the translation.
+  // A number never drops to 0, because 0 is not a valid log index or count of messages.
   if (typeof value === 'number')
     return value > 1 && rng.happens(0.5) ? value - 1 : value + 1 + rng.below(2)
   if (value.kind === 'String') {

@@ -34,6 +34,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (isLeft(lake)) return reportError(lake.left)
   const problem = writeTranslation(source, PROOF_DIRECTORY)
   if (problem !== undefined) return reportError(problem)
+  if (values.mutants) {
+    const mutants = all.filter(({ name }) => names.length === 0 || names.includes(name))
+    return (await proofRejects(source, mutants, lake.right)) ? 0 : 1
+  }
   const core = writeCoreTranslation(PROOF_DIRECTORY)
   if (isLeft(core)) return reportError(core.left)
 
@@ -43,10 +47,6 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (status === null) return reportError('Lean was stopped before it had checked the proof.')
   if (status !== 0) return 1
 
-  if (values.mutants) {
-    const mutants = all.filter(({ name }) => names.length === 0 || names.includes(name))
-    return (await proofRejects(source, mutants, lake.right)) ? 0 : 1
-  }
   process.stderr.write('comparing the translated core with Node ...\n')
   if (!(await coreAgrees(core.right, lake.right, PROOF_DIRECTORY))) return 1
   process.stderr.write('checking the witnesses ...\n')
