@@ -81,11 +81,14 @@ export const strikableRules = {
     section: '5.4.2',
     page: 'learn/committing-entries',
     without: {
-      AdvanceCommitIndex: (constants, s, { N }) =>
-        map(({ server, effects }: Step) => ({
+      AdvanceCommitIndex: (constants, s, { N }) => {
+        const isPending = N > s.commitIndex && N <= s.log.length
+        const currentTerm = isPending ? termAt(s.log, N) : s.currentTerm
+        return map(({ server, effects }: Step) => ({
           server: { ...server, currentTerm: s.currentTerm },
           effects,
-        }))(AdvanceCommitIndex(constants, { ...s, currentTerm: termAt(s.log, N) }, { N })),
+        }))(AdvanceCommitIndex(constants, { ...s, currentTerm }, { N }))
+      },
     },
   },
   StoredFirst: {
