@@ -48,4 +48,12 @@ theorem Context.applyEntry (C : Context w i v c) :
   · split <;> simp <;>
       exact ⟨by simp, fun _ => ⟨k, v.log[k], by simp [position]⟩, by simp⟩
 
+omit [Core.Deployment] in
+/-- Each step of `ApplyEntry` tells the host about exactly one entry. -/
+theorem applyEntry_once {k server step} (taken : Core.ApplyEntry k server () = some step) :
+    step.effects.countP (·._tag = "Apply") = 1 := by
+  simp [Core.ApplyEntry, Core.taken] at taken
+  obtain ⟨_, rfl⟩ := taken
+  split <;> simp [Core.persist]
+
 end Simulation
