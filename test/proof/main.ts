@@ -41,7 +41,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
   const core = writeCoreTranslation(PROOF_DIRECTORY)
   if (isLeft(core)) return reportError(core.left)
 
-  process.stderr.write('checking the proof ...\n')
+  process.stderr.write('checking the proof, which takes a few minutes the first time ...\n')
   const { status, output } = await lake.right(PROOF_DIRECTORY, ['build'])
   process.stdout.write(output)
   if (status === null) return reportError('Lean was stopped before it had checked the proof.')
