@@ -41,7 +41,10 @@ def LogMatching (history : List Observation) : Prop :=
     ∀ last x y, a.Has last x → b.Has last y → x.term = y.term →
       ∀ index ≤ last, ∀ entry, a.Has index entry → b.HasOrCompacted index entry
 
-/-- If a server considers an entry committed, then every leader of a higher term has that entry. -/
+/--
+If a server considers an entry committed, then every leader of a higher term has that entry. For the
+paper's wording, take that server to be the leader that committed the entry.
+-/
 def LeaderCompleteness (history : List Observation) : Prop :=
   ∀ s ∈ states history, ∀ leader ∈ states history,
     leader.IsLeader → s.currentTerm < leader.currentTerm →
