@@ -25,6 +25,7 @@ export type {
   Proposal,
   RejectionReason,
   RequestFailure,
-  ResultOf,
+  RequestSuccess,
   Submission,
+  SuccessOf,
 } from './Requests.ts'

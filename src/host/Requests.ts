@@ -1,7 +1,9 @@
 /** The requests that clients and administrators make of a server, and their results. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { Option } from 'fp-ts/lib/Option.js'
 import type { BatchableEvent } from '../raft/Event.ts'
-import type { ServerId } from '../raft/Server.ts'
-import type { AppliedState, ClientResponse } from '../raft/StateMachine.ts'
+import type { Index, ServerId } from '../raft/Server.ts'
+import type { AppliedState, Json } from '../raft/StateMachine.ts'
 
 /** A request that appends an entry for a client. */
 export type Proposal = Exclude<BatchableEvent, { readonly _tag: 'WriteCompleted' }>
@@ -56,37 +58,47 @@ export type RequestFailure =
   | {
       readonly _tag: 'Rejected'
       readonly reason: RejectionReason
-      readonly leader: ServerId | null
+      readonly leader: Option<ServerId>
     }
   /**
    * The request may still take effect, because the server lost leadership after accepting it, or
    * because a leadership transfer timed out. It is safe to retry a command only within a session (§8).
    */
-  | { readonly _tag: 'OutcomeUnknown'; readonly leader: ServerId | null }
+  | { readonly _tag: 'OutcomeUnknown'; readonly leader: Option<ServerId> }
+  /** The session has expired or never existed. An earlier attempt may have been executed (§8). */
+  | { readonly _tag: 'UnknownSession' }
+  /** The session has already executed a request with a higher sequence number (§8). */
+  | { readonly _tag: 'Superseded' }
 
-/** The result of a request. Every request gets exactly one, unless the server crashes first. */
-export type HostResult =
-  /** The proposal's entry was committed and applied. */
-  | ClientResponse
+/** The result of a request that succeeded. */
+export type RequestSuccess =
+  /** The command was committed and applied. */
+  | { readonly _tag: 'Executed'; readonly response: Json }
+  /** The session is open. */
+  | { readonly _tag: 'Registered'; readonly clientId: Index }
   /** The read may be served from this state. */
   | { readonly _tag: 'Read'; readonly machine: AppliedState }
   /** The new membership is committed, or a later term began during the transfer. */
   | { readonly _tag: 'Done' }
-  | RequestFailure
 
-/** The tags of the results that each request can have, apart from failures. */
+/** The result of a request. Every request gets exactly one, unless the server crashes first. */
+export type HostResult = E.Either<RequestFailure, RequestSuccess>
+
+/** The tag of each request's result if it succeeds. */
 interface ResultTags {
   readonly ClientRequest: 'Executed'
-  readonly SessionRequest: 'Executed' | 'UnknownSession' | 'Superseded'
+  readonly SessionRequest: 'Executed'
   readonly RegisterClient: 'Registered'
   readonly Read: 'Read'
   readonly ChangeMembership: 'Done'
   readonly TransferLeadership: 'Done'
 }
 
-/** The results that a request can have. */
-export type ResultOf<Request extends HostRequest> =
-  Extract<HostResult, { readonly _tag: ResultTags[Request['_tag']] }> | RequestFailure
+/** The result that a request has if it succeeds. */
+export type SuccessOf<Request extends HostRequest> = Extract<
+  RequestSuccess,
+  { readonly _tag: ResultTags[Request['_tag']] }
+>
 
 /** A request with the caller's id for it. The host does not inspect the id, so it can be any value. */
 export interface Submission<Id, Request extends HostRequest = HostRequest> {
@@ -107,8 +119,10 @@ export const reply = <Id>(id: Id, result: HostResult): HostReply<Id> => ({
   result,
 })
 
-export const rejected = (reason: RejectionReason, leader: ServerId | null): RequestFailure => ({
-  _tag: 'Rejected',
-  reason,
-  leader,
-})
+export const done: HostResult = E.right({ _tag: 'Done' })
+
+export const rejected = (reason: RejectionReason, leader: Option<ServerId>): HostResult =>
+  E.left({ _tag: 'Rejected', reason, leader })
+
+export const outcomeUnknown = (leader: Option<ServerId>): HostResult =>
+  E.left({ _tag: 'OutcomeUnknown', leader })

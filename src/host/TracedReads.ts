@@ -2,6 +2,7 @@
  * Works out which reads begin and are served in each step, for a trace. It looks only at the host's
  * inputs and replies, so the trace shows what clients were told.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import type { HostEffect, HostInput } from './HostState.ts'
 
 /** The reads that a host has received since it started. They are numbered from 1 in order of arrival. */
@@ -42,8 +43,8 @@ export const traceReads = <Id>(
   const all = [...reads.pending, ...arrived]
   if (all.length === 0) return { ...reads, marks: {} }
   const replies = effects.filter((effect) => effect._tag === 'Reply')
-  const results = new Map(replies.map(({ id, result }) => [id, result._tag]))
-  const accepted = all.filter(({ id }) => (results.get(id) ?? 'Read') === 'Read')
+  const results = new Map(replies.map(({ id, result }) => [id, E.isRight(result)]))
+  const accepted = all.filter(({ id }) => results.get(id) ?? true)
   const isStep = effects.some(({ _tag }) => _tag === 'Record')
   const begun = isStep ? accepted.filter(({ number }) => number > reads.recorded).map(nameOf) : []
   const served = accepted.filter(({ id }) => results.has(id)).map(nameOf)

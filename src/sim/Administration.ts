@@ -1,4 +1,5 @@
 /** A simulated administrator, who asks leaders for random membership changes and transfers. */
+import * as E from 'fp-ts/lib/Either.js'
 import { isVoter } from '../raft/Configuration.ts'
 import type { HostRequest, HostResult, Membership } from '../host/Requests.ts'
 import type { Server, ServerId } from '../raft/Server.ts'
@@ -46,10 +47,10 @@ export const handleResult = (
   request: HostRequest,
   result: HostResult,
 ): void => {
-  const reason = result._tag === 'Rejected' ? result.reason : null
+  const reason = E.isLeft(result) && result.left._tag === 'Rejected' ? result.left.reason : null
   const isBusy = reason === 'ChangeInProgress' || reason === 'TransferInProgress'
   if (request._tag === 'ChangeMembership') {
-    if (result._tag !== 'Done' && reason !== 'OptionDisabled') retryLater(world, request)
+    if (E.isLeft(result) && reason !== 'OptionDisabled') retryLater(world, request)
   } else if (request._tag === 'TransferLeadership' && isBusy) {
     if (world.waitingTransfers >= MAX_WAITING_TRANSFERS) return
     world.waitingTransfers += 1

@@ -5,6 +5,8 @@
  * random server with the same sequence number.
  * Completed and abandoned operations are recorded in the history.
  */
+import * as E from 'fp-ts/lib/Either.js'
+import * as O from 'fp-ts/lib/Option.js'
 import type { HostRequest, HostResult } from '../host/Requests.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Json } from '../raft/StateMachine.ts'
@@ -199,15 +201,17 @@ const handleReply = (
   world: SimulatedWorld,
   client: SimulatedClient,
   request: ClientRequest,
-  reply: HostResult,
+  result: HostResult,
 ): void => {
   if (client.pending === null || request.requestId !== client.requestId) return
+  const reply = E.toUnion(result)
   switch (reply._tag) {
     case 'OutcomeUnknown':
-      if (request.attempt === client.attempt) handleUnknownOutcome(world, client, reply.leader)
+      if (request.attempt === client.attempt)
+        handleUnknownOutcome(world, client, O.toNullable(reply.leader))
       return
     case 'Rejected':
-      if (request.attempt === client.attempt) redirect(world, client, reply.leader)
+      if (request.attempt === client.attempt) redirect(world, client, O.toNullable(reply.leader))
       return
     case 'Registered':
       client.session = reply.clientId

@@ -1,4 +1,6 @@
 import test from 'ava'
+import { flow } from 'fp-ts/lib/function.js'
+import * as O from 'fp-ts/lib/Option.js'
 import { findImplausibility, findLostEntries } from '../../src/host/Host.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Message } from '../../src/raft/Message.ts'
@@ -11,11 +13,13 @@ import {
   fromPlain,
 } from '../raft/fixtures.ts'
 
+const implausibility = flow(findImplausibility, O.toUndefined)
+const lostEntries = flow(findLostEntries, O.toUndefined)
 const state = { currentTerm: 2, log: entries(1, 1, 1), commitIndex: 2 }
 
 test('a request may replace only uncommitted entries', (t) => {
   const find = (prevLogIndex: number, term: number) =>
-    findImplausibility(
+    implausibility(
       fromPlain(aFollower(state)),
       appendRequest({ term, prevLogIndex, prevLogTerm: 1, entries: entries(2) }),
     )
@@ -26,7 +30,7 @@ test('a request may replace only uncommitted entries', (t) => {
 
 test('a response may acknowledge only entries that the leader has', (t) => {
   const leader = fromPlain(aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, state))
-  const find = (m: Message) => findImplausibility(leader, m)
+  const find = (m: Message) => implausibility(leader, m)
   const problem = "it acknowledges index 4, but the leader's log ends at 3"
   const installed = {
     source: 's2',
@@ -46,7 +50,7 @@ test('a response may acknowledge only entries that the leader has', (t) => {
 test('a leader notices a follower whose log is shorter than it has acknowledged', (t) => {
   const leader = fromPlain(aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, state))
   const find = (conflictIndex: number, term = 2) =>
-    findLostEntries(leader, appendResponse({ term, success: false, conflictIndex }))
+    lostEntries(leader, appendResponse({ term, success: false, conflictIndex }))
   t.regex(find(2) ?? '', /^s2 has acknowledged index 2, but its log now ends at 1\./)
   t.is(find(3), undefined)
   t.is(find(0), undefined, 'the response has no hint')
@@ -55,7 +59,7 @@ test('a leader notices a follower whose log is shorter than it has acknowledged'
 
 test('a term or an index may be far ahead, but not close to overflowing', (t) => {
   const find = (term: number, lastIncludedIndex: number) =>
-    findImplausibility(fromPlain(aFollower(state)), {
+    implausibility(fromPlain(aFollower(state)), {
       ...{ type: 'InstallSnapshotRequest', source: 's2', dest: 's1', term, lastIncludedIndex },
       ...{ lastIncludedTerm: 1, configuration: stable(['s1']), offset: 0, data: [], done: false },
     } as const)

@@ -3,6 +3,8 @@
  * timeouts are 150 ms for s1, 225 ms for s2, and 300 ms for the others.
  */
 import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import * as O from 'fp-ts/lib/Option.js'
 import {
   advance,
   defaultTuning,
@@ -102,7 +104,7 @@ export const virtualCluster = (
     ...{ clock, network, results, isolated, history },
     ...{ input, dueMs, tick, deliver, settle, runUntil, submit },
     server: (id: ServerId) => host(id).server,
-    leaderAt: (id: ServerId) => leaderOf(settings, host(id)),
+    leaderAt: (id: ServerId) => O.toNullable(leaderOf(settings, host(id))),
     configurationAt: (id: ServerId) => configurationOf(constants, host(id).server),
     timesOf: (id: ServerId, event: string) =>
       history.filter((each) => each[1] === id && each[2] === event).map(([ms]) => ms),
@@ -132,11 +134,10 @@ export const changeTo = (
   learners: readonly ServerId[] = [],
 ): HostRequest => ({ _tag: 'ChangeMembership', target: { voters, learners } })
 
-export const done: HostResult = { _tag: 'Done' }
-export const executed = (response: string | null): HostResult => ({ _tag: 'Executed', response })
-export const unknown = (leader: ServerId | null): HostResult => ({ _tag: 'OutcomeUnknown', leader })
-export const rejection = (reason: RejectionReason, leader: ServerId | null): HostResult => ({
-  _tag: 'Rejected',
-  reason,
-  leader,
-})
+export const done: HostResult = E.right({ _tag: 'Done' })
+export const executed = (response: string | null): HostResult =>
+  E.right({ _tag: 'Executed', response })
+export const unknown = (leader: ServerId | null): HostResult =>
+  E.left({ _tag: 'OutcomeUnknown', leader: O.fromNullable(leader) })
+export const rejection = (reason: RejectionReason, leader: ServerId | null): HostResult =>
+  E.left({ _tag: 'Rejected', reason, leader: O.fromNullable(leader) })

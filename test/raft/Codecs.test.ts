@@ -1,6 +1,7 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
+import * as O from 'fp-ts/lib/Option.js'
 import type * as io from 'io-ts'
 import { findImplausibility } from '../../src/host/Host.ts'
 import { stable } from '../../src/raft/Configuration.ts'
@@ -198,7 +199,7 @@ testProp(
         },
         { ...message, source, dest: server.id },
       )
-      if (!messages.is(forged) || findImplausibility(server, forged) !== undefined) continue
+      if (!messages.is(forged) || O.isSome(findImplausibility(server, forged))) continue
       server = step(constants, server, { _tag: 'Receive', message: forged }).server
       server = step(constants, server, { _tag: 'HeartbeatTimeout' }).server
     }

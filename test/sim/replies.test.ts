@@ -1,5 +1,7 @@
 /** Checks the host's promises to its callers under faults, from its inputs and effects alone. */
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { findImplausibility } from '../../src/host/Plausibility.ts'
 import type { HostResult } from '../../src/host/Requests.ts'
 import { optionsNamed, type ServerId } from '../../src/raft/Server.ts'
@@ -9,6 +11,8 @@ import { type HandledInput, newWorld, type SimulatedRequest } from '../../src/si
 
 /** The time without faults that a run gives the pending requests to complete. */
 const RECOVERY_MS = 4000
+
+const tagOf = (result?: HostResult | null) => (result ? E.toUnion(result)._tag : undefined)
 
 /** Runs with faults and then without. Returns all inputs, and the number handled with faults. */
 const inputsOf = (config: SimulationConfig) => {
@@ -62,7 +66,7 @@ const appliedDespiteRejection = (
       ),
   )
   const allowed = [...results].flatMap(([{ request }, result]) =>
-    'value' in request && result?._tag !== 'Rejected' ? [request.value] : [],
+    'value' in request && tagOf(result) !== 'Rejected' ? [request.value] : [],
   )
   return [...applied.values()].flatMap((value) => {
     const position = allowed.indexOf(value)
@@ -101,11 +105,11 @@ for (const names of VARIANTS)
     for (let seed = 1; seed <= 2; seed += 1) {
       const { inputs, faulty } = inputsOf(configOf(names, seed))
       const problems = inputs.flatMap(({ server, input }) =>
-        input._tag === 'Receive' ? (findImplausibility(server, input.message) ?? []) : [],
+        input._tag === 'Receive' ? RA.fromOption(findImplausibility(server, input.message)) : [],
       )
       const results = resultsOf(inputs, faulty, problems)
       t.deepEqual([...problems, ...appliedDespiteRejection(inputs, results)], [], `seed ${seed}`)
-      for (const result of results.values()) seen.add(result?._tag)
+      for (const result of results.values()) seen.add(tagOf(result))
     }
     for (const tag of ['Executed', 'Read', 'Done', 'Rejected', 'OutcomeUnknown'])
       t.true(seen.has(tag), tag)

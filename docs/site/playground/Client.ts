@@ -25,12 +25,12 @@ const resultOf = (id: ServerId, moments: readonly RunMoment[]): Result => {
     return { status: 'waiting', text: 'waiting for a response' }
   const reply = replyOn(end)
   if (reply === null) return { status: 'unknown', text: `outcome unknown: ${id} crashed` }
-  if (reply._tag === 'OutcomeUnknown')
-    return { status: 'unknown', text: `outcome unknown: ${id} lost leadership` }
   const index = first.server.log.length
-  if (reply._tag !== 'Rejected') return { status: 'committed', text: `committed at index ${index}` }
+  if (reply._tag === 'Right') return { status: 'committed', text: `committed at index ${index}` }
+  if (reply.left._tag !== 'Rejected')
+    return { status: 'unknown', text: `outcome unknown: ${id} lost leadership` }
   if (end !== first) return { status: 'failed', text: `failed: another entry took index ${index}` }
-  const reason = reply.reason === 'NotLeader' ? 'not the leader' : 'transferring leadership'
+  const reason = reply.left.reason === 'NotLeader' ? 'not the leader' : 'transferring leadership'
   return { status: 'failed', text: `rejected: ${reason}` }
 }
 

@@ -3,11 +3,12 @@
  * the effects of each step. The scenario takes over the host's other decisions: its commands trigger
  * timeouts, snapshots and write completions, and every message that the core sends enters the network.
  */
+import { none } from 'fp-ts/lib/Option.js'
 import { defaultTuning, type HostSettings, type Moment } from '../../host/HostSettings.ts'
 import { advance, dispatch, type Host, type HostOutcome, startHost } from '../../host/HostState.ts'
 import type { HostStep } from '../../host/HostStep.ts'
 import { type IoEffect, operationsOf } from '../../host/Outbox.ts'
-import type { HostResult } from '../../host/Requests.ts'
+import { type HostResult, outcomeUnknown } from '../../host/Requests.ts'
 import type { Rules } from '../../raft/Actions.ts'
 import { afterCrash, afterWrite, diskAfter, emptyDisk } from '../../raft/Disk.ts'
 import type { Event } from '../../raft/Event.ts'
@@ -60,7 +61,7 @@ export const startNode = (
 /** Returns the machine after a crash and a restart. */
 export const restartNode = (constants: Constants, node: Node): Node => ({
   ...startNode(constants, node.server.id, afterCrash(node.disk)),
-  results: node.results.map((result) => result ?? { _tag: 'OutcomeUnknown', leader: null }),
+  results: node.results.map((result) => result ?? outcomeUnknown(none)),
   timerResets: node.timerResets + 1,
 })
 
