@@ -75,7 +75,10 @@ const withByte = (bytes: Buffer, position: number, value: number): Buffer =>
 test('a journal recovers its identity and everything since the last replacement', async (t) => {
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
-  t.deepEqual([journal.identity, journal.recover()], [identity, RECORDS.flat()])
+  t.deepEqual(
+    [journal.identity, journal.recover()],
+    [{ ...identity, maxSessions: 4096 }, RECORDS.flat()],
+  )
   t.throws(journal.recover, { message: /already used/ })
   await Promise.all([journal.close(), journal.close()])
   await t.throwsAsync(journal.append([]), { message: /is closed/ })
@@ -175,7 +178,7 @@ test('a directory is created once, with a valid identity, and never by opening i
   t.deepEqual(fs.readFileSync(path), bytes)
   fs.rmSync(directory, { recursive: true })
   t.throws(() => openJournal(directory), { message: /has no journal.*with a new id/ })
-  for (const change of [{ cluster: '' }, { id: 'a b' }, { initialVoters: [] }])
+  for (const change of [{ cluster: '' }, { id: 'a b' }, { initialVoters: [] }, { maxSessions: 0 }])
     t.throws(() => createJournal(directory, { ...identity, ...change }), { message: /^Invalid/ })
   t.false(fs.existsSync(directory))
 })

@@ -102,6 +102,7 @@ test('a bad line closes its connection, and the server keeps running', async (t)
   const badCommand = appendRequest({ ...ends, entries: [{ term: 1, value: '"x"' }] })
   for (const [data, warning] of [
     ['GET / HTTP/1.1\r\n', /a line is not JSON in UTF-8$/],
+    [line({ ...hello, maxSessions: 7 }), /has maxSessions 7, but this server has 4096/],
     [line(null), /the first line is not the identity of a server$/],
     [Buffer.from(line({ ...hello, cluster: '\xff' }), 'latin1'), /a line is not JSON in UTF-8$/],
     ['x'.repeat(70_000), /a line is too long$/],
