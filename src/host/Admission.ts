@@ -11,6 +11,7 @@ import type { HostSettings } from './HostSettings.ts'
 import { hasReached } from './MembershipChange.ts'
 import type { Completion, Pending } from './Pending.ts'
 import {
+  commandBytes,
   done,
   type HostResult,
   type Membership,
@@ -30,7 +31,9 @@ interface AdmissionContext {
 }
 
 /** The decision on one request, and the state on which the next decision depends. */
-interface Decision<Id> extends Pick<Pending<Id>, 'change' | 'transfer'> {
+interface Decision<Id> extends Pick<Pending<Id>, 'change' | 'transfer' | 'proposalBytes'> {
+  readonly proposalCount: number
+  readonly readCount: number
   /** The request's immediate result, or `none` if the request is now pending. */
   readonly result: O.Option<HostResult>
 }
@@ -45,6 +48,10 @@ const reject = <Id>(
     rejected(reason, O.isSome(last.transfer) ? O.some(last.transfer.value.to) : leader),
   ),
 })
+
+/** Returns true if a queue with this many requests and bytes accepts no further request. */
+export const isQueueFull = (settings: HostSettings, count: number, bytes: number): boolean =>
+  count >= settings.maxQueuedRequests || bytes >= settings.maxQueuedBytes
 
 const hasEntryInTerm = ({ log, currentTerm }: Server): boolean => lastTerm(log) === currentTerm
 
@@ -67,7 +74,10 @@ const decideProposal = <Id>(
     return reject(context, last, 'OptionDisabled')
   const reason = findUnavailability(server, last)
   if (O.isSome(reason)) return reject(context, last, reason.value)
-  return { ...last, result: O.none }
+  if (isQueueFull(settings, last.proposalCount, last.proposalBytes))
+    return reject(context, last, 'Overloaded')
+  const proposalBytes = last.proposalBytes + commandBytes(proposal)
+  return { ...last, proposalCount: last.proposalCount + 1, proposalBytes, result: O.none }
 }
 
 const decideRead = <Id>(context: AdmissionContext, last: Decision<Id>): Decision<Id> => {
@@ -75,7 +85,8 @@ const decideRead = <Id>(context: AdmissionContext, last: Decision<Id>): Decision
   if (!settings.constants.options.ReadIndex) return reject(context, last, 'OptionDisabled')
   if (server.role._tag !== 'Leader') return reject(context, last, 'NotLeader')
   if (!hasEntryInTerm(server)) return reject(context, last, 'NoEntryInTerm')
-  return { ...last, result: O.none }
+  if (isQueueFull(settings, last.readCount, 0)) return reject(context, last, 'Overloaded')
+  return { ...last, readCount: last.readCount + 1, result: O.none }
 }
 
 const decideChange = <Id>(
@@ -147,16 +158,20 @@ export const admit = <Id>(
   const initial: Decision<Id> = {
     change: pending.change,
     transfer: pending.transfer,
+    proposalBytes: pending.proposalBytes,
+    proposalCount: proposals.length,
+    readCount: nextReads.length,
     result: O.none,
   }
   const decisions = RA.scanLeft(initial, decide(context)<Id>)(submissions)
   const resultAt = (k: number) => decisions[k + 1]?.result ?? O.none
   const accepted = submissions.filter((_, k) => O.isNone(resultAt(k)))
   const newReads = accepted.filter(({ request }) => request._tag === 'Read').map(({ id }) => id)
-  const { change, transfer } = RNEA.last(decisions)
+  const { change, transfer, proposalBytes } = RNEA.last(decisions)
   return {
     pending: {
       proposals: [...proposals, ...accepted.filter(isProposal)],
+      proposalBytes,
       batches,
       reads,
       nextReads: [...nextReads, ...newReads],

@@ -30,6 +30,8 @@ export type HostRequest =
 /** The reason that a request was rejected. */
 export type RejectionReason =
   | 'NotLeader'
+  /** Too many requests or bytes are waiting. Retry after a delay. */
+  | 'Overloaded'
   /** The leader is transferring leadership, and accepts only reads until it is done. */
   | 'TransferInProgress'
   /**
@@ -112,6 +114,10 @@ export interface HostReply<Id> {
   readonly id: Id
   readonly result: HostResult
 }
+
+/** Returns the size of a request's command, counting one byte per UTF-16 code unit. */
+export const commandBytes = (request: HostRequest): number =>
+  'value' in request ? request.value.length : 0
 
 export const reply = <Id>(id: Id, result: HostResult): HostReply<Id> => ({
   _tag: 'Reply',

@@ -137,6 +137,9 @@ export const hostSettingsOf = (config: SimulationConfig): HostSettings => ({
   leaseMs: config.electionTimeout.least,
   snapshotEvery: config.snapshotEvery,
   maxBatchSize: config.maxBatchSize,
+  maxBatchBytes: Infinity,
+  maxQueuedRequests: Infinity,
+  maxQueuedBytes: Infinity,
   maxBatchesInFlight: config.maxBatchesInFlight,
   policy: config.policy,
 })

@@ -1,0 +1,96 @@
+import test, { type ExecutionContext } from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import * as io from 'io-ts'
+import { type StableStorage, startNode } from '../../src/node/Node.ts'
+import type { Json } from '../../src/raft/StateMachine.ts'
+import { appendRequest } from '../raft/fixtures.ts'
+import { eventually, memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
+
+const json: io.Type<Json> = io.recursion('json', () =>
+  io.union([
+    io.string,
+    io.number,
+    io.boolean,
+    io.null,
+    io.readonlyArray(json),
+    io.record(io.string, json),
+  ]),
+)
+
+/** Starts s1, whose state is its last command. It starts an election only if it is the only voter. */
+const start = async (
+  t: ExecutionContext,
+  initialVoters: readonly string[],
+  append: StableStorage['append'] = () => Promise.resolve(),
+) => {
+  const { transport, receive } = memoryNetwork()
+  const warnings: string[] = []
+  const node = await startNode<Json, Json, null>({
+    id: 's1',
+    machine: {
+      codecs: { state: json, command: json, response: io.null },
+      initial: '',
+      apply: (_, state) => ({ state, response: null }),
+    },
+    storage: { ...memoryStorage({ cluster: 'c', id: 's1', initialVoters }), append },
+    transport: transport('s1'),
+    electionTimeoutMs: initialVoters.length === 1 ? 10 : 3_600_000,
+    trace: '',
+    warn: (text) => warnings.push(text),
+  })
+  t.teardown(node.stop)
+  return { node, receive, warnings }
+}
+
+const startLeader = async (t: ExecutionContext) => {
+  const { node } = await start(t, ['s1'])
+  await onLeader([node], ({ read }) => read())
+  return node
+}
+
+/** Starts a follower that has heard from leader s2, and waits for its disk to store term 1. */
+const startStalled = async (t: ExecutionContext) => {
+  const writes: (() => void)[] = []
+  const started = await start(t, ['s1', 's2'], () => new Promise((done) => writes.push(done)))
+  started.receive(appendRequest())
+  return { ...started, resume: await eventually(() => writes[0]) }
+}
+
+test('a command may be nested 64 levels deep', async (t) => {
+  const { propose } = await startLeader(t)
+  const nested = (levels: number) =>
+    Array.from({ length: levels }).reduce<Json>(
+      (inner, _, k) => (k % 2 ? [inner] : { inner }),
+      '[{',
+    )
+  t.deepEqual(await propose(nested(64)), E.right(null))
+  t.deepEqual(
+    await propose(nested(65)),
+    E.left({ _tag: 'Invalid', message: 'the command is nested more than 64 levels deep' }),
+  )
+  for (const levels of [2000, 100_000])
+    t.regex(JSON.stringify(await propose(nested(levels))), /Invalid.*(large|deep)/)
+})
+
+for (const [length, burst, limit] of [
+  [1, 10_000, 16_384],
+  [250_000, 256, 269],
+] as const) {
+  const command = 'x'.repeat(length)
+
+  test(`a leader accepts a burst of ${burst} commands of length ${length}`, async (t) => {
+    const { propose } = await startLeader(t)
+    const results = await Promise.all(Array.from({ length: burst }, () => propose(command)))
+    t.true(results.every(E.isRight))
+  })
+
+  test(`a server with a stalled disk queues only ${limit} commands of length ${length}`, async (t) => {
+    const { node, resume } = await startStalled(t)
+    const queued = Array.from({ length: limit }, () => node.propose(command))
+    for (const excess of [node.propose(command), node.read()])
+      t.like(await excess, { left: { _tag: 'Rejected', reason: 'Overloaded' } })
+    resume()
+    t.like(await queued.at(-1), { left: { reason: 'NotLeader' } })
+    t.like(await node.propose(command), { left: { reason: 'NotLeader' } })
+  })
+}
