@@ -6,6 +6,8 @@ import type { ServerIdentity } from './Storage.ts'
 /** The runtime's side of a transport. */
 export interface TransportListener {
   readonly identity: ServerIdentity
+  /** The server's minimum election timeout, from which a transport can derive its own timeouts. */
+  readonly electionTimeoutMs: number
   /**
    * Validates and delivers a parsed JSON value that server `from` sent. Returns undefined if it is a
    * valid message, and otherwise the problem, in which case the transport should disconnect the sender.

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import net from 'node:net'
 import { join } from 'node:path'
 import { mock } from 'node:test'
@@ -61,6 +62,7 @@ test('a transport connects only while it is listening, and only to a valid addre
   const dialed: string[] = []
   const listener = (id: string) => ({
     identity: { cluster: 'c', id, initialVoters: [id] },
+    electionTimeoutMs: 3_600_000,
     receive: () => undefined,
     warn: t.fail,
   })
@@ -87,12 +89,72 @@ test('a message for a peer that is down is never encoded', async (t) => {
     redirect: (address) => ({ ...address, port: address.name === 's1' ? 0 : 1 }),
   })
   const identity = { cluster: 'c', id: 's1@127.0.0.1:1', initialVoters: [] }
-  await transport.listen({ identity, receive: () => undefined, warn: t.fail })
+  await transport.listen({
+    identity,
+    electionTimeoutMs: 500,
+    receive: () => undefined,
+    warn: t.fail,
+  })
   const toJSON = mock.fn()
   const message = { ...voteRequest({ dest: 's2@127.0.0.1:1' }), toJSON }
   for (let k = 0; k < 20; k++) transport.send(message)
   await transport.close()
   t.is(toJSON.mock.callCount(), 0)
+})
+
+/** Starts a transport whose peer is played by `accept`. Dialing any other name than s2 throws. */
+const startSender = async (t: ExecutionContext, accept: (socket: net.Socket) => void) => {
+  const peer = await listenAnywhere()
+  peer.server.on('connection', (socket) => accept(socket.on('error', () => undefined).resume()))
+  const ports: Record<string, number> = { s1: 0, s2: peer.port }
+  const transport = tcpTransport({ redirect: (to) => ({ ...to, port: ports[to.name] ?? -1 }) })
+  const warnings: string[] = []
+  await transport.listen({
+    identity: { cluster: 'c', id: 's1@127.0.0.1:1', initialVoters: [] },
+    electionTimeoutMs: 10,
+    receive: () => undefined,
+    warn: (warning) => warnings.push(warning),
+  })
+  t.teardown(async () => void (await Promise.all([transport.close(), peer.close()])))
+  const send = (fields = {}) =>
+    transport.send({ ...voteRequest({ dest: 's2@127.0.0.1:1' }), ...fields })
+  return { send, warnings }
+}
+
+test.serial('a message that cannot be sent causes a warning', async (t) => {
+  const { send, warnings } = await startSender(t, () => undefined)
+  for (const [fields, warning] of [
+    [{ whileConnecting: 1n }, /^could not send RequestVoteRequest to s2@\S+ .*BigInt/],
+    [{ whileConnected: 1n }, /BigInt/],
+    [{ data: 'é'.repeat(1 << 27) }, /it is larger than 268435456 bytes/],
+    [{ dest: 's3@127.0.0.1:1' }, /to s3@\S+ Port should be/],
+  ] as const) {
+    send(fields)
+    t.regex(await eventually(() => warnings.pop()), warning)
+  }
+})
+
+test('a transport moves from a silent connection to one that is acknowledged', async (t) => {
+  let silent: net.Socket | undefined
+  let received = ''
+  const { send } = await startSender(t, (socket) => {
+    silent ??= socket
+    if (socket !== silent) socket.on('data', (data) => (received += String(data))).write('\n')
+  })
+  await eventually(() => {
+    send()
+    return silent?.destroyed === true && received.split('\n').length > 2
+  })
+  t.regex(received, /^{.*"cluster".*\n{.*"RequestVoteRequest"/)
+})
+
+test('a server acknowledges each part of an incomplete message', async (t) => {
+  const { hello, connect } = await startWithPeer(t)
+  const socket = connect()
+  for (const part of [line(hello), '{"type":', '"Install']) {
+    socket.write(part)
+    t.is(String(await once(socket, 'data')), '\n')
+  }
 })
 
 test('a bad line closes its connection, and the server keeps running', async (t) => {

@@ -27,7 +27,8 @@ export interface ProxyNetwork {
 }
 
 const forward = (inbound: Socket, port: number, linksToServer: () => readonly Link[]): void => {
-  const outbound = connect({ host: LOOPBACK, port, noDelay: true }).resume()
+  const outbound = connect({ host: LOOPBACK, port, noDelay: true })
+  outbound.on('data', (acknowledgment) => inbound.writable && inbound.write(acknowledgment))
   let link: Link | undefined
   let forwarded: Promise<unknown> = Promise.resolve()
   // Deliver in-flight data even if the sender has died. The data may then arrive after messages
