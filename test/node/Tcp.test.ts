@@ -36,7 +36,7 @@ const startWithPeer = async (t: ExecutionContext) => {
     const node = await startNode({ ...quiet, id: dest, storage: memoryStorage(identity), warn })
     t.teardown(node.stop)
     const connect = () => net.connect(port, '127.0.0.1').on('error', () => undefined)
-    const hello = { ...identity, id: source }
+    const hello = { protocolVersion: 1, ...identity, id: source }
     return { node, identity, hello, ends: { source, dest }, connect, received, warnings, accepted }
   })
 }
@@ -165,7 +165,9 @@ test('a bad line closes its connection, and the server keeps running', async (t)
   for (const [data, warning] of [
     ['GET / HTTP/1.1\r\n', /a line is not JSON in UTF-8$/],
     [line({ ...hello, maxSessions: 7 }), /has maxSessions 7, but this server has 4096/],
-    [line(null), /the first line is not the identity of a server$/],
+    [line(null), /the first line has no protocol version$/],
+    [line({ protocolVersion: 2 }), /uses protocol version 2, but this server uses version 1\. Run/],
+    [line({ protocolVersion: 1 }), /the first line is not the identity of a server$/],
     [Buffer.from(line({ ...hello, cluster: '\xff' }), 'latin1'), /a line is not JSON in UTF-8$/],
     ['x'.repeat(70_000), /a line is too long$/],
     [line({ ...hello, cluster: 'other' }), /belongs to the cluster "other"$/],
@@ -203,7 +205,7 @@ test('a server reads a message in pieces, responds after its identity, and recon
     term: 1,
     voteGranted: true,
   }
-  t.is(received.join(''), line(identity) + line(response))
+  t.is(received.join(''), line({ protocolVersion: 1, ...identity }) + line(response))
   accepted[0]?.destroy()
   const second = await eventually(() => {
     socket.write(line(voteRequest(ends)))

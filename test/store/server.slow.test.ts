@@ -95,7 +95,12 @@ test('a malformed peer message closes the connection and leaves the server uncha
   const { cluster, portOf, peerPortOf } = await createTestCluster(t, ['s1', 's2'])
   await cluster.start(['s1'])
   const [dest, source] = [cluster.idOf('s1'), cluster.idOf('s2')]
-  const identity = { cluster: 'example', id: source, initialVoters: [dest, source] }
+  const identity = {
+    protocolVersion: 1,
+    cluster: 'example',
+    id: source,
+    initialVoters: [dest, source],
+  }
   const append = { type: 'AppendEntriesRequest', source, dest, term: 99, prevLogIndex: 0 }
   const withoutEntries = { ...append, prevLogTerm: 0, leaderCommit: 0, readRound: 0 }
   const valid = { ...withoutEntries, entries: [] }
@@ -203,7 +208,12 @@ test('with TLS, a client needs a signed certificate, and a peer needs one that m
   for (const credentials of [{}, forged]) await t.throwsAsync(read(credentials, '/status'))
   const dest = cluster.idOf('s1')
   const sendAs = (source: string, credentials: object | undefined, term: number) => {
-    const identity = { cluster: 'example', id: source, initialVoters: [dest, cluster.idOf('s2')] }
+    const identity = {
+      protocolVersion: 1,
+      cluster: 'example',
+      id: source,
+      initialVoters: [dest, cluster.idOf('s2')],
+    }
     const message = { type: 'TimeoutNowRequest', source, dest, term }
     const socket = connect({ ...to, ...credentials, port: peerPortOf('s1') })
     return received(socket.end(jsonLines(identity, message)))
