@@ -10,12 +10,15 @@
  * 1, which reveals a record that is missing, repeated or out of order. PAYLOAD-CRC covers all payloads so
  * far, which reveals a record from another server's journal or from before the last snapshot.
  */
+import { constants } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
+import { parse } from 'fp-ts/lib/Json.js'
 
 const FIELD_BYTES = 9
 const HEADER_BYTES = 4 * FIELD_BYTES
 const NEWLINE = 0x0a
+const SCAN_BYTES = 1 << 20
 
 const field = (value: number): string => `${value.toString(16).padStart(8, '0')} `
 
@@ -35,17 +38,26 @@ export const noRecord: LastRecord = { number: 0, crc: 0 }
 /** Returns the line for the record that follows `previous`, and that record's number and checksum. */
 export const encodeRecord = (previous: LastRecord, payload: unknown) => {
   const json = JSON.stringify(payload)
+  const length = Buffer.byteLength(json)
+  if (length > constants.MAX_STRING_LENGTH) throw new Error('a record is too long to be read back')
   const last = { number: previous.number + 1, crc: crc32(json, previous.crc) }
-  return { line: `${headerOf(last.number, Buffer.byteLength(json), last.crc)}${json}\n`, last }
+  return { line: `${headerOf(last.number, length, last.crc)}${json}\n`, last }
+}
+
+/** A file's contents, which can be larger than a Buffer. */
+interface Bytes {
+  readonly length: number
+  readonly subarray: (start: number, end: number) => Buffer
 }
 
 /** The complete records at the start of a file. */
 export interface JournalContents {
-  /** The payloads, as JSON. */
-  readonly payloads: readonly string[]
-  /** The length of the complete records in bytes. Any further bytes are a torn write. */
+  /** The parsed payloads. One that is not JSON appears as an Error. */
+  readonly payloads: readonly unknown[]
+  /** The length of these records in bytes. Without `damage`, any further bytes are a torn write. */
   readonly length: number
   readonly last: LastRecord
+  readonly damage?: JournalCorruption
 }
 
 /** Damage that a torn write cannot explain. */
@@ -53,16 +65,19 @@ export interface JournalCorruption {
   /** The number of the first bad line, starting at 1. */
   readonly line: number
   readonly problem: string
+  /** True if the bad line is the last one and has no end, so that it may never have been synced. */
+  readonly isTail?: boolean
 }
 
-/** Decodes the record at the start of `rest`. Returns null if the record is torn. */
+/** Decodes the record at `start`. Returns null if the record is torn. */
 const decodeRecord = (
-  rest: Buffer,
+  bytes: Bytes,
+  start: number,
   previous: LastRecord,
 ): E.Either<string, { readonly payload: Buffer; readonly last: LastRecord } | null> => {
   const number = previous.number + 1
-  const header = rest.toString('latin1', 0, HEADER_BYTES)
-  if (rest.length < HEADER_BYTES)
+  const header = bytes.subarray(start, start + HEADER_BYTES).toString('latin1')
+  if (header.length < HEADER_BYTES)
     return /^([\da-f]{8} )*[\da-f]{0,8}$/.test(header)
       ? E.right(null)
       : E.left('the header is corrupt')
@@ -70,8 +85,8 @@ const decodeRecord = (
   if (!/^([\da-f]{8} ){4}$/.test(header) || header !== headerOf(found, length, crc))
     return E.left('the header is corrupt')
   if (found !== number) return E.left(`found record ${found} where record ${number} should be`)
-  const payload = rest.subarray(HEADER_BYTES, HEADER_BYTES + length)
-  const terminator = rest[HEADER_BYTES + length]
+  const rest = bytes.subarray(start + HEADER_BYTES, start + HEADER_BYTES + length + 1)
+  const [payload, terminator] = [rest.subarray(0, length), rest[length]]
   if (terminator === undefined)
     return payload.includes(NEWLINE)
       ? E.left('the record is shorter than its header says')
@@ -81,15 +96,25 @@ const decodeRecord = (
     : E.left('the record does not match its checksum')
 }
 
-/** Returns a file's complete records, or the first corruption. */
-export const decodeJournal = (bytes: Buffer): E.Either<JournalCorruption, JournalContents> => {
-  const payloads: string[] = []
+const hasNewline = (bytes: Bytes, from: number): boolean => {
+  for (let start = from; start < bytes.length; start += SCAN_BYTES)
+    if (bytes.subarray(start, start + SCAN_BYTES).includes(NEWLINE)) return true
+  return false
+}
+
+/** Returns a file's complete records up to the first corruption. */
+export const decodeJournal = (bytes: Bytes): JournalContents => {
+  const payloads: unknown[] = []
   let [length, last] = [0, noRecord]
   for (;;) {
-    const record = decodeRecord(bytes.subarray(length), last)
-    if (E.isLeft(record)) return E.left({ line: last.number + 1, problem: record.left })
-    if (record.right === null) return E.right({ payloads, length, last })
-    payloads.push(record.right.payload.toString())
+    const record = decodeRecord(bytes, length, last)
+    if (E.isLeft(record)) {
+      const isTail = !hasNewline(bytes, length)
+      const damage = { line: last.number + 1, problem: record.left, isTail }
+      return { payloads, length, last, damage }
+    }
+    if (record.right === null) return { payloads, length, last }
+    payloads.push(E.toUnion(parse(record.right.payload.toString())))
     length += HEADER_BYTES + record.right.payload.length + 1
     last = record.right.last
   }

@@ -101,7 +101,7 @@ test('no other value of any byte in the last record looks like a torn write', (t
   const bytes = Buffer.from(encodeRecord(noRecord, RECORDS[2]).line)
   const values = Array.from({ length: 256 }, (_, value) => value)
   const accepted = [...bytes.keys()].map((position) =>
-    values.filter((value) => E.isRight(decodeJournal(withByte(bytes, position, value)))),
+    values.filter((value) => decodeJournal(withByte(bytes, position, value)).damage === undefined),
   )
   t.deepEqual(accepted.flat(), [...bytes])
 })
@@ -140,7 +140,7 @@ test('a missing, repeated, swapped or foreign record is reported with its line',
   for (const [k, line] of lines.entries()) {
     t.is(await openLines(lines.toSpliced(k, 0, line)), k + 2)
     const before = decodeJournal(Buffer.from(lines.slice(0, k).join('')))
-    const other = encodeRecord(E.isRight(before) ? before.right.last : noRecord, {
+    const other = encodeRecord(before.last, {
       other: 'format',
     })
     t.is(await openLines([...lines.slice(0, k), other.line]), k + 1)
@@ -240,10 +240,67 @@ test('a write resolves only after a sync that started after it', async (t) => {
   await journal.close()
 })
 
+test('a journal of another version is refused, and is not called corrupt', async (t) => {
+  const { directory, path } = await filledJournal(t)
+  fs.writeFileSync(path, encodeRecord(noRecord, { format: 'raft-journal 9' }).line)
+  t.throws(() => openJournal(directory), {
+    message: /:1: .*"raft-journal 9", but this version reads only "raft-journal 2". Start the/,
+  })
+})
+
+const text = 'x'.repeat(300_000)
+const texts = Array.from({ length: 9 }, (_, k) => `${k}${text}`)
+const byKey = Object.fromEntries(texts.map((each, k) => [k % 2 ? k : `k${k}`, each]))
+const largeMachine = {
+  state: { a: [], ['__proto__']: [1, texts, texts, { byKey }, null], z: {} },
+  sessions: texts.map((response, k) => ({ clientId: k, sequenceNum: 1, response, lastIndex: k })),
+}
+const LARGE: readonly DiskChange[] = [
+  { snapshot: { ...snapshot, machine: largeMachine } },
+  { currentTerm: 4 },
+]
+
+test('a large state and large sessions are stored in small records, all or none', async (t) => {
+  const { directory, path } = await filledJournal(t)
+  const journal = openJournal(directory)
+  await Promise.all([journal.replace(LARGE), journal.append([{ currentTerm: 5 }]), journal.close()])
+  t.true(
+    JSON.stringify(await recovered(directory)) === JSON.stringify([...LARGE, { currentTerm: 5 }]),
+  )
+  const lines = fs.readFileSync(path, 'utf8').split(/(?<=\n)/)
+  t.true(lines.every(({ length }) => length < 5 * text.length))
+  for (const count of [1, 6, lines.length - 2])
+    t.is(await open(directory, Buffer.from(lines.slice(0, count).join(''))), count + 1)
+})
+
+test('a replacement writes at most one record per turn of the event loop', async (t) => {
+  const { directory } = await filledJournal(t)
+  const journal = openJournal(directory)
+  const writes = mock.method(fs, 'appendFileSync').mock
+  const replaced = journal.replace(LARGE)
+  for (let turns = 1; turns <= 5; turns++) {
+    await new Promise(setImmediate)
+    t.true(writes.callCount() <= turns)
+  }
+  await Promise.all([replaced, journal.close()])
+  t.true(writes.callCount() > 5)
+})
+
 const failure = new Error('EIO')
 const fail = (): never => {
   throw failure
 }
+
+for (const name of ['openSync', 'appendFileSync', 'fdatasync'] as const)
+  test(`a replacement that fails in ${name} leaves the journal in use`, async (t) => {
+    const { directory } = await filledJournal(t)
+    const journal = openJournal(directory)
+    mock.method(fs, name, fail, { times: 1 })
+    t.deepEqual(await journal.replace(LARGE), E.left(failure))
+    await Promise.all([journal.append([{ currentTerm: 9 }]), journal.close()])
+    t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
+    t.deepEqual(await recovered(directory), [...RECORDS.flat(), { currentTerm: 9 }])
+  })
 
 for (const [name, write, replacement] of [
   ['appendFileSync', 'append', fail],

@@ -61,7 +61,7 @@ export const memoryStorage = (identity: ServerIdentity, stored: unknown[] = []):
     identity,
     recover: () => stored,
     append: (changes) => write(stored.length, changes),
-    replace: (changes) => write(0, changes),
+    replace: (changes) => write(0, changes).then(E.right),
     close: () => Promise.resolve(),
   }
 }

@@ -227,17 +227,6 @@ test('an exception in the state machine stops the server', async (t) => {
   await t.throwsAsync(node.stopped, { is: failure })
 })
 
-test('a state that violates its codec stops the server before a snapshot replaces the log', async (t) => {
-  const storage = storageOf('s1', ['s1'])
-  const machine = { ...counter, apply: () => ({ state: NaN, response: 0 }) }
-  const node = await startLeader(t, { storage, machine, snapshotEvery: 2 })
-  await node.propose(7)
-  await t.throwsAsync(node.stopped, {
-    message: /codecs as JSON: snapshot.machine.state should be number/,
-  })
-  t.deepEqual(await (await startLeader(t, { storage })).read(), E.right(7))
-})
-
 test('a codec may not convert a state, and a state that JSON changes causes a warning', async (t) => {
   const orZero = new io.Type('number', io.number.is, (n) => io.success(Number(n)), io.identity)
   const warnings: string[] = []
@@ -257,7 +246,8 @@ test('a codec may not convert a state, and a state that JSON changes causes a wa
   }
   t.regex(warnings.join(), /changes when it is stored as JSON/)
   await node.propose(0)
-  await t.throwsAsync(node.stopped, { message: /snapshot.machine.state should be number/ })
+  await node.read()
+  t.regex(warnings.join(), /could not take a snapshot.*snapshot.machine.state should be number/)
 })
 
 test('a membership change uses the lists as they were at the call', async (t) => {

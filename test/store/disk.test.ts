@@ -31,8 +31,8 @@ const onFaultyDisk = (t: ExecutionContext) => {
   const appendWithoutSync = (currentTerm: number): void => {
     const path = join(directory, 'journal')
     const contents = decodeJournal(fs.readFileSync(path))
-    assert.ok(contents._tag === 'Right')
-    fs.appendFileSync(path, encodeRecord(contents.right.last, [{ currentTerm }]).line)
+    assert.ok(contents.damage === undefined)
+    fs.appendFileSync(path, encodeRecord(contents.last, [{ currentTerm }]).line)
   }
   return { journal: openJournal(directory), appendWithoutSync, reopen, recoverAfterPowerFailure }
 }

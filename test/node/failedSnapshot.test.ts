@@ -1,0 +1,109 @@
+/** A server whose snapshot fails warns, keeps serving from its log, and tries again. */
+import assert from 'node:assert/strict'
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import * as io from 'io-ts'
+import { nodeIo } from '../../src/cli/io/nodeIo.ts'
+import { main } from '../../src/cli/program.ts'
+import { type StableStorage, startNode } from '../../src/node/Node.ts'
+import { stable } from '../../src/raft/Configuration.ts'
+import type { StateMachine } from '../../src/raft/TypedMachine.ts'
+import { memoryIo } from '../cli/memoryIo.ts'
+import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
+
+type State = string | number | readonly State[]
+const state: io.Type<State> = io.recursion('State', () =>
+  io.union([io.string, io.number, io.readonlyArray(state)]),
+)
+const nested = (depth: number): State => (depth === 0 ? 0 : [nested(depth - 1)])
+const STATES: Readonly<Record<string, State>> = { deep: nested(520), NaN }
+
+const machine: StateMachine<State, string, null> = {
+  codecs: { state, command: io.string, response: io.null },
+  initial: '',
+  apply: (_, command) => ({ state: STATES[command] ?? command, response: null }),
+  chunks: {
+    split: (whole) => (whole === 'indivisible' ? assert.fail('cannot split') : [whole]),
+    merge: ([whole = '']) => whole,
+  },
+}
+
+/** Returns a storage that has no space for a snapshot of the state "huge". */
+const smallStorage = (initialVoters: readonly string[]): StableStorage => {
+  const storage = memoryStorage({ cluster: 'c', id: 's1', initialVoters })
+  const replace: StableStorage['replace'] = (changes) =>
+    changes[0]?.snapshot?.machine.state === 'huge'
+      ? Promise.resolve(E.left(new Error('ENOSPC')))
+      : storage.replace(changes)
+  return { ...storage, replace }
+}
+
+for (const [command, warning] of [
+  ['deep', /nested more than 512 levels/],
+  ['NaN', /does not match its codecs as JSON/],
+  ['indivisible', /cannot split/],
+  ['huge', /ENOSPC/],
+] as const)
+  test.serial(
+    `a state that is ${command} postpones the snapshot, and the trace stays valid`,
+    async (t) => {
+      const [storage, trace] = [smallStorage(['s1']), scratchDirectory(t)]
+      const warnings: string[] = []
+      const warn = (text: string) => warnings.push(text)
+      const settings = {
+        id: 's1',
+        machine,
+        storage,
+        trace,
+        warn,
+        electionTimeoutMs: 10,
+        snapshotEvery: 2,
+      }
+      const start = () => startNode({ ...settings, transport: memoryNetwork().transport('s1') })
+      const first = await start()
+      await onLeader([first], (node) => node.read())
+      // The read arrives just before the snapshot, so it would begin in the step that is abandoned.
+      const { append } = storage
+      const reads: unknown[] = []
+      const appendAndRead: typeof append = (changes) =>
+        append(changes).then(() => void reads.push(first.read()))
+      Object.assign(storage, { append: appendAndRead })
+      await first.propose(command)
+      Object.assign(storage, { append })
+      await Promise.all([...reads, first.read()])
+      t.regex(warnings.join(), warning)
+      t.is((await first.status()).server.snapshot.lastIncludedIndex, 0)
+      await first.stop()
+      const second = await start()
+      t.is(
+        JSON.stringify(await onLeader([second], (node) => node.read())),
+        JSON.stringify(STATES[command] ?? command),
+      )
+      for (const next of ['a', 'b']) await second.propose(next)
+      await second.read()
+      t.is((await second.status()).server.snapshot.machine.state, 'b')
+      await second.stop()
+      const { openFile, isFile, listDirectory } = nodeIo()
+      const cli = memoryIo({}, { openFile, isFile, listDirectory })
+      t.is(await main(['check', '--strict', trace], cli.io), 0, cli.stdout() + cli.stderr())
+    },
+  )
+
+test("a follower that cannot store the leader's snapshot stops without acknowledging it", async (t) => {
+  const { transport, receive, sent } = memoryNetwork()
+  const voters = ['s1', 's2']
+  const settings = { id: 's1', machine, trace: '', electionTimeoutMs: 3_600_000 }
+  const node = await startNode({
+    ...settings,
+    storage: smallStorage(voters),
+    transport: transport('s1'),
+  })
+  receive({
+    type: 'InstallSnapshotRequest',
+    ...{ source: 's2', dest: 's1', term: 1, lastIncludedIndex: 1, lastIncludedTerm: 1 },
+    ...{ configuration: stable(voters), offset: 0, done: true },
+    data: [{ sessions: [] }, { state: 'huge' }],
+  })
+  await t.throwsAsync(node.stopped, { message: 'ENOSPC' })
+  t.deepEqual(sent, [])
+})
