@@ -59,6 +59,15 @@ export const responseOf = <S extends Json, C extends Json, R extends Json>(
   reply: { readonly _tag: 'Executed'; readonly response: Json },
 ): R => reply.response as R
 
+/** Returns `split` with a cache of its last result. A leader needs the chunks for every request. */
+const splitOnce = (split: EncodedMachine['snapshot']): EncodedMachine['snapshot'] => {
+  let mutableLast: { readonly state: Json; readonly chunks: readonly Json[] } | undefined
+  return (state) => {
+    if (mutableLast?.state !== state) mutableLast = { state, chunks: split(state) }
+    return mutableLast.chunks
+  }
+}
+
 /** Returns the state machine in the form that the rules use. */
 export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
   initial,
@@ -67,11 +76,11 @@ export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
 }: StateMachine<S, C, R>): EncodedMachine => ({
   initial,
   apply: (state, command) => apply(state as S, JSON.parse(command) as C),
-  snapshot: (state) => {
+  snapshot: splitOnce((state) => {
     // An empty state may split into no chunks, but a snapshot needs at least one.
     const parts = chunks?.split(state as S) ?? []
     return parts.length > 0 ? parts : [state]
-  },
+  }),
   restore: (parts) =>
     chunks === undefined ? (parts[0] as S) : chunks.merge(parts as readonly S[]),
 })
