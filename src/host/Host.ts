@@ -13,7 +13,7 @@
 export { advance, leaderOf, nextTickMs, startHost } from './HostState.ts'
 export type { Host, HostEffect, HostInput, HostOutcome } from './HostState.ts'
 export { defaultTuning } from './HostSettings.ts'
-export type { HostSettings, Moment, RangeMs, Tuning } from './HostSettings.ts'
+export type { FlowControl, HostSettings, Moment, RangeMs, Tuning } from './HostSettings.ts'
 export type { HostStep } from './HostStep.ts'
 export type { IoEffect } from './Outbox.ts'
 export { findImplausibility, findLostEntries } from './Plausibility.ts'

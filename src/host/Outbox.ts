@@ -1,11 +1,10 @@
 /**
  * Turns the core's effects into disk and network operations. It combines the writes of a step, and
- * drops messages that carry nothing new, which is safe because Raft tolerates message loss.
+ * drops premature responses, which is safe because Raft tolerates message loss.
  */
 import type { DiskChange, LogChange } from '../raft/Effect.ts'
 import { slice } from '../raft/Log.ts'
 import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
-import type { ServerId } from '../raft/Server.ts'
 import { type HostStep, leaderRequestIn } from './HostStep.ts'
 
 /** A disk or network operation for the caller of the host to perform. */
@@ -29,39 +28,6 @@ export interface WriteInProgress {
   /** On a follower, the request whose entries it writes. */
   readonly request: AppendEntriesRequest | null
 }
-
-/** The operations in flight. */
-export interface Outbox {
-  /** The writes in progress, oldest first. */
-  readonly writes: readonly WriteInProgress[]
-  /** On a leader, the last request sent to each peer since the last heartbeat. */
-  readonly lastSent: ReadonlyMap<ServerId, Message>
-}
-
-export const emptyOutbox: Outbox = { writes: [], lastSent: new Map() }
-
-const lastIndexIn = (m: AppendEntriesRequest): number => m.prevLogIndex + m.entries.length
-
-/**
- * Returns true if `m` only repeats data from `last`, the previous request to the same peer. This
- * happens because the core sends all unacknowledged entries, or chunks, whenever it sends to a peer.
- */
-const repeats = (last: Message | undefined, m: Message): boolean => {
-  if (last?.term !== m.term) return false
-  if (last.type === 'InstallSnapshotRequest' && m.type === last.type)
-    return m.lastIncludedIndex === last.lastIncludedIndex && m.offset === last.offset
-  return (
-    last.type === 'AppendEntriesRequest' &&
-    m.type === last.type &&
-    m.entries.length > 0 &&
-    m.prevLogIndex >= last.prevLogIndex &&
-    lastIndexIn(m) === lastIndexIn(last) &&
-    m.readRound === last.readRound
-  )
-}
-
-const isReplication = ({ type }: Message): boolean =>
-  type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'
 
 /** Sorts a step's effects by kind. Every step of every server passes through here, hence the loop. */
 const sortEffects = ({ after, effects }: HostStep) => {
@@ -104,32 +70,17 @@ export const operationsOf = (step: HostStep): readonly IoEffect[] => {
   return inOrder(step, sorted, sorted.messages)
 }
 
-const withSent = (lastSent: Outbox['lastSent'], messages: readonly Message[]) => {
-  if (!messages.some(isReplication)) return lastSent
-  const mutable = new Map(lastSent)
-  for (const m of messages) if (isReplication(m)) mutable.set(m.dest, m)
-  return mutable
-}
-
-/** Returns the operations for a step without the unnecessary messages, and the new outbox. */
+/** Returns the operations for a step, and the writes in progress after them, oldest first. */
 export const ioOf = (
-  outbox: Outbox,
+  writes: readonly WriteInProgress[],
   step: HostStep,
-): { readonly outbox: Outbox; readonly effects: readonly IoEffect[] } => {
+): { readonly writes: readonly WriteInProgress[]; readonly effects: readonly IoEffect[] } => {
   const sorted = sortEffects(step)
   const count = sorted.writeCount
-  const lastSent = step.event._tag === 'HeartbeatTimeout' ? emptyOutbox.lastSent : outbox.lastSent
+  if (count === 0) return { writes, effects: inOrder(step, sorted, sorted.messages) }
   // A follower that starts a write responds after the write, when it can acknowledge the entries.
-  const messages = sorted.messages.filter((m) =>
-    m.type === 'AppendEntriesResponse' ? count === 0 : !repeats(lastSent.get(m.dest), m),
-  )
+  const messages = sorted.messages.filter(({ type }) => type !== 'AppendEntriesResponse')
   const request = leaderRequestIn(step)
   const write = { count, request: request?.type === 'AppendEntriesRequest' ? request : null }
-  return {
-    outbox: {
-      writes: count === 0 ? outbox.writes : [...outbox.writes, write],
-      lastSent: withSent(lastSent, messages),
-    },
-    effects: inOrder(step, sorted, messages),
-  }
+  return { writes: [...writes, write], effects: inOrder(step, sorted, messages) }
 }

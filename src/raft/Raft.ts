@@ -14,7 +14,7 @@ export { configurationCodec, diskChangeCodec, messageCodec, serverIdCodec } from
 export { step } from './step.ts'
 export { defaultPolicy } from './Policy.ts'
 export { recover, emptyDisk, applyChange } from './Disk.ts'
-export type { Policy } from './Policy.ts'
+export type { Policy, ReplicationLabel } from './Policy.ts'
 export type { Outcome } from './step.ts'
 export type { Event, BatchableEvent } from './Event.ts'
 export type { Label, Arguments } from './Actions.ts'

@@ -2,7 +2,7 @@
  * The parameters of a simulation. All durations are in milliseconds of virtual time. The field
  * names are part of the output of `simulate --json`.
  */
-import type { HostSettings, RangeMs } from '../host/HostSettings.ts'
+import { defaultTuning, type HostSettings, type RangeMs } from '../host/HostSettings.ts'
 import {
   type Constants,
   constantsOf as clusterOf,
@@ -142,4 +142,6 @@ export const hostSettingsOf = (config: SimulationConfig): HostSettings => ({
   maxQueuedBytes: Infinity,
   maxBatchesInFlight: config.maxBatchesInFlight,
   policy: config.policy,
+  // Eager resending and compaction make duplicates and snapshot transfers common in a short run.
+  flowControl: { ...defaultTuning.flowControl, resendAfterHeartbeats: 0, trailingEntries: 0 },
 })

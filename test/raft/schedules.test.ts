@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import test, { type ExecutionContext } from 'ava'
 import { isNone, isSome } from 'fp-ts/lib/Option.js'
 import type { HostStep } from '../../src/host/HostStep.ts'
-import { emptyOutbox, ioOf } from '../../src/host/Outbox.ts'
+import { ioOf } from '../../src/host/Outbox.ts'
 import { actions, type Label, runRule } from '../../src/raft/Actions.ts'
 import { afterCrash, afterWrite, diskAfter, diskOf, recover } from '../../src/raft/Disk.ts'
 import { type Effect, persist } from '../../src/raft/Effect.ts'
@@ -218,7 +218,7 @@ test('the labels also meet them for a misaddressed message and for a change to n
 
 test('the host combines the writes of a step without changing the disk, and then sends', (t) => {
   always(t, (taken, constants) => {
-    const { outbox, effects } = ioOf(emptyOutbox, taken)
+    const { writes: inProgress, effects } = ioOf([], taken)
     const performed = effects.flatMap((operation): readonly Effect[] => {
       if (operation._tag === 'Record') return []
       return operation._tag === 'Persist' ? operation.changes.map(persist) : [operation]
@@ -232,7 +232,7 @@ test('the host combines the writes of a step without changing the disk, and then
     return (
       isDeepStrictEqual(performed.slice(writes.length), sends) &&
       sends.every((sent) => taken.effects.some((effect) => isDeepStrictEqual(effect, sent))) &&
-      (outbox.writes[0]?.count ?? 0) === started &&
+      (inProgress[0]?.count ?? 0) === started &&
       sameState(afterCrash(actual), afterCrash(expected)) &&
       sameState(flushed(actual), flushed(expected))
     )

@@ -4,6 +4,7 @@
  * timeouts, snapshots and write completions, and every message that the core sends enters the network.
  */
 import { none } from 'fp-ts/lib/Option.js'
+import { nothingSent } from '../../host/FlowControl.ts'
 import { defaultTuning, type HostSettings, type Moment } from '../../host/HostSettings.ts'
 import { advance, dispatch, type Host, type HostOutcome, startHost } from '../../host/HostState.ts'
 import type { HostStep } from '../../host/HostStep.ts'
@@ -66,7 +67,8 @@ export const restartNode = (constants: Constants, node: Node): Node => ({
 })
 
 const advanceHost = (settings: HostSettings, node: Node, event: Event): HostOutcome<number> => {
-  const host = { ...node.host, server: node.server }
+  // A scenario shows every request of the core, so the host must not know which are in flight.
+  const host = { ...node.host, server: node.server, sent: nothingSent }
   if (event._tag !== 'ClientRequest')
     return dispatch(settings, host, event, MOMENT) ?? { host, effects: [] }
   const submissions = [{ id: node.results.length, request: event }]
