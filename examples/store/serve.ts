@@ -2,13 +2,13 @@
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
-import { type NodeSettings, startNode, type TcpSettings, tcpTransport } from 'raft-conformance/node'
+import { startNode, type TcpSettings, tcpTransport } from 'raft-conformance/node'
 import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
 import { store } from './Store.ts'
 
 /** The settings that fault injection uses to add a bug and to route messages through proxies. */
-type Injections = Pick<NodeSettings<null, null, null>, 'rules'> & Pick<TcpSettings, 'redirect'>
+type Injections = { readonly start?: typeof startNode } & Pick<TcpSettings, 'redirect'>
 
 /**
  * Makes any uncaught error print its message and exit with code 2. This includes a storage failure
@@ -23,16 +23,18 @@ export const exitOnErrors = (): void => {
 }
 
 /** Starts the server that a configuration file describes, and prints a line once it is listening. */
-export const serve = async (file: string, { rules, ...tcp }: Injections = {}): Promise<void> => {
+export const serve = async (
+  file: string,
+  { start = startNode, ...tcp }: Injections = {},
+): Promise<void> => {
   const { id, directory, electionTimeoutMs, snapshotEvery, tls, httpAddress } = readConfig(file)
-  const node = await startNode({
+  const node = await start({
     id,
     machine: store,
     storage: directory,
     transport: tcpTransport({ ...tcp, tls: tls ?? undefined }),
     electionTimeoutMs,
     snapshotEvery,
-    rules,
   })
   const server = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
   server.on('request', createApiHandler(node, tls ? 'https' : 'http'))

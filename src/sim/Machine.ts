@@ -11,6 +11,7 @@ import {
   nextTickMs,
   startHost,
 } from '../host/HostState.ts'
+import { rulesOf } from '../host/ReplacedRules.ts'
 import { noTracedReads, traceReads } from '../host/TracedReads.ts'
 import { runRule } from '../raft/Actions.ts'
 import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
@@ -160,7 +161,7 @@ export const restart = (world: SimulatedWorld, node: SimulatedServer): Simulated
   node.disk = afterCrash(node.disk)
   boot(world, node)
   const label = { action: 'Restart', i: node.id } as const
-  const result = runRule(constants, { ...before, ...node.disk }, label, settings.rules)
+  const result = runRule(constants, { ...before, ...node.disk }, label, rulesOf(settings))
   const server = isNone(result) ? node.host.server : result.value.server
   node.host = { ...node.host, server }
   stats.restarts += 1

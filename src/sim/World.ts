@@ -1,6 +1,7 @@
 /** The mutable state of one simulation: servers, clients, pending events, and the virtual clock. */
 import type { HostSettings } from '../host/HostSettings.ts'
 import { type Host, type HostEffect, type HostInput, startHost } from '../host/HostState.ts'
+import { withRules } from '../host/ReplacedRules.ts'
 import type { HostRequest } from '../host/Requests.ts'
 import { noTracedReads, type TracedReads } from '../host/TracedReads.ts'
 import type { Rules } from '../raft/Actions.ts'
@@ -117,7 +118,7 @@ export const newWorld = (
     observe = ignore,
   }: Partial<Pick<SimulatedWorld, 'record' | 'observe'> & { readonly rules: Rules }> = {},
 ): SimulatedWorld => {
-  const settings = { ...hostSettingsOf(config), rules }
+  const settings = withRules(hostSettingsOf(config), rules)
   const { constants } = settings
   const nodes = constants.servers.map((id) => newNode(settings, id))
   return {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
+import { withRules } from '../../src/host/ReplacedRules.ts'
 import { type NodeSettings, type StableStorage, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
 import { appendRequest, voteRequest } from '../raft/fixtures.ts'
@@ -57,6 +58,14 @@ test('a leader executes concurrent commands in order, and reports its status', a
     ...{ id: 's1', role: 'Leader', term: 1, leader: 's1', commitIndex: 4, state: 6 },
     configuration: { voters: ['s1'], newVoters: [], learners: [] },
   })
+})
+
+test('rules can be replaced internally, but not through a setting', async (t) => {
+  const rules = { ClientRequest: () => assert.fail('replaced') }
+  const unaffected = await startLeader(t, { rules } as Settings)
+  t.deepEqual(await unaffected.propose(1), E.right(1))
+  const mutant = await startLeader(t, withRules({}, rules))
+  t.true(E.isLeft(await mutant.propose(1)))
 })
 
 test('a session executes a command once, even across a snapshot and a restart', async (t) => {

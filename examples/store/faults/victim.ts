@@ -3,6 +3,8 @@
  * clock jumps by sending it IPC messages.
  */
 import fs from 'node:fs'
+import { startNode } from 'raft-conformance/node'
+import { withRules } from '../../../src/host/ReplacedRules.ts'
 import { readConfig } from '../Config.ts'
 import { exitOnErrors, serve } from '../serve.ts'
 import { NO_SYNC } from './Bugs.ts'
@@ -35,7 +37,7 @@ const mutants = bug === undefined ? [] : (await import('../../../test/mutants/mu
 const rules = mutants.find(({ name }) => name === bug)?.replaces
 
 await serve(file, {
-  rules,
+  start: (settings) => startNode(withRules(settings, rules)),
   redirect: (address) =>
     address.name === httpAddress.name
       ? address

@@ -9,6 +9,7 @@ import { defaultTuning, type HostSettings, type Moment } from '../../host/HostSe
 import { advance, dispatch, type Host, type HostOutcome, startHost } from '../../host/HostState.ts'
 import type { HostStep } from '../../host/HostStep.ts'
 import { type IoEffect, operationsOf } from '../../host/Outbox.ts'
+import { withRules } from '../../host/ReplacedRules.ts'
 import { type HostResult, outcomeUnknown } from '../../host/Requests.ts'
 import type { Rules } from '../../raft/Actions.ts'
 import { afterCrash, afterWrite, diskAfter, emptyDisk } from '../../raft/Disk.ts'
@@ -40,13 +41,12 @@ const MOMENT: Moment = { nowMs: 0, random: 0 }
 export const rulesWithout = (name: StrikableRuleName | null): Rules =>
   name === null ? {} : strikableRules[name].without
 
-const settingsOf = (constants: Constants, rules?: Rules): HostSettings => ({
+const settingsOf = (constants: Constants): HostSettings => ({
   ...defaultTuning,
   snapshotEvery: Infinity,
   maxBatchesInFlight: Infinity,
   policy: defaultPolicy,
   constants,
-  rules,
 })
 
 /** Returns a running machine that has just started from `disk`. */
@@ -102,7 +102,11 @@ export const stepNode = (
   event: Event,
   crash: CrashPoint | null,
 ): NodeOutcome => {
-  const outcome = advanceHost(settingsOf(constants, rulesWithout(disabledRule)), node, event)
+  const outcome = advanceHost(
+    withRules(settingsOf(constants), rulesWithout(disabledRule)),
+    node,
+    event,
+  )
   const { server, ...host } = outcome.host
   const waiting = event._tag === 'ClientRequest' ? [...node.results, null] : node.results
   const results = outcome.effects.reduce(
