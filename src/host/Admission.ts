@@ -8,7 +8,7 @@ import { lastTerm } from '../raft/Log.ts'
 import { mayChange } from '../raft/Membership.ts'
 import type { Server, ServerId } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
-import { hasReached } from './MembershipChange.ts'
+import { hasReached, startChange } from './MembershipChange.ts'
 import type { Completion, Pending } from './Pending.ts'
 import {
   commandBytes,
@@ -108,7 +108,7 @@ const decideChange = <Id>(
     return reject(context, last, 'NoEntryInTerm')
   const target = { voters: serverSet(voters), learners: serverSet(learners) }
   if (hasReached(constants, server, target)) return { ...last, result: O.some(done) }
-  const change = { id, target, startedAtMs: nowMs, rounds: new Map() }
+  const change = startChange(settings, server, id, target, nowMs)
   return { ...last, change: O.some(change), result: O.none }
 }
 

@@ -1,9 +1,10 @@
 /** One call of the core's `step`, as the parts of the host observe it. */
+import * as O from 'fp-ts/lib/Option.js'
 import type { Label } from '../raft/Actions.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { AppendEntriesRequest, InstallSnapshotRequest } from '../raft/Message.ts'
-import type { Server } from '../raft/Server.ts'
+import type { Server, ServerId } from '../raft/Server.ts'
 
 /** A step in which the server took at least one action. `stepLines` converts it to trace lines. */
 export interface HostStep {
@@ -22,4 +23,13 @@ export const leaderRequestIn = ({
   if (event._tag !== 'Receive' || event.message.term !== after.currentTerm) return null
   const m = event.message
   return m.type === 'AppendEntriesRequest' || m.type === 'InstallSnapshotRequest' ? m : null
+}
+
+/** Returns the peer whose response to a replication request of this term a step handled, if any. */
+export const responderIn = ({ event, after }: HostStep): O.Option<ServerId> => {
+  if (event._tag !== 'Receive' || event.message.term !== after.currentTerm) return O.none
+  const { type, source } = event.message
+  return type === 'AppendEntriesResponse' || type === 'InstallSnapshotResponse'
+    ? O.some(source)
+    : O.none
 }

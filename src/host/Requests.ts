@@ -47,6 +47,12 @@ export type RejectionReason =
    */
   | 'CatchUpFailed'
   /**
+   * No majority of the new voters responded for an election timeout, so the change would have left the
+   * cluster without a leader. If they fell silent during the change, its completed steps remain: changes
+   * to the learners, and with SingleServerChanges also to the voters.
+   */
+  | 'NoLiveQuorum'
+  /**
    * The membership has no voter or lists a server as both voter and learner, or the target of the
    * transfer is not another voter.
    */

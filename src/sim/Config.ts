@@ -140,6 +140,8 @@ export const hostSettingsOf = (config: SimulationConfig): HostSettings => ({
   maxBatchBytes: Infinity,
   maxQueuedRequests: Infinity,
   maxQueuedBytes: Infinity,
+  // The core must also be safe during the changes that a careful leader would reject.
+  requiresLiveQuorum: false,
   maxBatchesInFlight: config.maxBatchesInFlight,
   policy: config.policy,
   // Eager resending and compaction make duplicates and snapshot transfers common in a short run.
