@@ -5,6 +5,7 @@
 export { startNode } from './startNode.ts'
 export type { NodeSettings } from './startNode.ts'
 export type { NodeError, NodeResult, NodeStatus, RaftNode, SessionPosition } from './RaftNode.ts'
+export type { NodeCounters, NodeEvent, NodeRole } from './Observer.ts'
 export { createJournal, openJournal } from './Journal.ts'
 export { forceNewCluster, repairJournal } from './Recovery.ts'
 export type { NewClusterSettings, RecoveryReport } from './Recovery.ts'

@@ -14,6 +14,7 @@ import {
   type HostRequest,
   type HostResult,
   type HostSettings,
+  type HostStep,
   leaderOf,
   nextTickMs,
   type RejectionReason,
@@ -52,6 +53,8 @@ export const virtualCluster = (
   const isolated = new Set<ServerId>()
   /** The time, server and event of every step. */
   const history: (readonly [number, ServerId, string])[] = []
+  /** The function to call with each step of a server. */
+  const onStep = new Map<ServerId, (host: Host<string>, step: HostStep) => void>()
   const host = (id: ServerId): Host<string> => hosts.get(id) ?? assert.fail(id)
   const input = (id: ServerId, given: HostInput<string>): Effects => {
     const outcome = advance(settings, deepFreeze(host(id)), given, moment(id))
@@ -60,6 +63,7 @@ export const virtualCluster = (
       if (effect._tag === 'Send') network.push(effect.message)
       if (effect._tag === 'Write') writes.push(id)
       if (effect._tag === 'Record') history.push([clock.nowMs, id, effect.step.event._tag])
+      if (effect._tag === 'Record') onStep.get(id)?.(outcome.host, effect.step)
       if (effect._tag !== 'Reply') continue
       assert(!results.has(effect.id), `${effect.id} has two results`)
       results.set(effect.id, effect.result)
@@ -101,7 +105,7 @@ export const virtualCluster = (
     return input(id, { _tag: 'Submit', submissions })
   }
   return {
-    ...{ clock, network, results, isolated, history },
+    ...{ clock, network, results, isolated, history, settings, onStep },
     ...{ input, dueMs, tick, deliver, settle, runUntil, submit },
     server: (id: ServerId) => host(id).server,
     leaderAt: (id: ServerId) => O.toNullable(leaderOf(settings, host(id))),

@@ -1,7 +1,8 @@
+import assert from 'node:assert/strict'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
-import { type StableStorage, startNode } from '../../src/node/Node.ts'
+import { type NodeEvent, type StableStorage, startNode } from '../../src/node/Node.ts'
 import type { Json } from '../../src/raft/StateMachine.ts'
 import { appendRequest } from '../raft/fixtures.ts'
 import { eventually, memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
@@ -38,8 +39,10 @@ const start = async (
     trace: '',
     warn: (text) => warnings.push(text),
   })
+  const events: NodeEvent[] = []
+  node.subscribe((event) => events.push(event))
   t.teardown(node.stop)
-  return { node, receive, warnings }
+  return { node, events, receive, warnings }
 }
 
 const startLeader = async (t: ExecutionContext) => {
@@ -89,8 +92,45 @@ for (const [length, burst, limit] of [
     const queued = Array.from({ length: limit }, () => node.propose(command))
     for (const excess of [node.propose(command), node.read()])
       t.like(await excess, { left: { _tag: 'Rejected', reason: 'Overloaded' } })
+    t.like((await node.status()).counters, { requestsFailed: 2, requestsOverloaded: 2 })
     resume()
     t.like(await queued.at(-1), { left: { reason: 'NotLeader' } })
     t.like(await node.propose(command), { left: { reason: 'NotLeader' } })
   })
 }
+
+test('neither the status nor an event shows a step before its Persist completes', async (t) => {
+  const { node, events, resume } = await startStalled(t)
+  t.like(await node.status(), { term: 0, leader: null, server: { currentTerm: 0 } })
+  t.is(events.length, 0)
+  resume()
+  t.deepEqual(await eventually(() => events[0]), { _tag: 'LeaderChanged', leader: 's2', term: 1 })
+  t.like(await node.status(), {
+    term: 1,
+    leader: 's2',
+    counters: { messagesReceived: 1, messagesSent: 1 },
+  })
+})
+
+test('a leader survives failing listeners, and says when it has stopped', async (t) => {
+  const { node, events, warnings } = await start(t, ['s1'])
+  node.subscribe(() => assert.fail('thrown'))
+  node.subscribe(() => Promise.reject(new Error('rejected')))
+  let calls = 0
+  const unsubscribe = node.subscribe(() => {
+    calls++
+    unsubscribe()
+  })
+  await onLeader([node], ({ propose }) => propose('x'))
+  await node.stop()
+  t.like(await node.status(), { role: 'Stopped', leader: null, state: 'x' })
+  t.deepEqual(events, [
+    { _tag: 'RoleChanged', role: 'Leader', term: 1 },
+    { _tag: 'LeaderChanged', leader: 's1', term: 1 },
+    { _tag: 'RoleChanged', role: 'Stopped', term: 1 },
+    { _tag: 'LeaderChanged', leader: null, term: 1 },
+  ])
+  for (const how of ['thrown', 'rejected'])
+    t.true(warnings.includes(`a listener failed on RoleChanged: ${how}`))
+  t.is(calls, 1)
+})

@@ -52,10 +52,12 @@ test('a leader executes concurrent commands in order, and reports its status', a
   const node = await startLeader(t)
   t.deepEqual(await Promise.all([1, 2, 3].map((n) => node.propose(n))), [1, 3, 6].map(E.right))
   t.deepEqual(await node.read(), E.right(6))
-  const { server, ...status } = await node.status()
+  const { server, counters, ...status } = await node.status()
+  t.like(counters, { leaderChanges: 1, entriesCommitted: 4, requestsSucceeded: 5 })
   t.is(server.log.length, 4)
   t.deepEqual(status, {
     ...{ id: 's1', role: 'Leader', term: 1, leader: 's1', commitIndex: 4, state: 6 },
+    unreachable: [],
     configuration: { voters: ['s1'], newVoters: [], learners: [] },
   })
 })
@@ -131,10 +133,7 @@ test('stopping ends pending requests, and later requests are rejected', async (t
   const pending = node.propose(1)
   await Promise.all([node.stop(), node.stop(), node.stopped])
   t.deepEqual(await pending, outcomeUnknown)
-  t.deepEqual(
-    await node.propose(1),
-    E.left({ _tag: 'Rejected', reason: 'NotLeader', leader: null }),
-  )
+  t.deepEqual(await node.propose(1), E.left({ _tag: 'Rejected', reason: 'Stopped', leader: null }))
 })
 
 test('a cluster catches up a late server, survives a stop, and changes its leader and voters', async (t) => {
@@ -220,6 +219,7 @@ test('a failed log write stops the server, and closes the storage', async (t) =>
   t.deepEqual(await node.propose(1), outcomeUnknown)
   await t.throwsAsync(node.stopped, { is: failure })
   t.true(isClosed)
+  t.is((await node.status()).role, 'Stopped')
 })
 
 test('a server that cannot persist its vote stops without sending it', async (t) => {

@@ -46,7 +46,14 @@ const serverFrameOf = ({
     status: entriesBefore + k < commitIndex ? 'committed' : 'pending',
     committedEntry: null,
   }))
-  return { role, roleLabel: role.toLowerCase(), term, entriesBefore, log, timeLeft: null }
+  return {
+    role: role === 'Stopped' ? null : role,
+    roleLabel: role.toLowerCase(),
+    term,
+    entriesBefore,
+    log,
+    timeLeft: null,
+  }
 }
 
 /** Bundles the dashboard and serves it on `port`. Resolves to the listening HTTP server. */

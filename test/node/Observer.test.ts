@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import test from 'ava'
+import {
+  createObserver,
+  type NodeEvent,
+  observeStep,
+  unreachablePeers,
+} from '../../src/node/Observer.ts'
+import { changeTo, put, type VirtualCluster, virtualCluster } from '../host/virtualCluster.ts'
+
+const observe = (c: VirtualCluster, id: string) => {
+  const observer = createObserver(c.settings, c.server(id), (warning) => assert.fail(warning))
+  const events: NodeEvent[] = []
+  observer.listeners.add((event) => events.push(event))
+  c.onStep.set(id, (host, step) => observeStep(observer, host, step))
+  const eventsUntil = (endMs: number) => {
+    c.runUntil(endMs)
+    return Promise.resolve().then(() => events.splice(0))
+  }
+  return { observer, eventsUntil }
+}
+
+test('a leader reports its election, silent peers, and the loss of its quorum', async (t) => {
+  const c = virtualCluster(['CheckQuorum'])
+  const { observer, eventsUntil } = observe(c, 's1')
+  t.like(await eventsUntil(150), [{ role: 'Candidate' }, { role: 'Leader' }, { leader: 's1' }])
+  c.isolated.add('s3')
+  t.deepEqual(await eventsUntil(329), [])
+  t.deepEqual(await eventsUntil(390), [{ _tag: 'PeerUnreachable', peer: 's3' }])
+  t.deepEqual(unreachablePeers(observer), ['s3'])
+  c.isolated.clear()
+  t.deepEqual(await eventsUntil(420), [{ _tag: 'PeerReachable', peer: 's3' }])
+  c.isolated.add('s1')
+  t.like(await eventsUntil(720), [
+    { peer: 's2' },
+    { peer: 's3' },
+    { role: 'Follower' },
+    { leader: null },
+  ])
+  t.deepEqual(unreachablePeers(observer), [])
+})
+
+test('a leader reports each configuration, and forgets a removed peer', async (t) => {
+  const c = virtualCluster(['JointConsensus'])
+  const { observer, eventsUntil } = observe(c, 's1')
+  c.isolated.add('s3')
+  await eventsUntil(600)
+  c.submit('s1', { change: changeTo(['s1', 's2']) })
+  t.like(await eventsUntil(900), [
+    { _tag: 'MembershipChanged', configuration: { newVoters: ['s1', 's2'] } },
+    { _tag: 'MembershipChanged', configuration: c.configurationAt('s2') },
+  ])
+  t.deepEqual(unreachablePeers(observer), [])
+})
+
+test('the counters tell a snapshot that was taken from one that was installed', (t) => {
+  const c = virtualCluster(['Compaction', 'JointConsensus'], { snapshotEvery: 2 })
+  const [leader, learner] = [observe(c, 's1'), observe(c, 's4')]
+  c.runUntil(150)
+  c.submit('s1', { a: put('a'), b: put('b') })
+  c.runUntil(600)
+  c.submit('s1', { change: changeTo(['s1', 's2', 's3'], ['s4']) })
+  c.runUntil(900)
+  t.like(leader.observer.counters, { snapshotsTaken: 1, snapshotsInstalled: 0 })
+  t.like(learner.observer.counters, { snapshotsTaken: 0, snapshotsInstalled: 1 })
+})
