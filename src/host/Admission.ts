@@ -77,7 +77,9 @@ const decideProposal = <Id>(
   if (isQueueFull(settings, last.proposalCount, last.proposalBytes))
     return reject(context, last, 'Overloaded')
   const proposalBytes = last.proposalBytes + commandBytes(proposal)
-  return { ...last, proposalCount: last.proposalCount + 1, proposalBytes, result: O.none }
+  const { change, transfer, readCount } = last
+  const proposalCount = last.proposalCount + 1
+  return { change, transfer, proposalBytes, proposalCount, readCount, result: O.none }
 }
 
 const decideRead = <Id>(context: AdmissionContext, last: Decision<Id>): Decision<Id> => {
@@ -170,16 +172,17 @@ export const admit = <Id>(
   const { change, transfer, proposalBytes } = RNEA.last(decisions)
   return {
     pending: {
-      proposals: [...proposals, ...accepted.filter(isProposal)],
+      proposals: proposals.concat(accepted.filter(isProposal)),
       proposalBytes,
       batches,
       reads,
-      nextReads: [...nextReads, ...newReads],
+      nextReads: nextReads.concat(newReads),
       change,
       transfer,
     },
-    replies: RA.filterMapWithIndex((k, { id }: Submission<Id>) =>
-      O.map((result: HostResult) => reply(id, result))(resultAt(k)),
-    )(submissions),
+    replies: RA.filterMapWithIndex((k, { id }: Submission<Id>) => {
+      const result = resultAt(k)
+      return O.isSome(result) ? O.some(reply(id, result.value)) : O.none
+    })(submissions),
   }
 }
