@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { toEntries } from 'raft-conformance'
 import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
 import { httpAddressOf } from './Config.ts'
-import { getValue, type StoreNode, type StoreWrite } from './Store.ts'
+import { getValue, isRefusal, MAX_VALUE_LENGTH, type StoreNode, type StoreWrite } from './Store.ts'
 import { createWriter, type Writer } from './Writer.ts'
 
 type Response = readonly [status: number, body: unknown, location?: string]
@@ -91,6 +91,13 @@ const redirect = (leader: string | null, scheme: Scheme, url: string): Response 
   return [307, { leader }, `${scheme}://${host}:${address.port}${url}`]
 }
 
+const resultResponse = (result: unknown): Response => {
+  if (!isRefusal(result)) return [200, result]
+  return result.refused === 'ValueTooLong'
+    ? errorResponse(413, `a value must be at most ${MAX_VALUE_LENGTH} characters long`)
+    : errorResponse(507, 'the store has no room for this key and value; delete some keys')
+}
+
 const failureResponse = (error: NodeError, scheme: Scheme, url: string): Response => {
   switch (error._tag) {
     case 'Rejected':
@@ -157,7 +164,9 @@ const respond = async (
       404,
       'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters or GET /status',
     )
-  return E.isRight(result) ? [200, result.right] : failureResponse(result.left, scheme, url)
+  return E.isRight(result)
+    ? resultResponse(result.right)
+    : failureResponse(result.left, scheme, url)
 }
 
 /** Returns the HTTP request handler for a running server. */

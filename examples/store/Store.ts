@@ -12,7 +12,17 @@ import type { RaftNode } from 'raft-conformance/node'
 /** The number of pages, and the number of buckets in each page. */
 const WIDTH = 32
 
+/** The maximum length of a value. Like all sizes in this module, it counts UTF-16 code units. */
+export const MAX_VALUE_LENGTH = 1 << 14
+/** The longest value in a response. Each of thousands of sessions keeps its last response. */
+const MAX_RESPONSE_LENGTH = 1 << 10
+/** The maximum size of a bucket, which limits both a snapshot chunk and the whole state. */
+const MAX_BUCKET_SIZE = 1 << 18
+/** The size that a key and its value count for in addition to their lengths. */
+const PAIR_OVERHEAD = 100
+
 const bucketCodec = t.readonlyArray(t.tuple([t.string, t.string]))
+type Bucket = t.TypeOf<typeof bucketCodec>
 const stateCodec = t.readonlyArray(t.readonlyArray(bucketCodec))
 type StoreState = t.TypeOf<typeof stateCodec>
 
@@ -22,7 +32,15 @@ export type StoreWrite = t.TypeOf<typeof writeCodec>
 
 /** Accepts a command, which is a list of writes. */
 export const commandCodec = t.readonlyArray(writeCodec)
-const responseCodec = t.readonlyArray(t.union([t.string, t.null]))
+
+const refusalCodec = t.type({ refused: t.keyof({ ValueTooLong: null, StoreFull: null }) })
+/** Returns true for the result of a write that had no effect because it would exceed a limit. */
+export const isRefusal = refusalCodec.is
+
+const resultCodec = t.union([t.string, t.null, t.number, refusalCodec])
+/** The key's previous value, only its length if the value is long, or a refusal. */
+export type WriteResult = t.TypeOf<typeof resultCodec>
+const responseCodec = t.readonlyArray(resultCodec)
 type StoreResults = t.TypeOf<typeof responseCodec>
 
 /** A running server of the store. */
@@ -39,19 +57,48 @@ const locate = (state: StoreState, key: string) => {
 /** Returns the value of `key`, or null if the key does not exist. */
 export const getValue = (state: StoreState, key: string): string | null => locate(state, key).value
 
-/** The store's state machine. A response lists the previous value of each write's key. */
+const sizeOf = (bucket: Bucket): number =>
+  bucket.reduce((size, [key, value]) => size + key.length + value.length + PAIR_OVERHEAD, 0)
+
+/** Divides the buckets, in order, into chunks. A chunk has the form of a state with one page. */
+const split = (state: StoreState): readonly StoreState[] => {
+  const groups: Bucket[][] = [[]]
+  let size = 0
+  for (const bucket of state.flat()) {
+    size += sizeOf(bucket)
+    if (size > MAX_BUCKET_SIZE) {
+      groups.push([])
+      size = sizeOf(bucket)
+    }
+    groups.at(-1)?.push(bucket)
+  }
+  return groups.map((buckets) => [buckets])
+}
+
+const merge = (chunks: readonly StoreState[]): StoreState => {
+  const buckets = chunks.flat(2)
+  return Array.from({ length: WIDTH }, (_, p) => buckets.slice(p * WIDTH, (p + 1) * WIDTH))
+}
+
+/** The store's state machine. A response lists the result of each write. */
 export const store: StateMachine<StoreState, readonly StoreWrite[], StoreResults> = {
   codecs: { state: stateCodec, command: commandCodec, response: responseCodec },
   initial: Array.from({ length: WIDTH }, () => Array.from({ length: WIDTH }, () => [])),
   apply: (before, writes) => {
     let state = before
-    const response = writes.map(([verb, key, value]) => {
+    const response = writes.map(([verb, key, text]): WriteResult => {
       const { p, b, page, bucket, value: old } = locate(state, key)
       const pairs = bucket.filter(([name]) => name !== key)
-      if (verb !== 'delete') pairs.push([key, verb === 'append' ? (old ?? '') + value : value])
+      if (verb !== 'delete') {
+        const value = verb === 'append' ? (old ?? '') + text : text
+        pairs.push([key, value])
+        if (value.length > MAX_VALUE_LENGTH) return { refused: 'ValueTooLong' }
+        if (sizeOf(pairs) > MAX_BUCKET_SIZE) return { refused: 'StoreFull' }
+      }
       state = state.with(p, page.with(b, pairs))
-      return old
+      return old !== null && old.length > MAX_RESPONSE_LENGTH ? old.length : old
     })
     return { state, response }
   },
+  chunks: { split, merge },
 }

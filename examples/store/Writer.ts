@@ -5,20 +5,23 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { NodeResult, SessionPosition } from 'raft-conformance/node'
-import type { StoreNode, StoreWrite } from './Store.ts'
+import type { StoreNode, StoreWrite, WriteResult } from './Store.ts'
 
-/** Performs a write, and resolves to the key's previous value. */
-export type Writer = (write: StoreWrite, session?: SessionPosition) => NodeResult<string | null>
+/** Performs a write, and resolves to its result. */
+export type Writer = (write: StoreWrite, session?: SessionPosition) => NodeResult<WriteResult>
 
 /** The limit in characters. Even if JSON escapes all of them, the runtime accepts the command. */
 const MAX_COMMAND_LENGTH = 40_000
 /** An upper bound on the characters that a write needs in addition to its key and value. */
 const WRITE_OVERHEAD = 20
+/** The runtime cannot see the writes that wait here, so they need their own limit. */
+const MAX_QUEUED_WRITES = 4096
+const OVERLOADED = E.left({ _tag: 'Rejected', reason: 'Overloaded', leader: null } as const)
 
-const responseAt = (k: number) => E.map((values: readonly (string | null)[]) => values[k] ?? null)
+const responseAt = (k: number) => E.map((values: readonly WriteResult[]) => values[k] ?? null)
 
 /** Returns a writer for a running server. A write in a session always has its own command. */
-export const createWriter = (node: StoreNode): Writer => {
+export const createWriter = (node: Pick<StoreNode, 'propose'>): Writer => {
   const queue: { write: StoreWrite; resolve: (result: Awaited<ReturnType<Writer>>) => void }[] = []
   const proposeAll = async (): Promise<void> => {
     while (queue.length > 0) {
@@ -36,7 +39,8 @@ export const createWriter = (node: StoreNode): Writer => {
   return (write, session) =>
     session === undefined
       ? new Promise((resolve) => {
-          if (queue.push({ write, resolve }) === 1) void proposeAll()
+          if (queue.length >= MAX_QUEUED_WRITES) resolve(OVERLOADED)
+          else if (queue.push({ write, resolve }) === 1) void proposeAll()
         })
       : node.propose([write], session).then(responseAt(0))
 }

@@ -63,6 +63,7 @@ test('a server responds to each batched write, executes a session request once, 
     [400, 'PUT', '/voters', 's9'],
     [400, 'PUT', '/leader', ''],
     [404, 'GET', '/keys/'],
+    [413, 'POST', '/keys/large', 'x'.repeat(1000)],
     [413, 'PUT', '/keys/a', 'x'.repeat(100_000)],
   ]
   for (const [status, ...request] of invalid)

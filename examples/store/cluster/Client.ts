@@ -74,14 +74,16 @@ export const waitFor = async <A>(
   throw new Error(`timed out after ${seconds} s waiting for ${description}`)
 }
 
-/** Retries a request until its status is below 500. The request must be safe to repeat. */
+/** Retries a request while its status is 503 or 504. The request must be safe to repeat. */
 export const sendWithRetry = (
   cluster: StoreCluster,
   storeRequest: StoreRequest,
   seconds?: number,
 ): Promise<StoreResponse> => {
   const attempt = () =>
-    sendToAny(cluster, storeRequest).then((response) => response.status < 500 && response)
+    sendToAny(cluster, storeRequest).then(
+      (response) => ![503, 504].includes(response.status) && response,
+    )
   return waitFor(`a response to ${storeRequest.join(' ')}`, attempt, seconds)
 }
 
