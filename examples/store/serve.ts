@@ -7,8 +7,11 @@ import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
 import { store } from './Store.ts'
 
-/** The settings that fault injection uses to add a bug and to route messages through proxies. */
-type Injections = { readonly start?: typeof startNode } & Pick<TcpSettings, 'redirect'>
+/** The settings that fault injection uses to add a bug, a large state, and proxies. */
+type Injections = { readonly start?: typeof startNode; readonly machine?: typeof store } & Pick<
+  TcpSettings,
+  'redirect'
+>
 
 /**
  * Makes any uncaught error print its message and exit with code 2. This includes a storage failure
@@ -25,12 +28,12 @@ export const exitOnErrors = (): void => {
 /** Starts the server that a configuration file describes, and prints a line once it is listening. */
 export const serve = async (
   file: string,
-  { start = startNode, ...tcp }: Injections = {},
+  { start = startNode, machine = store, ...tcp }: Injections = {},
 ): Promise<void> => {
   const { id, directory, electionTimeoutMs, snapshotEvery, tls, httpAddress } = readConfig(file)
   const node = await start({
     id,
-    machine: store,
+    machine,
     storage: directory,
     transport: tcpTransport({ ...tcp, tls: tls ?? undefined }),
     electionTimeoutMs,

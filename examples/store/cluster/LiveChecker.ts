@@ -20,12 +20,14 @@ export interface LiveChecker {
 }
 
 /** Starts the checker. Resolves once it has printed its first progress line or exited. */
-export const startLiveChecker = async (traces: readonly string[]): Promise<LiveChecker> => {
+export const startLiveChecker = async (
+  traces: readonly string[],
+  options: readonly string[] = [],
+): Promise<LiveChecker> => {
   // Violations from deliberately injected bugs must not create GitHub Actions annotations.
   const env = { ...process.env, GITHUB_ACTIONS: undefined }
-  const child = spawn(process.execPath, ['build/src/cli/bin.js', 'check', '--follow', ...traces], {
-    env,
-  })
+  const args = ['build/src/cli/bin.js', 'check', '--follow', ...options, ...traces]
+  const child = spawn(process.execPath, args, { env })
   const kill = (): void => void child.kill('SIGKILL')
   process.on('exit', kill)
   let status: LiveCheckStatus = { passed: false, failed: false, summary: '' }

@@ -4,8 +4,10 @@
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { count as figure } from '../../../src/report/Format.ts'
+import { SAFETY_RULE_NAMES } from '../../../src/safety/Rules.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
 import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
 import { waitFor } from '../cluster/Client.ts'
@@ -13,9 +15,10 @@ import { createStoreCluster, FIVE_SERVERS, reservePorts } from '../cluster/Clust
 import { type LiveChecker, startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
 import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
 import { TORN_WRITE } from './Disk.ts'
+import { fill, verifyFiller } from './Filler.ts'
 import { createNetwork } from './Links.ts'
 import { type Nemesis, injectPowerFailure, ROUNDS, createRoundRunner } from './Nemesis.ts'
-import { auditWrites, readAllKeys, runClients, type Workload } from './Workload.ts'
+import { auditWrites, createWorkload, readAllKeys, runClients, type Workload } from './Workload.ts'
 
 export interface Trial {
   /** The directory for the journals, traces, and client history. It is emptied before the run. */
@@ -25,6 +28,14 @@ export interface Trial {
   readonly seconds: number
   /** The maximum number of client requests per second. */
   readonly rate: number
+  /** The number of clients with a session. */
+  readonly clients: number
+  /** The amount of data that is written before the first fault, and read back after the last. */
+  readonly megabytes: number
+  readonly electionTimeoutMs: number
+  readonly snapshotEvery: number
+  /** If true, the traces must have no deviation, and every safety rule must be fully checked. */
+  readonly strict: boolean
   readonly bug?: string
   readonly porcupine: (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
 }
@@ -43,7 +54,8 @@ export interface TrialResult {
   readonly errors: string[]
 }
 
-const ELECTION_TIMEOUT_MS = 500
+const STRICT_OPTIONS = ['--strict', '--verbose', '--require', SAFETY_RULE_NAMES.join()]
+
 /** The number of requests that must complete between rounds of faults, even on a slow machine. */
 const REQUESTS_BETWEEN_ROUNDS = 60
 
@@ -64,7 +76,10 @@ interface JoinSchedule {
 const scheduleJoins = ({ seconds, bug }: Trial): JoinSchedule => {
   const [startMs, intervalMs] = [performance.now(), (1000 * seconds) / 4 / MAX_NEWCOMERS]
   let joined = 0
-  const isComplete = (): boolean => bug !== undefined || joined === MAX_NEWCOMERS
+  // Slow rounds delay the joins, but the checker needs time to catch up before the run ends.
+  const endMs = seconds === 0 ? Infinity : startMs + (1000 * seconds) / 3
+  const isComplete = (): boolean =>
+    bug !== undefined || joined === MAX_NEWCOMERS || (joined > 0 && performance.now() > endMs)
   return {
     isComplete,
     nextNewcomer: () =>
@@ -75,7 +90,7 @@ const scheduleJoins = ({ seconds, bug }: Trial): JoinSchedule => {
 }
 
 const createNemesis = async (
-  { directory, seed, bug }: Trial,
+  { directory, seed, bug, electionTimeoutMs, snapshotEvery }: Trial,
   { nextNewcomer }: JoinSchedule,
   { counts, errors }: TrialResult,
 ): Promise<Nemesis> => {
@@ -84,14 +99,13 @@ const createNemesis = async (
   const firstPort = await reservePorts()
   const network = createNetwork(firstPort)
   await Promise.all(FIVE_SERVERS.map(network.add))
-  const electionTimeoutMs = ELECTION_TIMEOUT_MS
   const cluster = createStoreCluster({
     ...{ directory, names: FIVE_SERVERS, firstPort, recordTraces: true },
-    config: () => ({ electionTimeoutMs, snapshotEvery: 50 }),
+    config: () => ({ electionTimeoutMs, snapshotEvery }),
     program: ['build/examples/store/faults/victim.js', ...(bug === undefined ? [] : [bug])],
     onOutput: (name, line) => {
       if (line === TORN_WRITE) count('torn writes')
-      else if (line.startsWith('ENOSPC')) count('disk-full errors')
+      else if (line.includes('ENOSPC')) count('disk-full errors')
       // A reconnection can reorder responses. If entries were really lost, the trace shows it.
       else if (line.includes('but its log now ends')) count('warnings about a short log')
       else if (!/^\S+ is up$/.test(line)) errors.push(`${name}: ${line}`)
@@ -170,34 +184,43 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   const { cluster, count } = nemesis
   await cluster.start()
   let checker: LiveChecker | undefined
-  const workload: Workload = { cluster, history: [], inDoubt: 0, isStopped: false }
+  const startChecker = () => startLiveChecker(cluster.traces(), trial.strict ? STRICT_OPTIONS : [])
+  const recordError = (error: unknown): void => void result.errors.push(E.toError(error).message)
+  const workload = await createWorkload(cluster, trial.clients, 6 * trial.electionTimeoutMs)
+  await fill(cluster, trial.megabytes)
   const runOracles = createOracles(trial, workload, result)
   const startMs = performance.now()
-  const clients = runClients(workload, trial.seed, trial.rate)
+  const clients = runClients(workload, trial.seed, trial.rate).catch(recordError)
   const round = createRoundRunner(nemesis)
   try {
     for (let n = 0; ; n++) {
       await waitForRecovery(workload)
-      if (joins.isComplete()) checker ??= await startLiveChecker(cluster.traces())
+      if (joins.isComplete()) checker ??= await startChecker()
       if (checker !== undefined && trial.bug !== undefined) await runOracles(checker.status())
       if (n >= ROUNDS && performance.now() - startMs >= 1000 * durationSeconds(trial, result)) break
       await round()
     }
     await injectPowerFailure(nemesis, cluster.names())
-    workload.isStopped = true
-    await Promise.all([clients, cluster.start()])
+    workload.stop.abort()
+    await cluster.start()
+    // Porcupine would have to try every order of the writes that are left unfinished.
+    await waitFor('the clients to finish', () =>
+      Promise.race([clients.then(() => true), setTimeout(100, false)]),
+    )
     await readAllKeys(workload)
+    await verifyFiller(cluster, trial.megabytes)
   } catch (error) {
-    result.errors.push(E.toError(error).message)
+    recordError(error)
   }
-  workload.isStopped = true
+  workload.stop.abort()
+  workload.isAbandoned = true
   await Promise.all([clients, cluster.kill()])
   count('seconds', Math.round((performance.now() - startMs) / 1000))
   writeFileSync(
     join(trial.directory, 'history.ndjson'),
     workload.history.map((operation) => `${formatOperation(operation)}\n`).join(''),
   )
-  checker ??= await startLiveChecker(cluster.traces())
+  checker ??= await startChecker()
   await runOracles(await checker.finish())
   return result
 }

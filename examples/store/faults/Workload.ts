@@ -3,6 +3,7 @@
  * Every appended token is unique and is never overwritten, so any later operation on the key can
  * verify that an acknowledged write survived.
  */
+import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { type Rng, newRng } from '../../../src/sim/Rng.ts'
 import type { StoreCommand, ClientOperation } from '../../../src/sim/History.ts'
@@ -14,21 +15,58 @@ import {
 } from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 
-/** The number of clients. Even-numbered clients use sessions. */
-const CLIENTS = 6
+/** The first clients have no session, so they cannot retry a write whose outcome is unknown. */
+const SESSIONLESS_CLIENTS = 3
 /**
  * Clients move to a new key after this many operations, and after any operation with an unknown
  * outcome. This bounds the number of orderings that Porcupine must search per key.
  */
 const OPERATIONS_PER_KEY = 40
-const TIMEOUT_MS = 3000
+/** The pause before a retry grows with the number of waiting clients, to keep their total rate down. */
+const RETRY_PAUSE_MS = { least: 200, perWaitingClient: 30 }
+/** The number of sessions that are opened concurrently. */
+const SESSION_BATCH = 20
 
 export interface Workload {
   readonly cluster: StoreCluster
   /** All operations in invocation order. An operation that has not completed has `return: null`. */
   readonly history: ClientOperation[]
+  /** The id of each client's session, or null for a client without one. */
+  readonly sessions: readonly (string | null)[]
+  readonly timeoutMs: number
+  /** Aborted when the clients should begin no more operations. */
+  readonly stop: AbortController
   inDoubt: number
-  isStopped: boolean
+  /** The number of clients that are waiting to retry. */
+  waiting: number
+  /** True if the clients should also give up the operations that they have begun. */
+  isAbandoned: boolean
+}
+
+/** Opens a session for each of `clients` clients, and returns a workload that has not started. */
+export const createWorkload = async (
+  cluster: StoreCluster,
+  clients: number,
+  timeoutMs: number,
+): Promise<Workload> => {
+  const sessions = new Array<string | null>(SESSIONLESS_CLIENTS).fill(null)
+  const open = async () => (await sendWithRetry(cluster, ['POST', '/sessions'])).body
+  for (let left = clients; left > 0; left -= SESSION_BATCH)
+    sessions.push(
+      ...(await Promise.all(Array.from({ length: Math.min(left, SESSION_BATCH) }, open))),
+    )
+  const stop = new AbortController()
+  setMaxListeners(sessions.length, stop.signal)
+  return {
+    cluster,
+    history: [],
+    sessions,
+    timeoutMs,
+    stop,
+    inDoubt: 0,
+    waiting: 0,
+    isAbandoned: false,
+  }
 }
 
 const microseconds = (): number => Math.round(1000 * performance.now())
@@ -53,7 +91,7 @@ const recordOperation = async (
 }
 
 /**
- * Sends a request until it gets a final response or the workload stops. Always retries after 503
+ * Sends a request until it gets a final response or is abandoned. Always retries after 503
  * (no effect). Retries after 504 (unknown outcome) only if `mayRepeat` is true.
  */
 const sendUntilFinal = async (
@@ -62,10 +100,15 @@ const sendUntilFinal = async (
   mayRepeat: boolean,
 ): Promise<StoreResponse> => {
   for (;;) {
-    const response = await sendToAny(workload.cluster, request, TIMEOUT_MS)
-    if (workload.isStopped || !(response.status === 503 || (mayRepeat && response.status === 504)))
+    const response = await sendToAny(workload.cluster, request, workload.timeoutMs)
+    if (
+      workload.isAbandoned ||
+      !(response.status === 503 || (mayRepeat && response.status === 504))
+    )
       return response
-    await setTimeout(200)
+    const { least, perWaitingClient } = RETRY_PAUSE_MS
+    await setTimeout(Math.max(least, perWaitingClient * ++workload.waiting))
+    workload.waiting--
   }
 }
 
@@ -75,11 +118,12 @@ const runClient = async (
   rng: Rng,
   meanPauseMs: number,
 ): Promise<void> => {
-  const hasSession = client % 2 === 0
-  let session: string | undefined
-  for (let number = 1; !workload.isStopped; number++) {
-    await setTimeout(rng.below(Math.ceil(2 * meanPauseMs)))
-    if (hasSession) session ??= (await sendUntilFinal(workload, ['POST', '/sessions'], true)).body
+  const session = workload.sessions[client] ?? null
+  const hasSession = session !== null
+  const { signal } = workload.stop
+  const pause = () =>
+    setTimeout(rng.below(Math.ceil(2 * meanPauseMs)), true, { signal }).catch(() => false)
+  for (let number = 1; await pause(); number++) {
     const key = `k${Math.floor(workload.history.length / OPERATIONS_PER_KEY) + workload.inDoubt}`
     if (rng.happens(0.3)) {
       await recordOperation(workload, client, { operation: 'get', key }, () =>
@@ -88,33 +132,37 @@ const runClient = async (
       continue
     }
     const value = `(${client}.${number})`
-    const query = hasSession ? `?session=${Number(session)}&number=${number}` : ''
+    const query = hasSession ? `?session=${session}&number=${number}` : ''
     const write = () =>
       sendUntilFinal(workload, ['POST', `/keys/${key}${query}`, value], hasSession)
     // Occasionally send a write twice, as if the first response had been lost.
     const send = hasSession && rng.happens(0.05) ? () => write().then(write) : write
-    const { status } = await recordOperation(
+    const { status, body } = await recordOperation(
       workload,
       client,
       { operation: 'append', key, value },
       send,
     )
-    if (status === 410) session = undefined
+    if (![200, 503, 504].includes(status))
+      throw new Error(`client ${client} got status ${status}: ${body}`)
   }
 }
 
-/** Runs the clients until `workload.isStopped` is set, at up to `rate` requests per second. */
+/**
+ * Runs the clients until the workload stops, at up to `rate` requests per second. Rejects if a write
+ * is refused, for example because its session has expired.
+ */
 export const runClients = (workload: Workload, seed: number, rate: number): Promise<unknown> =>
   Promise.all(
-    Array.from({ length: CLIENTS }, (_, k) =>
-      runClient(workload, k, newRng(seed + k + 1), (1000 * CLIENTS) / rate),
+    workload.sessions.map((_, k, { length }) =>
+      runClient(workload, k, newRng(seed + k + 1), (1000 * length) / rate),
     ),
   )
 
 /** Reads every key in the history and adds those reads to the history. */
 export const readAllKeys = async (workload: Workload): Promise<void> => {
   for (const key of new Set(workload.history.map((operation) => operation.key)))
-    await recordOperation(workload, CLIENTS, { operation: 'get', key }, () =>
+    await recordOperation(workload, workload.sessions.length, { operation: 'get', key }, () =>
       sendWithRetry(workload.cluster, ['GET', `/keys/${key}`]),
     )
 }

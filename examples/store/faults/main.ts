@@ -1,5 +1,6 @@
 /**
- * `npm run verify -- faults [--seconds N] [--seed N] [--rate N] [--bugs]`
+ * `npm run verify -- faults [--seconds N] [--seed N] [--rate N] [--clients N] [--megabytes N]
+ * [--election-timeout MS] [--snapshot-every N] [--strict] [--bugs]`
  *
  * Runs the store under fault injection and prints the results of three oracles (see
  * docs/internals/example-store.md). With `--bugs`, runs once per injected bug and fails if no
@@ -54,6 +55,11 @@ const options = {
   seconds: { type: 'string', default: '0' },
   seed: { type: 'string', default: '1' },
   rate: { type: 'string', default: '100' },
+  clients: { type: 'string', default: '3' },
+  megabytes: { type: 'string', default: '0' },
+  'election-timeout': { type: 'string', default: '500' },
+  'snapshot-every': { type: 'string', default: '50' },
+  strict: { type: 'boolean', default: false },
   bugs: { type: 'boolean', default: false },
 } as const
 
@@ -69,6 +75,11 @@ export const main = async (args: string[]): Promise<number> => {
       seconds: parseIntegerOption('seconds', values.seconds, 0),
       seed: parseIntegerOption('seed', values.seed, 0),
       rate: parseIntegerOption('rate', values.rate, 1),
+      clients: parseIntegerOption('clients', values.clients, 0),
+      megabytes: parseIntegerOption('megabytes', values.megabytes, 0),
+      electionTimeoutMs: parseIntegerOption('election-timeout', values['election-timeout'], 10),
+      snapshotEvery: parseIntegerOption('snapshot-every', values['snapshot-every'], 1),
+      strict: values.strict,
       porcupine: await buildPorcupine(),
     }
     return (await (values.bugs ? detectsAllBugs : runAndReport)(trial)) ? 0 : 1

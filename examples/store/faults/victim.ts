@@ -9,6 +9,7 @@ import { readConfig } from '../Config.ts'
 import { exitOnErrors, serve } from '../serve.ts'
 import { NO_SYNC } from './Bugs.ts'
 import { type DiskFault, wrapDisk } from './Disk.ts'
+import { fillableStore } from './Filler.ts'
 import { PROXY_PORT_OFFSET } from './Links.ts'
 
 exitOnErrors()
@@ -38,6 +39,7 @@ const rules = mutants.find(({ name }) => name === bug)?.replaces
 
 await serve(file, {
   start: (settings) => startNode(withRules(settings, rules)),
+  machine: fillableStore,
   redirect: (address) =>
     address.name === httpAddress.name
       ? address
