@@ -1,12 +1,18 @@
 /** A server whose snapshot fails warns, keeps serving from its log, and tries again. */
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { join } from 'node:path'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { type StableStorage, startNode } from '../../src/node/Node.ts'
+import { openTrace } from '../../src/node/Trace.ts'
 import { stable } from '../../src/raft/Configuration.ts'
+import { initialServer } from '../../src/raft/Disk.ts'
+import { constantsOf } from '../../src/raft/Server.ts'
+import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
@@ -62,15 +68,8 @@ for (const [command, warning] of [
       const start = () => startNode({ ...settings, transport: memoryNetwork().transport('s1') })
       const first = await start()
       await onLeader([first], (node) => node.read())
-      // The read arrives just before the snapshot, so it would begin in the step that is abandoned.
-      const { append } = storage
-      const reads: unknown[] = []
-      const appendAndRead: typeof append = (changes) =>
-        append(changes).then(() => void reads.push(first.read()))
-      Object.assign(storage, { append: appendAndRead })
       await first.propose(command)
-      Object.assign(storage, { append })
-      await Promise.all([...reads, first.read()])
+      await first.read()
       t.regex(warnings.join(), warning)
       t.is((await first.status()).server.snapshot.lastIncludedIndex, 0)
       await first.stop()
@@ -88,6 +87,20 @@ for (const [command, warning] of [
       t.is(await main(['check', '--strict', trace], cli.io), 0, cli.stdout() + cli.stderr())
     },
   )
+
+test('a read that would have begun in an abandoned step begins in the next one', (t) => {
+  const [directory, constants] = [scratchDirectory(t), constantsOf(['s1'])]
+  const [before, event] = [initialServer(constants, 's1'), { _tag: 'ElectionTimeout' } as const]
+  const { server: after, effects, labels } = step(constants, before, event)
+  const record = { _tag: 'Record', step: { event, before, after, effects, labels } } as const
+  const tracer = openTrace(directory, constants, before)
+  tracer.observe({ _tag: 'Submit', submissions: [{ id: 1, request: { _tag: 'Read' } }] }, [])
+  tracer.observe({ _tag: 'Tick' }, [record])
+  tracer.abandon()
+  tracer.observe({ _tag: 'Tick' }, [record])
+  tracer.record(record.step)
+  t.regex(fs.readFileSync(join(directory, 's1.ndjson'), 'utf8'), /"begun":\["r1"\]/)
+})
 
 test("a follower that cannot store the leader's snapshot stops without acknowledging it", async (t) => {
   const { transport, receive, sent } = memoryNetwork()
