@@ -193,6 +193,6 @@ export const RAFT: ModuleSignature = {
     DataOf: 'List Chunk',
     CommittedBy: 'List CommittedEntry',
     Replicated: 'Machine',
-    CommittedEntries: LOG,
+    ...all(LOG, 'CommittedEntries LogAfterSnapshot'),
   },
 }
