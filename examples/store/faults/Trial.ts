@@ -6,6 +6,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
+import { run } from '../../../scripts/running/Process.ts'
 import { count as figure } from '../../../src/report/Format.ts'
 import { SAFETY_RULE_NAMES } from '../../../src/safety/Rules.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
@@ -41,7 +42,7 @@ export interface Trial {
 }
 
 export const ORACLES = ['acknowledged writes', 'Porcupine', 'check --follow'] as const
-type Oracle = (typeof ORACLES)[number]
+type Oracle = (typeof ORACLES)[number] | 'check --require'
 
 export interface TrialResult {
   readonly counts: Map<string, number>
@@ -53,8 +54,6 @@ export interface TrialResult {
   /** Other failures, such as an unexpected server crash or a cluster that did not recover. */
   readonly errors: string[]
 }
-
-const STRICT_OPTIONS = ['--strict', '--verbose', '--require', SAFETY_RULE_NAMES.join()]
 
 /** The number of requests that must complete between rounds of faults, even on a slow machine. */
 const REQUESTS_BETWEEN_ROUNDS = 60
@@ -160,6 +159,18 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
   }
 }
 
+/** Requires every safety rule to be fully checked, which is possible only once the traces have ended. */
+const requireAllRules = async (traces: readonly string[]) => {
+  const args = ['check', '--safety-only', '--verbose', '--require', SAFETY_RULE_NAMES.join()]
+  const { status, output } = await run(process.execPath, [
+    'build/src/cli/bin.js',
+    ...args,
+    ...traces,
+  ])
+  const summary = output.replaceAll(`${traces.join(' + ')}: `, '').trimEnd()
+  return { passed: status === 0, summary, foundAfterSeconds: undefined }
+}
+
 /**
  * How long to wait for an oracle to detect an injected bug. This limit is high because an
  * unpersisted vote is visible only if the server crashes before its next write.
@@ -184,7 +195,7 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   const { cluster, count } = nemesis
   await cluster.start()
   let checker: LiveChecker | undefined
-  const startChecker = () => startLiveChecker(cluster.traces(), trial.strict ? STRICT_OPTIONS : [])
+  const startChecker = () => startLiveChecker(cluster.traces(), trial.strict ? ['--strict'] : [])
   const recordError = (error: unknown): void => void result.errors.push(E.toError(error).message)
   const workload = await createWorkload(cluster, trial.clients, 6 * trial.electionTimeoutMs)
   await fill(cluster, trial.megabytes)
@@ -222,5 +233,6 @@ export const runTrial = async (trial: Trial): Promise<TrialResult> => {
   )
   checker ??= await startChecker()
   await runOracles(await checker.finish())
+  if (trial.strict) result.verdicts.set('check --require', await requireAllRules(cluster.traces()))
   return result
 }
