@@ -11,7 +11,7 @@ import {
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, onLeader, scratchDirectory } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
 
 const VOTERS = ['s1', 's2', 's3']
 const configuration = stable(VOTERS)
@@ -29,12 +29,16 @@ const usedJournal = async (t: ExecutionContext, id = 's1', more: readonly Entry[
   return { directory, path: join(directory, 'journal') }
 }
 
+/** Starts a server from a journal, but runs it in memory, so that a slow disk cannot fail elections. */
 const start = async (
   t: ExecutionContext,
   id: string,
-  storage: string,
+  directory: string,
   network = memoryNetwork(),
 ) => {
+  const journal = openJournal(directory)
+  await journal.close()
+  const storage = memoryStorage(journal.identity, [...journal.recover()])
   const settings = { id, storage, machine: counter, electionTimeoutMs: 100, trace: '' }
   const node = await startNode({ ...settings, transport: network.transport(id) })
   t.teardown(node.stop)
