@@ -49,7 +49,7 @@ export type RejectionReason =
    */
   | 'CatchUpFailed'
   /**
-   * No majority of the new voters responded for an election timeout, so the change would have left the
+   * No majority of the new voters responded for a maximum election timeout, so the change would leave the
    * cluster without a leader. If they fell silent during the change, its completed steps remain: changes
    * to the learners, and with SingleServerChanges also to the voters.
    */

@@ -134,3 +134,20 @@ test('a leader survives failing listeners, and says when it has stopped', async 
     t.true(warnings.includes(`a listener failed on RoleChanged: ${how}`))
   t.is(calls, 1)
 })
+
+test('the JSON of a status has the end of the log, but not its nodes', async (t) => {
+  const node = await startLeader(t)
+  await node.propose('x')
+  const logged: unknown = JSON.parse(JSON.stringify(await node.status()))
+  t.like(logged, { lastLogIndex: 2, lastLogTerm: 1, server: undefined })
+})
+
+test('a malformed argument or a repeated voter is Invalid', async (t) => {
+  const node = await startLeader(t)
+  const results = await Promise.all([
+    node.propose('x', null as never),
+    node.changeMembership(['s1'] as never),
+    node.changeMembership({ voters: ['s1', 's1'] }),
+  ])
+  for (const result of results) t.like(result, { left: { _tag: 'Invalid' } })
+})

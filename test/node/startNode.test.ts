@@ -57,7 +57,7 @@ test('a leader executes concurrent commands in order, and reports its status', a
   t.is(server.log.length, 4)
   t.deepEqual(status, {
     ...{ id: 's1', role: 'Leader', term: 1, leader: 's1', commitIndex: 4, state: 6 },
-    unreachable: [],
+    ...{ lastLogIndex: 4, lastLogTerm: 1, unreachable: [] },
     configuration: { voters: ['s1'], newVoters: [], learners: [] },
   })
 })
