@@ -9,18 +9,22 @@
 import type { Socket } from 'node:net'
 import type { Message } from '../raft/Message.ts'
 
-/** One acknowledgment covers all the bytes that arrive within this time. */
-const ACKNOWLEDGMENT_DELAY_MS = 25
-const MIN_SILENCE_MS = 4 * ACKNOWLEDGMENT_DELAY_MS
+const MIN_SILENCE_MS = 100
+/** An acknowledgment waits no longer than this, so that it precedes the idle timeout. */
+const MAX_DELAY_MS = 1000
 const RECONNECT_MS = 100
 
-/** Acknowledges the data on an incoming connection with empty lines. */
-export const acknowledgeData = (socket: Socket): void => {
+/**
+ * Acknowledges the data on an incoming connection with empty lines. Each one wakes both processes, so
+ * it covers all the bytes that arrive within a quarter of the time that counts as silence.
+ */
+export const acknowledgeData = (socket: Socket, silenceMs: number): void => {
+  const delayMs = Math.min(Math.max(silenceMs, MIN_SILENCE_MS) / 4, MAX_DELAY_MS)
   const acknowledge = (): void => {
     if (socket.writable && socket.writableLength === 0) socket.write('\n')
-    acknowledgeData(socket)
+    acknowledgeData(socket, silenceMs)
   }
-  socket.once('data', () => setTimeout(acknowledge, ACKNOWLEDGMENT_DELAY_MS).unref())
+  socket.once('data', () => setTimeout(acknowledge, delayMs).unref())
 }
 
 interface LinkSettings {
