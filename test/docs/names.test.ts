@@ -40,6 +40,7 @@ const EXTERNAL_NAMES = [
     'ReadOnlySafe',
     'ReadOnlyLeaseBased',
   ],
+  ...['MustSync', 'pendingConfIndex', 'AutoLeave', 'LearnersNext', 'StepDownOnRemoval'],
 ]
 
 const quotedIn = (page: string): readonly string[] =>
