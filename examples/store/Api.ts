@@ -8,7 +8,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import { toEntries } from 'raft-conformance'
 import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
 import { httpAddressOf } from './Config.ts'
-import { getValue, isRefusal, MAX_VALUE_LENGTH, type StoreNode, type StoreWrite } from './Store.ts'
+import {
+  getValue,
+  isRejection,
+  MAX_VALUE_LENGTH,
+  type StoreNode,
+  type StoreWrite,
+} from './Store.ts'
 import { createWriter, type Writer } from './Writer.ts'
 
 type Response = readonly [status: number, body: unknown, location?: string]
@@ -92,8 +98,8 @@ const redirect = (leader: string | null, scheme: Scheme, url: string): Response 
 }
 
 const resultResponse = (result: unknown): Response => {
-  if (!isRefusal(result)) return [200, result]
-  return result.refused === 'ValueTooLong'
+  if (!isRejection(result)) return [200, result]
+  return result.rejected === 'ValueTooLong'
     ? errorResponse(413, `a value must be at most ${MAX_VALUE_LENGTH} characters long`)
     : errorResponse(507, 'the store has no room for this key and value; delete some keys')
 }

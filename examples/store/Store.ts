@@ -33,12 +33,12 @@ export type StoreWrite = t.TypeOf<typeof writeCodec>
 /** Accepts a command, which is a list of writes. */
 export const commandCodec = t.readonlyArray(writeCodec)
 
-const refusalCodec = t.type({ refused: t.keyof({ ValueTooLong: null, StoreFull: null }) })
+const rejectionCodec = t.type({ rejected: t.keyof({ ValueTooLong: null, StoreFull: null }) })
 /** Returns true for the result of a write that had no effect because it would exceed a limit. */
-export const isRefusal = refusalCodec.is
+export const isRejection = rejectionCodec.is
 
-const resultCodec = t.union([t.string, t.null, t.number, refusalCodec])
-/** The key's previous value, only its length if the value is long, or a refusal. */
+const resultCodec = t.union([t.string, t.null, t.number, rejectionCodec])
+/** The key's previous value, only its length if the value is long, or a rejection. */
 export type WriteResult = t.TypeOf<typeof resultCodec>
 const responseCodec = t.readonlyArray(resultCodec)
 type StoreResults = t.TypeOf<typeof responseCodec>
@@ -92,8 +92,8 @@ export const store: StateMachine<StoreState, readonly StoreWrite[], StoreResults
       if (verb !== 'delete') {
         const value = verb === 'append' ? (old ?? '') + text : text
         pairs.push([key, value])
-        if (value.length > MAX_VALUE_LENGTH) return { refused: 'ValueTooLong' }
-        if (sizeOf(pairs) > MAX_BUCKET_SIZE) return { refused: 'StoreFull' }
+        if (value.length > MAX_VALUE_LENGTH) return { rejected: 'ValueTooLong' }
+        if (sizeOf(pairs) > MAX_BUCKET_SIZE) return { rejected: 'StoreFull' }
       }
       state = state.with(p, page.with(b, pairs))
       return old !== null && old.length > MAX_RESPONSE_LENGTH ? old.length : old

@@ -1,5 +1,5 @@
 /**
- * What an application can see of a server: its state, events and counters. The driver reports a step only
+ * The application's view of a server: its state, events and counters. The driver reports a step only
  * after the step's Persist, so the application never sees a term or a vote that a crash could undo.
  */
 import * as E from 'fp-ts/lib/Either.js'

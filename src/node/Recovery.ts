@@ -18,7 +18,7 @@ import {
 } from './Journal.ts'
 import type { ServerIdentity } from './Storage.ts'
 
-/** What a recovery did. */
+/** The result of a recovery. */
 export interface RecoveryReport {
   /** The path of a copy of the old journal. Never start a server from it. */
   readonly backup: string

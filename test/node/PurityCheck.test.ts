@@ -7,7 +7,7 @@ import { memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
 type State = Record<string, number[]>
 type Update = (state: State, command: number) => unknown
 
-/** Returns a machine that calls `update`, and hides any modification behind a shallow copy. */
+/** Returns a machine that calls `update`, and hides any modification by returning a shallow copy. */
 const machineOf = (update: Update, initial: State = { a: [0] }) => ({
   codecs: {
     state: io.record(io.string, io.array(io.number)),

@@ -68,7 +68,7 @@ const callsIn = (node: Expr): readonly Call[] => {
   return node.args.length === 0 ? callsIn(node.definition.body) : [node]
 }
 
-/** Returns the part of `actual` that is in the place of the variable `name` in `pattern`. */
+/** Returns the part of `actual` that corresponds to the variable `name` in `pattern`. */
 const argumentFor = (name: string, pattern: Argument, actual?: Argument): Argument | undefined => {
   if (pattern.kind === 'Local' && pattern.binder.name === name) return actual
   if (pattern.kind !== 'Apply' || actual?.kind !== 'Apply') return undefined

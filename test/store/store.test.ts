@@ -9,13 +9,13 @@ const LONGEST = '\x01'.repeat(16_384)
 const keys = (length: number): string[] => Array.from({ length }, (_, k) => `key${k}`)
 const setLongest = (key: string): StoreWrite => ['set', key, LONGEST]
 
-test('an append beyond the longest value is refused, and the other writes take effect', (t) => {
+test('an append beyond the longest value is rejected, and the other writes take effect', (t) => {
   const { state, response } = store.apply(store.initial, [
     setLongest('a'),
     ['append', 'a', 'x'],
     ['append', 'b', 'x'],
   ])
-  t.deepEqual(response, [null, { refused: 'ValueTooLong' }, null])
+  t.deepEqual(response, [null, { rejected: 'ValueTooLong' }, null])
   t.true(store.codecs.response.is(response))
   t.deepEqual([getValue(state, 'a'), getValue(state, 'b')], [LONGEST, 'x'])
 })
@@ -31,10 +31,10 @@ test('a response, which a session keeps, has only the length of a long value', (
   t.true(store.codecs.response.is(response))
 })
 
-test('keys with colliding hashes are refused once their bucket is full, until one is deleted', (t) => {
+test('keys with colliding hashes are rejected once their bucket is full, until one is deleted', (t) => {
   const [first = '', ...others] = keys(50_000).filter((key) => crc32(key) % 1024 === 0)
   const { state, response } = store.apply(store.initial, [first, ...others].map(setLongest))
-  t.deepEqual(response.slice(14, 16), [null, { refused: 'StoreFull' }])
+  t.deepEqual(response.slice(14, 16), [null, { rejected: 'StoreFull' }])
   const retry = store.apply(state, [['delete', first, ''], setLongest(others.at(-1) ?? '')])
   t.deepEqual(retry.response, [LONGEST.length, null])
 })

@@ -1,6 +1,6 @@
 import Core.Encoding
 /-!
-# What it means for the TypeScript core to refine the specification
+# The definition of refinement for the TypeScript core
 
 This file and `Encoding.lean` are trusted for the statement of refinement. The properties in
 `Properties.lean` depend on neither.
