@@ -47,7 +47,13 @@ export const encodeRecord = (previous: LastRecord, payload: unknown) => {
 /** A file's contents, which can be larger than a Buffer. */
 interface Bytes {
   readonly length: number
-  readonly subarray: (start: number, end: number) => Buffer
+  readonly subarray: (start: number, end: number) => Uint8Array
+}
+
+/** Returns a part of the file as a Buffer. `Bytes` avoids that type, which would need @types/node. */
+const bufferAt = (bytes: Bytes, start: number, length: number): Buffer => {
+  const { buffer, byteOffset, byteLength } = bytes.subarray(start, start + length)
+  return Buffer.from(buffer, byteOffset, byteLength)
 }
 
 /** The complete records at the start of a file. */
@@ -76,7 +82,7 @@ const decodeRecord = (
   previous: LastRecord,
 ): E.Either<string, { readonly payload: Buffer; readonly last: LastRecord } | null> => {
   const number = previous.number + 1
-  const header = bytes.subarray(start, start + HEADER_BYTES).toString('latin1')
+  const header = bufferAt(bytes, start, HEADER_BYTES).toString('latin1')
   if (header.length < HEADER_BYTES)
     return /^([\da-f]{8} )*[\da-f]{0,8}$/.test(header)
       ? E.right(null)
@@ -85,7 +91,7 @@ const decodeRecord = (
   if (!/^([\da-f]{8} ){4}$/.test(header) || header !== headerOf(found, length, crc))
     return E.left('the header is corrupt')
   if (found !== number) return E.left(`found record ${found} where record ${number} should be`)
-  const rest = bytes.subarray(start + HEADER_BYTES, start + HEADER_BYTES + length + 1)
+  const rest = bufferAt(bytes, start + HEADER_BYTES, length + 1)
   const [payload, terminator] = [rest.subarray(0, length), rest[length]]
   if (terminator === undefined)
     return payload.includes(NEWLINE)
