@@ -4,7 +4,7 @@
  */
 import { demand } from './Rejection.ts'
 
-/** Words that need quoting in Lean. */
+/** Words that need quoting in Lean. Unquoted, a variable named `sorry` would stand for any term. */
 const KEYWORDS = new Set(
   `_ Prop Sort Type abbrev at attribute axiom by calc class def deriving do else end example exists
   export extends for forall from fun have if import in inductive infix instance let local macro match
