@@ -51,14 +51,14 @@ test('a bug links to one of its own mutants exactly if it has a mutant with a co
 })
 
 test('every report links to its bugs, and those bugs link its library to the report', (t) => {
-  for (const file of readdirSync('docs/results/reports')) {
-    const report = readFileSync(`docs/results/reports/${file}`, 'utf8')
+  for (const file of readdirSync('disclosure')) {
+    const report = readFileSync(`disclosure/${file}`, 'utf8')
     const [, library = ''] = /^# .*\((.+)\)$/m.exec(report) ?? []
     const links = catalog
-      .filter(({ number }) => fieldOf(number, 'Seen in').includes(`[${library}](reports/${file})`))
+      .filter(({ number }) => fieldOf(number, 'Seen in').includes(`[${library}](../../disclosure/${file})`))
       .map(
         ({ number, title }) =>
-          `[bug ${number}](../common-bugs.md#${anchorOf(`${number}. ${title}`)})`,
+          `[bug ${number}](../docs/results/common-bugs.md#${anchorOf(`${number}. ${title}`)})`,
       )
     t.is(/^Catalog: (.+)$/m.exec(report)?.[1], links.join(', '), file)
   }

@@ -51,7 +51,7 @@ const quotedIn = (page: string): readonly string[] =>
   ].map(([, quoted = '']) => quoted)
 
 // Skip the pages that quote other projects' source code.
-for (const page of pages().filter((page) => !/bugs-found|implementations|reports/.test(page)))
+for (const page of pages().filter((page) => !/bugs-found|implementations/.test(page)))
   test(`the identifiers and files quoted in ${page} exist`, (t) => {
     const quoted = quotedIn(page).filter((text) => !text.endsWith('.png'))
     const names = quoted.flatMap((text) => text.match(/\w*[a-z][A-Z]\w*/g) ?? [])

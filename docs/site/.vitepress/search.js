@@ -16,7 +16,7 @@ const processTerm = (term) => {
 }
 
 /** Pages that would crowd the results with passing mentions of every topic. */
-const UNINDEXED = /^(?:results\/reports\/|reference\/traceability)/
+const UNINDEXED = /^reference\/traceability/
 
 /** Returns the HTML to index for a page, without its source excerpts. */
 const _render = (source, env, md) =>

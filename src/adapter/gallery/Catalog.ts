@@ -1,6 +1,6 @@
 /**
  * The catalog of common Raft bugs. Gallery runs, mutants, test titles (`bug N:`), and the reports in
- * docs/results/reports all refer to a bug by its number here. docs/results/common-bugs.md explains
+ * disclosure all refer to a bug by its number here. docs/results/common-bugs.md explains
  * each bug. Numbers are stable, so add new bugs at the end.
  */
 

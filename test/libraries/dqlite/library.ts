@@ -9,7 +9,7 @@ import {
 
 const accepted = {
   'acknowledged-beyond-request':
-    'A follower acknowledges its whole log. The name covers this only if the leader has those entries. The other case is [a safety bug](reports/dqlite-stale-entries-acknowledged.md).',
+    'A follower acknowledges its whole log. The name covers this only if the leader has those entries. The other case is [a safety bug](../../disclosure/dqlite-stale-entries-acknowledged.md).',
   ...because(
     'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need. A leader commits only when a quorum has its whole stored log. Version 0.17.1 commits sooner.',
     'commit-index-behind',

@@ -47,7 +47,7 @@ export interface LibraryBug {
   readonly traceCondition?: (lines: readonly TraceLine[]) => boolean
   /** The gallery tests that show the bug. */
   readonly galleryTests?: readonly string[]
-  /** The name of our report in `docs/results/reports`, without the extension. */
+  /** The name of our report in `disclosure`, without the extension. */
   readonly report?: string
   /**
    * Runs the bug's stand-alone program against the released package, or against a copy with our

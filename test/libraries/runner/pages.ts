@@ -100,7 +100,7 @@ const harnessSection = (library: Library): string => {
 }
 
 const bugRow = ({ title, losesData, details, code, status, report }: LibraryBug) => [
-  `${losesData ? '🔴' : '🟡'} ${report === undefined ? title : `[${title}](reports/${report}.md)`}`,
+  `${losesData ? '🔴' : '🟡'} ${report === undefined ? title : `[${title}](../../disclosure/${report}.md)`}`,
   `${details} (\`${code}\`)`,
   status,
 ]

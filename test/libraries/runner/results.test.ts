@@ -128,10 +128,10 @@ for (const { library, results } of measured)
     t.true(tested.length >= 0.75 * applicable.length, `${tested.length} of ${applicable.length}`)
   })
 
-test('the bugs link to exactly the reports in docs/results/reports', (t) => {
+test('the bugs link to exactly the reports in disclosure', (t) => {
   const linked = LIBRARIES.flatMap(({ bugs }) => bugs.flatMap(({ report }) => report ?? []))
   t.deepEqual(
     [...new Set(linked)].map((name) => `${name}.md`).toSorted(),
-    readdirSync('docs/results/reports').toSorted(),
+    readdirSync('disclosure').toSorted(),
   )
 })
