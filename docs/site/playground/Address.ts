@@ -3,6 +3,7 @@
  *
  * - A scenario with semicolons instead of newlines: `cluster+s1+s2;timeout+s1`.
  * - The name of a scenario in `traces/`: `Commitment/Figure8e`.
+ * - Such a scenario, paused at an action of one step: `LeaderElection/Wins@1:Timeout`.
  * - A mutant's counterexample: `break/MUTANT`.
  * - A counterexample up to some step, followed by commands: `break/MUTANT@7;crash+s1`.
  */
@@ -22,6 +23,8 @@ import { counterexampleOf, isActionMoment } from './Counterexample.ts'
 const SAFE_ESCAPES = /%(?:3B|2C|2A|21|3F|2F|3A|40)/g
 
 const COUNTEREXAMPLE = /^(break\/\w+)(?:@(\d+))?(?:;(.*))?$/
+
+const LINKED_STEP = /@(\d+):(\w+)$/
 
 const serializeRun = (run: ScenarioRun): string => {
   const [first] = run
@@ -54,6 +57,14 @@ const decodeFragment = (fragment: string): string => {
   }
 }
 
+/** Returns the step and the action at which a fragment pauses its scenario, or null if none. */
+export const linkedStepOf = (
+  fragment: string,
+): { readonly index: number; readonly action: string } | null => {
+  const [, index, action] = LINKED_STEP.exec(decodeFragment(fragment)) ?? []
+  return action === undefined ? null : { index: Number(index), action }
+}
+
 /**
  * Returns the run that a URL fragment describes, or Left with an error message if the fragment is
  * invalid. Returns null if the fragment is not a run at all, such as an empty string or a heading's
@@ -74,7 +85,7 @@ export const runAt = async (
       right<string, ScenarioRun>(upTo(counterexampleOf(name, file), Number(steps))),
     )
   }
-  const scenario = text === '' ? undefined : await load(text)
+  const scenario = text === '' ? undefined : await load(text.replace(LINKED_STEP, ''))
   if (scenario !== undefined) return runOf(scenario)
   return text.includes('/') ? left(`unknown scenario ${text}`) : null
 }

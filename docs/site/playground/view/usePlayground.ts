@@ -1,6 +1,7 @@
 /** The playground page's state and handlers, including the guided tour and URL synchronization. */
 import { type ComputedRef, computed, shallowRef } from 'vue'
-import { isRewound, playerOf, resume } from '../Player.ts'
+import { linkedStepOf } from '../Address.ts'
+import { isRewound, playerOf, resume, seek } from '../Player.ts'
 import { healthyCluster, performNextTask, newTour, type Tour } from '../Tour.ts'
 import { clearAddress, useAddress, writeAddress } from './useAddress.ts'
 import { type Controls, type ControlState, useControls } from './useControls.ts'
@@ -56,8 +57,13 @@ export const usePlayground = (): PlaygroundModel => {
     tour.value = null
     source.value = location.hash.slice(1)
     controls.select(null)
+    const linked = linkedStepOf(location.hash)
     if (run._tag === 'Left') controls.showError(run.left, null)
-    else controls.setPlayer(resume(playerOf(run.right)))
+    else if (linked === null) controls.setPlayer(resume(playerOf(run.right)))
+    else {
+      controls.setPlayer(seek(playerOf(run.right), linked.index))
+      openAction.value = linked.action
+    }
   })
 
   return {
