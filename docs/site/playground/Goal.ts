@@ -6,8 +6,9 @@ import { termAt, toEntries } from '../../../src/raft/Log.ts'
 import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { Server, ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import type { RunMoment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
-import { leaderOf, runningServers } from './Display.ts'
+import { type RunMoment, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
+import { leaderOf } from './Display.ts'
+import { advance, momentIndexOf, type Player, playerOf, seek } from './Player.ts'
 
 export interface ExerciseGoal {
   /** The text of the starting scenario, or the name of a scenario in `traces/`. */
@@ -23,23 +24,36 @@ export interface ExerciseGoal {
   readonly reached: (moment: RunMoment, before: readonly RunMoment[]) => string | null
 }
 
-const serverIn = ({ cluster }: RunMoment, id: ServerId): Server | undefined =>
-  cluster.nodes[id]?.server
+const serverIn = (moment: RunMoment | undefined, id: ServerId): Server | undefined =>
+  moment?.cluster.nodes[id]?.server
+
+/** Returns true if s1 was the leader of term 1 until this step, in which it saw a higher term. */
+const isDeposed = (moment: RunMoment, before: readonly RunMoment[]): boolean => {
+  const { role, currentTerm } = serverIn(before.at(-1), 's1') ?? {}
+  const newTerm = serverIn(moment, 's1')?.currentTerm ?? 0
+  return role?._tag === 'Leader' && currentTerm === 1 && newTerm > 1
+}
+
+const hasPendingRead = (server: Server | undefined): boolean =>
+  server?.role._tag === 'Leader' && server.role.readIndex > 0
+
+const latestTerm = ({ cluster }: RunMoment): number =>
+  Math.max(...Object.values(cluster.nodes).map(({ server }) => server.currentTerm))
 
 const votesFor = (servers: readonly Server[], id: ServerId): number =>
   servers.filter(({ votedFor }) => votedFor === id).length
 
-/** Returns true if every server has voted in the latest term and no candidate has a majority. */
-const isSplitVote = ({ cluster, history }: RunMoment): boolean => {
-  const servers = runningServers(cluster)
-  const term = Math.max(0, ...servers.map(({ currentTerm }) => currentTerm))
+/**
+ * Returns true if every server has voted in the latest term, no candidate has a majority, and no
+ * message was dropped during that term. The messages still in flight cannot change any vote.
+ */
+const isSplitVote = (moment: RunMoment, before: readonly RunMoment[]): boolean => {
+  const servers = Object.values(moment.cluster.nodes).map(({ server }) => server)
+  const term = latestTerm(moment)
   return (
-    servers.length === cluster.constants.servers.length &&
-    cluster.inFlight.length === 0 &&
-    term > 0 &&
     servers.every(({ currentTerm, votedFor }) => currentTerm === term && votedFor !== null) &&
     servers.every(({ id }) => votesFor(servers, id) * 2 <= servers.length) &&
-    !history.leaders.has(term)
+    !before.some((earlier) => earlier.command.startsWith('drop') && latestTerm(earlier) === term)
   )
 }
 
@@ -69,7 +83,7 @@ const isReplaced = ({ cluster }: RunMoment): boolean => {
   if (leader === undefined || !latestIsCommitted(cluster.constants, leader)) return false
   const configuration = configurationOf(cluster.constants, leader)
   const { voters } = configuration
-  return !isJoint(configuration) && voters.includes('s4') && !voters.includes('s3')
+  return !isJoint(configuration) && voters.toSorted().join() === 's1,s2,s4'
 }
 
 /** The exercises, keyed by the path of the page in `docs` that states the task. */
@@ -77,15 +91,15 @@ export const goals = {
   'learn/terms': {
     scenario: `cluster s1 s2 s3
 quietly timeout s1; deliver; timeout s2; deliver s2 s3; deliver s3 s2; drop * *`,
-    reached: (moment) =>
-      serverIn(moment, 's1')?.currentTerm === 2
+    reached: (moment, before) =>
+      isDeposed(moment, before)
         ? 's1 saw a higher term, adopted it, and became a follower. As a stale leader, it could no longer commit entries.'
         : null,
   },
   'learn/leader-election': {
     scenario: 'cluster s1 s2 s3 s4',
-    reached: (moment) =>
-      isSplitVote(moment)
+    reached: (moment, before) =>
+      isSplitVote(moment, before)
         ? 'The vote is split. The servers will time out and try again, and randomized timeouts make another split unlikely.'
         : null,
   },
@@ -124,7 +138,8 @@ quietly timeout s1; deliver; heartbeat s1; deliver`,
   'practice/log-compaction': {
     scenario: `cluster s1 s2 s3 with Compaction
 quietly timeout s1; deliver; crash s3; client s1 a; client s1 b; deliver; heartbeat s1; deliver`,
-    reached: (moment) =>
+    reached: (moment, before) =>
+      serverIn(before.at(-1), 's3')?.log.length === 0 &&
       (serverIn(moment, 's3')?.snapshot.lastIncludedIndex ?? 0) > 0
         ? 'The leader had compacted the entries that s3 needed, so it sent a snapshot instead.'
         : null,
@@ -133,9 +148,8 @@ quietly timeout s1; deliver; crash s3; client s1 a; client s1 b; deliver; heartb
     scenario: 'ReadIndex/DeposedLeaderReads',
     stopAt: 's1 starts a read round',
     reached: (moment, before) =>
-      serverIn(moment, 's1')?.currentTerm === 2 &&
-      before.some(({ command }) => command === 'read s1')
-        ? 's1 did not serve the read. It first checked whether it was still the leader, and learned of term 2.'
+      isDeposed(moment, before) && hasPendingRead(serverIn(before.at(-1), 's1'))
+        ? 's1 did not serve the read. It first checked whether it was still the leader, and learned of a higher term.'
         : null,
   },
 } as const satisfies Readonly<Record<string, ExerciseGoal>>
@@ -166,9 +180,23 @@ export const exerciseStart = (
   return { before: prefix.slice(0, at), run: [first, ...others] }
 }
 
-/** Returns the outcome for the first moment that reaches the goal, or null if no moment does. */
+/** Returns the outcome for the last moment that reaches the goal, or null if no moment does. */
 export const outcomeOf = ({ reached }: ExerciseGoal, run: ScenarioRun): string | null =>
-  run.reduce<string | null>(
+  run.reduceRight<string | null>(
     (outcome, moment, k) => outcome ?? (k === 0 ? null : reached(moment, run.slice(0, k))),
     null,
   )
+
+/** Advances playback by `ms` milliseconds, but pauses at a moment that has a new outcome. */
+export const advanceToGoal = (goal: ExerciseGoal, player: Player, ms: number): Player => {
+  const next = advance(player, ms)
+  const { run } = next
+  const [from, to] = [momentIndexOf(player), momentIndexOf(next)]
+  const solved = run.findIndex((moment, k) => {
+    const outcome = k > from && k <= to ? goal.reached(moment, run.slice(0, k)) : null
+    return outcome !== null && outcome !== outcomeOf(goal, upTo(run, from))
+  })
+  if (solved < 0) return next
+  // Discard the moments that a free-running cluster has generated ahead of playback.
+  return seek(next.isFreeRunning ? playerOf(upTo(run, solved)) : next, solved)
+}

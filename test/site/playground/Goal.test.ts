@@ -2,11 +2,21 @@ import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { runAt } from '../../../docs/site/playground/Address.ts'
 import {
+  advanceToGoal,
   exerciseStart,
   outcomeOf,
   type GoalName,
   goals,
 } from '../../../docs/site/playground/Goal.ts'
+import {
+  momentIndexOf,
+  momentOf,
+  type Player,
+  playerOf,
+  resume,
+  runFreely,
+  seek,
+} from '../../../docs/site/playground/Player.ts'
 import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
 
 const root = new URL('../../../../', import.meta.url)
@@ -88,3 +98,62 @@ test('solving an exercise violates a safety property if and only if a rule is di
     t.is(violated.length > 0, cluster.disabledRule !== null, name)
   }
 })
+
+const outcomeShown = (name: GoalName, player: Player): string | null =>
+  outcomeOf(goals[name], upTo(player.run, momentIndexOf(player)))
+
+const playUntilPaused = (name: GoalName, start: Player, frameMs: number): Player => {
+  let player = start
+  while (player.isPlaying) player = advanceToGoal(goals[name], player, frameMs)
+  return player
+}
+
+for (const name of Object.keys(solutions) as GoalName[])
+  test(`playback of the ${name} exercise stops at the step that solves it`, async (t) => {
+    const run = after(await startOf(name), [...solutions[name][0], 'show', 'show'])
+    // With reduced motion, a single frame covers the whole run.
+    for (const frameMs of [100, Infinity]) {
+      let player = playerOf(run)
+      while (outcomeShown(name, player) === null)
+        player = playUntilPaused(name, resume(player), frameMs)
+      t.is(outcomeOf(goals[name], upTo(run, momentIndexOf(player) - 1)), null)
+      const resumed = playUntilPaused(name, resume(player), frameMs)
+      t.true(momentIndexOf(resumed) > momentIndexOf(player))
+      t.not(outcomeShown(name, resumed), null)
+    }
+  })
+
+test('a free-running cluster stops at a split vote, with messages still in flight', async (t) => {
+  const name = 'learn/leader-election'
+  const run = after(await startOf(name), ['timeout s1', 'timeout s4', 'deliver s4 s3'])
+  const player = playUntilPaused(name, runFreely(seek(playerOf(run), 3)), 100)
+  t.regex(outcomeShown(name, player) ?? '', /vote is split/)
+  t.is(lastOf(player.run).command, 'deliver first s1 s2')
+  t.is(momentOf(player).cluster.inFlight.length, 6)
+})
+
+test('the stale leader can be deposed by any higher term', async (t) => {
+  const run = after(await startOf('learn/terms'), ['timeout s3', 'deliver s3 s1'])
+  t.not(outcomeOf(goals['learn/terms'], run), null)
+})
+
+const NEAR_MISSES: readonly (readonly [GoalName, commands: string])[] = [
+  ['learn/terms', 'crash s1; restart s1; heartbeat s2; deliver'],
+  ['learn/terms', 'crash s1; restart s1; timeout s1'],
+  ['learn/leader-election', 'timeout s1; timeout s4; deliver s1 s2'],
+  ['learn/leader-election', 'timeout s1; timeout s4; deliver s1 *'],
+  ['learn/leader-election', 'timeout s1; timeout s4; drop s1 s3; deliver'],
+  ['learn/log-replication', 'deliver; heartbeat L; deliver'],
+  ['learn/committing-entries', 'heartbeat s1; deliver; crash s1'],
+  ['learn/crashes-and-partitions', 'timeout s1; deliver; timeout s2; exchange s2 s3'],
+  ['practice/membership-changes', 'change s1 to s1 s2 s3 s4; deliver; change s1 to s1 s2 s4'],
+  ['practice/membership-changes', 'change s1 to s1 s4; deliver'],
+  ['practice/log-compaction', 'restart s3; heartbeat s1; deliver; snapshot s3'],
+  ['practice/linearizable-reads', 'read s1; drop * *; restart s1; timeout s1'],
+  ['practice/linearizable-reads', 'heartbeat s1; deliver'],
+]
+
+for (const [name, commands] of NEAR_MISSES)
+  test(`the ${name} exercise is not solved by: ${commands}`, async (t) => {
+    t.is(outcomeOf(goals[name], after(await startOf(name), commands.split('; '))), null)
+  })

@@ -1,8 +1,15 @@
 /** An interactive exercise embedded in a documentation page. */
-import { defineComponent, h, shallowRef, type VNode } from 'vue'
+import { computed, defineComponent, h, shallowRef, type VNode } from 'vue'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
-import { type ExerciseStart, exerciseStart, outcomeOf, type ExerciseGoal, goals } from '../Goal.ts'
+import {
+  advanceToGoal,
+  type ExerciseStart,
+  exerciseStart,
+  outcomeOf,
+  type ExerciseGoal,
+  goals,
+} from '../Goal.ts'
 import { frameOf } from '../ClusterFrame.ts'
 import { majoritiesIn } from '../Display.ts'
 import {
@@ -35,9 +42,8 @@ const loadExercise = async (goal: ExerciseGoal): Promise<ExerciseStart> => {
 /**
  * Renders the exercise's outcome if the goal is reached, and a description of the step otherwise.
  */
-const statusLine = (goal: ExerciseGoal, player: Player): VNode => {
+const statusLine = (outcome: string | null, player: Player): VNode => {
   const index = momentIndexOf(player)
-  const outcome = player.isPlaying ? null : outcomeOf(goal, upTo(player.run, index))
   const prose = commentOf(player)
   // A scenario comment describes the steps that have not been played yet.
   const comment = prose !== '' && isRewound(player) ? `Press ▶ to continue: ${prose}` : prose
@@ -80,7 +86,13 @@ export const goalView = async (name: string) => {
   const first = await loadExercise(goal)
   return defineComponent(() => {
     const exercise = shallowRef(first)
-    const controls = useControls(seek(playerOf(first.run), 0))
+    const controls = useControls(seek(playerOf(first.run), 0), {
+      play: (player, ms) => advanceToGoal(goal, player, ms),
+    })
+    // These change with each step, whereas the player changes with each animation frame.
+    const run = computed(() => controls.current.value.player.run)
+    const index = computed(() => momentIndexOf(controls.current.value.player))
+    const outcome = computed(() => outcomeOf(goal, upTo(run.value, index.value)))
     const picker = rulePicker('Disable a different rule', (rule) => {
       void loadExercise({ ...goal, scenario: `Safety/Without${rule}` }).then((next) => {
         exercise.value = next
@@ -95,7 +107,7 @@ export const goalView = async (name: string) => {
       const { disabledRule } = momentOf(player).cluster
       const [start = player.run[0], ...others] = [...exercise.value.before, ...player.run]
       return h('section', { class: 'playground goal', 'aria-label': 'Exercise', onKeydown }, [
-        statusLine(goal, player),
+        statusLine(outcome.value, player),
         timeBar(player, false, controls.setPlayer),
         renderFrame({
           ...{ frame: frameOf(player), selected, select: controls.select },

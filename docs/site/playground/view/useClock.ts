@@ -1,7 +1,7 @@
 /** Drives playback from the browser's animation frames. */
 import { onBeforeUnmount, onMounted } from 'vue'
 import { endTimeMs } from '../Timeline.ts'
-import { advance, type Player } from '../Player.ts'
+import type { Player } from '../Player.ts'
 
 /**
  * Advances the player on each animation frame while it is playing. If the user prefers reduced
@@ -9,7 +9,7 @@ import { advance, type Player } from '../Player.ts'
  *
  * @returns a function that restarts the frame loop, to be called whenever playback may have resumed
  */
-export const useClock = (read: () => Player, show: (player: Player) => void): (() => void) => {
+export const useClock = (read: () => Player, advanceBy: (ms: number) => void): (() => void) => {
   let frame = 0
   let lastFrameMs = 0
   let prefersReducedMotion = false
@@ -20,9 +20,7 @@ export const useClock = (read: () => Player, show: (player: Player) => void): ((
     // A free-running cluster has no end to jump to. The 100 ms cap prevents a jump when the page
     // returns from the background.
     const shouldJump = prefersReducedMotion && !player.isFreeRunning
-    show(
-      advance(player, shouldJump ? endTimeMs(player.timeline) : Math.min(100, now - lastFrameMs)),
-    )
+    advanceBy(shouldJump ? endTimeMs(player.timeline) : Math.min(100, now - lastFrameMs))
     lastFrameMs = now
     frame = requestAnimationFrame(tick)
   }

@@ -2,7 +2,7 @@
 import { type ShallowRef, shallowRef } from 'vue'
 import type { ServerId } from '../../../../src/raft/Server.ts'
 import type { Flight } from '../Timeline.ts'
-import { executeCommands, type Player, runFreely } from '../Player.ts'
+import { advance, executeCommands, type Player, runFreely } from '../Player.ts'
 import { useClock } from './useClock.ts'
 
 /** A server or an in-flight message that the user can select. */
@@ -31,18 +31,22 @@ export interface Controls {
 
 const CLEARED = { selected: null, error: null, rejectedCommand: null }
 
-/**
- * Creates the controls. `onExecuted` receives the player before and after each successful command.
- */
+interface ControlOptions {
+  /** Receives the player before and after each successful command. */
+  readonly onExecuted?: (before: Player, after: Player) => void
+  /** Replaces `advance`, for example to pause at other moments. */
+  readonly play?: typeof advance
+}
+
 export const useControls = (
   initial: Player,
-  onExecuted: (before: Player, after: Player) => void = () => undefined,
+  { onExecuted, play = advance }: ControlOptions,
 ): Controls => {
   const current = shallowRef<ControlState>({ player: initial, ...CLEARED })
-  const show = (player: Player): void => {
-    current.value = { ...current.value, player }
+  const advanceBy = (ms: number): void => {
+    current.value = { ...current.value, player: play(current.value.player, ms) }
   }
-  const start = useClock(() => current.value.player, show)
+  const start = useClock(() => current.value.player, advanceBy)
   const setPlayer = (player: Player): void => {
     current.value = { ...current.value, player, error: null, rejectedCommand: null }
     start()
@@ -61,7 +65,7 @@ export const useControls = (
       return
     }
     select(null)
-    onExecuted(player, next.right)
+    onExecuted?.(player, next.right)
     setPlayer(next.right)
   }
   return {

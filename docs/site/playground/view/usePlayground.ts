@@ -29,10 +29,12 @@ export const usePlayground = (): PlaygroundModel => {
   const tour = shallowRef<Tour | null>(first)
   const openAction = shallowRef<string | null>(null)
   const source = shallowRef('')
-  const controls = useControls(first.player, (before, { run }) => {
-    tour.value = null
-    source.value = ''
-    writeAddress(run, isRewound(before))
+  const controls = useControls(first.player, {
+    onExecuted: (before, { run }) => {
+      tour.value = null
+      source.value = ''
+      writeAddress(run, isRewound(before))
+    },
   })
   const state = computed((): PlaygroundState => {
     const { player } = controls.current.value
