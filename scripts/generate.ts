@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { headerSchema, lineSchema } from '../src/trace/schema.ts'
+import { headerSchema, lineSchema } from './generate/schema.ts'
 import { examples } from './generate/examples.ts'
 import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'

@@ -1,4 +1,4 @@
-import type { JsonSchema } from '../../src/trace/schema.ts'
+import type { JsonSchema } from '../../scripts/generate/schema.ts'
 
 /**
  * Validates a value against one JSON Schema keyword. This file implements only the keywords that

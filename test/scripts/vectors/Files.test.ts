@@ -6,7 +6,7 @@ import { goals } from '../../../scripts/vectors/Goals.ts'
 import { agrees, serializeState } from '../../../scripts/vectors/Serialize.ts'
 import { settingOf, type VectorOption } from '../../../scripts/vectors/Step.ts'
 import { caseOf, outcomeUnder } from '../../../scripts/vectors/Vector.ts'
-import type { JsonSchema } from '../../../src/trace/schema.ts'
+import type { JsonSchema } from '../../../scripts/generate/schema.ts'
 import { accepts } from '../../trace/schemaChecker.ts'
 
 const vectors = published()

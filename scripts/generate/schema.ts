@@ -1,8 +1,8 @@
 /**
  * Generates JSON Schema (draft 2020-12) from the codecs, so that other tools can validate traces.
  */
-import type { ClosedForm, Form } from './Codec.ts'
-import { TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { ClosedForm, Form } from '../../src/trace/Codec.ts'
+import { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 
 export type JsonSchema = { readonly [keyword: string]: unknown }
 
