@@ -1,32 +1,14 @@
-/** Checks docs/results/common-bugs.md against the catalog, gallery, mutants, and bug reports. */
+/** Checks docs/results/common-bugs.md against the gallery, mutants, and bug reports. */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { anchorOf } from '../../scripts/site/Links.ts'
-import { catalog } from '../../src/adapter/gallery/Catalog.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { specMutants } from '../mutants/spec.ts'
+import { catalog, fieldOf } from './bugCatalog.ts'
 import { testTitles } from './testTitles.ts'
 
-/** The page's section for each bug, starting with the text of its heading, with lines unwrapped. */
-const bugSections = readFileSync('docs/results/common-bugs.md', 'utf8')
-  .replace(/(?<=.)\n *(?=[^\s-])/g, ' ')
-  .split(/^### /m)
-  .slice(1)
-
-/** Returns the text after `- **<label>:**` in a bug's section, or '' if there is no such item. */
-const fieldOf = (number: number, label: string): string =>
-  new RegExp(`^- \\*\\*${label}:\\*\\* (.*)$`, 'm').exec(bugSections[number - 1] ?? '')?.[1] ?? ''
-
-const withoutLinks = (text: string): string => text.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1')
-
-test('the page has the number, title, mistake, rule, and sources of every bug in the catalog', (t) => {
-  t.is(bugSections.length, catalog.length)
-  for (const { number, title, mistake, seenIn } of catalog) {
-    const start = `${number}. ${title}\n\n${mistake.replaceAll('’', "'")}`
-    t.is(bugSections[number - 1]?.replaceAll('`', '').slice(0, start.length), start)
-    t.not(fieldOf(number, 'Rule'), '', title)
-    t.is(withoutLinks(fieldOf(number, 'Seen in')), seenIn.join(', '))
-  }
+test('the page gives the rule that prevents each bug', (t) => {
+  for (const { number, title } of catalog) t.not(fieldOf(number, 'Rule'), '', title)
 })
 
 test('the page lists every gallery run under its bug', (t) => {
@@ -55,7 +37,9 @@ test('every report links to its bugs, and those bugs link its library to the rep
     const report = readFileSync(`disclosure/${file}`, 'utf8')
     const [, library = ''] = /^# .*\((.+)\)$/m.exec(report) ?? []
     const links = catalog
-      .filter(({ number }) => fieldOf(number, 'Seen in').includes(`[${library}](../../disclosure/${file})`))
+      .filter(({ number }) =>
+        fieldOf(number, 'Seen in').includes(`[${library}](../../disclosure/${file})`),
+      )
       .map(
         ({ number, title }) =>
           `[bug ${number}](../docs/results/common-bugs.md#${anchorOf(`${number}. ${title}`)})`,

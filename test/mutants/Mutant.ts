@@ -2,7 +2,6 @@
  * A mutant is the core with one injected bug, given as replacements for one or more rules. The
  * conformance check must detect every mutant. A mutant that survives reveals a gap in the check.
  */
-import type { CatalogNumber } from '../../src/adapter/gallery/Catalog.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { Options } from '../../src/raft/Server.ts'
 
@@ -37,7 +36,7 @@ export interface Mutant extends RequiredOptions {
   /** A unique name in PascalCase. */
   readonly name: string
   /** The number of the mutant's bug in the catalog. Absent if the bug is not cataloged. */
-  readonly catalogNumber?: CatalogNumber
+  readonly catalogNumber?: number
   readonly section: PaperSection
   /** A description of the bug, as one lowercase sentence without a final period. */
   readonly describe: string

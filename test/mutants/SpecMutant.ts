@@ -1,4 +1,3 @@
-import type { CatalogNumber } from '../../src/adapter/gallery/Catalog.ts'
 import type { Options } from '../../src/raft/Server.ts'
 import type { PaperSection } from './Mutant.ts'
 
@@ -11,7 +10,7 @@ export interface SpecMutant {
   /** A unique name in PascalCase. */
   readonly name: string
   /** The number of the mutant's bug in the catalog. Absent if the bug is not cataloged. */
-  readonly catalogNumber?: CatalogNumber
+  readonly catalogNumber?: number
   /** A description of the bug, as one lowercase sentence without a final period. */
   readonly describe: string
   readonly section: PaperSection

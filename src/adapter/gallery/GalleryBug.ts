@@ -9,13 +9,12 @@ import type {
   RejectedResponse,
 } from '../../trace/Adapter.ts'
 import { createNetwork } from '../Schedule.ts'
-import type { CatalogNumber } from './Catalog.ts'
 import { type GalleryCluster, abortRun, assume, NOT_TESTED } from './GalleryCluster.ts'
 
 export interface GalleryBug {
   readonly name: string
-  /** The number of the bug in the catalog. Several runs may test different forms of one bug. */
-  readonly catalogNumber: CatalogNumber
+  /** The bug's number in docs/results/common-bugs.md. Several runs may test forms of one bug. */
+  readonly catalogNumber: number
   /** The relevant section of the paper, such as '5.3', or of the dissertation, such as 'D 4.1'. */
   readonly section: string
   /**

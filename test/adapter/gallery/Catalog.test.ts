@@ -1,9 +1,10 @@
 /** Checks that the bug catalog, the gallery, and the mutants agree with each other. */
 import test from 'ava'
-import { catalog } from '../../../src/adapter/gallery/Catalog.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
+import { catalog } from '../../docs/bugCatalog.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
 import { mutants } from '../../mutants/mutants.ts'
+import { specMutants } from '../../mutants/spec.ts'
 
 /** Maps the number of each catalog bug that has no core mutant to the reason why it has none. */
 const WITHOUT_MUTANT = {
@@ -37,6 +38,11 @@ test('bugs are numbered consecutively from 1 and have unique titles', (t) => {
     catalog.map((_, k) => k + 1),
   )
   t.is(new Set(catalog.map(({ title }) => title)).size, catalog.length)
+})
+
+test('gallery runs and mutants refer only to bugs in the catalog', (t) => {
+  for (const { name, catalogNumber } of [...gallery, ...mutants, ...specMutants])
+    if (catalogNumber !== undefined) t.truthy(catalog[catalogNumber - 1], name)
 })
 
 test('every bug has either a core mutant or a recorded reason for having none', (t) => {
