@@ -1,5 +1,5 @@
 /**
- * The exit code of a command. All commands except `tlc` use the same four codes, so a CI job can
+ * The exit code of a command. All commands use the same four codes, so a CI job can
  * distinguish a failed check (1) from invalid input (2) and from an inconclusive result (3).
  */
 export type ExitCode = 0 | 1 | 2 | 3

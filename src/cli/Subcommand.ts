@@ -7,9 +7,9 @@ import type { Problem } from './Problem.ts'
 
 /**
  * Creates a subcommand with its arguments, options, and help. The subcommand's action must pass its
- * exit code to `finish`. The code is an `ExitCode`, except that `tlc` uses TLC's exit codes.
+ * exit code to `finish`.
  */
-export type Subcommand = (io: Io, finish: (code: number) => void) => Command
+export type Subcommand = (io: Io, finish: (code: ExitCode) => void) => Command
 
 /** The options that `subcommand` adds to every command. */
 export type CommonOptions = { readonly json: boolean; readonly debug: boolean }

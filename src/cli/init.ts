@@ -19,7 +19,6 @@ import {
 
 const SAMPLE = 'raft-traces/sample.ndjson'
 const WORKFLOW = '.github/workflows/raft-conformance.yml'
-const FUZZ_WORKFLOW = '.github/workflows/raft-fuzz.yml'
 
 /**
  * The starter files and their descriptions. Each file has the same relative path in
@@ -30,8 +29,8 @@ const starterFiles = [
   [WORKFLOW, 'a GitHub Actions workflow that checks raft-traces/ on every push'],
 ] as const
 
-/** A file to copy from `integrations/`, with its destination and an optional text transform. */
-type FileCopy = readonly [from: string, to: string, transform?: (text: string) => string]
+/** A file to copy from `integrations/`, with its destination. */
+type FileCopy = readonly [from: string, to: string]
 
 /**
  * Copies files from the package, and returns their new paths. If any file cannot be copied, writes
@@ -42,10 +41,10 @@ const copy = async (
   copies: readonly FileCopy[],
 ): Promise<E.Either<Problem, readonly string[]>> => {
   const texts = new Map<string, string>()
-  for (const [from, to, transform] of copies) {
+  for (const [from, to] of copies) {
     const text = await io.readText(join(io.packageRoot, 'integrations', from))
     if (text._tag === 'Left') return text
-    texts.set(to, transform?.(text.right) ?? text.right)
+    texts.set(to, text.right)
   }
   return E.map(() => [...texts.keys()])(await io.createFiles(texts))
 }
@@ -86,35 +85,6 @@ const runInitRecorder = async (
   return EXIT_OK
 }
 
-/** Returns the shell commands that build an adapter and test it with `program`. */
-const fuzzCommands = ({ build, start }: Skeleton, program: string): readonly string[] => [
-  ...(build === undefined ? [] : [build]),
-  `${program} fuzz --adapter "${start}"`,
-]
-
-/**
- * Returns the copies that make GitHub Actions run both `check` and `fuzz`: the starter files, with
- * a second job in the workflow. If that workflow already exists, the job gets its own workflow.
- */
-const workflowCopies = async (
-  io: Io,
-  skeleton: Skeleton,
-  directory: string,
-): Promise<E.Either<Problem, readonly FileCopy[]>> => {
-  const template = join('adapters', 'raft-fuzz.yml')
-  const steps = fuzzCommands(skeleton, 'npx --no raft-conformance')
-  const withSteps = (text: string) => text.replace('COMMANDS', steps.join('\n      - run: '))
-  if (await io.isFile(join(directory, WORKFLOW)))
-    return E.right([[template, join(directory, FUZZ_WORKFLOW), withSteps]])
-  const text = await io.readText(join(io.packageRoot, 'integrations', template))
-  if (text._tag === 'Left') return text
-  const job = withSteps(text.right).replace(/^.*^jobs:\r?\n/ms, '')
-  return E.right([
-    ...copiesOf('starter', [SAMPLE], directory),
-    [join('starter', WORKFLOW), join(directory, WORKFLOW), (workflow) => workflow + job],
-  ])
-}
-
 const runInitAdapter = async (
   language: keyof typeof skeletons,
   directory: string,
@@ -122,17 +92,16 @@ const runInitAdapter = async (
   io: Io,
 ): Promise<ExitCode> => {
   const skeleton: Skeleton = skeletons[language]
-  const workflow = await workflowCopies(io, skeleton, directory)
-  if (workflow._tag === 'Left') return reportProblem(io, options, workflow.left)
   const destination = join(directory, SKELETON_DIRECTORY)
   const sources = [
     ...copiesOf(join('adapters', language), skeleton.files, destination),
     ...copiesOf(join('recorders', language), skeleton.recorderFiles ?? [], destination),
   ]
-  const copied = await copy(io, [...sources, ...workflow.right])
+  const copied = await copy(io, sources)
   if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
   const page = await docsPath(io, 'check/adapters.md')
-  const next = fuzzCommands(skeleton, io.program)
+  const fuzz = `${io.program} fuzz --adapter "${skeleton.start}"`
+  const next = skeleton.build === undefined ? [fuzz] : [skeleton.build, fuzz]
   if (options.json) await printJson(io, { wrote: copied.right, page, next })
   else
     await io.stdout([
@@ -174,8 +143,7 @@ const help = {
   description: `Write a sample trace and a GitHub Actions workflow into your repository, and print the
 next steps. The command fails if one of these files already exists.
 
-With --adapter, also write an adapter skeleton for fuzz into raft-adapter/, and add a job that
-runs fuzz to the workflow. If the workflow already exists, the job gets its own workflow.
+With --adapter, write an adapter skeleton for fuzz into raft-adapter/ instead.
 
 With --recorder, copy a recorder into the directory instead. A recorder is source code that
 writes traces, either for a specific Raft library or for any implementation in one language.
@@ -190,7 +158,7 @@ change in raft.go.`,
   examples: [
     ['raft-conformance init', 'set up the repository in the current directory'],
     ['raft-conformance init ../my-raft', 'set up another repository'],
-    ['raft-conformance init --adapter go', 'also write an adapter skeleton in Go'],
+    ['raft-conformance init --adapter go', 'write an adapter skeleton in Go'],
     [
       'raft-conformance init --recorder raft-rs src',
       'copy the recorder for the raft-rs library into src',

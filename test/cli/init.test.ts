@@ -11,7 +11,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
-import { parse } from 'yaml'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { recorders } from '../../src/cli/recorders.ts'
@@ -130,31 +129,8 @@ test('init --recorder writes nothing for an unknown name, with --lab, or if a fi
   }
 })
 
-const WORKFLOW = '.github/workflows/raft-conformance.yml'
-
-/** Returns the steps of each job in a workflow, as the command or the action of each step. */
-const jobsOf = (file: string): Readonly<Record<string, readonly unknown[]>> => {
-  const { jobs } = parse(readFileSync(file, 'utf8')) as {
-    jobs: Record<string, { steps: { run?: string; uses?: string }[] }>
-  }
-  return Object.fromEntries(
-    Object.entries(jobs).map(([name, { steps }]) => [
-      name,
-      steps.map(({ run, uses }) => run ?? uses),
-    ]),
-  )
-}
-
-const fuzzJob = (...commands: readonly string[]) => [
-  'actions/checkout@v4',
-  'actions/setup-node@v4',
-  'npm ci',
-  ...commands,
-  'actions/upload-artifact@v4',
-]
-
 for (const [language, { files, recorderFiles = [], start }] of Object.entries<Skeleton>(skeletons))
-  test(`init --adapter ${language} writes the skeleton, and a workflow that runs check and the printed commands`, async (t) => {
+  test(`init --adapter ${language} writes only the skeleton`, async (t) => {
     const directory = emptyDirectory(t)
     const { code, stdout } = await init(directory, '--adapter', language)
     t.is(code, 0)
@@ -162,30 +138,21 @@ for (const [language, { files, recorderFiles = [], start }] of Object.entries<Sk
       filesIn(join(directory, 'raft-adapter')),
       [...filesIn(join('integrations/adapters', language)), ...recorderFiles].toSorted(),
     )
-    t.true(existsSync(join(directory, 'raft-traces/sample.ndjson')))
+    t.deepEqual(readdirSync(directory), ['raft-adapter'])
     t.true(stdout.includes(`Fill in each STUB in ${directory}/raft-adapter/${files[0]},`))
     const commands: readonly string[] = stdout.match(/(?<=^ {2}).+/gm) ?? []
     t.is(commands.at(-1), `npx raft-conformance fuzz --adapter "${start}"`)
-    t.deepEqual(jobsOf(join(directory, WORKFLOW)), {
-      ...jobsOf(join('integrations/starter', WORKFLOW)),
-      fuzz: fuzzJob(...commands.map((command) => command.replace(/^npx/, 'npx --no'))),
-    })
   })
 
-test('init --adapter keeps an existing workflow, and writes the fuzz job to its own workflow', async (t) => {
+test('init --adapter --json lists the files and the next commands', async (t) => {
   const directory = emptyDirectory(t)
-  await init(directory)
-  writeFileSync(join(directory, WORKFLOW), 'mine')
   const { stdout } = await init(directory, '--adapter', 'python', '--json')
-  const workflow = `${directory}/.github/workflows/raft-fuzz.yml`
   const fuzz = 'raft-conformance fuzz --adapter "python3 raft-adapter/adapter.py"'
   t.deepEqual(JSON.parse(stdout), {
-    wrote: [`${directory}/raft-adapter/adapter.py`, workflow],
+    wrote: [`${directory}/raft-adapter/adapter.py`],
     page: join(packageRoot, 'docs/check/adapters.md'),
     next: [`npx ${fuzz}`],
   })
-  t.deepEqual(jobsOf(workflow), { fuzz: fuzzJob(`npx --no ${fuzz}`) })
-  t.is(readFileSync(join(directory, WORKFLOW), 'utf8'), 'mine')
 })
 
 test('init --adapter writes nothing for an unknown language, with another mode, or if a file exists', async (t) => {

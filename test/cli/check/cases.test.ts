@@ -53,16 +53,6 @@ test('lines that show nothing are inconclusive, and the report names the fields 
   t.is(code, 3)
 })
 
-test('check --model rejects a misspelled key', async (t) => {
-  const { io, stdout, stderr } = specIo({ 'run.ndjson': read('model-misspelled-state') })
-  t.is(await main(['check', 'run.ndjson', '--model', 'examples/commit/Commit.cfg'], io), 2)
-  t.regex(
-    stderr(),
-    /^run\.ndjson:1: the line has the unknown key "stat", expected one of action, args, state, note; correct the key/m,
-  )
-  t.is(stdout(), '')
-})
-
 test('checkTrace separates Raft groups and reorders lines', async (t) => {
   const passed = { verdict: 'passed', conformance: 'conforms' }
   t.like(await checkTrace(read('two-groups')), passed)

@@ -186,12 +186,7 @@ for (const [title, trace, message] of UNUSABLE)
     t.regex(stderr, message)
   })
 
-for (const flags of [
-  ['--strict'],
-  ['--accept', 'next-index-moved'],
-  ['--cause', 'x'],
-  ['--model', 'x'],
-])
+for (const flags of [['--strict'], ['--accept', 'next-index-moved'], ['--cause', 'x']])
   test(`--safety-only conflicts with ${flags.join(' ')}`, async (t) => {
     const { code, stderr } = await check(traceOf(TWO_LEADERS), ...flags)
     t.is(code, 2)
