@@ -38,7 +38,7 @@ const showGallery = (bugs: readonly GalleryFinding[]): readonly string[] => {
   const untested = withVerdict(bugs, 'not tested')
   return labeled(
     'gallery',
-    `${bugs.length - untested.length} of ${plural(bugs.length, 'known bug')} tested`,
+    `${bugs.length - untested.length} of ${plural(bugs.length, 'test')} ran`,
     ...bugs
       .filter(({ verdict }) => verdict === 'affected')
       .map(({ name, symptom, harmfulOnlyIf }) =>

@@ -10,7 +10,7 @@ const verdictOf = (finding: GalleryFinding): string => {
   return `AFFECTED: ${finding.symptom} (source: ${finding.seenIn}${network})`
 }
 
-/** Formats a table with one row per known bug, followed by a line of totals. */
+/** Formats a table with one row per gallery test, followed by a line of totals. */
 export const showFindings = (findings: readonly GalleryFinding[]): readonly string[] => {
   const count = (wanted: GalleryFinding['verdict']) =>
     findings.filter(({ verdict }) => verdict === wanted).length
@@ -24,6 +24,6 @@ export const showFindings = (findings: readonly GalleryFinding[]): readonly stri
         verdictOf(finding),
       ]),
     ),
-    `${plural(findings.length, 'known bug')}: ${count('affected')} affected, ${count('not affected')} not affected, ${count('not tested')} not tested.`,
+    `${plural(findings.length, 'gallery test')}: ${count('affected')} affected, ${count('not affected')} not affected, ${count('not tested')} not tested.`,
   ]
 }

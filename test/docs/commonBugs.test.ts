@@ -32,20 +32,20 @@ test('a bug links to one of its own mutants exactly if it has a mutant with a co
   }
 })
 
-test('every report links to its bugs, and those bugs link its library to the report', (t) => {
-  for (const file of readdirSync('disclosure')) {
-    const report = readFileSync(`disclosure/${file}`, 'utf8')
-    const [, library = ''] = /^# .*\((.+)\)$/m.exec(report) ?? []
-    const links = catalog
-      .filter(({ number }) =>
-        fieldOf(number, 'Seen in').includes(`[${library}](../../disclosure/${file})`),
-      )
-      .map(
-        ({ number, title }) =>
-          `[bug ${number}](../docs/results/common-bugs.md#${anchorOf(`${number}. ${title}`)})`,
-      )
-    t.is(/^Catalog: (.+)$/m.exec(report)?.[1], links.join(', '), file)
+test('every report links to its bugs on the page', (t) => {
+  const links = catalog.map(
+    ({ number, title }) =>
+      `[bug ${number}](../docs/results/common-bugs.md#${anchorOf(`${number}. ${title}`)})`,
+  )
+  for (const file of readdirSync('disclosure').filter((name) => name !== 'README.md')) {
+    const [, listed = ''] =
+      /^Catalog: (.+)$/m.exec(readFileSync(`disclosure/${file}`, 'utf8')) ?? []
+    for (const link of listed.split(', ')) t.true(links.includes(link), file)
   }
+})
+
+test('no source is a library version, which would disclose a bug that has no public report', (t) => {
+  for (const source of catalog.flatMap(({ seenIn }) => seenIn)) t.notRegex(source, / v?\d+\.\d/)
 })
 
 test('every bug number at the start of a test title is in the catalog', (t) => {

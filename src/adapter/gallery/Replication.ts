@@ -131,7 +131,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     name: 'CutsWhatMatches',
     catalogNumber: 15,
     section: '5.3',
-    seenIn: 'zhebrak/raftos#26, PySyncObj 0.3.17',
+    seenIn: 'zhebrak/raftos#26',
     symptom: 'a duplicated request deletes later entries that the follower has acknowledged',
     run: async (c) => {
       await bootstrap(c)
@@ -204,7 +204,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     name: 'CommitIndexFallsToTheRequest',
     catalogNumber: 16,
     section: '5.3',
-    seenIn: 'MicroRaft 0.7',
+    seenIn: 'textbook',
     symptom: 'a request with few entries and a higher leaderCommit lowers commitIndex',
     maskedBy: ['CommitIndexGoesBack'],
     run: async (c) => {
@@ -295,7 +295,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     name: 'ResponseOfAnEarlierTermCounts',
     catalogNumber: 21,
     section: '5.3',
-    seenIn: 'MicroRaft 0.7, PySyncObj 0.3.17',
+    seenIn: 'textbook',
     symptom: 'an acknowledgment from an earlier term raises matchIndex',
     run: async (c) => {
       await bootstrap(c)

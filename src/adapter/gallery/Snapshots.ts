@@ -221,7 +221,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     name: 'StaleSnapshotInstalled',
     catalogNumber: 28,
     section: '7',
-    seenIn: 'SandTable study, PySyncObj 0.3.17',
+    seenIn: 'SandTable study',
     symptom: 'a delayed snapshot rolls back committed entries',
     optionSets,
     run: async (c) => {
@@ -236,7 +236,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     name: 'ChunkCommits',
     catalogNumber: 16,
     section: '7',
-    seenIn: 'PySyncObj 0.3.17',
+    seenIn: 'textbook',
     symptom:
       'the first chunk of a snapshot makes a follower commit entries that the leader does not have',
     optionSets,
@@ -312,7 +312,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     name: 'CrashInCompactionLosesTheLog',
     catalogNumber: 56,
     section: '7',
-    seenIn: 'PySyncObj 0.3.17',
+    seenIn: 'textbook',
     symptom: 'a crash during compaction loses acknowledged entries',
     optionSets,
     needs: 'crash',
@@ -329,7 +329,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     name: 'LatestConfigurationCovered',
     catalogNumber: 30,
     section: '7',
-    seenIn: 'PySyncObj 0.3.17',
+    seenIn: 'textbook',
     symptom: 'a snapshot contains a configuration from after its last included index',
     optionSets: withChanges,
     run: async (c) => {

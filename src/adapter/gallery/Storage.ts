@@ -74,7 +74,7 @@ export const storageBugs: readonly GalleryBug[] = [
     name: 'TermForgottenAtRestart',
     catalogNumber: 8,
     section: '5.5',
-    seenIn: 'PySyncObj 0.3.12',
+    seenIn: 'textbook',
     symptom: 'a server restarts with a lower term than the one in which it voted',
     maskedBy: ['WipedServerRejoins'],
     run: async (c) => {
@@ -87,7 +87,7 @@ export const storageBugs: readonly GalleryBug[] = [
     name: 'VoteForgottenAtRestart',
     catalogNumber: 8,
     section: '5.5',
-    seenIn: 'PySyncObj 0.3.12',
+    seenIn: 'textbook',
     symptom: 'after a restart, a server votes for a second candidate in the same term',
     maskedBy: ['TwoVotesInOneTerm', 'TermForgottenAtRestart'],
     run: async (c) => {
@@ -166,7 +166,7 @@ export const storageBugs: readonly GalleryBug[] = [
     name: 'VotesRequestedBeforeTheOwnIsOnDisk',
     catalogNumber: 8,
     section: '5.5',
-    seenIn: 'sofa-jraft electSelf',
+    seenIn: 'textbook',
     symptom: 'a candidate that crashes after requesting votes loses its vote for itself',
     needs: 'crash',
     excludedOption: 'PreVote',

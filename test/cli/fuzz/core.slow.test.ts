@@ -16,7 +16,7 @@ test('the gallery finds nothing in the core', async (t) => {
   const core = coreAdapter({ grain: 'step', executes: true })
   const { code, stdout } = await fuzzOn(core, ['--only', 'gallery'])
   t.is(code, 0, stdout)
-  t.regex(stdout, /\n {2}gallery +[78]\d of \d+ known bugs tested/)
+  t.regex(stdout, /\n {2}gallery +[78]\d of \d+ tests ran/)
 })
 
 const golden = Object.fromEntries(

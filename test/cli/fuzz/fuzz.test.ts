@@ -78,10 +78,7 @@ test('a seed determines the runs, and a larger budget only adds runs', async (t)
 test('a pass says what was reached, what was not, and what the adapter could add', async (t) => {
   const { code, stdout } = await fuzzOn(basic(), ['--runs', '2'])
   t.is(code, 0, stdout)
-  t.regex(
-    stdout,
-    /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ known bugs tested\n/,
-  )
+  t.regex(stdout, /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ tests ran\n/)
   t.regex(stdout, /\n {2}search +2 runs/)
   t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
   t.regex(

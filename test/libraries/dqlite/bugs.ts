@@ -23,7 +23,7 @@ const commit = (hash: string): string => `[${hash}](${REPOSITORY}/commit/${hash}
 
 const UNCHANGED = 'The code is the same in dqlite as of June 2026.'
 const STILL_OCCURS = `The reproducer also fails on 0.18.1, the last release. ${UNCHANGED}`
-const ROLLBACK_FIXED = `Fixed in 0.17.1 (${commit('baa8f52')})`
+const ROLLBACK_FIXED = `${issueLink('canonical/raft', 250)}, fixed in 0.17.1 (${commit('baa8f52')})`
 
 const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: reproducer(name) })
 
@@ -34,7 +34,10 @@ const WRONG_CONFIGURATION =
 export const bugs: readonly LibraryBug[] = [
   {
     title: 'A leader changes the membership before committing an entry from its term',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'With four voters, two successive leaders each remove a server and find disjoint quorums. We observed the loss of an acknowledged write.',
     code: 'src/membership.c:13-33',
@@ -47,7 +50,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A former leader votes twice in one term during a leadership transfer',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'reading',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'It votes for the target of its transfer even if it has voted for another server. We found this by reading the code, and observed two leaders in one term and the loss of an acknowledged write.',
     code: 'src/election.c:203-209',
@@ -58,7 +64,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A sole voter becomes leader without starting a new term',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'After a crash, it can reuse an index and term that a stand-by already stores. We observed the loss of an acknowledged write when that stand-by became leader.',
     code: 'src/convert.c:167-170',
@@ -70,7 +79,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower acknowledges entries that the leader does not have',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'fixed',
+    isPublic: false,
     details:
       'It responds to a new leader’s heartbeat with the end of its own log, and the leader counts that index for its own entries. We observed the loss of an acknowledged write, with three voters and no crash.',
     code: 'src/recv_append_entries.c:128',
@@ -84,7 +96,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'The rejection of a stale request that starts at the first entry reads as a success',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A rejection carries the request’s previous index, and 0 means success. The request is delayed until its sender leads a later term. We observed the loss of an acknowledged write.',
     code: 'src/recv_append_entries.c:39-55',
@@ -96,7 +111,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A leader commits entries from earlier terms by counting replicas',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'fixed',
+    isPublic: true,
     details:
       'We observed the run of Figure 8 with three voters: a leader applies a command, and a later leader replaces it.',
     code: 'src/replication.c:1623-1658',
@@ -109,7 +127,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower acknowledges an earlier leader’s entries in its current term',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'unknown',
+    latestRelease: 'fixed',
+    isPublic: false,
     details:
       'The term changes during the write, and the new leader counts the response for its own entries. We observed the loss of an acknowledged write.',
     code: 'src/replication.c:839, 908',
@@ -120,7 +141,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A snapshot contains an uncommitted configuration',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'fixed',
+    isPublic: false,
     details:
       'A server that installs the snapshot keeps that configuration, even if it is never committed. We observed that it wins an election with it, and the loss of an acknowledged write.',
     code: 'src/replication.c:1523',
@@ -133,7 +157,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A restarted server regards the last configuration in its log as committed',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'reading',
+    latestRelease: 'fixed',
+    isPublic: false,
     details:
       'It keeps the configuration when a leader replaces that entry. We found this by reading the code, and observed the loss of an acknowledged write.',
     code: 'src/start.c:31',
@@ -144,7 +171,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A server that campaigns during a write ignores the configuration in that write',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'unknown',
+    latestRelease: 'fixed',
+    isPublic: false,
     details:
       'It uses the previous configuration until it restarts or receives the next one. We observed that a removed server elects it, and the loss of an acknowledged write.',
     code: 'src/replication.c:866-884',
@@ -155,7 +185,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower crashes when it rolls back to a configuration that it has compacted',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'reading',
+    latestRelease: 'fixed',
+    isPublic: true,
     details:
       'A leader replaces the follower’s uncommitted configuration entry. We found this by reading the code, and observed a segmentation fault.',
     code: 'src/membership.c:158-166',
@@ -166,7 +199,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower shuts down when it receives the first entry again after compacting it',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'It rejects a retry whose previous entry it has compacted, so a leader without a snapshot resends its whole log. The follower takes those entries for new ones. We observed the shutdown after one lost response, with one trailing entry.',
     code: 'src/replication.c:937-946, 1024-1028',
@@ -178,7 +214,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower acknowledges a snapshot whose entries it has not written',
-    losesData: false,
+    impact: 'none',
+    foundBy: 'unknown',
+    latestRelease: 'unknown',
+    isPublic: false,
     details:
       'We observed that the leader counts entries that are not on the follower’s disk. They are already committed, so we infer that no write is lost.',
     code: 'src/replication.c:1277-1283',
@@ -189,7 +228,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A denied pre-vote hides the voter’s later term, so no leader is elected',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'The denial repeats the term of the request. We observed two voters that denied each other’s pre-votes indefinitely: one had the longer log, and never learned the other’s later term.',
     code: 'src/recv_request_vote.c:83-86, 111-113',
@@ -200,7 +242,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A leader that is demoting itself counts itself when it checks for a quorum',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'We observed that the leader of two voters makes itself a spare, loses contact with the other, and does not step down. We infer that its clients keep waiting instead of trying another server. Commits and reads do not depend on this check.',
     code: 'src/tick.c:95-96',
@@ -211,7 +256,10 @@ export const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A server that is not a voter in its own configuration neither votes nor campaigns',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'Its configuration may be out of date or uncommitted (dissertation §4.1 and §4.2.2). We observed that two of three voters elect no leader, because one has not received its promotion.',
     code: 'src/election.c:198-201, src/recv_request_vote.c:58-64, src/tick.c:26-43',

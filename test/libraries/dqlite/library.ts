@@ -9,7 +9,7 @@ import {
 
 const accepted = {
   'acknowledged-beyond-request':
-    'A follower acknowledges its whole log. The name covers this only if the leader has those entries. The other case is [a safety bug](../../disclosure/dqlite-stale-entries-acknowledged.md).',
+    'A follower acknowledges its whole log. The name covers this only if the leader has those entries. The other case is a safety bug.',
   ...because(
     'A follower raises commitIndex only when its write completes, and not for a snapshot that it does not need. A leader commits only when a quorum has its whole stored log. Version 0.17.1 commits sooner.',
     'commit-index-behind',
@@ -38,6 +38,7 @@ export const dqlite: Library = {
   url: REPOSITORY,
   language: 'C',
   version: VERSION,
+  newerVersion: '0.18.1',
   released: '2022-08-23',
   harness:
     'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners, spares as non-members and barriers as commands, and omits a non-leader’s configuration while it has a write pending. A vote request that a voter disregards because it follows a leader counts as lost. The adapter calls private functions to read the log and to take a snapshot on request.',

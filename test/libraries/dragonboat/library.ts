@@ -46,7 +46,10 @@ export const dragonboat: Library = {
     {
       title:
         'A sole voter tells observers that an entry is committed before it has saved the entry',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The cluster has one voter and an observer, and the voter crashes during a write. We observed a lost write that the observer had acknowledged.',
       code: 'internal/raft/raft.go:922, engine.go:1313-1318',
@@ -58,7 +61,10 @@ export const dragonboat: Library = {
     },
     {
       title: 'An observer ignores vote requests, even if it has been promoted without knowing it',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'If the leader is lost before the observer learns that its promotion is committed, and the next election needs its vote, no leader is ever elected. We observed this with one voter and one observer. Observers are documented as experimental.',
       code: 'internal/raft/raft.go:2184',
@@ -70,7 +76,10 @@ export const dragonboat: Library = {
     {
       title:
         'A leader that becomes the only voter during a read stops sending heartbeats to observers',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'Observers get no heartbeats while a read is unconfirmed, and no voter is left to confirm it. We observed that an observer does not catch up after a lost message.',
       code: 'internal/raft/raft.go:846',

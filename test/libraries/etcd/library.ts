@@ -44,7 +44,10 @@ export const etcd: Library = {
     {
       title:
         'A crash between writing entries and their commit index lets a server campaign with an outdated configuration',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The application writes the entries and the `HardState` of a `Ready` separately, as the README allows, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
       code: 'raft.go:983, README.md:116',
@@ -54,7 +57,10 @@ export const etcd: Library = {
     },
     {
       title: 'A removed or demoted leader serves reads without confirmation if one voter remains',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader of two voters gives up its vote. `StepDownOnRemoval` is off, which is the default, and the application keeps the leader running. We observed a stale read with `ReadOnlySafe`.',
       code: 'raft.go:1356',
@@ -66,7 +72,10 @@ export const etcd: Library = {
     },
     {
       title: 'A sole voter serves reads before it has committed an entry from its term',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'affected',
+      isPublic: true,
       details:
         'A sole voter loses a commit index that it did not have to sync, restarts, and gets a read right after its election. With a stand-alone program, we observed a stale read with `ReadOnlySafe`. The search cannot reach this case.',
       code: 'raft.go:1356, rawnode.go:191',

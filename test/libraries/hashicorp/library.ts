@@ -146,7 +146,10 @@ export const hashicorp: Library = {
   bugs: [
     {
       title: 'A heartbeat changes the term while the main goroutine acts on the old one',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: true,
       details:
         'A candidate that receives a heartbeat on the fast path can still count a delayed vote, and become a second leader of the new term. We observed a lost write and diverging state machines, with no crash or slow disk. We also observed a heartbeat that lowered a candidate’s term.',
       code: 'raft.go:320-385, 1449, 1480-1485',
@@ -159,7 +162,10 @@ export const hashicorp: Library = {
     },
     {
       title: "A deposed leader sends its successor's entries and commit index under its own term",
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A replication goroutine keeps reading the log after its server steps down. Such requests are common and mostly harmless. With five voters and a slow log read, we observed a follower that applied uncommitted commands instead of an acknowledged write.',
       code: 'replication.go:570-583',
@@ -172,7 +178,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'A crash between the two writes of a vote leaves a vote that was never granted',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: true,
       details:
         "The server restarts with a vote for an earlier term's candidate, and repeats it without comparing logs. With PreVote disabled, we observed a lost write. A candidate can also crash before it stores its own vote, which is harmless.",
       code: 'raft.go:1721-1728, 2153-2161',
@@ -184,7 +193,10 @@ export const hashicorp: Library = {
     },
     {
       title: '`VerifyLeader` counts nonvoters toward its quorum',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A deposed leader that still reaches a nonvoter passes the check until its lease expires. We observed a stale read after a leadership transfer and a partition.',
       code: 'raft.go:971-987',
@@ -195,7 +207,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower keeps conflicting entries when it installs a snapshot',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'If the server later leads, it replicates those entries as committed. With five voters, the default settings, network faults and two leadership transfers, we observed a follower that applied an uncommitted command instead of an acknowledged write. A conflict at the last index of the snapshot also makes the follower receive the snapshot again and again.',
       code: 'raft.go:1965-1971, replication.go:614-630',
@@ -206,7 +221,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower with a `MonotonicLogStore` deletes acknowledged entries after a snapshot',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The follower deletes its whole log, even the entries after a snapshot that it already has. With three voters, a delayed request and a restart, we observed a lost write. Without a restart, we observed a panic.',
       code: 'raft.go:1965-1968, snapshot.go:265-279',
@@ -217,7 +235,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower commits entries beyond those that the request has matched',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         "The follower limits the leader's commit index to the end of its own log instead of the request's last entry. Those entries usually match the leader's. With five voters, the default settings and only network faults, we observed a follower that applied an uncommitted command. That needs a snapshot, a leader change and about nine minutes of retries.",
       code: 'raft.go:1589-1596',
@@ -228,7 +249,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'A follower installs a stale snapshot, and goes back to its configuration',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The follower ignores the later configuration entries in its log. Such a snapshot is delayed, or comes from a leader that backed up because the follower had compacted the previous entry. With the default settings and only network faults, we observed two leaders that acknowledged different writes.',
       code: 'raft.go:1494-1509, 1935-1961',
@@ -239,7 +263,10 @@ export const hashicorp: Library = {
     },
     {
       title: 'With `RestoreCommittedLogs`, a restart skips the committed configuration entries',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The server goes back to the configuration in its snapshot, or to none. After one restart and a partition, we observed two leaders that acknowledged different writes. The option is off by default.',
       code: 'api.go:606-622, 752-753',

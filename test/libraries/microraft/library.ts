@@ -54,7 +54,10 @@ export const microRaft: Library = {
   bugs: [
     {
       title: 'Half of the voters commit while the other half elects a leader',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'Two of four voters can commit, but a node with an uncommitted removal needs only the other two to win an election. We observed two leaders that both acknowledge writes, without any crash.',
       code: 'RaftState.java:563-580',
@@ -68,7 +71,10 @@ export const microRaft: Library = {
     },
     {
       title: 'A removed server counts its own vote',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader of an even number of voters removes itself, and campaigns before it knows that the removal is committed. If one voter remains, it wins even if that voter denies its request. We observed two leaders in one term and a lost write.',
       code: 'RaftState.java:522, 638',
@@ -82,7 +88,10 @@ export const microRaft: Library = {
     },
     {
       title: 'A crash after installing a snapshot restores conflicting entries',
-      losesData: false,
+      impact: 'none',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The snapshot is flushed before the conflicting entries are truncated. We observed a restarted node whose log continued after the snapshot with entries from a lower term. We infer that the next leader replaces them, and that no write is lost.',
       code: 'RaftNodeImpl.java:1373-1421, RaftLog.java:99-103',
@@ -93,7 +102,10 @@ export const microRaft: Library = {
     },
     {
       title: 'A member that is removed and added again terminates',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader accepts the change, but the node terminates when it applies its earlier removal. We observed groups that then had no quorum.',
       code: 'RaftNodeImpl.java:1099-1123',
@@ -104,7 +116,10 @@ export const microRaft: Library = {
     },
     {
       title: 'A voter that is removed and added again cannot restart from an earlier snapshot',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'If the latest snapshot of an initial voter dates from between its removal and its return, the constructor of `RaftState` demotes it before `store` and `modelFactory` are set. We observed that `RaftNodeBuilder.build` throws, and infer that every later restart fails too.',
       code: 'RaftState.java:228-235, 544, 747',
@@ -115,7 +130,10 @@ export const microRaft: Library = {
     },
     {
       title: 'A node does not learn the term from a denied pre-vote',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The node with the longest log is denied for its term, and a restarted candidate is denied for its log. We observed two voters that never elect a leader.',
       code: 'PreVoteResponseHandler.java:61-84',

@@ -45,6 +45,7 @@ export const openraft: Library = {
   url: 'https://github.com/databendlabs/openraft',
   language: 'Rust',
   version: '0.9.26',
+  newerVersion: '0.10.2',
   released: '2026-11-09',
   isThreaded: true,
   harness:
@@ -66,7 +67,7 @@ export const openraft: Library = {
     'A run has reads only if its store implements `save_committed` or its state machine is persistent, as the documentation of `save_committed` demands. Reads are checked only for freshness, because the messages do not identify a read round.',
     'A node gets one input at a time, because `RaftCore` is one task that waits for each log write. The state machine runs in another task, but only the building of a snapshot spans other steps, because the specification installs a snapshot in one step.',
     'A persistent state machine also keeps its snapshot, although openraft could rebuild it. The specification cannot express a lost snapshot.',
-    "openraft's debug assertions are off, as in a release build, because one of them fails (see its bugs).",
+    "openraft's debug assertions are off, as in a release build.",
   ],
   accepted: {
     'AppendNewConfiguration.log-different':
@@ -75,7 +76,10 @@ export const openraft: Library = {
   bugs: [
     {
       title: 'A new leader leaves a joint configuration before it has committed an entry',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'fixed',
+      isPublic: false,
       details:
         'If a change is interrupted, one leader can go back to the old voters while the next one completes the change. Both groups then elect leaders. We found this by reading the source, and observed a lost write in a stand-alone program.',
       code: 'src/core/raft_core.rs:462-478',
@@ -85,7 +89,10 @@ export const openraft: Library = {
     },
     {
       title: 'A follower purges its log before the received snapshot is saved',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'fixed',
+      isPublic: false,
       details:
         'After a crash between the two writes, the follower has the last log ID of the snapshot, but its old state machine and membership. It can win an election with the old voters, and we observed a lost write. If the snapshot conflicts with its log, it first deletes its uncommitted entries, as documented. The search counts a crash at that point under this bug, although we have not shown a lost write from it.',
       code: 'src/engine/handler/following_handler/mod.rs:310, 321-325, src/engine/command.rs:193',
@@ -97,7 +104,10 @@ export const openraft: Library = {
     },
     {
       title: 'A follower installs a snapshot with a missing chunk',
-      losesData: true,
+      impact: 'other',
+      foundBy: 'reading',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'The default transport accepts a chunk at any offset. If a delayed first chunk reaches a follower that has restarted during the transfer, the snapshot has a gap of zeros. We found this by reading the source, and observed a lost write in a stand-alone program whose state machine does not validate the snapshot.',
       code: 'src/network/snapshot_transport.rs:310, 403-412',
@@ -109,7 +119,10 @@ export const openraft: Library = {
     },
     {
       title: 'A removed leader fails a debug assertion in a membership change',
-      losesData: false,
+      impact: 'none',
+      foundBy: 'unknown',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'A leader that has committed its own removal accepts `change_membership` until its next tick, and then panics in a debug build (observed). Release builds are not affected.',
       code: 'src/engine/handler/replication_handler/mod.rs:74',

@@ -26,7 +26,10 @@ const NO_REPORT = 'No report found'
 const bugs: readonly LibraryBug[] = [
   {
     title: 'A follower truncates entries that it has acknowledged',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A resent batch deletes the entries after it, which happens once several batches are in flight. We observed lost writes after the leader failed, with the default batch size.',
     code: 'syncobj.py:991-1004',
@@ -39,7 +42,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A leader counts a response from an earlier term',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'Responses carry no term, so one that arrives after its recipient is reelected sets matchIndex or nextIndex for the new log. We observed a lost write with five servers.',
     code: 'syncobj.py:1070-1082',
@@ -53,7 +59,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A snapshot chunk makes a follower commit unverified entries',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A follower with uncommitted entries applies them when the first chunk of a snapshot arrives. We observed a successful response for a write that no other server stored.',
     code: 'syncobj.py:1032-1033',
@@ -67,7 +76,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A stale snapshot discards committed entries',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A follower replaces its whole log with a snapshot that the leader has sent twice. We observed a lost write after the leader failed.',
     code: 'syncobj.py:1022-1025',
@@ -80,7 +92,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A restart during compaction empties the log',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A server that stops after it writes a snapshot, and before it has trimmed its journal, restarts without the later entries. We observed a lost write after the leader failed as well.',
     code: 'syncobj.py:1489-1495, journal.py:252-256',
@@ -93,7 +108,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A membership change starts before the previous one is committed',
-    losesData: true,
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'The check for a pending change has no effect. The documentation tells callers to wait for each change; we observed a lost write with a caller that does not.',
     code: 'syncobj.py:1361-1369',
@@ -107,7 +125,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A superseded membership change takes effect again',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'Applying a change repeats it, although a later entry has reversed it. We observed two disjoint majorities and a lost write, with a caller that waits for each change.',
     code: 'syncobj.py:887-890',
@@ -120,7 +141,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A restarted server ignores the membership changes in its log',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'After a restart, a change takes effect only when it is applied again. We observed two disjoint majorities and a lost write, after a restart that closely followed two changes.',
     code: 'syncobj.py:624-627, 885-890',
@@ -133,7 +157,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A snapshot includes a membership change from after its last index',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'A follower that installs the snapshot keeps the change even if it is never committed. We observed two disjoint majorities and a lost write after one further change.',
     code: 'syncobj.py:1469-1470',
@@ -146,7 +173,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A restarted follower reports the result of another command',
-    losesData: true,
+    impact: 'safety',
+    foundBy: 'reading',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'The IDs of forwarded commands start over after a restart, so a late response can complete the wrong call. We found this in the code, and observed a successful response for a write that no server stored.',
     code: 'syncobj.py:271, 562-564, 1043-1061',
@@ -156,7 +186,10 @@ const bugs: readonly LibraryBug[] = [
   },
   {
     title: 'A follower with a conflicting entry never catches up if it is several batches behind',
-    losesData: false,
+    impact: 'other',
+    foundBy: 'unknown',
+    latestRelease: 'affected',
+    isPublic: false,
     details:
       'The rejection of the last batch overwrites the lower nextIndex from the rejection of the first, so the leader repeats the same attempts. We observed a connected majority that commits nothing, with the default batch size. By the code, this lasts until the leader compacts its log.',
     code: 'syncobj.py:1077-1078',

@@ -41,7 +41,10 @@ export const raftIo: Library = {
   bugs: [
     {
       title: 'A leader changes the membership before committing an entry from its term',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'Two successive leaders each remove a server during a partition. We observed the loss of a committed write.',
       code: 'src/node.rs:884, 1824',
@@ -54,7 +57,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A leader that is removing itself counts itself toward a read quorum',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader of an even number of voters removes itself and is partitioned. We observed a stale read.',
       code: 'src/node.rs:1458',
@@ -66,7 +72,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A read probe from an earlier term confirms later reads',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A probe is delayed until its sender has restarted and been elected again. We observed a stale read.',
       code: 'src/node.rs:1432',
@@ -78,7 +87,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A server stops campaigning before its removal is committed',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader of two servers removes itself and restarts. We observed that no leader is elected again. The library’s PROTOCOL.md prescribes this rule.',
       code: 'src/node.rs:752',
@@ -91,7 +103,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A leadership transfer never times out',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'If the target is unreachable and lagging, we observed that the leader keeps rejecting proposals.',
       code: 'src/node.rs:756, 1903',
@@ -102,7 +117,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A new leader’s no-op drops the learners',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A leader is elected with entries that it does not know to be committed. We observed that its followers forget all learners.',
       code: 'src/node.rs:888',
@@ -115,7 +133,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A joining server can record itself as a voter in a snapshot',
-      losesData: false,
+      impact: 'none',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A new server counts itself as a voter until it receives a configuration entry. We observed that an earlier snapshot keeps this configuration, but no harm from it.',
       code: 'src/node.rs:421, 1168',
@@ -126,7 +147,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A follower’s commit index decreases',
-      losesData: false,
+      impact: 'none',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A follower receives an old batch with a higher commit index. We found no harmful effect.',
       code: 'src/node.rs:1532, 1582',
@@ -139,7 +163,10 @@ export const raftIo: Library = {
     },
     {
       title: 'A pre-candidate counts the pre-vote of a removed server',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The pre-vote is delayed until its sender has been removed. We observed that a partitioned server starts an election, whose term later deposes the leader.',
       code: 'src/node.rs:1343',

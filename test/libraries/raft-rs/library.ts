@@ -69,7 +69,10 @@ export const raftRs: Library = {
   bugs: [
     {
       title: 'A sole voter sends entries before its new term is persisted',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A sole voter with a learner campaigns and crashes before it writes that `Ready`. With asynchronous writes, we observed that the learner applies a different command.',
       code: 'src/raw_node.rs:546',
@@ -80,7 +83,10 @@ export const raftRs: Library = {
     },
     {
       title: 'A removed leader serves reads without confirmation if one voter remains',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader of two voters removes itself, and the application keeps it running. We observed a stale read with `ReadOnlyOption::Safe`.',
       code: 'src/raft.rs:2111',
@@ -93,7 +99,10 @@ export const raftRs: Library = {
     {
       title:
         'A crash between writing entries and their commit index lets a server campaign with an outdated configuration',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The application writes the entries and then the hard state of a `Ready`, as the documentation does, and a follower that is two membership changes behind crashes in between. With a stand-alone program, we observed two leaders that applied different entries at one index. The search has not reached this case.',
       code: 'src/raft.rs:1516, src/lib.rs:312-337',
@@ -104,7 +113,10 @@ export const raftRs: Library = {
     {
       title:
         'A forwarded read that arrives twice lets an old heartbeat response confirm later reads',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A deposed leader receives a duplicate of an old `MsgReadIndex`, and then a delayed heartbeat response with its context. With a stand-alone program, we observed a stale read with `ReadOnlyOption::Safe`. A retry with the same context has the same effect (inferred). The search has not reached this case.',
       code: 'src/read_only.rs:86-127',
@@ -114,7 +126,10 @@ export const raftRs: Library = {
     },
     {
       title: 'A removed leader panics when it commits another entry',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'The leader applies its own removal while later entries are in flight, and the application keeps it running. We observed the panic.',
       code: 'src/raft.rs:943',
@@ -126,7 +141,10 @@ export const raftRs: Library = {
     },
     {
       title: 'A new voter with a higher term ignores the leader that needs it',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'Without `pre_vote` and `check_quorum`, a server does not respond to a leader from an earlier term, and relies on its own election to depose it. A server that does not yet know that it is a voter never campaigns. We observed a connected majority that commits nothing while the third voter is down.',
       code: 'src/raft.rs:1393-1420',
@@ -137,7 +155,10 @@ export const raftRs: Library = {
     },
     {
       title: 'A server panics if it denies a pre-vote in term 0',
-      losesData: false,
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A new server writes its first entry, as the documentation does, and crashes before it writes the hard state. It restarts in term 0 with a log that makes it deny a pre-vote. We observed the panic.',
       code: 'src/raft.rs:640, src/lib.rs:312-337',

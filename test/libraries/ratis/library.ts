@@ -21,6 +21,7 @@ export const ratis: Library = {
   url: 'https://github.com/apache/ratis',
   language: 'Java',
   version: VERSION,
+  newerVersion: '3.3.1',
   released: '2026-06-25',
   isThreaded: true,
   harness: [
@@ -63,7 +64,10 @@ export const ratis: Library = {
   bugs: [
     {
       title: 'A leader confirms only the first linearizable read at each commit index',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'With `raft.server.read.option=LINEARIZABLE`, which is not the default, and no lease, later reads at that index send no heartbeats. Until it steps down, a deposed leader serves reads that miss acknowledged writes (observed with a long election timeout).',
       code: 'ReadIndexHeartbeats.java:136, 176-178',
@@ -75,7 +79,10 @@ export const ratis: Library = {
     },
     {
       title: 'A new leader leaves a joint configuration that is not committed',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'The first entry of a term has only the new peers, so it commits without the old ones. If a majority of the old peers is disjoint from a majority of the new ones, it can elect a second leader, and both leaders acknowledge writes (observed).',
       code: 'LeaderStateImpl.java:298-301',
@@ -87,7 +94,10 @@ export const ratis: Library = {
     },
     {
       title: 'A follower forgets a configuration that is in its log',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'An AppendEntries request that arrives after its retry removes every later configuration, but no entries. The old peers can then elect the follower, and acknowledged writes are lost (observed). With gRPC or Netty, that takes a request from an abandoned connection (inferred). A request that replaces a conflicting entry also loses the configurations that it carries, without any reordering.',
       code: 'ServerState.java:397-406, RaftServerImpl.java:1691, 1981',
@@ -99,7 +109,10 @@ export const ratis: Library = {
     },
     {
       title: 'A follower adopts the configuration in a snapshot request that it rejects',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'A late request from a deposed leader restores an old configuration. The old peers can then elect the follower, and acknowledged writes are lost (observed with `raft.server.log.purge.upto.snapshot.index`, which is off by default).',
       code: 'SnapshotInstallationHandler.java:149-161',
@@ -111,7 +124,10 @@ export const ratis: Library = {
     },
     {
       title: 'A follower returns to a configuration from before the snapshot that it installed',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'reading',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         "A snapshot request carries the leader's latest configuration instead of the snapshot's, and the next AppendEntries request removes it. Until the follower catches up, removed peers can elect it, and acknowledged writes are lost (observed with one entry per request and `raft.server.log.purge.upto.snapshot.index`, which are not the defaults).",
       code: 'LeaderProtoUtils.java:66-67, ServerState.java:401',
@@ -123,7 +139,10 @@ export const ratis: Library = {
     },
     {
       title: 'A follower keeps conflicting entries when it installs a snapshot',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'unknown',
+      isPublic: false,
       details:
         'The log keeps a segment that extends past the snapshot. If the follower later leads, it replicates uncommitted entries from that segment in place of committed ones, and the state machines diverge (observed with `raft.server.log.purge.upto.snapshot.index`, which is off by default).',
       code: 'ServerState.java:425-430, SegmentedRaftLog.java:507-530',

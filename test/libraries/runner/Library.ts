@@ -1,6 +1,6 @@
 /**
  * Describes a Raft library under test. The strings in a description are Markdown, and appear in the
- * pages of `docs/results`.
+ * pages of `docs/results`. Only `bugs` and `accepted` may describe a bug that is not public.
  */
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
 import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
@@ -28,8 +28,25 @@ export interface ThreadedHarness {
 export interface LibraryBug {
   /** A sentence without a final period. */
   readonly title: string
-  /** True if the bug can lose a committed entry, apply different entries or serve a stale read. */
-  readonly losesData: boolean
+  /**
+   * `safety` if the bug can lose a committed entry, apply different entries or serve a stale read in
+   * ordinary use, and `other` for any other harm. A finding with no observed harm has `none`. It
+   * explains failed runs, but the pages do not count it as a bug.
+   */
+  readonly impact: 'safety' | 'other' | 'none'
+  /**
+   * `reading` if we found the bug in the source, even if a run showed it later. `tool` needs a record
+   * of a failed run: a gallery test, a failure name in `results.json` that only this bug explains, or
+   * the commit that added the bug. Without one, use `unknown`.
+   */
+  readonly foundBy: 'tool' | 'reading' | 'unknown'
+  /** Whether the latest release has the bug. For a `newerVersion`, `status` gives the evidence. */
+  readonly latestRelease: 'affected' | 'fixed' | 'unknown'
+  /**
+   * True if a public upstream issue, pull request or commit describes both the bug and its impact.
+   * Only then may the site and the package describe it (see `disclosure/README.md`).
+   */
+  readonly isPublic: boolean
   /** The conditions and the impact. It says whether the impact was observed or inferred. */
   readonly details: string
   /** The files and lines in the released package. */
@@ -69,6 +86,8 @@ export interface Library {
   readonly url: string
   readonly language: string
   readonly version: string
+  /** The latest release, if it is not the tested one. */
+  readonly newerVersion?: string
   /** The release date as YYYY-MM-DD, according to the package registry. */
   readonly released: string
   /** True if `build` returns a `ThreadedHarness`. A seed does not reproduce the runs of such a library. */

@@ -11,6 +11,7 @@ import { openraft } from '../openraft/library.ts'
 import { sofaJraft } from '../sofa-jraft/library.ts'
 import { attributedFailure, attributedTraceFailure } from './attribution.ts'
 import type { Library, LibraryBug } from './Library.ts'
+import { forgetsVote } from './toyLibrary.ts'
 
 const specFor = createSpecCache(await raftSpecification())
 
@@ -89,8 +90,9 @@ test('a harmless suspicious deviation hides no later failure', (t) => {
 })
 
 const bugWith = (pattern: RegExp, condition: (run: RunResult) => boolean): LibraryBug => ({
-  ...{ title: '', losesData: false, details: '', code: '', status: '', pattern, condition },
-  reproduce: () => Promise.reject(new Error('not run')),
+  ...forgetsVote,
+  pattern,
+  condition,
 })
 
 test('a failure with the name of a known bug is unexplained unless it meets the condition', (t) => {

@@ -1,5 +1,5 @@
 /** Implements `npm run verify -- libraries`, which tests released Raft libraries. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
@@ -7,7 +7,7 @@ import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { count } from '../../../src/report/Format.ts'
 import { LIBRARIES } from './libraries.ts'
 import type { Library } from './Library.ts'
-import { RESULTS_PAGES, withResults } from './pages.ts'
+import { writeResultsPages } from './pages.ts'
 import {
   applicableTests,
   hasResult,
@@ -112,15 +112,6 @@ const testReproducers = async ({ id, bugs }: Library): Promise<readonly boolean[
   return outcomes
 }
 
-const writePages = (): void => {
-  const all = LIBRARIES.filter((library) => existsSync(resultsFileOf(library))).map((library) => ({
-    library,
-    results: savedResultsOf(library),
-  }))
-  for (const page of RESULTS_PAGES)
-    writeFileSync(page, withResults(readFileSync(page, 'utf8'), all))
-}
-
 const libraryNamed = (name: string): Library => {
   const library = LIBRARIES.find(({ id }) => id === name)
   if (library === undefined) throw new Error(`unknown library "${name}"; expected one of: ${IDS}`)
@@ -159,7 +150,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
           ? testReproducers(library)
           : testLibrary(library, budget, values.publish))),
       )
-    if (values.publish) writePages()
+    if (values.publish) writeResultsPages()
     const failed = outcomes.filter((isExpected) => !isExpected).length
     printLine(`${outcomes.length - failed} passed, ${failed} failed`)
     return failed === 0 && outcomes.length > 0 ? 0 : 1

@@ -1,9 +1,17 @@
 /** Generates the parts of the results pages that lie between `<!-- NAME -->` and `<!-- /NAME -->`. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { anchorOf } from '../../../scripts/site/Links.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import { count, plural } from '../../../src/report/Format.ts'
+import { LIBRARIES } from './libraries.ts'
 import type { Library, LibraryBug, LibraryFeature } from './Library.ts'
-import { applicableTests, hasResult, type LibraryResults } from './Results.ts'
+import {
+  applicableTests,
+  hasResult,
+  type LibraryResults,
+  resultsFileOf,
+  savedResultsOf,
+} from './Results.ts'
 
 export interface MeasuredLibrary {
   readonly library: Library
@@ -46,15 +54,51 @@ const featureCell = ({ library, results }: MeasuredLibrary, column: FeatureColum
   return column.options?.every((option) => option in library.lacks) === true ? '–' : '⚠️ not tested'
 }
 
-const findingsCell = ({ name, bugs }: Library): string => {
-  const serious = bugs.filter(({ losesData }) => losesData).length
-  const link = (text: string) => `[${text}](bugs-found.md#${anchorOf(name)})`
-  const parts = [
-    ...(serious > 0 ? [`🔴 ${link(plural(serious, 'safety bug'))}`] : []),
-    ...(bugs.length > serious ? [`🟡 ${link(plural(bugs.length - serious, 'other bug'))}`] : []),
-  ]
-  return parts.join(', ') || '🟢 No bug found'
+/** The title of each group of bugs. Only the first two groups count toward the headline. */
+const GROUPS = {
+  safety: 'Safety bugs',
+  other: 'Other bugs',
+  reading: 'Found by reading',
+  unrecorded: 'Origin unclear',
+  fixed: 'Fixed upstream',
+  untested: 'Latest release untested',
 }
+
+type BugGroup = keyof typeof GROUPS
+
+/** Returns the only group that counts a finding, or undefined if the finding is not a bug. */
+const groupOf = ({ impact, foundBy, latestRelease }: LibraryBug): BugGroup | undefined => {
+  if (impact === 'none') return undefined
+  if (latestRelease !== 'affected') return latestRelease === 'fixed' ? 'fixed' : 'untested'
+  if (foundBy !== 'tool') return foundBy === 'reading' ? 'reading' : 'unrecorded'
+  return impact
+}
+
+const countIn = (bugs: readonly LibraryBug[], ...groups: readonly BugGroup[]): number =>
+  bugs.filter((bug) => groups.some((group) => group === groupOf(bug))).length
+
+const headline = (libraries: readonly Library[]): string => {
+  const all = libraries.flatMap(({ bugs }) => bugs)
+  const affected = libraries.filter(({ bugs }) => countIn(bugs, 'safety', 'other') > 0)
+  return [
+    plural(countIn(all, 'safety', 'other'), 'bug'),
+    `in the latest releases of ${affected.length} Raft libraries,`,
+    `including ${countIn(all, 'safety')} that can lose data or serve a stale read`,
+  ].join(' ')
+}
+
+const countsRow = ({ name, bugs }: Pick<Library, 'name' | 'bugs'>): readonly string[] => [
+  name,
+  ...(Object.keys(GROUPS) as BugGroup[]).map((group) => String(countIn(bugs, group) || '–')),
+]
+
+const findingsCells = ({ bugs }: Library): readonly string[] => [
+  (['safety', 'other'] as const)
+    .filter((group) => countIn(bugs, group) > 0)
+    .map((group) => `${countIn(bugs, group)} ${group}`)
+    .join(', ') || '–',
+  String(countIn(bugs, 'reading', 'unrecorded', 'fixed', 'untested') || '–'),
+]
 
 const galleryCell = ({ library, results }: MeasuredLibrary): string => {
   const applicable = applicableTests(library, results)
@@ -72,7 +116,7 @@ const summaryRow = (measured: MeasuredLibrary): readonly string[] => {
   const open = inconclusive === 0 ? '' : ` (${count(inconclusive)} inconclusive)`
   return [
     ...[`[${name}](#${anchorOf(name)})`, language, version, released],
-    findingsCell(measured.library),
+    ...findingsCells(measured.library),
     ...[`${count(runs)}${open}`, count(events), galleryCell(measured)],
   ]
 }
@@ -89,60 +133,107 @@ const list = (title: string, items: readonly string[]): readonly string[] =>
 
 const harnessSection = (library: Library): string => {
   const { id, name, url, harness, restrictions, accepted, lacks, alwaysUses } = library
+  // The reason why a deviation is harmless often names the case in which it is not.
+  const deviations = library.bugs.every(({ isPublic }) => isPublic) ? accepted : {}
   return [
     `### ${name}`,
     `[Library](${url}), [harness](../../test/libraries/${id}). ${harness}`,
     ...list('Restrictions', restrictions),
-    ...list('Accepted deviations', itemsByReason(accepted)),
+    ...list('Accepted deviations', itemsByReason(deviations)),
     ...list('Features that the library lacks', itemsByReason(lacks)),
     ...list('Options that are always on', itemsByReason(alwaysUses)),
   ].join('\n\n')
 }
 
-const bugRow = ({ title, losesData, details, code, status, report }: LibraryBug) => [
-  `${losesData ? '🔴' : '🟡'} ${report === undefined ? title : `[${title}](../../disclosure/${report}.md)`}`,
-  `${details} (\`${code}\`)`,
-  status,
+const IMPACTS = { safety: 'Safety bug', other: 'Other bug', none: 'Not a bug (no observed harm)' }
+const ORIGINS = {
+  tool: 'found by the tool',
+  reading: 'found by reading',
+  unknown: 'origin unclear',
+}
+const RELEASES = { affected: 'present in', fixed: 'fixed as of', unknown: 'not tested on' }
+
+const classificationOf = ({ version, newerVersion = version }: Library, bug: LibraryBug): string =>
+  `${IMPACTS[bug.impact]}, ${ORIGINS[bug.foundBy]}, ${RELEASES[bug.latestRelease]} ${newerVersion}`
+
+const publicSections = (library: Library): readonly string[] =>
+  library.bugs
+    .filter(({ isPublic }) => isPublic)
+    .flatMap((bug) => [
+      `### ${library.name}: ${bug.title}`,
+      bug.details,
+      [
+        `- **Classification:** ${classificationOf(library, bug)}`,
+        `- **Source in ${library.version}:** \`${bug.code}\``,
+        `- **Upstream:** ${bug.status}`,
+      ].join('\n'),
+    ])
+
+const privateSection = (library: Library): readonly string[] => [
+  `### ${library.name} ${library.version}`,
+  table(
+    ['Finding', 'Classification', 'Public', 'Conditions and impact', 'Upstream'],
+    library.bugs.map((bug) => [
+      bug.report === undefined ? bug.title : `[${bug.title}](${bug.report}.md)`,
+      classificationOf(library, bug),
+      bug.isPublic ? 'Yes' : 'No',
+      `${bug.details} (\`${bug.code}\`)`,
+      bug.status,
+    ]),
+  ),
 ]
 
-const bugSection = ({ name, version, bugs }: Library): string =>
-  [
-    `## ${name}`,
-    `Version ${version}`,
-    table(['Bug', 'Conditions and impact', 'Status'], bugs.map(bugRow)),
-  ].join('\n\n')
+const block = (...paragraphs: readonly string[]): string => ['', ...paragraphs, ''].join('\n\n')
 
-/** Returns the generated parts of the pages, by name. */
+/** Returns the generated parts of the pages, by name. `headline` is a phrase within a sentence. */
 export const generatedParts = (
   all: readonly MeasuredLibrary[],
 ): Readonly<Record<string, string>> => {
   const libraries = all.map(({ library }) => library)
+  const total = { name: '**Total**', bugs: libraries.flatMap(({ bugs }) => bugs) }
+  const release = ['Library', 'Language', 'Version', 'Released']
   return {
-    summary: table(
-      ['Library', 'Language', 'Version', 'Released', 'Findings', 'Runs', 'Events', 'Gallery'],
-      all.map(summaryRow),
+    headline: headline(libraries),
+    summary: block(
+      table([...release, 'Bugs', 'Not counted', 'Runs', 'Events', 'Gallery'], all.map(summaryRow)),
     ),
-    features: table(
-      ['Library', ...COLUMNS.map(({ title }) => title)],
-      all.map((each) => [each.library.name, ...COLUMNS.map((it) => featureCell(each, it))]),
+    features: block(
+      table(
+        ['Library', ...COLUMNS.map(({ title }) => title)],
+        all.map((each) => [each.library.name, ...COLUMNS.map((it) => featureCell(each, it))]),
+      ),
     ),
-    harnesses: libraries.map(harnessSection).join('\n\n'),
-    bugs: libraries
-      .filter(({ bugs }) => bugs.length > 0)
-      .map(bugSection)
-      .join('\n\n'),
+    harnesses: block(...libraries.map(harnessSection)),
+    counts: block(
+      table(['Library', ...Object.values(GROUPS)], [...libraries, total].map(countsRow)),
+    ),
+    'public-bugs': block(...libraries.flatMap(publicSections)),
+    'all-findings': block(...libraries.flatMap(privateSection)),
   }
 }
 
-export const RESULTS_PAGES = ['docs/results/implementations.md', 'docs/results/bugs-found.md']
+export const RESULTS_PAGES = [
+  'README.md',
+  'docs/README.md',
+  'docs/results/implementations.md',
+  'docs/results/bugs-found.md',
+  'disclosure/README.md',
+]
 
 /** Returns a page with its generated parts replaced. */
 export const withResults = (page: string, all: readonly MeasuredLibrary[]): string =>
   Object.entries(generatedParts(all)).reduce(
     (text, [name, part]) =>
-      text.replace(
-        new RegExp(`(?<=<!-- ${name} -->)[^]*?(?=<!-- /${name} -->)`),
-        () => `\n\n${part}\n\n`,
-      ),
+      text.replace(new RegExp(`(?<=<!-- ${name} -->)[^]*?(?=<!-- /${name} -->)`), () => part),
     page,
   )
+
+/** Regenerates the pages from the description and the saved results of each library. */
+export const writeResultsPages = (): void => {
+  const all = LIBRARIES.filter((library) => existsSync(resultsFileOf(library))).map((library) => ({
+    library,
+    results: savedResultsOf(library),
+  }))
+  for (const page of RESULTS_PAGES)
+    writeFileSync(page, withResults(readFileSync(page, 'utf8'), all))
+}

@@ -13,19 +13,7 @@ import {
   unexplainedResults,
 } from './Results.ts'
 import { checkedReads } from './search.ts'
-
-const toy: Library = {
-  ...{ id: 'toy', name: 'toy', url: '', language: 'Go', version: '1', released: '2020-01-02' },
-  ...{ harness: '', lacks: {}, restrictions: [], accepted: {}, bugs: [] },
-  build: () => Promise.resolve({ adapter: '' }),
-}
-
-const forgetsVote: LibraryBug = {
-  ...{ title: 'A vote is lost', losesData: true, details: '', code: 'raft.go:7', status: '' },
-  pattern: /^VoteRetention$/,
-  galleryTests: ['VoteForgottenAtRestart'],
-  reproduce: () => Promise.reject(new Error('not run')),
-}
+import { forgetsVote, toy } from './toyLibrary.ts'
 
 const clean: LibraryResults = {
   ...{ seconds: 1, runs: 10, events: 900, inconclusive: 0, reads: 0 },
@@ -33,7 +21,7 @@ const clean: LibraryResults = {
 }
 
 const lastRowOf = (part: string, library: Library, results = clean): string =>
-  generatedParts([{ library, results }])[part]?.split('\n').at(-1) ?? ''
+  generatedParts([{ library, results }])[part]?.trim().split('\n').at(-1) ?? ''
 
 test('a feature is counted, rare, untested, or missing from the library', (t) => {
   const library = { ...toy, lacks: { PreVote: 'It has none.', JointConsensus: 'It has none.' } }
@@ -51,10 +39,41 @@ test('a read counts once if it is a step of the specification, or was checked fo
   t.regex(lastRowOf('features', toy, { ...clean, reads: 31 }), /\| 31 \|$/)
 })
 
-test('the summary separates safety bugs from other bugs, and omits harmless deviations', (t) => {
-  t.regex(lastRowOf('summary', { ...toy, accepted: { x: 'It is harmless.' } }), /🟢 No bug found/)
-  const bugs = [forgetsVote, forgetsVote, { ...forgetsVote, losesData: false }]
-  t.regex(lastRowOf('summary', { ...toy, bugs }), /🔴 \[2 safety bugs\].*🟡 \[1 other bug\]/)
+test('the headline counts only current bugs that the tool found', (t) => {
+  const changes: readonly Partial<LibraryBug>[] = [
+    {},
+    { isPublic: true },
+    { impact: 'other' },
+    { impact: 'none' },
+    { foundBy: 'reading' },
+    { foundBy: 'unknown' },
+    { latestRelease: 'fixed' },
+    { latestRelease: 'unknown' },
+  ]
+  const library = { ...toy, bugs: changes.map((change) => ({ ...forgetsVote, ...change })) }
+  t.regex(lastRowOf('headline', library), /^3 bugs .* including 2 that/)
+  t.regex(lastRowOf('summary', library), /\| 2 safety, 1 other \| 4 \|/)
+  t.is(lastRowOf('counts', library), '| **Total** | 2 | 1 | 1 | 1 | 1 | 1 |')
+})
+
+test('only the private table describes a bug until it is public', (t) => {
+  const partsWith = (text: string, isPublic: boolean) => {
+    const library = { ...toy, accepted: { x: 'A hint.' }, bugs: [{ ...forgetsVote, isPublic }] }
+    const parts = generatedParts([{ library, results: clean }])
+    return Object.keys(parts).filter((name) => parts[name]?.includes(text))
+  }
+  t.deepEqual(partsWith(forgetsVote.title, false), ['all-findings'])
+  t.deepEqual(partsWith(forgetsVote.title, true), ['public-bugs', 'all-findings'])
+  t.deepEqual(partsWith('A hint.', false), [])
+  t.deepEqual(partsWith('A hint.', true), ['harnesses'])
+})
+
+test('a public bug links to its upstream source, and only a newer release can lack a bug', (t) => {
+  for (const { bugs, newerVersion } of LIBRARIES)
+    for (const { title, isPublic, status, latestRelease } of bugs) {
+      if (isPublic) t.regex(status, /^(?!No report found).*\(https:/, title)
+      if (newerVersion === undefined) t.is(latestRelease, 'affected', title)
+    }
 })
 
 test('a gallery test applies unless the library lacks every way to run it', (t) => {
@@ -111,7 +130,7 @@ const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(
 test('the results pages match the descriptions and the saved results', (t) => {
   for (const file of RESULTS_PAGES) {
     const page = readFileSync(file, 'utf8')
-    t.is(withResults(page, measured), page, 'run npm run verify -- libraries NAME --publish')
+    t.is(withResults(page, measured), page, 'run npm run generate -- results')
     t.not(withResults(page, []), page)
   }
 })
@@ -131,7 +150,7 @@ for (const { library, results } of measured)
 test('the bugs link to exactly the reports in disclosure', (t) => {
   const linked = LIBRARIES.flatMap(({ bugs }) => bugs.flatMap(({ report }) => report ?? []))
   t.deepEqual(
-    [...new Set(linked)].map((name) => `${name}.md`).toSorted(),
+    ['README', ...new Set(linked)].map((name) => `${name}.md`).toSorted(),
     readdirSync('disclosure').toSorted(),
   )
 })

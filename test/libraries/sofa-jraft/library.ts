@@ -136,7 +136,10 @@ export const sofaJraft: Library = {
   bugs: [
     {
       title: 'A read during a membership change needs no majority of the old voters',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'In a joint configuration, a leader confirms a `ReadOnlySafe` read with the new voters alone. It also counts itself when it is not one of them. If the old voters have elected another leader, the read misses acknowledged writes (observed).',
       code: 'NodeImpl.java:1590-1596, 1613-1621, 1655-1665',
@@ -148,7 +151,10 @@ export const sofaJraft: Library = {
     },
     {
       title: 'A restart during a change to one voter marks the whole log as committed',
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A node restarts with a joint configuration whose new side has one voter. If it then leads, a follower can apply an entry that a later leader replaces, and the state machines diverge (observed). The search also counts restarts with a stable configuration of one voter under this bug, although we saw no damage from those.',
       code: 'NodeImpl.java:1138-1143',
@@ -160,7 +166,10 @@ export const sofaJraft: Library = {
     },
     {
       title: "A voter elects a new leader during the old leader's lease",
-      losesData: true,
+      impact: 'safety',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A follower that restarts within the lease (900 ms by default) grants a pre-vote at once, and a `ReadOnlyLeaseBased` read on the old leader then misses an acknowledged write, without any clock drift (observed with an election timeout of six seconds). A delayed vote request or TimeoutNow request has the same effect, because a vote never depends on the lease (inferred).',
       code: 'NodeImpl.java:1802, 1899-1933',
@@ -172,7 +181,10 @@ export const sofaJraft: Library = {
     },
     {
       title: 'A replicator throws "already has a snapshot reader"',
-      losesData: false,
+      impact: 'none',
+      foundBy: 'unknown',
+      latestRelease: 'affected',
+      isPublic: false,
       details:
         'A failed heartbeat makes a replicator forget that it is sending a snapshot. If its block timer then fires, it tries to send another one and throws (observed). The exception ends only that task, and the first snapshot stays in flight (inferred).',
       code: 'Replicator.java:623-638, 1209',
