@@ -21,14 +21,6 @@ export const raftOptions = (text: string): readonly OptionName[] => {
   return OPTIONS.filter((name) => names.includes(name))
 }
 
-export const itfOptionsOption = (): Option =>
-  new Option(
-    '--itf-options <names>',
-    'comma-separated Raft options, such as PreVote, that were enabled when a .json trace was generated',
-  )
-    .argParser(raftOptions)
-    .default([], 'none')
-
 /** Returns an option that takes comma-separated names and can be repeated. */
 const namesOption = (
   list: 'accept' | 'waive' | 'require',

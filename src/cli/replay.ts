@@ -9,9 +9,8 @@ import type { Io } from './io/Io.ts'
 import { processTraces } from './processTraces.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import type { Problem } from './Problem.ts'
-import { itfOptionsOption } from './raftOptions.ts'
-import { subcommand, type Subcommand } from './Subcommand.ts'
-import { openTraceFile, tracesArgument, type TraceOptions } from './traceFiles.ts'
+import { type CommonOptions, subcommand, type Subcommand } from './Subcommand.ts'
+import { openTraceFile, tracesArgument } from './traceFiles.ts'
 
 /** Returns an error message if the header uses a feature that `replay` does not support. */
 const unsupportedFeature = ({
@@ -28,12 +27,8 @@ const unsupportedFeature = ({
   return undefined
 }
 
-const replayFile = async (
-  io: Io,
-  file: string,
-  { itfOptions }: TraceOptions,
-): Promise<Either<Problem, ReplayedTrace>> => {
-  const opened = await openTraceFile(io, file, itfOptions)
+const replayFile = async (io: Io, file: string): Promise<Either<Problem, ReplayedTrace>> => {
+  const opened = await openTraceFile(io, file)
   if (isLeft(opened)) return opened
   const { header, batches } = opened.right
   const replay = createReplay(header)
@@ -57,11 +52,11 @@ const replayFile = async (
 /** Replays each trace on the Raft core, prints the results, and returns the exit code. */
 export const runReplay = (
   files: readonly string[],
-  options: TraceOptions,
+  options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> =>
   processTraces(io, files, options.json, {
-    run: (file) => replayFile(io, file, options),
+    run: (file) => replayFile(io, file),
     exit: ({ mismatch }) => (mismatch === undefined ? EXIT_OK : EXIT_FAILED),
     show: showReplayedTrace,
     toJson: replayedTraceToJson,
@@ -88,7 +83,6 @@ and the sent messages after every step. To replay a trace on your own implementa
 export const replayCommand: Subcommand = (io, finish) =>
   subcommand(help)
     .argument('<traces...>', tracesArgument)
-    .addOption(itfOptionsOption())
-    .action(async (traces: readonly string[], options: TraceOptions) => {
+    .action(async (traces: readonly string[], options: CommonOptions) => {
       finish(await runReplay(traces, options, io))
     })

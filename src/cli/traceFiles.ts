@@ -1,28 +1,17 @@
 /** Opens trace files for `check`, `progress`, and `replay`. */
-import type { OptionName } from '../raft/Server.ts'
-import { openSource, pipeSource, textSource, type TraceSource } from '../check/runs/TraceSources.ts'
-import { headerText, lineText } from '../trace/write.ts'
+import { openSource, pipeSource, type TraceSource } from '../check/runs/TraceSources.ts'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { runOfItf } from '../conform/generate/RunItf.ts'
-import { tryTraceOfRun } from '../conform/generate/RunTrace.ts'
-import { readSpecRun } from '../trace/tlc.ts'
-import type { Lines, TraceProblem } from '../trace/lines.ts'
+import type { Lines } from '../trace/lines.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { noEvent, type NumberedLine, type OpenTrace } from '../trace/read.ts'
 import type { FileIo, Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { statusLine } from './statusLine.ts'
-import type { CommonOptions } from './Subcommand.ts'
 import { plural } from '../report/Format.ts'
 
-/** The options shared by the commands that read traces. */
-export interface TraceOptions extends CommonOptions {
-  readonly itfOptions: readonly OptionName[]
-}
-
 export const tracesArgument =
-  "trace files, or - for standard input. Each file is a raft-trace, a trace log of etcd-io/raft, or a .json file in the Informal Trace Format (ITF) or from TLC's -dumpTrace json"
+  'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft'
 
 export const runsArgument = `${tracesArgument}. A directory stands for its .ndjson files`
 
@@ -49,12 +38,6 @@ export const expandDirectories = async (
   }
   return E.right(files)
 }
-
-/**
- * Returns true if `file` ends in `.json` and is therefore read as a behavior of the specification.
- * The name decides because such a file is a single JSON document that cannot be read line by line.
- */
-export const isSpecBehavior = (file: string): boolean => file.endsWith('.json')
 
 /** A trace file that is open for reading. Errors from reading it include the file name. */
 export interface TraceFile {
@@ -90,58 +73,24 @@ async function* readLines(
   }
 }
 
-/** Converts a behavior of the specification into the raft-trace that the servers would log. */
-const traceOfRun = (text: string, options: readonly OptionName[]): E.Either<TraceProblem, string> =>
-  pipe(
-    readSpecRun(text),
-    E.mapLeft(({ message }) => message),
-    E.flatMap((trace) => runOfItf(trace, options)),
-    E.flatMap(tryTraceOfRun),
-    E.bimap(
-      (message) => ({ message }),
-      ({ header, lines }) => [headerText(header), ...lines.map(lineText), ''].join('\n'),
-    ),
-  )
-
 /**
- * Returns the source for a file on the command line. A `.json` behavior is converted to a raft-trace,
- * and a pipe is buffered. Errors are reported when the source is opened.
+ * Returns the source for a file on the command line. A pipe is buffered. Errors are reported when
+ * the source is opened.
  */
-export const sourceOf = async (
-  io: FileIo,
-  file: string,
-  itfOptions: readonly OptionName[],
-): Promise<TraceSource> => {
-  const failing = (problem: Problem): TraceSource => ({
-    file,
-    open: () => Promise.resolve(E.left(problem)),
-  })
-  if (isSpecBehavior(file))
-    return pipe(
-      await io.readText(file),
-      E.flatMap((text) => traceOfRun(text, itfOptions)),
-      E.match(
-        (problem) => failing({ file, ...problem }),
-        (trace) => textSource(file, trace),
-      ),
-    )
+export const sourceOf = async (io: FileIo, file: string): Promise<TraceSource> => {
   if (await io.isFile(file)) return { file, open: () => io.openFile(file) }
   const stream = await io.openFile(file)
-  return E.isLeft(stream) ? failing(stream.left) : pipeSource(file, stream.right)
+  return E.isLeft(stream)
+    ? { file, open: () => Promise.resolve(stream) }
+    : pipeSource(file, stream.right)
 }
 
-/**
- * Opens a line-based trace or a `.json` behavior of the specification. Returns a `Problem` if the
- * file cannot be read, or if its header or JSON document is invalid.
- *
- * @param itfOptions the Raft options of a `.json` behavior, which that format does not record
- */
+/** Opens a trace. Returns a `Problem` if the file cannot be read or its header is invalid. */
 export const openTraceFile = async (
   io: FileIo,
   file: string,
-  itfOptions: readonly OptionName[],
 ): Promise<E.Either<Problem, TraceFile>> =>
   pipe(
-    await openSource(await sourceOf(io, file, itfOptions)),
+    await openSource(await sourceOf(io, file)),
     E.map((trace) => ({ header: trace.header, batches: readLines(io, file, trace) })),
   )

@@ -101,12 +101,6 @@ test('an interrupted step is rejected instead of reported as a difference', asyn
   t.regex(stderr, /^run\.ndjson:2: the step is interrupted/)
 })
 
-test('a .json file that is not valid ITF is rejected', async (t) => {
-  const { io, stderr } = memoryIo({ 'run.itf.json': '{}' })
-  t.is(await main(['replay', 'run.itf.json'], io), 2)
-  t.regex(stderr(), /^run\.itf\.json: ./)
-})
-
 test('each trace gets its own verdict, and the most severe verdict sets the exit code', async (t) => {
   const { io, stdout, stderr } = memoryIo({
     'good.ndjson': textOf(header, timeout),

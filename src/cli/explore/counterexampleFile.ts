@@ -7,10 +7,8 @@ import {
   raftTraceOfCounterexample,
 } from '../../conform/generate/Counterexample.ts'
 import type { Exploration, CompiledSpec } from '../../tla/Tla.ts'
-import { writeItf } from '../../trace/itf.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { isSpecBehavior } from '../traceFiles.ts'
 
 /**
  * Writes the counterexample in the Informal Trace Format (ITF) if `file` ends in `.json`, and as a
@@ -22,8 +20,8 @@ export const writeCounterexample = async (
   compiled: CompiledSpec,
   exploration: Exploration,
 ): Promise<E.Either<Problem, void>> => {
-  const text = isSpecBehavior(file)
-    ? E.right(writeItf(itfOfCounterexample(compiled, exploration)))
+  const text = file.endsWith('.json')
+    ? E.right(itfOfCounterexample(compiled, exploration))
     : raftTraceOfCounterexample(compiled, exploration)
   return pipe(
     TE.fromEither(text),

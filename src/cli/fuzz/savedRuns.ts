@@ -14,7 +14,7 @@ import { openTraceFile } from '../traceFiles.ts'
 const MAX_EVENTS = 100_000
 
 const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, SavedRun>> => {
-  const opened = await openTraceFile(io, file, [])
+  const opened = await openTraceFile(io, file)
   if (E.isLeft(opened)) return opened
   const { header, batches } = opened.right
   const lines: TraceLine[] = []

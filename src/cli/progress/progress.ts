@@ -57,7 +57,6 @@ const runProgress = (
 ): Promise<ExitCode> => {
   const options = {
     ...common,
-    itfOptions: [],
     collect: ['leadership'] as const,
     ...(line !== undefined && { upTo: line }),
   }

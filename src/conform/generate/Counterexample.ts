@@ -4,71 +4,20 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { attempt, type FunctionValue, items, labelOf, show } from '../../tla/Embedding.ts'
-import type { Exploration, Loop, CompiledSpec, State, Value } from '../../tla/Tla.ts'
-import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
+import { serverVariables } from '../../mapping/Projection.ts'
+import { attempt, labelOf } from '../../tla/Embedding.ts'
+import type { Exploration, Loop, CompiledSpec, State } from '../../tla/Tla.ts'
 import { headerText, lineText } from '../../trace/write.ts'
+import { itfText } from './Itf.ts'
 import { raftSteps, type LabeledState } from './RaftSteps.ts'
-import { runOfItf } from './RunItf.ts'
 import { tryTraceOfRun, type RunTrace } from './RunTrace.ts'
-
-const byName = (names: readonly string[], values: readonly Value[]) =>
-  Object.fromEntries(values.map((value, k) => [names[k] ?? String(k + 1), itfValue(value)]))
-
-const itfFunction = ({ domain, values }: FunctionValue): ItfValue => {
-  const fields = domain.items.flatMap((key) =>
-    typeof key === 'object' && key.kind === 'String' && !key.text.startsWith('#') ? key.text : [],
-  )
-  return fields.length === values.length
-    ? { _tag: 'Record', fields: byName(fields, values) }
-    : {
-        _tag: 'Map',
-        pairs: domain.items.map((key, k) => [itfValue(key), itfValue(values[k] as Value)]),
-      }
-}
-
-/** Converts a TLA+ value to ITF. ITF has no model values, so a model value becomes its name. */
-const itfValue = (value: Value): ItfValue => {
-  if (typeof value !== 'object') return typeof value === 'number' ? BigInt(value) : value
-  switch (value.kind) {
-    case 'String':
-      return value.text
-    case 'Set':
-      return { _tag: 'Set', items: value.items.map(itfValue) }
-    case 'Sequence':
-      return { _tag: 'Sequence', items: items(value).map(itfValue) }
-    case 'Function':
-      return itfFunction(value)
-    default:
-      return show(value)
-  }
-}
+import { runToJson, type SpecRun } from './SpecRun.ts'
 
 const labeled = (machine: CompiledSpec, states: readonly State[]): readonly LabeledState[] =>
   states.map((state, k) => {
     const before = states[k - 1]
     return { label: before && labelOf(machine, before, state), state }
   })
-
-/** Converts a labeled run to an ITF trace. `varTypes` is empty because TLA+ is untyped. */
-const itfOf = (
-  { specification }: CompiledSpec,
-  steps: readonly LabeledState[],
-  loop: number | null,
-): ItfTrace => {
-  const { variables, definitions } = specification
-  const vars = variables.map(({ name }) => name)
-  const states = steps.map(({ label, state }) => {
-    const params = definitions.get(label?.name ?? '')?.params.map(({ name }) => name) ?? []
-    const args = label?.args ?? []
-    return {
-      action: label?.name ?? null,
-      picks: byName(params.length === args.length ? params : [], args),
-      variables: byName(vars, state),
-    }
-  })
-  return { varTypes: {}, vars, states, loop }
-}
 
 const loopOf = ({ outcome: { ending } }: Exploration): Loop | undefined =>
   ending._tag === 'Violated' && 'loop' in ending.violation ? ending.violation.loop : undefined
@@ -77,38 +26,37 @@ const loopOf = ({ outcome: { ending } }: Exploration): Loop | undefined =>
  * Converts a counterexample to an ITF trace. For a lasso (an infinite run that ends in a cycle),
  * `loop` is the index of the state where the cycle begins.
  */
-export const itfOfCounterexample = (machine: CompiledSpec, found: Exploration): ItfTrace =>
-  itfOf(machine, labeled(machine, found.states), loopOf(found)?.to ?? null)
+export const itfOfCounterexample = (machine: CompiledSpec, found: Exploration): string =>
+  itfText(machine.specification, labeled(machine, found.states), loopOf(found)?.to)
 
-/**
- * Rewrites an empty `messages` bag as an empty map. In TLA+, the empty function equals the empty
- * sequence, so the generic conversion produces a sequence.
- */
-const withNetwork = (state: ItfState): ItfState => {
-  const { messages } = state.variables
-  return typeof messages === 'object' && messages._tag === 'Sequence'
-    ? { ...state, variables: { ...state.variables, messages: { _tag: 'Map', pairs: [] } } }
-    : state
+const specRunOf = ([first, ...rest]: readonly LabeledState[]): E.Either<string, SpecRun> => {
+  if (first === undefined) return E.left('the counterexample has no states')
+  return pipe(
+    rest,
+    E.traverseArrayWithIndex((k, { label, state }) =>
+      label
+        ? E.right({ label, state })
+        : E.left(`no action leads to state ${k + 2} of the counterexample`),
+    ),
+    E.map((steps) => ({ initial: first.state, steps })),
+  )
 }
 
 const raftTraceOf = (
   machine: CompiledSpec,
   states: readonly State[],
 ): E.Either<string, RunTrace> => {
-  const strings = (constant: string): readonly string[] => {
-    const set = machine.specification.constants.find(({ name }) => name === constant)?.value
-    return set?.kind === 'Set'
-      ? set.items.flatMap((item) => (item.kind === 'String' ? item.value : []))
-      : []
-  }
-  const initialVoters = strings('InitialVoters')
+  const { specification } = machine
+  const declared = specification.variables.map(({ name }) => name)
+  const absent = ['messages', ...serverVariables].filter((name) => !declared.includes(name))
+  if (absent.length > 0)
+    return E.left(
+      `the model is missing ${absent.join(', ')}, expected all variables of spec/Raft.tla`,
+    )
   return pipe(
     raftSteps(machine, labeled(machine, states)),
-    E.map((steps) => itfOf(machine, steps, null)),
-    E.flatMap((itf) =>
-      runOfItf({ ...itf, states: itf.states.map(withNetwork) }, strings('Options')),
-    ),
-    E.flatMap((run) => tryTraceOfRun(initialVoters.length > 0 ? { ...run, initialVoters } : run)),
+    E.flatMap(specRunOf),
+    E.flatMap((run) => tryTraceOfRun(runToJson(specification, run))),
   )
 }
 

@@ -54,7 +54,7 @@ const loggedValue = (name: string, value: SpecJson): SpecJson => {
   return read
 }
 
-const lineOf = (step: JsonRunStep, before: JsonRunState, logsSends: boolean): unknown => {
+const lineOf = (step: JsonRunStep, before: JsonRunState): unknown => {
   const server = serverOf(step)
   const { i: _server, m: message, ...args } = step.args
   const was = observable(before.servers[server])
@@ -67,11 +67,9 @@ const lineOf = (step: JsonRunStep, before: JsonRunState, logsSends: boolean): un
     ...(Object.keys(args).length === 0 ? {} : { args }),
     ...(message === undefined ? {} : { message }),
     state: Object.fromEntries(changed),
-    ...(logsSends && {
-      sent: step.state.messages
-        .filter((known) => known.copies > copiesIn(before, known.message))
-        .map((known) => known.message),
-    }),
+    sent: step.state.messages
+      .filter((known) => known.copies > copiesIn(before, known.message))
+      .map((known) => known.message),
   }
 }
 
@@ -84,7 +82,7 @@ export interface RunTrace {
 /**
  * Converts a run to a raft-trace in which each line has the variables that the step changed and the
  * messages that it sent. Returns an error message if the trace format cannot represent the run,
- * which can happen with a run from another tool.
+ * which can happen with a modified specification.
  */
 export const tryTraceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
   const header = TraceHeader.decode({
@@ -100,7 +98,7 @@ export const tryTraceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
   const lines: TraceLine[] = []
   let before = run.initial
   for (const [k, step] of run.steps.entries()) {
-    const line = TraceLine.decode(lineOf(step, before, run.sendsUnknown !== true))
+    const line = TraceLine.decode(lineOf(step, before))
     before = step.state
     if (networkActions.has(step.action)) continue
     if (E.isLeft(line))

@@ -1,8 +1,9 @@
 /**
- * A JSON representation of a run of the specification, from which both raft-traces and Informal
- * Trace Format files are written. A function over servers becomes an object, a model value becomes
- * its name, and Nil becomes null. The network becomes a list of messages with copy counts.
+ * A JSON representation of a run of the specification, from which a raft-trace is written. A function
+ * over servers becomes an object, a model value becomes its name, and Nil becomes null. The network
+ * becomes a list of messages with copy counts.
  */
+import { serverVariables } from '../../mapping/Projection.ts'
 import { items } from '../../tla/Embedding.ts'
 import type { ActionLabel, Specification, State, Value } from '../../tla/Tla.ts'
 
@@ -25,8 +26,6 @@ export interface JsonRunStep {
 }
 
 export interface JsonRun {
-  /** True if the run does not record the network, in which case `messages` is always empty. */
-  readonly sendsUnknown?: boolean
   readonly options: readonly string[]
   /** The voters in the initial configuration. Absent if all servers start as voters. */
   readonly initialVoters?: readonly string[]
@@ -48,16 +47,13 @@ export interface SpecRun {
 const isObject = (json: SpecJson): json is JsonObject =>
   typeof json === 'object' && json !== null && !Array.isArray(json)
 
-const object = (json: SpecJson): JsonObject => {
-  if (isObject(json)) return json
-  throw new Error('expected a record or a function over the servers')
-}
+/** Returns an empty object for anything but a record, so that validating the trace reports it. */
+const object = (json: SpecJson): JsonObject => (isObject(json) ? json : {})
 
 /**
  * Converts an element of a TLA+ function's domain, such as a server or an index, to an object key.
  */
-export const nameOf = (key: SpecJson): string =>
-  typeof key === 'string' ? key : JSON.stringify(key)
+const nameOf = (key: SpecJson): string => (typeof key === 'string' ? key : JSON.stringify(key))
 
 const toJson = (value: Value): SpecJson => {
   if (typeof value !== 'object') return value
@@ -89,9 +85,7 @@ const bagToJson = (network: Value): JsonRunState['messages'] =>
     : []
 
 /** Transposes `variables[name][server]` into `result[server][name]`. */
-export const byServer = (variables: {
-  readonly [name: string]: JsonObject
-}): JsonRunState['servers'] => {
+const byServer = (variables: { readonly [name: string]: JsonObject }): JsonRunState['servers'] => {
   const [first] = Object.values(variables)
   return Object.fromEntries(
     Object.keys(first ?? {}).map((server) => [
@@ -110,7 +104,7 @@ const stateToJson = ({ variables }: Specification, state: State): JsonRunState =
     servers: byServer(
       Object.fromEntries(
         named
-          .filter(([name]) => name !== 'messages')
+          .filter(([name]) => serverVariables.some((variable) => variable === name))
           .map(([name, value]) => [name, object(toJson(value))]),
       ),
     ),

@@ -7,11 +7,9 @@ import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed } from '../../raft/Server.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { draw, seeded } from '../../sim/Random.ts'
-import { writeItf } from '../../trace/itf.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
-import { itfOfRun } from './RunItf.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
 import { traceOfRun } from './RunTrace.ts'
 import { runToJson, type JsonRun } from './SpecRun.ts'
@@ -195,11 +193,10 @@ const shortest = (
 }
 
 const walks = (machine: CompiledSpec, options: readonly string[], first: number) =>
-  Array.from({ length: walksPerOptionSet }, (_, k) => first + k).flatMap((seed) => {
+  Array.from({ length: walksPerOptionSet }, (_, k) => first + k).map((seed) => {
     const run = walkWith(machine, seed)
     const name = `walks/${[...options, `seed${String(seed)}`].join('-')}`
-    const itf = [`${name}.itf.json`, writeItf(itfOfRun(run))] as const
-    return [[`${name}.ndjson`, ndjson(run)] as const, ...(seed === first ? [itf] : [])]
+    return [`${name}.ndjson`, ndjson(run)] as const
   })
 
 /**

@@ -23,6 +23,32 @@ test('a liveness counterexample is printed and written as ITF with its loop', as
   })
 })
 
+test('integers, sets, functions and arguments have the encodings of ITF', async (t) => {
+  const { io, files } = specIo({
+    'M.tla': `---- MODULE M ----
+VARIABLE x
+Init == x = <<>>
+Put(n) == x' = <<{n}, [name |-> "a"], [k \\in {n} |-> TRUE]>>
+Next == \\E n \\in {7} : Put(n)
+IsEmpty == x = <<>>
+====`,
+    'M.cfg': 'INIT Init NEXT Next INVARIANT IsEmpty',
+  })
+  t.is(await main(['explore', 'M.cfg', '--spec', 'M.tla', '--out', 'run.json'], io), 1)
+  const n = { '#bigint': '7' }
+  t.like(JSON.parse(files.get('run.json') ?? ''), {
+    vars: ['mbt::actionTaken', 'mbt::nondetPicks', 'x'],
+    states: [
+      { x: [] },
+      {
+        '#meta': { index: 1, action: 'Put', picks: { n } },
+        'mbt::nondetPicks': { n: { tag: 'Some', value: n } },
+        x: [{ '#set': [n] }, { name: 'a' }, { '#map': [[n, true]] }],
+      },
+    ],
+  })
+})
+
 test('a counterexample of a non-Raft specification cannot be written as a raft-trace', async (t) => {
   const { io, files, stderr } = specIo({})
   t.is(await main([...DOOR, '--out', 'run.ndjson'], io), 2)

@@ -12,7 +12,7 @@ const ndjson = existingFiles(generated.golden).filter((name) => name.endsWith('.
 /** Runs a command on the named golden traces and returns its JSON document for each. */
 const resultsOf = async (names: readonly string[], run: typeof runReplay) => {
   const { io, stdout } = specIo(Object.fromEntries(names.map((name) => [name, read(name)])))
-  await run(names, { json: true, debug: false, itfOptions: [] }, io)
+  await run(names, { json: true, debug: false }, io)
   return JSON.parse(stdout()) as readonly Readonly<Record<string, unknown>>[]
 }
 
@@ -28,10 +28,6 @@ test('the core agrees with every golden trace', async (t) => {
   const found = await replayVerdicts(ndjson)
   t.true(found.length > 100)
   t.deepEqual(new Set(found), new Set(['conforms']))
-})
-
-test('a golden trace in the Informal Trace Format can be replayed', async (t) => {
-  t.deepEqual(await replayVerdicts(['walks/seed1.itf.json']), ['conforms'])
 })
 
 test('every golden trace conforms to the specification that generated it', async (t) => {
