@@ -12,7 +12,7 @@ import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './R
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
 import { uncheckedAspects } from './UncheckedAspects.ts'
 
-/** A trace that `--prefix` or `--cause` was asked to write. */
+/** The trace that `--cause` was asked to write. */
 export interface WrittenTrace {
   readonly file: string
   /** The number of events in the file, or 0 if the file was not written. */
@@ -24,7 +24,7 @@ export interface WrittenTrace {
 /** A checked run, with the facts that only the command line knows. */
 export interface ReportedRun extends CheckedRun {
   readonly seconds?: number
-  readonly written?: readonly WrittenTrace[]
+  readonly written?: WrittenTrace
 }
 
 /** Formats a titled row of names, each followed by its count. */
@@ -143,7 +143,10 @@ const showImpossible = (at: ReportedRun['impossibleAt']): readonly string[] =>
         `Ignored impossible values, starting at ${showLocation(at)}. Run without --safety-only to see them.`,
       ]
 
-/** Formats the ways in which the input was adjusted, and the files that were written. */
+const showWritten = ({ file, events, note }: WrittenTrace): string =>
+  `${file}: ${events === 0 ? 'not written:' : `wrote ${plural(events, 'event')}`} ${note}`
+
+/** Formats the ways in which the input was adjusted, and the file that was written. */
 export const showNotes = ({
   run,
   header,
@@ -153,7 +156,7 @@ export const showNotes = ({
   tornLines,
   skipped,
   impossibleAt,
-  written = [],
+  written,
 }: ReportedRun): readonly string[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
   return [
@@ -185,10 +188,7 @@ export const showNotes = ({
     ...showSkipped(skipped),
     ...(conformance === undefined ? showImpossible(impossibleAt) : []),
     ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
-    ...written.map(
-      ({ file, events, note }) =>
-        `${file}: ${events === 0 ? 'not written:' : `wrote ${plural(events, 'event')}`} ${note}`,
-    ),
+    ...(written === undefined ? [] : [showWritten(written)]),
   ].map((line) => `  ${line}`)
 }
 

@@ -1,8 +1,7 @@
 /** Runs the conformance search on the lines of one run, and collects the requested details. */
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/read.ts'
-import { lineText } from '../../trace/write.ts'
 import {
   type CheckedLine,
   type Checker,
@@ -19,8 +18,8 @@ import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
 export const MAX_SHOWN_STEPS = 200
 
-/** The maximum number of lines that are kept for `prefix`. */
-export const MAX_PREFIX_LINES = 1_000_000
+/** The maximum number of lines in a complete `prefix`. A longer one has been cut off. */
+export const MAX_PREFIX_LINES = 50_000
 
 export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 'states'>> {
   /** Makes benign deviations fail the run unless they are accepted. */
@@ -38,8 +37,8 @@ export interface SearchDetails {
   /** The steps that lead up to the most serious finding, or else the last steps. */
   readonly recent?: ExplainedHistory
   readonly leadership?: Leadership
-  /** The lines through the first deviation that fails the run, as JSON, in the order of checking. */
-  readonly prefix?: readonly string[]
+  /** The lines through the first deviation that fails the run, in the order of checking. */
+  readonly prefix?: readonly TraceLine[]
   readonly explanation?: LineExplanation
 }
 
@@ -83,7 +82,7 @@ export const createRunSearch = (
   const leaders = collect.includes('leadership')
     ? createLeadershipTracker(checker, header)
     : undefined
-  const prefix: string[] | undefined = collect.includes('prefix') ? [] : undefined
+  const prefix: TraceLine[] | undefined = collect.includes('prefix') ? [] : undefined
   let explanation: LineExplanation | undefined
   let showsViolation = false
   const onLine = (checked: CheckedLine): void => {
@@ -91,8 +90,8 @@ export const createRunSearch = (
     tally.add(checked)
     leaders?.add(checked)
     if (checked.number === explain) explanation = explainLine(checked)
-    if (prefix !== undefined && !hadFailed && prefix.length < MAX_PREFIX_LINES)
-      prefix.push(lineText(checked.line))
+    if (prefix !== undefined && !hadFailed && prefix.length <= MAX_PREFIX_LINES)
+      prefix.push(checked.line)
     if (history === undefined) return
     history.add(checked)
     const violates = isViolationAt({ server: checked.line.server, line: checked.number })

@@ -19,15 +19,6 @@ const check = async (files: Readonly<Record<string, string>>, ...args: readonly 
   return { code, stdout: stdout(), stderr: stderr(), read }
 }
 
-test('--prefix writes the lines before a deviation as a conforming trace', async (t) => {
-  const { code, stdout, read } = await check({ 'run.ndjson': run }, 'run.ndjson', '--prefix', 'p')
-  t.is(code, 1)
-  t.regex(stdout, /\n {2}p: wrote 3 events from before the deviation\n/)
-  const prefix = read('p')
-  t.is(prefix, run.slice(0, run.indexOf(invalidStep)))
-  t.is((await check({ p: prefix }, 'p')).code, 0)
-})
-
 test('--cause writes a minimized trace that reproduces the deviation', async (t) => {
   const { stdout, read } = await check(
     { 'run.ndjson': run },
@@ -37,7 +28,7 @@ test('--cause writes a minimized trace that reproduces the deviation', async (t)
     '--json',
   )
   t.is(read('c'), textOf(header, timeout('s1', 1), invalidStep))
-  t.like(JSON.parse(stdout), [{ written: [{ file: 'c', events: 2 }] }])
+  t.like(JSON.parse(stdout), [{ written: { file: 'c', events: 2 } }])
   const again = await check({ c: read('c') }, 'c')
   t.regex(
     again.stdout,
@@ -45,21 +36,13 @@ test('--cause writes a minimized trace that reproduces the deviation', async (t)
   )
 })
 
-test('--prefix and --cause work on standard input', async (t) => {
+test('--cause works on standard input', async (t) => {
   const { io, files } = specIo({ '-': run }, { isFile: () => Promise.resolve(false) })
-  t.is(await main(['check', '-', '--prefix', 'p', '--cause', 'c'], io), 1)
-  t.is(files.get('p'), run.slice(0, run.indexOf(invalidStep)))
+  t.is(await main(['check', '-', '--cause', 'c'], io), 1)
   t.is(files.get('c'), textOf(header, timeout('s1', 1), invalidStep))
 })
 
-test('--prefix writes nothing if the first event deviates', async (t) => {
-  const files = { 'run.ndjson': textOf(header, invalidStep) }
-  const { stdout, read } = await check(files, 'run.ndjson', '--prefix', 'p')
-  t.regex(stdout, /\n {2}p: not written: the run has no events before the deviation\n/)
-  t.is(read('p'), 'not written')
-})
-
-test('--prefix and --cause merge per-server files into one trace', async (t) => {
+test('--cause merges per-server files into one trace', async (t) => {
   const message =
     '{"type":"RequestVoteRequest","source":"s1","dest":"s2","term":1,"lastLogIndex":0,"lastLogTerm":0,"leadershipTransfer":false}'
   const request = `{"server":"s1","action":"RequestVote","sent":[${message}]}`
@@ -70,10 +53,8 @@ test('--prefix and --cause merge per-server files into one trace', async (t) => 
     s3: textOf(header, timeout('s3', 1)),
   }
   const mergedHeader = header.replace(/}$/, ',"complete":[],"order":"per-server"}')
-  const flags = ['--prefix', 'p', '--cause', 'c'] as const
-  const { code, read } = await check(files, 's1', 's2', 's3', ...flags)
+  const { code, read } = await check(files, 's1', 's2', 's3', '--cause', 'c')
   t.is(code, 1)
-  t.is((await check({ p: read('p') }, 'p')).code, 0)
   t.is(
     read('c'),
     textOf(mergedHeader, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
@@ -85,13 +66,13 @@ const rejects = test.macro({
     const { code, stderr, stdout } = await check({ 'run.ndjson': run, other: run }, ...args)
     t.deepEqual([code, stderr, stdout], [2, `${message}\n`, ''])
   },
-  title: (title = '') => `--prefix and --cause reject ${title}`,
+  title: (title = '') => `--cause rejects ${title}`,
 })
 
 test(
   'an existing output file',
   rejects,
-  ['run.ndjson', '--prefix', 'other'],
+  ['run.ndjson', '--cause', 'other'],
   'other: the file already exists; remove it or choose another name',
 )
 test(
@@ -99,10 +80,4 @@ test(
   rejects,
   ['run.ndjson', 'other', '--cause', 'c'],
   '--cause supports only one run, but 2 were given; check each run separately',
-)
-test(
-  'the same output file for both options',
-  rejects,
-  ['run.ndjson', '--prefix', 'p', '--cause', 'p'],
-  '--prefix and --cause name the same file; use a different file for each',
 )
