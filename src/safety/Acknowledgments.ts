@@ -1,5 +1,5 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
-import { assuming, check, count, type RuleResult, unsettle, type Witness } from './Findings.ts'
+import { assuming, check, count, type RuleResult, recordGap, type Witness } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
 import {
@@ -11,7 +11,7 @@ import {
   type MonitoredStep,
 } from './MonitoredStep.ts'
 import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
-import { termClosure } from './Quorums.ts'
+import { allStepsRead } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
 import { logGapOf, snapshotOf } from './ServerLog.ts'
 import { atLeast } from './Unknown.ts'
@@ -57,8 +57,9 @@ const checkCounted = (monitor: MonitorState, follower: ServerFacts, entries: Log
 }
 
 /**
- * Records that a leader counts `follower` as storing these entries. Returns a witness if the
- * follower's own lines confirm that it may have. If they are still to come, the check is postponed.
+ * Records that a leader regards these entries as stored on `follower`, and checks that against the
+ * follower's lines. Returns the evidence if they agree. If some of those lines may still be unread,
+ * leaves the check to `checkCountedReplicas`.
  */
 export const recordCountedReplica = (
   monitor: MonitorState,
@@ -68,9 +69,9 @@ export const recordCountedReplica = (
   const { term, index, at } = entries
   const { acks } = termFacts(monitor, term)
   if ((acks.get(follower.id)?.index ?? 0) >= index) return undefined
-  const closure = termClosure(monitor, follower, term, false)
-  acks.set(follower.id, { index, at, checked: closure !== undefined })
-  const witness = closure && assuming(at, closure)
+  const assumed = allStepsRead(monitor, follower, term, false)
+  acks.set(follower.id, { index, at, checked: assumed !== undefined })
+  const witness = assumed && assuming(at, assumed)
   return witness && checkCounted(monitor, follower, { term, index, at: witness }) === true
     ? witness
     : undefined
@@ -82,10 +83,10 @@ export const checkCountedReplicas = (monitor: MonitorState): void => {
     for (const [id, { index, at, checked }] of acks) {
       const follower = monitor.servers.get(id)
       if (checked || follower === undefined) continue
-      const closure = termClosure(monitor, follower, term, true)
-      const entries = { term, index, at: assuming(at, closure ?? []) }
+      const assumed = allStepsRead(monitor, follower, term, true)
+      const entries = { term, index, at: assuming(at, assumed ?? []) }
       monitor.findings.at = at
-      if (closure !== undefined) checkCounted(monitor, follower, entries)
+      if (assumed !== undefined) checkCounted(monitor, follower, entries)
       else
         count(
           monitor.findings,
@@ -110,16 +111,16 @@ export const contains = (
   }
 }
 
-/** Releases the acknowledged entries that a later leader may have replaced. */
+/** Allows the server to lose acknowledged entries that a later leader may have replaced. */
 const releaseReplaced = (monitor: MonitorState, step: MonitoredStep): void => {
   const { logs, findings } = monitor
-  const { server, opaque, minTerm } = step
+  const { server, inputUnknown, minTerm } = step
   const { acknowledged } = server
   const unsavedTerm = interruptedLeaderTerm(step)
   const term = Math.max(server.maxLeaderTerm, unsavedTerm)
   if (acknowledged === undefined || term <= acknowledged.term) return
   const mayBeSeveralLeaders =
-    term === Infinity || (opaque && term > Math.max(acknowledged.term + 1, minTerm))
+    term === Infinity || (inputUnknown && term > Math.max(acknowledged.term + 1, minTerm))
   const { least, most } = commonPrefix(
     logs,
     mayBeSeveralLeaders ? undefined : acknowledged.term,
@@ -127,7 +128,7 @@ const releaseReplaced = (monitor: MonitorState, step: MonitoredStep): void => {
   )
   const index = Math.min(acknowledged.index, least)
   if (index < Math.min(acknowledged.index, most)) {
-    // The question can wait for as long as the server has the entries.
+    // It is unknown whether the new leader has the entries. That matters only once they are gone.
     if (unsavedTerm === 0 && contains(monitor, server, acknowledged).holds === true) return
     count(findings, 'AcknowledgedEntriesKept', 'ancestry')
   }
@@ -160,7 +161,7 @@ const acknowledgedBy = (
     : undefined
 }
 
-/** Returns the reason that a response cannot be tied to the entries that it may acknowledge. */
+/** Returns the reason that the entries that a response acknowledges are unknown. */
 const gapIn = (m: LoggedMessage): CoverageGap => {
   if (m.type === undefined || m.dest === undefined || m.term === undefined) return 'envelope'
   return acknowledgedIndex(m) === 0 ? 'matchIndex' : 'ancestry'
@@ -168,10 +169,10 @@ const gapIn = (m: LoggedMessage): CoverageGap => {
 
 const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
   const entries = acknowledgedBy(monitor, step, m)
-  if (entries === undefined) return unsettle(monitor.findings, ACKNOWLEDGMENT_RULES, gapIn(m))
+  if (entries === undefined) return recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, gapIn(m))
   const { server, at } = step
   const { term, index } = entries
-  // A response that is sent after the term has ended is only late, if it was true in its term.
+  // A response from a past term is correct if the server had the entries during that term.
   const isLate = term < server.minTerm
   const { holds, witness } = isLate
     ? { holds: hasStored(monitor, server, entries), witness: [server.minTermAt] }
@@ -211,7 +212,7 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
   const { server, at } = step
   releaseReplaced(monitor, step)
   if (!step.showsSent && mayReceiveEntries(step))
-    unsettle(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
+    recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
   for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
   const { acknowledged } = server
   if (acknowledged === undefined || endsInCrash(step.line)) return

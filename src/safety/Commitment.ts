@@ -3,7 +3,7 @@ import type { ObservedSnapshot } from '../trace/Observed.ts'
 import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
 import { committedEarlier } from './EarlierCommits.ts'
-import { check, count, unsettle, type Witness } from './Findings.ts'
+import { check, count, recordGap, type Witness } from './Findings.ts'
 import {
   commonPrefix,
   logOf,
@@ -20,6 +20,7 @@ import {
 } from './MonitoredStep.ts'
 import {
   type CommittedEntries,
+  type LeaderEvidence,
   type LogPrefix,
   type MonitorState,
   type QuorumClaim,
@@ -45,7 +46,7 @@ const SNAPSHOT_RULES: readonly SafetyRule[] = [...COMMIT_RULES, 'SnapshotConfigu
 
 /**
  * Checks that the leader of `term` has the entries that an earlier leader committed (§5.4.3). Later
- * lines may still settle the question, so it counts as unsettled only `atEnd`.
+ * lines may reveal more of its log, so an unknown result is recorded only if `atEnd` is true.
  */
 export const checkLeaderCompleteness = (
   monitor: MonitorState,
@@ -58,7 +59,7 @@ export const checkLeaderCompleteness = (
   const common = commonPrefix(monitor.logs, committed.term, term)
   const holds = reaches(common, committed.index)
   if (holds === undefined) {
-    if (atEnd) unsettle(monitor.findings, ['LeaderCompleteness'], 'ancestry', leader.at)
+    if (atEnd) recordGap(monitor.findings, ['LeaderCompleteness'], 'ancestry', leader.at)
     return
   }
   check(monitor.findings, 'LeaderCompleteness', holds, () => [
@@ -101,13 +102,16 @@ const recordCommitted = (monitor: MonitorState, entries: CommittedEntries, link?
   return true
 }
 
-/** Records a commit that no leader is seen to make. A quorum must have stored it in some term. */
+/**
+ * Records entries that a server treats as committed without having counted replicas itself. If no
+ * earlier line commits them, checks that a quorum can have stored them in some term.
+ */
 const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, link?: Witness) => {
   if (!recordCommitted(monitor, entries, link) || monitor.initializing) return
   const { logs } = monitor
   const { term, index, at } = entries
   // Both rules depend on the term in which the entries were committed, which is unknown.
-  unsettle(monitor.findings, ['LeaderCompleteness', 'CommitOwnTerm'], 'unseenCommit')
+  recordGap(monitor.findings, ['LeaderCompleteness', 'CommitOwnTerm'], 'unseenCommit')
   const since = termAt(logs, term, index) ?? 0
   checkQuorum(monitor, {
     rule: 'CommitQuorum',
@@ -122,7 +126,7 @@ const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, l
         index,
         (owner) => commonPrefix(logs, owner, term).most >= index,
       ),
-    // Storing an entry does not commit it (Figure 8), so the claim can be refuted but not confirmed.
+    // Too few replicas disprove a commit, but enough replicas do not prove it (Figure 8).
     hasActed: () => false,
     describe: (servers, voters) =>
       `Entry ${index} is treated as committed, but only ${servers} can have stored it, which is not a quorum of the voters ${voters}.`,
@@ -147,7 +151,7 @@ export const recordSnapshot = (
   const { logs, findings } = monitor
   if (index === 0) return
   if (index === undefined || term === undefined) {
-    if (isStored) unsettle(findings, SNAPSHOT_RULES, 'snapshotEnd')
+    if (isStored) recordGap(findings, SNAPSHOT_RULES, 'snapshotEnd')
     return
   }
   const voters = votersOf(logs, configuration)
@@ -169,24 +173,20 @@ export const recordSnapshot = (
 }
 
 /** Evidence that a leader's commitIndex has reached `index`. */
-export interface LeaderCommit extends LogPrefix {
-  /** True if the evidence is one of the leader's own lines. */
-  readonly logged: boolean
-  /** The leader's step, if the evidence is its state rather than a message. */
-  readonly step?: MonitoredStep | undefined
-}
+export type LeaderCommit = LeaderEvidence & LogPrefix
 
 /** Returns true if the leader is seen to raise its commitIndex while it leads. */
 const advancesCommit = (facts: TermFacts, { term, index, step }: LeaderCommit): boolean => {
   if (step === undefined) return false
   const { role, currentTerm, commitIndex } = step.before
   // The vote that elects a candidate says nothing about committed entries.
-  const wins = role === 'Candidate' && !step.opaque && step.message?.type === 'RequestVoteResponse'
+  const wins =
+    role === 'Candidate' && !step.inputUnknown && step.message?.type === 'RequestVoteResponse'
   const isOwn = (role === 'Leader' || wins) && currentTerm === term
   return knownLess(isOwn ? commitIndex : facts.shownCommitIndex, index)
 }
 
-/** Returns the parts of a claim that tell which servers acknowledged the entries that `leader` commits. */
+/** Returns the tests for whether a server acknowledged the entries that `leader` commits. */
 export const acknowledgmentsOf = (
   monitor: MonitorState,
   leader: ServerFacts,
@@ -213,7 +213,7 @@ export const acknowledgmentsOf = (
   }
 }
 
-/** Names the servers whose response does not count because they had already left the leader's term. */
+/** Names the servers whose response does not count because they were already in a later term. */
 const explainLate = (monitor: MonitorState, commit: LeaderCommit, leader: ServerFacts): string =>
   [...monitor.servers.values()]
     .filter((server) => {
@@ -317,7 +317,7 @@ const recordOwnSnapshot = (monitor: MonitorState, step: MonitoredStep): void => 
     const mayChange =
       actions.includes('TakeSnapshot') || (monitor.mayCompact && mayInstallSnapshot(step))
     if (mayChange && snapshotOf(monitor, server) === undefined)
-      unsettle(monitor.findings, SNAPSHOT_RULES, 'snapshot')
+      recordGap(monitor.findings, SNAPSHOT_RULES, 'snapshot')
     return
   }
   const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = state.snapshot
@@ -365,7 +365,7 @@ const knownEntries = (
   return acknowledged?.at.assumes === undefined ? acknowledged : undefined
 }
 
-/** Counts a change of commitIndex by whether it can be tied to a log entry. */
+/** Counts a change of commitIndex by whether the entry at that index is known. */
 const countCommit = (monitor: MonitorState, step: MonitoredStep, knownLength: number): void => {
   const { server } = step
   const { commitIndex } = step.state
@@ -378,8 +378,8 @@ const countCommit = (monitor: MonitorState, step: MonitoredStep, knownLength: nu
 }
 
 /**
- * Counts a commit that the server's own lines do not justify. Without an order between the servers'
- * lines, it may have preceded the leader's commit even if that has already been read.
+ * Marks CommitQuorum as not fully checked if a follower commits beyond every leaderCommit that it
+ * has logged. With per-server files, it may have done so before the leader committed the entries.
  */
 const countUnjustified = (monitor: MonitorState, step: MonitoredStep, index: number): void => {
   const { server, message, ledTerm } = step
@@ -410,7 +410,7 @@ export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): voi
   )
   if (index < Math.max(commitIndex, lastApplied)) {
     const gap = logGapOf(step.server)
-    unsettle(monitor.findings, COMMIT_RULES, gap === 'ancestry' ? 'pastLog' : gap)
+    recordGap(monitor.findings, COMMIT_RULES, gap === 'ancestry' ? 'pastLog' : gap)
   }
   countUnjustified(monitor, step, index)
   if (known === undefined || index === 0) return

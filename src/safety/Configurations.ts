@@ -36,8 +36,8 @@ const between = (list: ConfigurationList, from: number, to: number): Configurati
   list.slice(Math.max(0, countThrough(list, Math.min(from, to)) - 2), countThrough(list, to))
 
 /**
- * Extends the history of a term to cover `segment`, and returns its configurations. Each entry is
- * visited only once. The result may go past the end of the segment.
+ * Adds the configuration entries in `segment` to its term's cached list, and returns the list,
+ * which may extend past the segment. Returns undefined if the content of an entry is unknown.
  */
 const extend = (
   logs: LeaderLogs,

@@ -61,14 +61,17 @@ export const findContradiction = (line: TraceLine): string | undefined => {
   )
 }
 
+/** Returns true if a server's initial state in the header has no entries and no snapshot. */
+export const startsEmpty = ({ log, logTail, snapshot }: ObservedState): boolean =>
+  logTail === undefined && !log?.length && !snapshot?.lastIncludedIndex
+
 /** Returns an error message if a server starts with an empty log but not with `initialVoters`. */
 export const findHeaderContradiction = (header: TraceHeader): string | undefined => {
   const { servers, initialVoters = servers, initial = {} } = header
-  for (const [id, { configuration, log, logTail, snapshot }] of Object.entries(initial)) {
-    const { voters = [] } = configuration ?? {}
-    const isEmpty = logTail === undefined && !log?.length && !snapshot?.lastIncludedIndex
+  for (const [id, state] of Object.entries(initial)) {
+    const { voters = [] } = state.configuration ?? {}
     const matches = sameVoters({ voters, newVoters: [] }, { voters: initialVoters, newVoters: [] })
-    if (isEmpty && voters.length > 0 && !matches)
+    if (startsEmpty(state) && voters.length > 0 && !matches)
       return `initial.${id} has an empty log and the voters ${showServers(voters)}, expected ${showServers(initialVoters)}; set "initialVoters" in the header`
   }
   return undefined

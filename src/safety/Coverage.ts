@@ -2,7 +2,7 @@
  * Determines how thoroughly each rule was checked. A rule is `checked` only if no step could have
  * violated it, or a rule that it relies on, without the trace showing that.
  */
-import { locationOf, relyOn, type RuleCounts, type TraceLocation, unsettle } from './Findings.ts'
+import { locationOf, relyOn, type RuleCounts, type TraceLocation, recordGap } from './Findings.ts'
 import {
   causeOf,
   COVERAGE_GAPS,
@@ -37,7 +37,7 @@ const LEADER_RULES: readonly SafetyRule[] = [
   ...MEMBERSHIP_RULES,
 ]
 
-/** The rules that a step could violate unseen if its line omits each variable. */
+/** For each variable, the rules that cannot be evaluated on a line that omits it. */
 const RULES_BY_VARIABLE = {
   currentTerm: ['TermMonotonicity', 'SingleVote', 'VoteRetention', ...LEADER_RULES],
   votedFor: ['SingleVote', 'VoteRetention'],
@@ -78,22 +78,22 @@ export const noteOmissions = ({ omissions }: MonitorState, step: MonitoredStep):
   if (state.lastApplied === undefined) omit(omissions.lastApplied, at)
 }
 
-/** Records the gaps that concern the whole run. Call it once, after the last line. */
+/** Records the logging omissions that affect the whole run. Call it once, after the last line. */
 export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): void => {
   const { findings, omissions, servers, header, logs } = monitor
   for (const [name, { steps, at }] of Object.entries(omissions)) {
     const variable = name as TrackedVariable
-    if (steps > 0) unsettle(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
+    if (steps > 0) recordGap(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
   }
-  if (header.mayLoseLines === true) unsettle(findings, SAFETY_RULE_NAMES, 'lostLines', headerAt)
+  if (header.mayLoseLines === true) recordGap(findings, SAFETY_RULE_NAMES, 'lostLines', headerAt)
   for (const { heardAt, hasLogged } of servers.values())
     if (heardAt !== undefined && !hasLogged)
-      unsettle(findings, SAFETY_RULE_NAMES, 'silentServer', heardAt)
+      recordGap(findings, SAFETY_RULE_NAMES, 'silentServer', heardAt)
   // A leader without a quorum of logged servers has heard from an unlogged one.
   const hasLogged = (id: string): boolean => servers.get(id)?.hasLogged === true
   if (monitor.latestLeaderTerm > 0 && !isQuorum(logs.initialConfiguration, hasLogged))
-    unsettle(findings, SAFETY_RULE_NAMES, 'silentServer', headerAt)
-  if (!monitor.logged.reads) unsettle(findings, READ_RULES, 'reads', headerAt)
+    recordGap(findings, SAFETY_RULE_NAMES, 'silentServer', headerAt)
+  if (!monitor.logged.reads) recordGap(findings, READ_RULES, 'reads', headerAt)
   // The voters of an election come from the winner's log.
   if (logs.votersMayChange) relyOn(findings, 'ElectionQuorum', ['LogMatching'])
 }
@@ -102,8 +102,8 @@ export interface RuleOutcome extends Readonly<Pick<RuleCounts, 'held' | 'unknown
   /** docs/reference/verdicts.md defines each status. */
   readonly status: 'violated' | 'checked' | 'partly checked' | 'not checked' | 'not exercised'
   /**
-   * Explains the status `partly checked` or `not checked`. The location is that of the first line
-   * that left the rule unsettled, and is absent if the reason is another rule.
+   * Explains the status `partly checked` or `not checked`. The location is the first line on which
+   * the rule could not be evaluated, and is absent if the reason is another rule.
    */
   readonly unsettled?: { readonly reason: string; readonly at?: TraceLocation }
 }
@@ -126,7 +126,7 @@ const isExercised = (monitor: MonitorState, rule: SafetyRule): boolean => {
   return held + violated > 0 || (unknown > 0 && (!feature || usesFeature(monitor, feature)))
 }
 
-/** Returns the gaps of a rule and of the rules that it relies on. */
+/** Returns the reasons that a rule, or any rule that it relies on, was not fully checked. */
 const allGapsOf = (monitor: MonitorState, rule: SafetyRule): readonly CoverageGap[] => {
   const { gaps, premises } = monitor.findings.counts[rule]
   return isExercised(monitor, rule)
@@ -134,7 +134,7 @@ const allGapsOf = (monitor: MonitorState, rule: SafetyRule): readonly CoverageGa
     : []
 }
 
-/** Returns a rule's own gaps, except those that a missing field may explain. */
+/** Returns the reasons to report for a rule. A missing field hides its likely consequences. */
 const reportedGapsOf = (monitor: MonitorState, rule: SafetyRule) => {
   const hasPrimary = !allGapsOf(monitor, rule).every(isSecondary)
   return [...monitor.findings.counts[rule].gaps].filter(([gap]) => !hasPrimary || !isSecondary(gap))
@@ -163,7 +163,7 @@ export const outcomeOf = (monitor: MonitorState, rule: SafetyRule): RuleOutcome 
   return { status: held > 0 ? 'partly checked' : 'not checked', ...counts, unsettled }
 }
 
-/** Returns one sentence for each gap that kept a rule from being checked. */
+/** Returns one sentence for each reason that some rule was not fully checked. */
 export const describeGaps = (monitor: MonitorState): readonly string[] => {
   const gaps = new Set(
     SAFETY_RULE_NAMES.filter((rule) => outcomeOf(monitor, rule).unsettled).flatMap((rule) =>

@@ -1,5 +1,5 @@
 /** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
-import { assuming, check, count, unsettle, type Witness } from './Findings.ts'
+import { assuming, check, count, recordGap, type Witness } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import {
   type EntryFact,
@@ -18,6 +18,7 @@ import {
   type MonitoredStep,
 } from './MonitoredStep.ts'
 import {
+  type LeaderEvidence,
   type MonitorState,
   type ServerFacts,
   type TermFacts,
@@ -51,7 +52,7 @@ const candidateLogEnd = (monitor: MonitorState, term: number, candidate: string)
   return knownEntry(end?.index, end?.term, end?.at)
 }
 
-/** Checks that the winner of `term` did not overstate its log, and records the log it leads with. */
+/** Checks that the winner of `term` did not overstate its log, and records that log. */
 const checkLogClaim = (monitor: MonitorState, term: number, winner: string): void => {
   const { claimedLogEnds, candidateLogEnds } = termFacts(monitor, term)
   const claimed = claimedLogEnds.get(winner)
@@ -70,12 +71,15 @@ const checkLogClaim = (monitor: MonitorState, term: number, winner: string): voi
   recordOwnFrom(monitor.logs, { index: end.index + 1, term, at: end.at })
 }
 
-/** Counts the winners whose claim could not be compared with their log, after the last line. */
+/**
+ * After the last line, marks CandidateLogClaim as not fully checked if a leader's RequestVote
+ * requests are logged, but the log that it had as a candidate is not.
+ */
 export const countUncomparedClaims = (monitor: MonitorState): void => {
   for (const [term, { leader, claimedLogEnds }] of monitor.terms) {
     const claimed = leader && claimedLogEnds.get(leader.id)
     if (leader && claimed && candidateLogEnd(monitor, term, leader.id) === undefined)
-      unsettle(monitor.findings, ['CandidateLogClaim'], 'candidateLog', claimed.at)
+      recordGap(monitor.findings, ['CandidateLogClaim'], 'candidateLog', claimed.at)
   }
 }
 
@@ -98,8 +102,8 @@ const hasVoted = ({ votes, extraVotes }: TermFacts, voter: string, candidate: st
   extraVotes.some((vote) => vote.voter === voter && vote.candidate === candidate)
 
 /**
- * Returns true if `vote` is for the elected leader of its term, and the voter may already have recorded
- * that leader in votedFor. Some implementations do so when the leader first contacts them.
+ * Returns true if `vote` is for the elected leader of its term, and the voter may already have set
+ * votedFor to that leader. Some implementations do so when the leader first contacts them.
  */
 const confirmsLeader = (
   monitor: MonitorState,
@@ -137,20 +141,9 @@ export const recordVote = (
   ])
 }
 
-/** Evidence that `leader` leads `term`. */
-export interface LeadershipFact {
-  readonly leader: ServerFacts
-  readonly term: number
-  readonly at: Witness
-  /** True if the evidence is one of the leader's own lines. */
-  readonly logged: boolean
-  /** The leader's step, if the evidence is its state rather than a message. */
-  readonly step?: MonitoredStep | undefined
-}
-
 /** Records a leader, and checks that it is the only one in its term and was elected by a quorum. */
-export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void => {
-  const { leader, term, at, logged, step } = fact
+export const recordLeader = (monitor: MonitorState, leader: ServerFacts, fact: LeaderEvidence) => {
+  const { term, at, logged, step } = fact
   const { id } = leader
   const facts = termFacts(monitor, term)
   const known = facts.leader
@@ -202,7 +195,7 @@ const reachTerm = ({ server, at }: MonitoredStep, term: number | undefined): voi
 
 const checkTerm = ({ findings }: MonitorState, step: MonitoredStep): void => {
   const { server, sent, term, at } = step
-  // Leading, voting and acknowledging all commit the sender to the message's term.
+  // A server that leads, votes or acknowledges entries in a term must never return to a lower one.
   for (const m of sent)
     if (m.type === 'AppendEntriesRequest' || grantsVote(m) || acknowledgedIndex(m) > 0)
       reachTerm(step, m.term)
@@ -248,7 +241,7 @@ const logEndOfCandidate = (monitor: MonitorState, step: MonitoredStep, vote: Vot
   return end && { ...end, at: assuming(end.at, ['causal']) }
 }
 
-/** Returns the last entry that the server is known to have, or to be required to have. */
+/** Returns the last entry of the voter's log, or else the last entry that it has acknowledged. */
 const logEndOfVoter = ({ logs }: MonitorState, { server, at }: MonitoredStep) => {
   const prefix =
     knownEntry(server.logLength, server.logOwner, server.logOwnerAt ?? at) ?? server.acknowledged
@@ -256,8 +249,9 @@ const logEndOfVoter = ({ logs }: MonitorState, { server, at }: MonitoredStep) =>
 }
 
 /**
- * @param isNew false if the vote may repeat one that preceded the leader of its term. That leader may
- *   have extended the voter's log since.
+ * Checks that the candidate's log is at least as up to date as the voter's (§5.4.1).
+ *
+ * @param isNew false if the voter may be repeating a vote after the term's leader extended its log
  */
 const checkElectionRestriction = (
   monitor: MonitorState,
@@ -283,7 +277,7 @@ const checkElectionRestriction = (
   ])
 }
 
-/** Returns the reason that `m` may be a vote that cannot be identified, if there is one. */
+/** Returns the missing field if `m` may grant a vote, but is logged too sparsely to check. */
 const hiddenVoteIn = ({
   type,
   voteGranted,
@@ -296,7 +290,7 @@ const hiddenVoteIn = ({
   return voteGranted === undefined ? 'voteGranted' : undefined
 }
 
-/** Returns the reason that `m` may be a vote request whose claim is unknown, if there is one. */
+/** Returns the missing field if `m` may request a vote, but is logged too sparsely to check. */
 const hiddenClaimIn = (m: LoggedMessage): CoverageGap | undefined => {
   if (m.type === undefined) return 'envelope'
   if (m.type !== 'RequestVoteRequest') return undefined
@@ -304,7 +298,7 @@ const hiddenClaimIn = (m: LoggedMessage): CoverageGap | undefined => {
   return m.lastLogIndex === undefined || m.lastLogTerm === undefined ? 'claimedLog' : undefined
 }
 
-/** Counts `rules` as unsettled if the step's sends are unlogged, or `gapIn` finds a gap in one. */
+/** Marks `rules` as not fully checked if the step's sent messages are unlogged or lack a field. */
 const countHiddenSends = (
   { findings }: MonitorState,
   { showsSent, sent }: MonitoredStep,
@@ -312,7 +306,7 @@ const countHiddenSends = (
   gapIn: (m: LoggedMessage) => CoverageGap | undefined,
 ): void => {
   const gap = showsSent ? sent.map(gapIn).find((each) => each !== undefined) : 'sent'
-  if (gap !== undefined) unsettle(findings, rules, gap)
+  if (gap !== undefined) recordGap(findings, rules, gap)
 }
 
 const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
@@ -346,14 +340,14 @@ const checkVoteRetention = ({ findings }: MonitorState, step: MonitoredStep): vo
   ])
 }
 
-/** Returns true if a server that is not known to lead may send AppendEntries in an unlogged term. */
-const mayLeadUnseen = ({ sent, showsSent, actions, opaque, leaderTerm }: MonitoredStep): boolean =>
-  leaderTerm === undefined &&
-  (showsSent
-    ? sent.some(({ type, term }) => type === 'AppendEntriesRequest' && term === undefined)
-    : opaque || actions.includes('AppendEntries'))
+/** Returns true if a step may send AppendEntries without showing the term that its server leads. */
+const mayLeadUnseen = (step: MonitoredStep): boolean =>
+  step.leaderTerm === undefined &&
+  (step.showsSent
+    ? step.sent.some(({ type, term }) => type === 'AppendEntriesRequest' && term === undefined)
+    : step.inputUnknown || step.actions.includes('AppendEntries'))
 
-/** Returns true if the server is a candidate in `term` after the step, and has met no leader of it. */
+/** Returns true if the server is a candidate in `term`, and has heard from no leader of `term`. */
 export const isCandidateIn = (step: MonitoredStep, term: number): boolean =>
   step.state.role === 'Candidate' && step.term === term && step.server.maxLeaderTerm < term
 
@@ -383,7 +377,7 @@ export const checkElections = (monitor: MonitorState, step: MonitoredStep): void
   recordCandidateLog(monitor, step)
   for (const m of step.sent)
     if (m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term !== step.leaderTerm)
-      recordLeader(monitor, { leader: server, term: m.term, at, logged: true })
+      recordLeader(monitor, server, { term: m.term, at, logged: true })
   if (mayLeadUnseen(step))
     count(monitor.findings, 'ElectionSafety', step.showsSent ? 'envelope' : 'sent')
 }

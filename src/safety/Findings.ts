@@ -9,21 +9,25 @@ export interface TraceLocation {
   readonly line: number
 }
 
-/** A declaration that the monitor tracks per fact, rather than for the whole run. */
+/**
+ * A value of the header's `complete`, `order` or `membership` that an inference relies on. Each
+ * inference lists its own, so that a report can say which settings must be true for the violation
+ * to be real.
+ */
 export type FactAssumption =
   Exclude<Completeness, 'changes'> | 'causal' | 'real-time' | 'fixed' | 'on-append'
 
-/** A line from which a fact follows. */
+/** A trace line that is cited as evidence. */
 export interface Witness extends TraceLocation {
-  /** The line itself. Absent for the header, and for facts that are too numerous to retain it. */
+  /** The parsed line. Absent for the header, and dropped for entries and digests to save memory. */
   readonly content?: TraceLine | undefined
-  /** The declarations that are needed to derive the fact. */
+  /** The header settings that must be true for the line to count as evidence. */
   readonly assumes?: readonly FactAssumption[]
 }
 
 export const locationOf = ({ file, line }: Witness): TraceLocation => ({ file, line })
 
-/** Returns a witness for a fact that also depends on `assumptions`. */
+/** Returns the same line as evidence that also relies on `assumptions`. */
 export const assuming = (at: Witness, assumptions: readonly FactAssumption[]): Witness =>
   assumptions.length === 0
     ? at
@@ -40,10 +44,10 @@ export type Evidence = readonly [message: string, ...witness: (Witness | undefin
 export interface RuleCounts {
   /** The number of evaluations in which the rule held. */
   held: number
-  /** The number of evaluations that the logged facts did not settle. */
+  /** The number of evaluations for which the trace shows too little. */
   unknown: number
   violated: number
-  /** The reasons for the unsettled evaluations, each with its first line. */
+  /** The reasons for the `unknown` evaluations, each with the first line that it applies to. */
   readonly gaps: Map<CoverageGap, TraceLocation>
   /** The other rules that the evaluations assumed. */
   readonly premises: Set<SafetyRule>
@@ -71,7 +75,7 @@ export const createFindings = (): Findings => ({
   at: undefined,
 })
 
-/** The result of evaluating a rule: whether it holds, or the reason that the lines do not settle it. */
+/** Whether a rule holds, or else the reason that the trace shows too little to tell. */
 export type RuleResult = boolean | CoverageGap
 
 const addGap = (counts: RuleCounts, gap: CoverageGap, at: TraceLocation, steps: number): void => {
@@ -86,8 +90,11 @@ export const count = ({ counts, at }: Findings, rule: SafetyRule, result: true |
   else addGap(counts[rule], result, at, 1)
 }
 
-/** Records that steps could have violated these rules without their lines showing it. */
-export const unsettle = (
+/**
+ * Records that `rules` could not be evaluated for a number of steps, because the trace lacks the
+ * information that `gap` names. The rules are then reported as partly checked at best.
+ */
+export const recordGap = (
   findings: Findings,
   rules: readonly SafetyRule[],
   gap: CoverageGap,
@@ -97,7 +104,7 @@ export const unsettle = (
   if (at !== undefined) for (const rule of rules) addGap(findings.counts[rule], gap, at, steps)
 }
 
-/** Records that `rule` is no better checked than these other rules. */
+/** Records that `rule` counts as fully checked only if the `others` are too. */
 export const relyOn = ({ counts }: Findings, rule: SafetyRule, others: readonly SafetyRule[]) => {
   for (const other of others) counts[rule].premises.add(other)
 }

@@ -1,7 +1,7 @@
-/** The reasons that a trace can leave a safety rule unsettled, and how a report describes them. */
+/** Coverage gaps: the reasons that a trace can show too little to evaluate a safety rule. */
 import type { LoggedFields } from './LoggedFields.ts'
 
-/** For each field, the subject of a sentence about it, and the faults that only this field shows. */
+/** For each field, the start of a sentence about it, and the faults that only this field shows. */
 const MISSING_FIELDS: Readonly<Record<keyof LoggedFields, readonly [string, string]>> = {
   currentTerm: ['state.currentTerm is', 'decreasing terms and two leaders in one term'],
   votedFor: ['state.votedFor is', 'forgotten and repeated votes'],

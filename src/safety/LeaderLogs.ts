@@ -1,10 +1,13 @@
 /**
- * The known facts about the log of each term's leader.
+ * Reconstructs the log of each term's leader.
  *
  * In a safe Raft, every log is a prefix of some leader's log, so a term and a length identify any
- * log. A leader's log is an inherited prefix followed by entries of its own term, so two indexes and
- * a link to an earlier term describe it. Facts may arrive in any order, and each one only narrows
- * the possibilities. Facts that contradict each other violate Log Matching (§5.3).
+ * log. A leader's log consists of the entries that it had when it was elected (its inherited
+ * entries), followed by entries of its own term. The last inherited entry identifies all earlier
+ * ones, because they are in the log of the leader of that entry's term. A lookup follows these
+ * links back from term to term.
+ *
+ * Entries may be recorded in any order. Entries that conflict violate Log Matching (§5.3).
  */
 import type { ObservedConfiguration, ObservedEntry } from '../trace/Observed.ts'
 import { check, count, type Evidence, type Findings, locationOf, type Witness } from './Findings.ts'
@@ -28,13 +31,13 @@ export interface LeaderLog {
   /** From this index on, every entry is from the leader's own term. Infinity if none is known. */
   firstOwn: number
   firstOwnAt?: Witness
-  /** The last entry that the leader is known to have inherited. */
+  /** The last entry from an earlier term that the leader is known to have. */
   inherited?: EntryFact
-  /** The configuration entries of this term that await the membership rules, in log order. */
+  /** This term's configuration entries that Leaders.ts has yet to check, in log order. */
   readonly uncheckedConfigurations: ConfigurationFact[]
   /** The configuration of a snapshot that ends in this term and existed when the trace began. */
   initialSnapshot?: ConfigurationFact
-  /** Set once the configurations before the entries of this term are known. */
+  /** A cache for `configurationsIn`. Absent until the leader's voters at its election are known. */
   history?: ConfigurationHistory
 }
 
@@ -85,7 +88,7 @@ export const logOf = ({ byTerm }: LeaderLogs, term: number): LeaderLog => {
   return log
 }
 
-/** Returns the exact number of entries that a leader inherited, or undefined if it is unknown. */
+/** Returns the length of a leader's log at its election, or undefined if it is unknown. */
 export const inheritedLength = ({ firstOwn, inherited }: LeaderLog): number | undefined =>
   firstOwn === (inherited?.index ?? 0) + 1 ? firstOwn - 1 : undefined
 
@@ -138,8 +141,8 @@ export const recordOwnFrom = (logs: LeaderLogs, { index, term, at }: EntryFact):
 }
 
 /**
- * Limits how many links to earlier terms a query follows, so that each line costs constant time.
- * Stopping early loses facts but never creates a violation.
+ * The maximum number of earlier terms that a lookup visits, so that each line costs constant time.
+ * Stopping early can miss a violation, but never reports a false one.
  */
 export const MAX_LINKS = 256
 
@@ -167,7 +170,7 @@ export const recordEntry = (logs: LeaderLogs, leaderTerm: number, entry: EntryFa
       return conflict(logs, outOfOrder(inherited, fact.term), inherited.at, fact.at)
     log.inherited = fact
     if (inherited === undefined) return
-    // The entry that was replaced precedes `fact`, so the leader of fact's term had it too.
+    // The old `inherited` precedes `fact` in this log, so the leader of `fact.term` had it too.
     owner = fact.term
     link = fact.at
     fact = inherited
@@ -235,7 +238,10 @@ export const contentOf = (
   return content?.term === term ? content : undefined
 }
 
-/** Returns a key that identifies the content, except that a command may equal another kind's key. */
+/**
+ * Returns a string for comparing the contents of entries, or undefined if the content is unlogged.
+ * The command "no-op" gets the same string as a real no-op, so callers must also use `mayBeSame`.
+ */
 const contentKey = (entry: ObservedEntry, voters: VoterSets | undefined): string | undefined => {
   if (entry.configuration !== undefined) return voters && votersKey(voters)
   if (entry.registration) return 'registration'
@@ -250,13 +256,13 @@ const showContent = (entry: ObservedEntry): string => {
   return registration ? 'a new session' : JSON.stringify(value) + request
 }
 
-/** Returns false if two entries with the same key differ in another field that both of them log. */
+/** Returns false if two entries differ in their kind, or in a client field that both log. */
 const mayBeSame = (a: ObservedEntry, b: ObservedEntry): boolean =>
   typeof a.value === typeof b.value &&
   (a.clientId ?? b.clientId) === (b.clientId ?? a.clientId) &&
   (a.sequenceNum ?? b.sequenceNum) === (b.sequenceNum ?? a.sequenceNum)
 
-/** Records the content of an entry, and compares it with any earlier copy. Returns false if it is unlogged. */
+/** Records an entry's content and compares it with any other copy. Returns false if unlogged. */
 const recordContent = (logs: LeaderLogs, { index, term, at }: EntryFact, entry: ObservedEntry) => {
   const voters = votersOf(logs, entry.configuration)
   const key = contentKey(entry, voters)

@@ -3,7 +3,7 @@ import { recordCountedReplica } from './Acknowledgments.ts'
 import { acknowledgmentsOf, checkLeaderCompleteness } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
-import { assuming, check, count, type Evidence, unsettle } from './Findings.ts'
+import { assuming, check, count, type Evidence, recordGap } from './Findings.ts'
 import { type ConfigurationFact, contentOf, logOf, recordOwnFrom, votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
@@ -32,7 +32,7 @@ const checkAppendOnly = (
   facts.logLength = length > longest.index ? { index: length, at } : longest
 }
 
-/** A requirement that the leader of `term` has committed entry `index` before it appends `change`. */
+/** Requires the leader of `term` to commit entry `index` before it appends `change`. */
 interface PriorCommit {
   readonly rule: SafetyRule
   readonly term: number
@@ -54,7 +54,8 @@ const checkPriorCommit = (
     check(findings, rule, holds, evidence)
     return
   }
-  // The step both appends and commits. The commit came first only if it did not need the new voters.
+  // The step both commits and appends, in an unknown order. The commit can have come first only if
+  // it had a quorum without the new configuration.
   const ownIndex = Math.min(logOf(logs, term).firstOwn, state.commitIndex ?? 0)
   const commit = { term, index: Math.max(index, ownIndex), at, logged: true, step }
   const length = change.index - 1
@@ -99,7 +100,8 @@ const checkMembershipChange = (
       at,
     ],
   )
-  // Any leader may complete a joint change (§6), or make a change that adds no quorum.
+  // Any leader may complete a joint change (§6), or make a change after which every quorum is also
+  // a quorum of the previous configuration.
   if (sameVoters(change, { voters: previous.newVoters, newVoters: [] })) return
   // Changes by different leaders cannot compete if only a committed one takes effect.
   const adds = !appliesLate(monitor) && addsQuorum(previous, change)
@@ -140,7 +142,7 @@ const checkMembershipChanges = (monitor: MonitorState, step: MonitoredStep, term
   for (let next; (next = unchecked[0]) !== undefined; unchecked.shift()) {
     if (next.index > (step.server.logLength ?? 0)) return
     const list = configurationsIn(logs, term, next.index)
-    if (list === undefined) return unsettle(findings, MEMBERSHIP_RULES, 'voters')
+    if (list === undefined) return recordGap(findings, MEMBERSHIP_RULES, 'voters')
     const previous = list.at(-2)
     // An entry that only repeats the voters is not in the list.
     if (list.at(-1) === next && previous !== undefined)
@@ -148,13 +150,14 @@ const checkMembershipChanges = (monitor: MonitorState, step: MonitoredStep, term
   }
 }
 
-/** Counts the configurations that no line of their leader was seen to append, after the last line. */
+/** Marks the membership rules as not fully checked if any change is left after the last line. */
 export const countUncheckedChanges = ({ logs, findings }: MonitorState): void => {
   for (const { uncheckedConfigurations } of logs.byTerm.values())
-    for (const { at } of uncheckedConfigurations) unsettle(findings, MEMBERSHIP_RULES, 'voters', at)
+    for (const { at } of uncheckedConfigurations)
+      recordGap(findings, MEMBERSHIP_RULES, 'voters', at)
 }
 
-/** Checks that the followers have the entries that the leader's matchIndex counts them for. */
+/** Checks that each follower has the leader's entries through its matchIndex. */
 const checkMatchIndexes = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, at } = step
   const { firstOwn } = logOf(monitor.logs, term)
@@ -174,10 +177,10 @@ const checkMatchIndexes = (monitor: MonitorState, step: MonitoredStep, term: num
 export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, at } = step
   if (monitor.logs.votersMayChange && mayHideEntry(monitor, step, term))
-    unsettle(monitor.findings, MEMBERSHIP_RULES, 'voters')
+    recordGap(monitor.findings, MEMBERSHIP_RULES, 'voters')
   if (step.leaderTerm !== undefined) {
     checkAppendOnly(monitor, step, term)
-    recordLeader(monitor, { leader: server, term, at, logged: true, step })
+    recordLeader(monitor, server, { term, at, logged: true, step })
     checkLeaderCompleteness(monitor, monitor.committedByLeader, term)
   }
   if (monitor.initializing) return

@@ -1,6 +1,6 @@
 /**
- * Tracks which fields a run logs at all. With `"complete":["changes"]`, such a variable keeps its
- * value, even its initial one, until a line shows another. Any other variable is unknown.
+ * Tracks which fields occur anywhere in a trace. With `"complete":["changes"]`, a variable that
+ * occurs keeps its value, even its initial one, until a line shows another. The others are unknown.
  */
 import type { TraceLine } from '../trace/RaftTrace.ts'
 

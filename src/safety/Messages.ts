@@ -1,4 +1,4 @@
-/** Records the facts that a message proves about its sender, whichever server logged the message. */
+/** Records the facts that a message proves about its sender, whichever server logged it. */
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { isCandidateIn, recordLeader, recordLogClaim, recordVote } from './Elections.ts'
@@ -48,9 +48,9 @@ const gainsEntries = (step: MonitoredStep, term: number | undefined): boolean =>
 const responds = ({ sent }: MonitoredStep, success: boolean): boolean =>
   sent.some((m) => m.type === 'AppendEntriesResponse' && m.success === success)
 
-/** Returns true if the step is known to have acknowledged or stored the request that it received. */
+/** Returns true if the step is known to have acknowledged or stored the request `m`. */
 const accepts = (step: MonitoredStep, m: LoggedMessage): boolean => {
-  if (m !== step.message || step.opaque || responds(step, false)) return false
+  if (m !== step.message || step.inputUnknown || responds(step, false)) return false
   return gainsEntries(step, m.term) || responds(step, true)
 }
 
@@ -59,10 +59,7 @@ const mustCheck = (monitor: MonitorState, step: MonitoredStep, index: number): b
   knownLess(step.before.commitIndex, index) &&
   knownLess(snapshotIndexOf(monitor, step.server), index)
 
-/**
- * Checks that a follower accepts a request only if its log matches the leader's through `index`, the
- * request's prevLogIndex (§5.3).
- */
+/** Checks that a follower accepts a request only if its log matches at prevLogIndex (§5.3). */
 const checkConsistency = (
   monitor: MonitorState,
   step: MonitoredStep,
@@ -85,7 +82,7 @@ const checkConsistency = (
   )
     server.mismatchedPrefix = { term: ownerBefore, index, at: previousAt }
   if (Math.min(most, length) >= index || !accepts(step, m)) return
-  // A response is to an earlier request if it has a lower matchIndex, and may be if writes are delayed.
+  // With a lower matchIndex or asynchronous writes, the response may be to an earlier request.
   const acknowledges = step.sent.some(
     ({ success, matchIndex = index }) => success === true && matchIndex >= index,
   )
@@ -115,7 +112,7 @@ const recordRequestEntries = (
   const { prevLogIndex: index, prevLogTerm, entries = [] } = m
   if (index === undefined) return
   const agrees = prevLogTerm !== undefined && termAt(logs, term, index) === prevLogTerm
-  // A leader may send a prevLogTerm of 0 for an index that it has compacted. It identifies no entry.
+  // A leader may send a placeholder prevLogTerm of 0 for an index that it has compacted.
   const isAccepted = !agrees && prevLogTerm !== 0 && accepts(step, m)
   const previousTerm =
     agrees || (isAccepted && mustCheck(monitor, step, index)) ? prevLogTerm : undefined
@@ -172,8 +169,8 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
 }
 
 /**
- * Returns the commitIndex that a received request proves for its term. A deposed leader may send its
- * successor's commitIndex under its own term (see `isStaleRequest`), which proves nothing.
+ * Returns the commitIndex that a received request proves for its term. A deposed leader may send
+ * its successor's commitIndex under its own term (see `isStaleRequest`), which proves nothing.
  */
 const claimedCommit = (monitor: MonitorState, { m, term, sender }: MessageFact): number => {
   const { leaderCommit = 0, prevLogIndex = Infinity, entries } = m
@@ -189,12 +186,12 @@ const claimedCommit = (monitor: MonitorState, { m, term, sender }: MessageFact):
     : leaderCommit
 }
 
-/** Records the facts for which the sender's own lines are checked elsewhere. */
+/** Records what a received message proves about the sender's role, commitIndex or log. */
 const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   const { m, term, sender, at } = fact
   // Followers may send snapshots, so only AppendEntries proves leadership.
   if (m.type !== 'AppendEntriesRequest') return recordReceivedResponse(monitor, fact)
-  if (sender !== undefined) recordLeader(monitor, { leader: sender, term, at, logged: false })
+  if (sender !== undefined) recordLeader(monitor, sender, { term, at, logged: false })
   const index = claimedCommit(monitor, fact)
   recordLeaderCommit(monitor, { term, index, at, logged: false })
 }

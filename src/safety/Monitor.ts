@@ -2,23 +2,27 @@
  * The safety monitor. It reads each line of a trace once, keeps only the facts that the lines state
  * or strictly imply, and reports a violation only if those facts contradict a safety rule whatever
  * the unlogged state was. It does not search, and it does not use the specification's message flow.
- * The approach follows Elle (Kingsbury and Alvaro, 2020): infer little, and show a witness.
+ * The approach follows Elle (Kingsbury and Alvaro, 2020): infer little, and cite the lines that
+ * prove each violation.
  *
  * A derivation may assume other rules, for example that an index and a term identify an entry. A
  * contradiction then still proves that some rule is violated, but it may be reported under the name
  * of a consequence rather than the cause.
+ *
+ * Start reading at `checkLine`. LeaderLogs.ts explains how logs are represented.
  */
 import type { ObservedState } from '../trace/Observed.ts'
 import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { checkAcknowledgments, checkCountedReplicas } from './Acknowledgments.ts'
 import { checkAllLeaders, checkCommitment } from './Commitment.ts'
+import { startsEmpty } from './Contradictions.ts'
 import { noteGapsOfRun, noteOmissions } from './Coverage.ts'
 import { checkElections, countUncomparedClaims } from './Elections.ts'
 import type { TraceLocation, Witness } from './Findings.ts'
 import { logOf, noteConfiguration, votersOf } from './LeaderLogs.ts'
 import { checkLeader, countUncheckedChanges } from './Leaders.ts'
 import { createLoggedFields, type LoggedFields, noteFields } from './LoggedFields.ts'
-import { type MonitoredStep, readStep } from './MonitoredStep.ts'
+import { changesMembership, type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
 import { trackPossibilities } from './Possibilities.ts'
@@ -33,24 +37,21 @@ import {
 } from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, countUncomparedDigests } from './StateMachine.ts'
-import { lift } from './UpperBounds.ts'
+import { markUnbounded } from './UpperBounds.ts'
 
 export interface SafetyMonitor {
-  /** Reads the next line. Throws if its server is not in the header; the trace reader rejects that. */
+  /** Reads the next line. Throws if its server is not in the header. */
   readonly add: (line: TraceLine, at: TraceLocation) => void
   /** Given the next line of each per-server file, returns the position of the one to add first. */
   readonly pick: (lines: readonly TraceLine[]) => number
   /** Returns the violations found so far, most serious first. */
   readonly violations: () => readonly SafetyViolation[]
-  /** Runs the checks that had to wait for the end of the trace. Call it once, after the last line. */
+  /** Runs the remaining checks and returns the result. Call it once, after the last line. */
   readonly finish: () => SafetyResult
 }
 
 const concernsReads = (action: string): boolean =>
   action === 'BeginReadRound' || action === 'ServeRead' || action === 'ServeLeaseRead'
-
-const changesMembership = (action: string): boolean =>
-  action === 'AddServer' || action === 'RemoveServer' || action === 'ChangeConfiguration'
 
 /** Notes whether a step shows that servers serve reads, compact their logs or change the voters. */
 const noteFeatures = (monitor: MonitorState, step: MonitoredStep): void => {
@@ -70,7 +71,7 @@ const isPreVoting = ({ actions, message, sent }: MonitoredStep): boolean =>
   message?.type === 'PreVoteResponse' ||
   sent.some(({ type }) => type === 'PreVoteRequest')
 
-/** Releases a server that has lost its persistent state from keeping its term, vote and entries. */
+/** Forgets the term, vote and acknowledgments of a server that has lost its disk. */
 const loseDisk = (server: ServerFacts): void => {
   server.diskLostInTerm = Math.max(server.diskLostInTerm, server.maxLeaderTerm, server.minTerm)
   server.acknowledged = undefined
@@ -126,17 +127,15 @@ const initialize = (
   at: TraceLocation,
 ): void => {
   const { currentTerm = 0, snapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0 } } = initial
-  const isEmpty =
-    !initial.log?.length && initial.logTail === undefined && !snapshot.lastIncludedIndex
   const state: ObservedState = {
     ...(currentTerm === 0 && { currentTerm, role: 'Follower', votedFor: null }),
-    ...(isEmpty && { commitIndex: 0, lastApplied: 0 }),
+    ...(startsEmpty(initial) && { commitIndex: 0, lastApplied: 0 }),
     ...(initial.logTail === undefined && { log: [] }),
     snapshot,
     ...initial,
   }
   checkLine(monitor, server, { server: server.id, state }, at)
-  for (const bounds of Object.values(server.may)) lift(bounds, 0, currentTerm - 1)
+  for (const bounds of Object.values(server.may)) markUnbounded(bounds, 0, currentTerm - 1)
   server.hasLogged = false
   server.maxLeaderTerm = currentTerm
 }
@@ -144,8 +143,15 @@ const initialize = (
 /** Returns the location of the header that declares a server's initial state. */
 type HeaderOf = (server: string) => TraceLocation
 
-const initializeAll = (monitor: MonitorState, headerAt: HeaderOf): void => {
-  const initial = new Map(Object.entries(monitor.header.initial ?? {}))
+/** Returns the monitor's state after it has read the header. */
+const start = (
+  header: TraceHeader,
+  order: LineOrder,
+  headerAt: HeaderOf,
+  logged = createLoggedFields(),
+): MonitorState => {
+  const monitor = createMonitorState(header, order, logged)
+  const initial = new Map(Object.entries(header.initial ?? {}))
   for (const [id, state] of initial) recordInitialSnapshot(monitor, state, headerAt(id))
   monitor.initializing = true
   for (const [id, server] of monitor.servers) {
@@ -156,16 +162,6 @@ const initializeAll = (monitor: MonitorState, headerAt: HeaderOf): void => {
   // The steps that appended these configurations are not in the trace.
   for (const log of monitor.logs.byTerm.values()) log.uncheckedConfigurations.length = 0
   Object.assign(monitor.commits, { identified: 0, unidentified: 0 })
-}
-
-const start = (
-  header: TraceHeader,
-  order: LineOrder,
-  headerAt: HeaderOf,
-  logged = createLoggedFields(),
-): MonitorState => {
-  const monitor = createMonitorState(header, order, logged)
-  initializeAll(monitor, headerAt)
   return monitor
 }
 
@@ -178,7 +174,7 @@ const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation
   noteFields(monitor.logged, line)
   if (line.diskLost === true) loseDisk(server)
   if (monitor.header.mayLoseLines === true) {
-    // Missing lines are equivalent to an opaque line that shows nothing.
+    // Model any lost lines as one step with an unknown input and an unknown resulting state.
     monitor.findings.at = undefined
     checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
     server.lastApplied = undefined
@@ -193,7 +189,7 @@ const checkAfterLastLine = (monitor: MonitorState): void => {
   checkAllLeaders(monitor)
 }
 
-/** Returns a function that runs a new monitor on only the witness lines of a violation. */
+/** Returns a function that runs a new monitor on only the lines that prove a violation. */
 const replayIn =
   ({ header, mayCompact }: MonitorState, headerAt: HeaderOf): WitnessReplay =>
   (rule, witness) => {
@@ -201,7 +197,7 @@ const replayIn =
     const excerpt: TraceHeader = {
       ...header,
       mayLoseLines: true,
-      // This is the declaration under which the rule allows the most, without being waived.
+      // Use the most permissive `membership` setting under which the rule still applies.
       membership: rule === 'ChangeAfterOwnCommit' ? 'on-append' : 'on-apply',
       ...(options && mayCompact && { options: [...options, 'Compaction'] }),
     }
@@ -216,7 +212,7 @@ const replayIn =
  * Returns a monitor for one run of one Raft group.
  *
  * @param order the order in which the lines of different servers will be added
- * @param headerAt locates the witness for a server's initial state
+ * @param headerAt locates the header that gives a server's initial state
  * @param logged fields that later lines are known to show. The monitor adds to them as it reads.
  */
 export const createMonitor = (

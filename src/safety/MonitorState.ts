@@ -12,7 +12,7 @@ import {
 import type { CoverageGap } from './Gaps.ts'
 import { createLeaderLogs, type EntryFact, type LeaderLogs } from './LeaderLogs.ts'
 import type { LoggedFields } from './LoggedFields.ts'
-import { type KnownState, knownStateOf } from './MonitoredStep.ts'
+import { type KnownState, knownStateOf, type MonitoredStep } from './MonitoredStep.ts'
 import type { SafetyRule } from './Rules.ts'
 import { createBounds, type UpperBounds } from './UpperBounds.ts'
 import type { VoterSets } from './Voters.ts'
@@ -24,15 +24,23 @@ export interface IndexFact {
   readonly at: Witness
 }
 
-/** The first `index` entries of the log of the leader of `term`, and the line that refers to them. */
-export interface LogPrefix extends IndexFact {
-  readonly term: number
-}
+/** The first `index` entries of the log of the leader of `term`, and a line that refers to them. */
+export type LogPrefix = EntryFact
 
 /** Entries that a server treats as committed. */
 export interface CommittedEntries extends LogPrefix {
-  /** Set if the server's log violates Log Matching, and its entries through this index are others. */
+  /** If set, the server's entries through this index are from another log (`mismatchedPrefix`). */
   readonly after?: number | undefined
+}
+
+/** A line that shows the state or a request of the leader of `term`. */
+export interface LeaderEvidence {
+  readonly term: number
+  readonly at: Witness
+  /** True if the leader logged the line, and false if a follower logged the leader's request. */
+  readonly logged: boolean
+  /** The leader's step, if the evidence is its state rather than a message. */
+  readonly step?: MonitoredStep | undefined
 }
 
 export interface VoteFact {
@@ -41,7 +49,7 @@ export interface VoteFact {
   readonly at: Witness
 }
 
-/** The facts that held when a read began. */
+/** The state of the cluster when a read began. */
 export interface PendingRead {
   /** The highest index that the read must reflect, according to its own server's lines. */
   readonly own: IndexFact | undefined
@@ -73,7 +81,7 @@ interface DigestFact {
   readonly at: TraceLocation
 }
 
-/** Upper bounds on the things that a server may have done in each term. */
+/** Per-term upper bounds on a server's votes, log and received messages. See UpperBounds.ts. */
 export type Possibilities = Readonly<
   Record<
     /** 1 for each candidate that the server may have voted for. */
@@ -81,8 +89,8 @@ export type Possibilities = Readonly<
     /** The number of the leader's entries that the server may have had on stable storage. */
     | 'stored'
     /**
-     * The length of the server's log while it was a prefix of the leader's log, in any term. A log
-     * whose owner is unknown counts for the server's current term.
+     * The number of entries of the leader's log that the server may have stored, even in a later
+     * term. If it is unknown which leader's log the server has, its current term is used.
      */
     | 'held'
     /** The last index that the leader's requests may have delivered to the server. */
@@ -113,23 +121,23 @@ export interface ServerFacts {
   minTermAt: Witness | undefined
   /** The only term that the server can lead without starting another election, if it is known. */
   leadableTerm: number | undefined
-  /** No leader of a later term has reached the server, except in a step that a crash interrupted. */
+  /** The highest term of a leader that may have contacted the server. See `unsavedLeaderTerm`. */
   maxLeaderTerm: number
   /** The latest term in which a line shows the server handle a leader's request. */
   followedTerm: number
-  /** No leader of a later term has reached the server in a step that a crash interrupted. */
+  /** The highest term of a leader's request during which the server may have crashed. */
   unsavedLeaderTerm: number
-  /** The server's log is a prefix of the log of this term's leader. */
+  /** A term whose leader's log has this server's log as a prefix, or undefined if none is known. */
   logOwner: number | undefined
   logOwnerAt: Witness | undefined
   logLength: number | undefined
   /** An upper bound on the log's length, which is useful when the length is unknown. */
   maxLogLength: number
-  /** The entries that the server kept in front of new entries that cannot follow them. */
+  /** The server's earlier entries, if it appended to them despite a failed consistency check. */
   mismatchedPrefix: LogPrefix | undefined
   /** True if the server may be a pre-candidate, which can start an election without an input. */
   mayBePreCandidate: boolean
-  /** The server has lost its disk since this term, so older acknowledgments no longer bind it. */
+  /** The term in which the server last lost its disk, and with it any acknowledged entries. */
   diskLostInTerm: number
   /** The latest commitIndex that the server has shown. */
   commitIndex: number
@@ -137,8 +145,11 @@ export interface ServerFacts {
   justifiedCommit: number
   /** The highest commitIndex that the server has had as a leader. */
   leaderCommit: LogPrefix | undefined
-  /** The highest index that it has applied as leader, served a read at, or committed in a past term. */
-  exposed: IndexFact | undefined
+  /**
+   * The highest index that clients may have seen on this server: one that it applied as leader,
+   * served a read at, or committed as the leader of an earlier term.
+   */
+  clientVisible: IndexFact | undefined
   snapshot: ObservedSnapshot | undefined
   /** An upper bound on the index of the entry that set the configuration on the latest line. */
   configurationIndex: number
@@ -164,7 +175,7 @@ export interface TermFacts {
   readonly claimedLogEnds: Map<string, EntryFact>
   /** The last entry that each candidate really had. Its term may be unknown. */
   readonly candidateLogEnds: Map<string, IndexFact & { readonly term: number | undefined }>
-  /** The highest index for which the leader counted each follower, and whether it was checked. */
+  /** The leader's highest matchIndex per follower. `checked` once compared with that log. */
   readonly acks: Map<string, IndexFact & { readonly checked: boolean }>
   /** The servers whose vote a candidate has logged receiving. */
   readonly receivedVotes: Set<string>
@@ -182,58 +193,58 @@ export interface TermFacts {
   commitIndex: number
   /** The commitIndex on the leader's latest line that showed it. */
   shownCommitIndex?: number
-  /** The longest prefix that the leader committed itself, rather than learned before its election. */
+  /** The longest prefix that the leader has committed itself, by counting replicas. */
   committed?: LogPrefix
 }
 
 /**
- * Whether a step is safe without a quorum: true if it is, the reason that the lines do not settle it, or
- * the declarations under which it is not.
+ * Whether a leader may commit an entry without a quorum because an earlier leader committed it:
+ * true if so, a `CoverageGap` if that is unknown, and otherwise the assumptions that rule it out.
  */
 export type Exemption = true | CoverageGap | readonly FactAssumption[]
 
-/** A claim that a quorum voted for a leader or stored an entry. See Quorums.ts. */
+/** An election or a commit, for which a quorum must have voted or stored an entry (Quorums.ts). */
 export interface QuorumClaim {
   readonly rule: SafetyRule
-  /** Identifies claims that supersede one another. */
+  /** Of the claims with the same key, only one is kept for the check at the end of the trace. */
   readonly key: string
   /** The term in which the quorum must have acted, or Infinity for any term. */
   readonly term: number
   readonly at: Witness
   /** The configurations that the leader may have used, or undefined if they are unknown. */
   readonly configurations: readonly VoterSets[] | undefined
-  /** Returns false if a server's own lines so far show that it did not take part. */
+  /** Returns false if a server's own lines so far rule out that it voted or stored the entry. */
   readonly mayHaveActed: (server: ServerFacts) => boolean
-  /** Returns true if a line shows that a server took part before the claim was made. */
+  /** Returns true if a line shows the server's vote or entry before the election or commit. */
   readonly hasActed: (server: ServerFacts) => boolean
   readonly leader?: {
     readonly id: string
-    /** True if the claim comes from one of the leader's own lines. */
+    /** True if the leader logged the election or commit itself, rather than a follower. */
     readonly logged: boolean
     readonly countsItself: boolean
     /** Returns false if the leader's lines show no response from a server. */
     readonly mayHaveHeard: (id: string) => boolean
   }
   readonly exemption?: ((atEnd: boolean) => Exemption) | undefined
-  /** Describes the violation, given the voters that can have taken part, and all of the voters. */
+  /** Describes the violation, given the voters that may be in the quorum, and all voters. */
   readonly describe: (servers: string, voters: string) => string
 }
 
-/** A quorum claim, together with the conclusions drawn about it so far. */
+/** An election or a commit whose quorum later lines may still disprove. */
 export interface OpenClaim {
   readonly claim: QuorumClaim
-  /** The servers that cannot have taken part, each with the line that proves it. */
+  /** The servers that cannot be in the quorum, each with the line that proves it. */
   readonly excluded: Map<string, Witness>
-  /** The servers that had logged nothing when the claim was made. */
+  /** The servers that had logged nothing before the election or commit. */
   readonly silent: Set<string>
-  /** True if no line had shown a membership change when the claim was made. */
+  /** True if no line had shown a membership change before the election or commit. */
   readonly assumesFixedVoters: boolean
 }
 
 export interface MonitorState {
   readonly header: TraceHeader
   readonly complete: ReadonlySet<Completeness>
-  /** True if `complete` has `changes`. */
+  /** True if the header declares that a line omits a variable only if it is unchanged. */
   readonly logsChanges: boolean
   readonly logged: LoggedFields
   order: LineOrder
@@ -243,10 +254,10 @@ export interface MonitorState {
   mayCompact: boolean
   /** True once the header or a line shows that servers serve read-only queries. */
   servesReads: boolean
-  /** True once the freshness of a read has been argued from read rounds. */
+  /** True once a read has been accepted as fresh by the argument of ReadIndex (see Reads.ts). */
   reliesOnRounds: boolean
-  /** The first line after which a response may confirm a read round falsely. */
-  unfoundedRoundAt?: Witness
+  /** The first line after which a heartbeat response may not prove that its leader still leads. */
+  unreliableRoundAt?: Witness
   /** True while the header's initial states are read. Unlogged steps led to those states. */
   initializing: boolean
   readonly findings: Findings
@@ -256,14 +267,14 @@ export interface MonitorState {
   latestLeaderTerm: number
   /** The latest term whose leader has committed an entry itself. */
   latestCommitTerm: number
-  /** Claims that later lines may still refute, by key. */
+  /** The elections and commits whose quorum is checked again after the last line, by key. */
   readonly openClaims: Map<string, OpenClaim>
   /** The longest prefix that any server has treated as committed. */
   committed?: CommittedEntries
   /** The longest prefix that a leader has committed itself. */
   committedByLeader?: LogPrefix
   readonly omissions: Omissions
-  /** How many changes of a commitIndex could and could not be tied to a log entry. */
+  /** The number of commitIndex changes for which the committed entry is known and unknown. */
   readonly commits: { identified: number; unidentified: number }
   /** State machine digests by lastApplied. */
   readonly digests: SlidingWindow<DigestFact>
@@ -299,7 +310,7 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
   commitIndex: 0,
   justifiedCommit: 0,
   leaderCommit: undefined,
-  exposed: undefined,
+  clientVisible: undefined,
   snapshot: logsChanges ? { lastIncludedIndex: 0, lastIncludedTerm: 0 } : undefined,
   configurationIndex: Infinity,
   previousConfiguration: undefined,

@@ -1,4 +1,4 @@
-/** Reads one trace line as a step of its server, using only facts that the line states or implies. */
+/** Reads a trace line as a step of its server, using only facts that the line states or implies. */
 import type { ObservedState, UntypedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
@@ -13,7 +13,7 @@ export type LoggedMessage = {
   readonly type?: MessageType | undefined
 }
 
-/** Returns the fields that the monitor reads. As with `KnownState`, all results have one shape. */
+/** Copies the fields that the monitor reads. All results have one shape, which is faster. */
 const knownMessageOf = (m: LoggedMessage, type = m.type, dest = m.dest): LoggedMessage => ({
   type,
   source: m.source,
@@ -35,28 +35,8 @@ const knownMessageOf = (m: LoggedMessage, type = m.type, dest = m.dest): LoggedM
   done: m.done,
 })
 
-/**
- * The variables that the monitor reads. Every key is present, so that all states have one shape and
- * JavaScript engines can read them quickly.
- */
-export type KnownState = {
-  readonly [
-    V in
-      | 'currentTerm'
-      | 'votedFor'
-      | 'role'
-      | 'commitIndex'
-      | 'lastApplied'
-      | 'durableIndex'
-      | 'configuration'
-      | 'matchIndex'
-      | 'snapshot'
-      | 'log'
-      | 'logTail'
-      | 'lastLogIndex'
-      | 'lastLogTerm'
-  ]: ObservedState[V]
-}
+/** A server's variables, each of which is undefined if it is unknown. */
+export type KnownState = Readonly<MutableState>
 
 export interface MonitoredStep {
   readonly line: TraceLine
@@ -68,8 +48,8 @@ export interface MonitoredStep {
   /** True if `sent` is logged, so that the step sent nothing else. */
   readonly showsSent: boolean
   readonly restarts: boolean
-  /** True unless the line names exactly one input. An opaque line may stand for any sequence of steps. */
-  readonly opaque: boolean
+  /** True unless the line names exactly one input. It may then stand for any sequence of steps. */
+  readonly inputUnknown: boolean
   readonly before: KnownState
   /** The server's previous line, or the header if that gives its state. */
   readonly previousAt: Witness | undefined
@@ -89,7 +69,7 @@ export interface MonitoredStep {
   readonly ledTerm: number | undefined
 }
 
-/** Actions that follow from other steps. A line with only these does not name its input. */
+/** Actions that a server takes by itself, so they do not reveal the input that began the step. */
 const INTERNAL = new Set([
   'UpdateTerm',
   'BecomeCandidate',
@@ -110,9 +90,6 @@ const CAMPAIGNING = new Set([
   'HandleTimeoutNowRequest',
 ])
 
-/** Actions that only a leader takes, and after which it still leads. */
-const LEADING = new Set(['ClientRequest', 'AddServer', 'RemoveServer', 'ChangeConfiguration'])
-
 /** The type of message that each `Handle...` action receives. */
 const RECEIVES: ReadonlyMap<string, readonly [MessageType]> = new Map(
   messageTypes.map((type) => [`Handle${type}`, [type]]),
@@ -122,20 +99,25 @@ const NONE = [] as const
 
 const isInput = (name: string): boolean => !INTERNAL.has(name)
 const isCampaigning = (name: string): boolean => CAMPAIGNING.has(name)
-export const isLeading = (name: string): boolean => LEADING.has(name)
+
+export const changesMembership = (name: string): boolean =>
+  name === 'AddServer' || name === 'RemoveServer' || name === 'ChangeConfiguration'
+
+/** Returns true for an action that only a leader takes, and after which it still leads. */
+export const isLeading = (name: string) => name === 'ClientRequest' || changesMembership(name)
 
 /** Returns true if the step may have handled a message of this type. */
-export const mayHandle = ({ opaque, message }: MonitoredStep, type: MessageType): boolean =>
-  opaque || message?.type === type
+export const mayHandle = ({ inputUnknown, message }: MonitoredStep, type: MessageType): boolean =>
+  inputUnknown || message?.type === type
 
 /** Returns true if the step may have handled a request from a leader. */
 export const mayReceiveEntries = (step: MonitoredStep): boolean =>
   mayHandle(step, 'AppendEntriesRequest') || mayHandle(step, 'InstallSnapshotRequest')
 
-/** Returns false if the step handles no snapshot, or is known to leave the server's snapshot as it is. */
+/** Returns false if the step receives no snapshot, or is known not to install it. */
 export const mayInstallSnapshot = (step: MonitoredStep): boolean => {
-  const { opaque, message: m, state, minTerm } = step
-  if (opaque || m?.type !== 'InstallSnapshotRequest') return opaque
+  const { inputUnknown, message: m, state, minTerm } = step
+  if (inputUnknown || m?.type !== 'InstallSnapshotRequest') return inputUnknown
   const isRejected = step.sent.some((r) => r.type === 'InstallSnapshotResponse' && r.done === false)
   const index = state.snapshot?.lastIncludedIndex
   return !isRejected && !knownLess(m.term, minTerm) && !knownLess(index, m.lastIncludedIndex)
@@ -185,13 +167,13 @@ const receivedMessage = (
   return knownMessageOf(m, m.type ?? handled[0], m.dest ?? server)
 }
 
-/** Returns true if a crash interrupted the line's step, and the Restart is on the server's next line. */
+/** Returns true if a crash interrupted the step, and the Restart is on the server's next line. */
 export const endsInCrash = (line: TraceLine): boolean =>
   line.interrupted === true && !namesOf(line).includes('Restart')
 
 /**
- * Returns true if a variable that the line omits is unchanged, provided that the run logs it at all. A
- * step that ends in a crash has no state to log.
+ * Returns true if a variable that the line omits is unchanged, provided that the run logs it at
+ * all. A step that ends in a crash has no state to log.
  */
 export const logsChangesOn = (monitor: MonitorState, line: TraceLine): boolean =>
   monitor.logsChanges && !monitor.initializing && !endsInCrash(line)
@@ -206,10 +188,13 @@ export const interruptedLeaderTerm = ({ line, restarts, message }: MonitoredStep
     ? (message.term ?? Infinity)
     : 0
 
-type MutableState = { -readonly [V in keyof KnownState]: KnownState[V] }
+type MutableState = ReturnType<typeof knownStateOf>
 
-/** Returns the variables that `shown` states. */
-export const knownStateOf = (shown: ObservedState | undefined): MutableState => ({
+/**
+ * Copies the variables that the monitor reads from a logged state. Every key is present, so that
+ * all states have one shape and JavaScript engines can read them quickly.
+ */
+export const knownStateOf = (shown: ObservedState | undefined) => ({
   currentTerm: shown?.currentTerm,
   votedFor: shown?.votedFor,
   role: shown?.role,
@@ -249,7 +234,7 @@ const leads = ({ role, currentTerm }: KnownState, term: number | undefined): boo
 const onlyLeads = (line: TraceLine, actions: readonly string[]): boolean =>
   line.message === undefined && actions.length > 0 && actions.every(isLeading)
 
-/** Returns the step that a line describes. Does not change any facts. */
+/** Returns the step that a line describes. Does not modify `monitor` or `server`. */
 export const readStep = (
   monitor: MonitorState,
   server: ServerFacts,
@@ -260,25 +245,25 @@ export const readStep = (
   const handled = handledTypes(actions)
   const message = receivedMessage(line, handled)
   const restarts = actions.includes('Restart')
-  const opaque =
+  const inputUnknown =
     !namesInput(actions, message) ||
     handled.length > 1 ||
     (restarts && monitor.header.logMayLoseTail === true)
-  const mayCampaign = opaque || restarts || namesCampaign(actions, message)
+  const mayCampaign = inputUnknown || restarts || namesCampaign(actions, message)
   const leadableTerm = mayCampaign ? undefined : server.leadableTerm
   const { state: before, minTerm } = server
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
   if (logsChangesOn(monitor, line)) addUnchanged(state, before, monitor.logged)
   const actsAsLeader = state.role === undefined && onlyLeads(line, actions)
-  // A role that the server has never logged must stay out of its state, or it would carry over.
+  // Infer the role only if the trace logs roles. Otherwise, no later line would ever reset it.
   if (actsAsLeader && before.role === 'Leader') state.role = 'Leader'
   // A server cannot lead a later term than it last showed without starting an election.
   if (state.role === 'Leader') state.currentTerm ??= leadableTerm
   const term = state.currentTerm
   const leaderTerm = state.role === 'Leader' || actsAsLeader ? term : undefined
   // A leader that removes itself commits and steps down in a single step.
-  const wasLeader = !opaque && !restarts && leads(before, term)
+  const wasLeader = !inputUnknown && !restarts && leads(before, term)
   return {
     line,
     at,
@@ -288,7 +273,7 @@ export const readStep = (
     sent: sent?.length ? sent.map((m) => knownMessageOf(m)) : NONE,
     showsSent: sent !== undefined,
     restarts,
-    opaque,
+    inputUnknown,
     before,
     previousAt: server.at,
     lengthBefore: server.logLength,

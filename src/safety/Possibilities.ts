@@ -1,4 +1,7 @@
-/** Records everything that a step may have done. The quorum rules argue from these upper bounds. */
+/**
+ * Records the votes that a step may have cast, the entries that it may have stored, and the
+ * messages that it may have received. Quorums.ts rules out a quorum if even these are too few.
+ */
 import { commonPrefix } from './LeaderLogs.ts'
 import {
   interruptedLeaderTerm,
@@ -10,7 +13,7 @@ import {
 } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
-import { closeAt, lift, raise, type StepTerm } from './UpperBounds.ts'
+import { endUnboundedAt, markUnbounded, raise, type StepTerm } from './UpperBounds.ts'
 
 const recordVote = (step: MonitoredStep, received: StepTerm): void => {
   const { server, message, state, term, sent } = step
@@ -49,7 +52,7 @@ const recordRequests = (monitor: MonitorState, step: MonitoredStep, received: St
   if (asksForVote) recordVote(step, received)
   if (!mayReceiveEntries(step)) return
   server.maxLeaderTerm = Math.max(server.maxLeaderTerm, received.term ?? Infinity)
-  if (!step.opaque || step.sent.some(({ type }) => type === 'AppendEntriesResponse'))
+  if (!step.inputUnknown || step.sent.some(({ type }) => type === 'AppendEntriesResponse'))
     server.followedTerm = Math.max(server.followedTerm, received.term ?? 0)
   raise(server.may.delivered, received, lastIndexDelivered(step.message))
   if (received.term !== step.term) recordStored(monitor, step, received)
@@ -63,9 +66,12 @@ const countableIndex = (m: LoggedMessage): number => {
   return m.success === false ? 0 : (m.matchIndex ?? m.lastLogIndex ?? Infinity)
 }
 
-const recordResponses = ({ server, message, opaque }: MonitoredStep, received: StepTerm): void => {
+const recordResponses = (
+  { server, message, inputUnknown }: MonitoredStep,
+  received: StepTerm,
+): void => {
   const { votesReceived, acksReceived } = server.may
-  if (opaque) {
+  if (inputUnknown) {
     raise(votesReceived, received, 1)
     raise(acksReceived, received, Infinity)
   } else if (message?.type === 'RequestVoteResponse') {
@@ -88,13 +94,13 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
-  // The bounds are already closed if the previous line showed the same term.
+  // If the previous line showed the same term, there are no steps with an unknown term to resolve.
   if (step.before.currentTerm === term && term === minTerm) return
   const commitsNothing = knownEqual(step.before.commitIndex, step.state.commitIndex)
   for (const bounds of Object.values(server.may)) {
-    // An opaque line may stand for steps in every term that it passes through.
+    // A line with an unknown input may stand for steps in every term since the previous line.
     const isShown = bounds === server.may.committed && commitsNothing
-    if (step.opaque && term > minTerm && !isShown) lift(bounds, minTerm, term - 1)
-    closeAt(bounds, term)
+    if (step.inputUnknown && term > minTerm && !isShown) markUnbounded(bounds, minTerm, term - 1)
+    endUnboundedAt(bounds, term)
   }
 }

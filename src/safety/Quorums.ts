@@ -1,19 +1,19 @@
 /**
- * Checks claims that a quorum voted for a leader or stored an entry.
+ * Checks that each election and each commit had a quorum. A `QuorumClaim` stands for either.
  *
- * Refuting such a claim means proving that something did not happen. The proof normally comes from
- * the other servers' lines: a server logs a vote or an entry before anyone relies on it. It comes
- * from the leader's lines only if the header declares that all received responses are logged.
+ * Reporting a violation means proving that too many servers did not vote or store the entry. The
+ * proof normally comes from those servers' lines, because a server logs a vote or an entry before
+ * it responds. The leader's lines suffice only if the header declares that they show all responses.
  */
 import { configurationsIn } from './Configurations.ts'
-import { assuming, check, count, unsettle, type FactAssumption, type Witness } from './Findings.ts'
+import { assuming, check, count, recordGap, type FactAssumption, type Witness } from './Findings.ts'
 import { votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState, OpenClaim, QuorumClaim, ServerFacts } from './MonitorState.ts'
 import { isQuorum, sameVoters, showServers, showVoters, type VoterSets } from './Voters.ts'
 
-/** The declarations that a conclusion depends on, or undefined if it cannot be drawn. */
-export type Premises = readonly FactAssumption[] | undefined
+/** The header settings that a conclusion relies on, or undefined if it cannot be drawn. */
+export type Assumptions = readonly FactAssumption[] | undefined
 
 /**
  * Returns true if the header declares that every server is logged. A message from a server without
@@ -23,13 +23,16 @@ export const logsAllServers = ({ complete, servers }: MonitorState): boolean =>
   complete.has('steps') &&
   ![...servers.values()].some(({ heardAt, hasLogged }) => heardAt !== undefined && !hasLogged)
 
-/** Returns the premises for concluding that all of a server's lines in `term` have been read. */
-export const termClosure = (
+/**
+ * Returns the assumptions under which the monitor has read all of a server's steps in `term` up to
+ * the current line, or undefined if some may be unread or lost.
+ */
+export const allStepsRead = (
   monitor: MonitorState,
   server: ServerFacts,
   term: number,
   atEnd: boolean,
-): Premises => {
+): Assumptions => {
   const { header, order } = monitor
   if (server.minTerm > term) return []
   if (header.mayLoseLines === true) return undefined
@@ -48,14 +51,14 @@ const statedConfiguration = ({ logs }: MonitorState, step: MonitoredStep | undef
     : undefined
 }
 
-/** Tracks how long a server has shown its configuration. Call this after `trackLog`. */
+/** Bounds the log index of the configuration that a server logs. Call this after `trackLog`. */
 export const trackConfiguration = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, before, opaque, ledTerm } = step
+  const { server, before, inputUnknown, ledTerm } = step
   // A configuration that a server has before it leads precedes every entry of its own term.
   const isInherited = step.state.role !== undefined && step.state.role !== 'Leader'
   if (!monitor.logs.votersMayChange || isInherited) server.configurationIndex = 0
   else if (statedConfiguration(monitor, step) === undefined) {
-    const isOneChange = !opaque && ledTerm !== undefined
+    const isOneChange = !inputUnknown && ledTerm !== undefined
     server.configurationIndex = server.maxLogLength
     server.previousConfiguration = isOneChange
       ? votersOf(monitor.logs, before.configuration)
@@ -75,9 +78,9 @@ const effectiveThrough = (
 }
 
 /**
- * Returns every configuration that the leader of `term` may use to count a quorum for entry `index`,
- * or undefined if they are unknown. Covers leaders that use a configuration once it is appended and
- * leaders that wait until it is applied.
+ * Returns every configuration that the leader of `term` may use to count a quorum for entry
+ * `index`, or undefined if they are unknown. Covers leaders that use a configuration once it is
+ * appended and leaders that wait until it is applied.
  *
  * @param step the step in which the leader counted the quorum, if it is known
  */
@@ -99,16 +102,19 @@ export const possibleConfigurations = (
     : possible
 }
 
-/** Returns true if the header declares that a configuration takes effect only once it is applied. */
+/** Returns true if the header declares that a configuration takes effect when it is applied. */
 export const appliesLate = ({ header }: MonitorState): boolean =>
   header.membership === 'on-apply' || header.options?.includes('ConfigurationAppliedLate') === true
 
 /**
- * Returns the earlier configurations that may have been in effect just before the uncommitted entry
- * `index`, or undefined if they are unknown. There is at most one, because changes happen one at a time.
+ * Returns the leader's previous configuration if its current one may begin at or after the
+ * uncommitted entry `index`, and otherwise none. Returns undefined if it is needed but unknown.
+ * Older configurations do not matter, because only one change can be uncommitted.
  */
-const shownSince = ({ configurationIndex, previousConfiguration }: ServerFacts, index: number) =>
-  configurationIndex < index ? [] : previousConfiguration && [previousConfiguration]
+const previousConfigurationAt = (
+  { configurationIndex, previousConfiguration }: ServerFacts,
+  index: number,
+) => (configurationIndex < index ? [] : previousConfiguration && [previousConfiguration])
 
 /**
  * Returns every configuration in which a quorum commits an entry of the leader's own term. Besides
@@ -123,7 +129,7 @@ export const commitConfigurations: typeof possibleConfigurations = (monitor, ter
     configurationsIn(logs, term, log.length, log.index - 1)?.filter(
       (_, k, all) => (all[k + 1]?.index ?? Infinity) >= log.index,
     )
-  const since = inLog ?? (step && shownSince(step.server, log?.index ?? 1))
+  const since = inLog ?? (step && previousConfigurationAt(step.server, log?.index ?? 1))
   const others = since?.filter((each) => !current.some((known) => sameVoters(each, known)))
   return others && [...current, ...others]
 }
@@ -139,7 +145,7 @@ export const isCommitQuorum = (
     ? isQuorum(configuration, includes)
     : !isQuorum(configuration, (id) => !includes(id))
 
-/** Returns true if the servers that satisfy `includes` would justify the claim. */
+/** Returns true if the servers that satisfy `includes` are enough for the election or commit. */
 const suffice = (
   monitor: MonitorState,
   { rule, configurations = [] }: QuorumClaim,
@@ -154,41 +160,38 @@ const suffice = (
       : isQuorum(configuration, includes)
   })
 
-/** Returns the premises for concluding that all responses to the claim's leader have been read. */
-const responseClosure = (
+/** Returns the assumptions under which the monitor has read every response to the leader. */
+const allResponsesRead = (
   monitor: MonitorState,
   { leader, term }: QuorumClaim,
   atEnd: boolean,
-): Premises => {
+): Assumptions => {
   if (!monitor.complete.has('received') || leader === undefined) return undefined
   if (leader.logged) return ['received']
-  // The claim comes from another server's line, and the leader's own log may end before it.
+  // Only a follower's line shows the election or commit, and the leader's trace may end before it.
   const server = monitor.servers.get(leader.id)
-  return server && termClosure(monitor, server, term, atEnd)?.concat('received')
+  return server && allStepsRead(monitor, server, term, atEnd)?.concat('received')
 }
 
-/**
- * Adds the servers that cannot have taken part to `excluded`. Returns true if later lines
- * could exclude more of them.
- */
+/** Adds the servers that cannot be in the quorum to `excluded`. Returns true if more may follow. */
 const exclude = (
   monitor: MonitorState,
   { claim, excluded, silent }: OpenClaim,
   atEnd: boolean,
 ): boolean => {
   const { leader } = claim
-  const byResponses = responseClosure(monitor, claim, atEnd)
+  const byResponses = allResponsesRead(monitor, claim, atEnd)
   const isOrdered = monitor.order !== 'per-server' && monitor.header.mayLoseLines !== true
   let isOpen = false
   for (const [id, server] of monitor.servers) {
     if (id === leader?.id || excluded.has(id)) continue
-    const closure = termClosure(monitor, server, claim.term, atEnd)
+    const assumed = allStepsRead(monitor, server, claim.term, atEnd)
     const mayHaveActed = claim.mayHaveActed(server)
-    if (closure !== undefined && (!mayHaveActed || silent.has(id)))
-      excluded.set(id, assuming(server.at ?? claim.at, mayHaveActed ? ['causal'] : closure))
+    if (assumed !== undefined && (!mayHaveActed || silent.has(id)))
+      excluded.set(id, assuming(server.at ?? claim.at, mayHaveActed ? ['causal'] : assumed))
     else if (byResponses !== undefined && leader?.mayHaveHeard(id) === false)
       excluded.set(id, assuming(claim.at, byResponses))
-    else if (closure === undefined) {
+    else if (assumed === undefined) {
       isOpen ||= byResponses === undefined
       // A server without a line so far has done nothing, provided that it turns out to be logged.
       if (!atEnd && isOrdered && !mayHaveActed) silent.add(id)
@@ -197,7 +200,7 @@ const exclude = (
   return isOpen
 }
 
-/** Returns the claim's line, with the declarations that determine the claim's configurations. */
+/** Returns the line of the election or commit, with the assumptions that determine its voters. */
 const claimWitness = (
   { header }: MonitorState,
   { claim: { at }, assumesFixedVoters }: OpenClaim,
@@ -206,13 +209,13 @@ const claimWitness = (
   return header.membership === 'on-append' ? assuming(at, ['on-append']) : at
 }
 
-/** Keeps a claim until the end of the trace. At most one claim per key is kept, to bound memory. */
+/** Schedules a quorum for another check after the last line. Keeps one per key, to bound memory. */
 const postpone = ({ openClaims, order }: MonitorState, open: OpenClaim): void => {
   const { key } = open.claim
   if (order === 'per-server' || !openClaims.has(key)) openClaims.set(key, open)
 }
 
-/** Describes a refuted claim. Names the voters, and any other server that the leader may have counted. */
+/** Describes a missing quorum, and names any non-voter that the leader may have counted. */
 const describe = ({ servers }: MonitorState, { claim, excluded }: OpenClaim): string => {
   const { configurations = [], leader } = claim
   const isVoter = (id: string): boolean =>
@@ -229,7 +232,10 @@ const describe = ({ servers }: MonitorState, { claim, excluded }: OpenClaim): st
   ].join(' ')
 }
 
-/** Tries to refute a claim, and postpones it if later lines could. Returns false if it is refuted. */
+/**
+ * Reports a violation and returns false if too few servers can be in the quorum. If later lines
+ * could still show that, schedules another check.
+ */
 const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boolean => {
   const { claim, excluded, silent } = open
   const isOpen = exclude(monitor, open, atEnd)
@@ -253,7 +259,7 @@ const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boole
   return true
 }
 
-/** Counts a claim as holding if the lines before it show a quorum that took part. */
+/** Records that the rule held if earlier lines show a whole quorum, or else that it is unknown. */
 const countSupport = (monitor: MonitorState, { claim, excluded }: OpenClaim): void => {
   const hasActed = (id: string): boolean => {
     const server = monitor.servers.get(id)
@@ -266,8 +272,8 @@ const countSupport = (monitor: MonitorState, { claim, excluded }: OpenClaim): vo
 }
 
 /**
- * Checks a claim now, or at the end of the trace if later lines could refute it. If the claim is not
- * refuted and depends on the leader counting itself, returns the witness for that conclusion.
+ * Checks the quorum of an election or a commit, and again after the last line if necessary. If a
+ * quorum is possible only with the leader in it, returns the evidence for that.
  */
 export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness | undefined => {
   // Without an order between the servers' lines, an earlier line may have happened later.
@@ -289,16 +295,16 @@ export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness 
   if (!evaluate(monitor, open, false)) return undefined
   countSupport(monitor, open)
   if (suffice(monitor, claim, isOther)) return undefined
-  const premises = new Set<FactAssumption>()
+  const assumptions = new Set<FactAssumption>()
   for (const { assumes = [] } of open.excluded.values())
-    for (const each of assumes) premises.add(each)
-  return assuming(claimWitness(monitor, open), [...premises])
+    for (const each of assumes) assumptions.add(each)
+  return assuming(claimWitness(monitor, open), [...assumptions])
 }
 
-/** Checks the postponed claims after the last line. */
+/** Checks the quorums that had to wait for the last line. */
 export const checkOpenClaims = (monitor: MonitorState): void => {
   for (const open of monitor.openClaims.values())
     if (open.assumesFixedVoters && monitor.logs.votersMayChange)
-      unsettle(monitor.findings, [open.claim.rule], 'voters', open.claim.at)
+      recordGap(monitor.findings, [open.claim.rule], 'voters', open.claim.at)
     else evaluate(monitor, open, true)
 }

@@ -1,20 +1,20 @@
 /**
- * Interleaves the lines of per-server files. Any order is sound, but the monitor settles the most
- * rules if it reads a leader's request before the request's receipt, and keeps related lines close.
+ * Interleaves the lines of per-server files. No order causes a false alarm, but the monitor can
+ * check the most if it reads the sending of a request shortly before its receipt.
  */
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import type { LoggedMessage } from './MonitoredStep.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownLess } from './Unknown.ts'
 
-/** Returns a server's progress within its term. A leader goes first, as it explains its followers. */
+/** Returns a sort key within a term: the log's length, with a leader before its followers. */
 const positionOf = ({ logLength = 0, state }: ServerFacts): number =>
   state.role === 'Leader' ? logLength - 0.5 : logLength
 
 const isBehind = (a: ServerFacts | undefined, b: ServerFacts): boolean =>
   a !== undefined && (a.minTerm - b.minTerm || positionOf(a) - positionOf(b)) < 0
 
-/** Returns true if a request shows entries or commits that its leader's lines have not shown yet. */
+/** Returns true if a request has entries or commits that its leader's lines have not shown yet. */
 const isAhead = ({ terms, logged }: MonitorState, m: LoggedMessage, term: number): boolean => {
   const { commitIndex = 0, logLength } = terms.get(term) ?? {}
   return (

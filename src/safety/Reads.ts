@@ -1,11 +1,11 @@
 /**
  * The safety rules for read-only queries (§8, dissertation §6.4).
  *
- * A read is stale if it misses something that happened before it began. Lines in real-time order show
- * all of that. In any other order, only the reading server's own past is known, so a stale read is
- * rarely provable. The monitor can still confirm that a read is fresh, by the argument of ReadIndex.
+ * A read is stale if it misses an entry that was committed before it began. Proving that usually
+ * takes lines in real-time order. In any order, the monitor can confirm that a read is fresh as
+ * ReadIndex does: its leader has applied all committed entries, and a quorum still follows it.
  */
-import { assuming, check, count, relyOn, unsettle } from './Findings.ts'
+import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import {
@@ -37,15 +37,11 @@ const NO_READS: readonly PendingRead[] = []
 const higher = <A extends IndexFact>(a: A | undefined, b: A | undefined): A | undefined =>
   (b?.index ?? 0) > (a?.index ?? 0) ? b : a
 
-/** Records that clients may have seen the entries through `index` on this server. */
-const expose = (server: ServerFacts, fact: IndexFact | undefined): void => {
-  server.exposed = higher(server.exposed, fact)
-}
-
 /** Records a commitIndex that `leader` has had while it led `commit.term`. */
 export const recordCommitForReads = (leader: ServerFacts, commit: LogPrefix): void => {
   const { leaderCommit } = leader
-  if (leaderCommit !== undefined && leaderCommit.term < commit.term) expose(leader, leaderCommit)
+  if (leaderCommit !== undefined && leaderCommit.term < commit.term)
+    leader.clientVisible = higher(leader.clientVisible, leaderCommit)
   leader.leaderCommit = higher(leaderCommit, commit)
 }
 
@@ -62,11 +58,12 @@ const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
   // A leader may serve a read before it has applied the entries that it has committed in its term.
   const mayLead = ledTerm !== undefined || (state.role ?? 'Leader') === 'Leader'
   const isExempt = mayLead && (server.leaderCommit?.term ?? 0) >= server.minTerm
-  let required = higher(server.exposed, isExempt ? undefined : server.leaderCommit)
+  let required = higher(server.clientVisible, isExempt ? undefined : server.leaderCommit)
   const own = required
   if (isRealTime)
     for (const other of monitor.servers.values())
-      if (other !== server) required = higher(required, higher(other.exposed, other.leaderCommit))
+      if (other !== server)
+        required = higher(required, higher(other.clientVisible, other.leaderCommit))
   return { own, required, onFollower: !mayLead, progress: progressOf(monitor, step), at }
 }
 
@@ -93,7 +90,7 @@ const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead |
     return reads
   }
   if (actions.includes('ServeRead') || mayHideLeaseRead(monitor, step))
-    unsettle(monitor.findings, READ_RULES, 'reads')
+    recordGap(monitor.findings, READ_RULES, 'reads')
   if (!isLeaseRead) return []
   // A lease read begins and ends in a single step.
   monitor.logged.reads = true
@@ -147,7 +144,7 @@ const checkOwnCommit = (monitor: MonitorState, step: MonitoredStep, term: number
   ])
 }
 
-/** Returns true if the step confirms a read round that it did not receive in its current term. */
+/** Returns true if a response echoes a `readRound` that no request of the current term carried. */
 const confirmsFalsely = ({ message, sent, term }: MonitoredStep): boolean =>
   sent.some(
     ({ type, term: responseTerm, readRound = 0 }) =>
@@ -156,10 +153,10 @@ const confirmsFalsely = ({ message, sent, term }: MonitoredStep): boolean =>
         (knownEqual(responseTerm, term) && message?.term === term ? (message?.readRound ?? 0) : 0),
   )
 
-/** Records the read rounds that a step starts and confirms. */
+/** Records the heartbeat rounds of ReadIndex that a leader starts and followers acknowledge. */
 const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
   const { message, sent, ledTerm, at } = step
-  if (confirmsFalsely(step)) monitor.unfoundedRoundAt ??= at
+  if (confirmsFalsely(step)) monitor.unreliableRoundAt ??= at
   if (ledTerm === undefined) return
   const facts = termFacts(monitor, ledTerm)
   if (!step.showsSent) facts.roundSent = Infinity
@@ -170,7 +167,7 @@ const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
     facts.roundsConfirmed.set(source, Math.max(facts.roundsConfirmed.get(source) ?? 0, readRound))
 }
 
-/** Confirms a leader's reads once a quorum has acknowledged a round or an entry that came after them. */
+/** Marks a leader's reads as fresh once a quorum has acknowledged a later heartbeat or entry. */
 const checkLeadership = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { id, logLength: length } = step.server
   const facts = termFacts(monitor, term)
@@ -197,21 +194,21 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
     if (ledTerm !== undefined && read?.onFollower !== true) checkOwnCommit(monitor, step, ledTerm)
   }
   // A server that has forgotten a later term can confirm a deposed leader.
-  if (step.line.diskLost === true) monitor.unfoundedRoundAt ??= at
+  if (step.line.diskLost === true) monitor.unreliableRoundAt ??= at
   const isVisible = ledTerm !== undefined || served.length > 0
-  if (isVisible && index > (server.exposed?.index ?? 0)) server.exposed = { index, at }
+  if (isVisible && index > (server.clientVisible?.index ?? 0)) server.clientVisible = { index, at }
   if (monitor.order === 'real-time' || !monitor.servesReads) return
   if (monitor.header.options?.includes('ReadIndex')) trackRounds(monitor, step)
   if (ledTerm !== undefined) checkLeadership(monitor, step, ledTerm)
 }
 
-/** Counts the reads that a later leader may have made stale, after the last line. */
+/** Marks ReadFreshness as not fully checked if a read's leader may already have been deposed. */
 export const countUnconfirmedReads = (monitor: MonitorState): void => {
-  const { findings, terms, unfoundedRoundAt } = monitor
+  const { findings, terms, unreliableRoundAt } = monitor
   const lastCommitTerm = logsAllServers(monitor) ? monitor.latestCommitTerm : Infinity
   for (const [term, { unconfirmedRead }] of terms)
     if (unconfirmedRead !== undefined && term < lastCommitTerm)
-      unsettle(findings, ['ReadFreshness'], 'order', unconfirmedRead.at)
-  if (monitor.reliesOnRounds && unfoundedRoundAt !== undefined)
-    unsettle(findings, ['ReadFreshness'], 'order', unfoundedRoundAt)
+      recordGap(findings, ['ReadFreshness'], 'order', unconfirmedRead.at)
+  if (monitor.reliesOnRounds && unreliableRoundAt !== undefined)
+    recordGap(findings, ['ReadFreshness'], 'order', unreliableRoundAt)
 }

@@ -59,8 +59,8 @@ export const READ_RULES: readonly SafetyRule[] = ['ReadFreshness', 'ReadAfterOwn
 export const SAFETY_RULE_NAMES = Object.keys(SAFETY_RULES) as readonly SafetyRule[]
 
 /**
- * The rules that the monitor assumes when it concludes that another rule holds. Most of them compare
- * logs by their last index and term, which identify a log only if Log Matching holds.
+ * For each rule, the other rules that the monitor assumes when it checks that rule. Most checks
+ * compare logs by their last index and term, which identify a log only if Log Matching holds.
  */
 export const PREMISES: Readonly<Partial<Record<SafetyRule, readonly SafetyRule[]>>> = {
   StateMachineSafety: ['LogMatching'],

@@ -10,7 +10,7 @@ import {
 import type { MonitorState } from './MonitorState.ts'
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule, type SafetyRuleInfo } from './Rules.ts'
 
-/** A header declaration, or the default for an absent one, that a violation may depend on. */
+/** A header setting, explicit or by default, that the proof of a violation may rely on. */
 export type TraceAssumption = 'no-lost-lines' | 'changes' | FactAssumption
 
 export interface SafetyViolation {
@@ -19,12 +19,12 @@ export interface SafetyViolation {
   readonly message: string
   /** The lines that prove the violation. The last one is the line that completes the proof. */
   readonly witness: readonly TraceLocation[]
-  /** The violation stands whether or not any other declaration is true. */
+  /** The header settings that the proof relies on. The others may be wrong without affecting it. */
   readonly assumptions: readonly TraceAssumption[]
 }
 
 export interface SafetyResult {
-  /** `inconclusive` means that the trace shows no term, or does not tie most commits to an entry. */
+  /** `inconclusive` if no line has currentTerm, or the entry at most commit indexes is unknown. */
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
   /** The fields to log, as the object of "Log ...". Present only if safety is inconclusive. */
   readonly missing?: string
@@ -38,7 +38,7 @@ export interface SafetyResult {
   readonly outOfOrderAt?: TraceLocation
 }
 
-/** Returns true if the witness lines violate `rule` even if any other lines are missing. */
+/** Returns true if these lines alone violate `rule`, whatever happened between them. */
 export type WitnessReplay = (rule: SafetyRule, witness: readonly Witness[]) => boolean
 
 const FACT_ASSUMPTIONS: readonly FactAssumption[] = [
@@ -51,9 +51,9 @@ const FACT_ASSUMPTIONS: readonly FactAssumption[] = [
 ]
 
 /**
- * Returns the declarations that a violation may depend on. Most declarations are tracked per fact.
- * The two that carry state from line to line affect almost every fact, so they are listed unless
- * the witness lines suffice by themselves.
+ * Returns the header settings that the proof of a violation may rely on. Each line of the proof
+ * lists its own, except for two that almost every inference uses: that no line is lost, and that an
+ * omitted variable is unchanged. Those are included unless a replay succeeds without them.
  */
 const assumptionsOf = (
   { header, logsChanges }: MonitorState,

@@ -1,4 +1,7 @@
-/** Tracks each server's log as a length and the term of the leader whose log it is a prefix of. */
+/**
+ * Tracks each server's log. Every log is a prefix of some leader's log, so it is stored as a length
+ * and that leader's term, `logOwner`. LeaderLogs.ts has the entries.
+ */
 import type { LogTail } from '../trace/Observed.ts'
 import { count } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
@@ -41,7 +44,10 @@ export const snapshotOf = ({ logged, initializing }: MonitorState, server: Serve
 export const snapshotIndexOf = (monitor: MonitorState, server: ServerFacts): number | undefined =>
   snapshotOf(monitor, server)?.lastIncludedIndex ?? (monitor.mayCompact ? undefined : 0)
 
-/** `log` starts after the snapshot, so its indexes are known only if one of its ends is. */
+/**
+ * Returns the logged entries with their first index. For `log`, that index follows from
+ * lastLogIndex or from the snapshot.
+ */
 const tailOf = (
   { log, logTail, lastLogIndex: length }: KnownState,
   snapshotIndex: number | undefined,
@@ -51,7 +57,7 @@ const tailOf = (
   return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
 }
 
-/** Returns true if the run shows only the last index and term of a log, each of them when it changes. */
+/** Returns true if the trace has no entries, but every change of lastLogIndex and lastLogTerm. */
 const logsChangedEnd = (monitor: MonitorState, { line }: MonitoredStep): boolean => {
   const { lastLogIndex, lastLogTerm, logTail } = monitor.logged
   return lastLogIndex && lastLogTerm && !logTail && logsChangesOn(monitor, line)
@@ -76,8 +82,8 @@ const shownLog = (monitor: MonitorState, step: MonitoredStep): ShownLog => {
   }
 }
 
-const mayAppendAsLeader = ({ opaque, state, before }: MonitoredStep): boolean =>
-  opaque || (state.role ?? 'Leader') === 'Leader' || (before.role ?? 'Leader') === 'Leader'
+const mayAppendAsLeader = ({ inputUnknown, state, before }: MonitoredStep): boolean =>
+  inputUnknown || (state.role ?? 'Leader') === 'Leader' || (before.role ?? 'Leader') === 'Leader'
 
 const deliveredBy = (step: MonitoredStep): number =>
   mayReceiveEntries(step) ? lastIndexDelivered(step.message) : 0
@@ -87,8 +93,8 @@ const maxLengthAfter = (step: MonitoredStep): number =>
   mayAppendAsLeader(step) ? Infinity : Math.max(step.server.maxLogLength, deliveredBy(step))
 
 /**
- * Returns an index through which the log still matches the log of its previous owner. Entries arrive
- * only in a leader's request or by leading, so any other step can only remove entries.
+ * Returns an index through which the log is still a prefix of the same leader's log as before the
+ * step. A server gains entries only as a leader or from one, so other steps can only remove them.
  */
 const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: ShownLog): number => {
   const { server, message } = step
@@ -104,7 +110,7 @@ const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: Shown
     (step.state.logTail !== undefined || (log.unchanged && monitor.logged.lastLogTerm))
   if (!mayHandle(step, 'AppendEntriesRequest') || delivered === 0 || showsAllChanges)
     return existing
-  if (step.opaque || message === undefined) return 0
+  if (step.inputUnknown || message === undefined) return 0
   const matching = commonPrefix(monitor.logs, message.term, owner).least
   return Math.min(existing, Math.max(message.prevLogIndex ?? 0, matching))
 }
@@ -170,34 +176,34 @@ const mayDiscardLog = (
   !knownLess(snapshotIndex, length)
 
 /** Returns true if the step rejects its request, which is then not the source of any entry. */
-const rejects = ({ opaque, message, minTerm, sent }: MonitoredStep): boolean =>
-  !opaque &&
+const rejects = ({ inputUnknown, message, minTerm, sent }: MonitoredStep): boolean =>
+  !inputUnknown &&
   (knownLess(message?.term, minTerm) ||
     (sent.length > 0 && sent.every(({ success }) => success === false)))
 
-/** Counts Log Matching as unsettled if a line omits entries that its step may have stored. */
+/** Marks Log Matching as not fully checked if a line omits entries that may be new. */
 const countHiddenEntries = (
   { findings, logsChanges, logged }: MonitorState,
   step: MonitoredStep,
   { tail, length, snapshotIndex = 0 }: ShownLog,
   untouched: number,
 ): void => {
-  const { leaderTerm, lengthBefore, restarts, opaque, line } = step
+  const { leaderTerm, lengthBefore, restarts, inputUnknown, line } = step
   const keepsEntries =
-    leaderTerm !== undefined || rejects(step) || (logsChanges && logged.logTail && !opaque)
+    leaderTerm !== undefined || rejects(step) || (logsChanges && logged.logTail && !inputUnknown)
   const known = keepsEntries
     ? (lengthBefore ?? (leaderTerm === undefined ? 0 : Infinity))
     : untouched
   const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
   if (lastHidden <= Math.max(known, snapshotIndex) || endsInCrash(line)) return
   const gap = tail === undefined ? 'logTail' : 'predecessor'
-  count(findings, 'LogMatching', restarts && opaque && logged.logTail ? 'recoveredLog' : gap)
+  count(findings, 'LogMatching', restarts && inputUnknown && logged.logTail ? 'recoveredLog' : gap)
 }
 
 /**
- * Returns the term of the leader whose log the server has, which is the term of its last entry. Returns
- * undefined if the line shows entries after a snapshot that cannot be from that log. It reports this as
- * a violation of Log Matching, and the last entry then says nothing about the snapshot.
+ * Returns the term of the leader whose log the server has, which is the term of its last entry. If
+ * the server's snapshot conflicts with that leader's log, reports a violation of Log Matching and
+ * returns undefined.
  */
 const ownerOf = (
   { logs }: MonitorState,

@@ -1,6 +1,6 @@
 /** The safety rules for applying entries (§5.3). */
 import { show } from '../trace/explain.ts'
-import { check, count, locationOf, unsettle } from './Findings.ts'
+import { check, count, locationOf, recordGap } from './Findings.ts'
 import { mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState } from './MonitorState.ts'
 import { snapshotIndexOf } from './ServerLog.ts'
@@ -9,7 +9,7 @@ import { knownLess } from './Unknown.ts'
 /** Returns true if the step's input can replace the state machine, rather than advance it. */
 const mayReload = (step: MonitoredStep): boolean =>
   step.restarts ||
-  (!step.opaque &&
+  (!step.inputUnknown &&
     mayInstallSnapshot(step) &&
     !knownLess(step.state.lastApplied, step.message?.lastIncludedIndex))
 
@@ -23,7 +23,7 @@ const checkOrder = (
   if (index >= previous.index) return count(findings, 'ApplyOrder', true)
   const snapshot = step.message?.lastIncludedIndex ?? step.state.snapshot?.lastIncludedIndex ?? 0
   if (step.restarts || (mayReload(step) && snapshot > 0)) return
-  const holds = (step.opaque || mayReload(step)) && 'unexplainedReset'
+  const holds = (step.inputUnknown || mayReload(step)) && 'unexplainedReset'
   check(findings, 'ApplyOrder', holds, () => [
     `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart or a new snapshot.`,
     previous.at,
@@ -77,7 +77,7 @@ export const checkApplied = (monitor: MonitorState, step: MonitoredStep): void =
   const { server, at } = step
   const { lastApplied: index } = step.state
   if (index === undefined) {
-    if (step.opaque || mayReload(step)) server.lastApplied = undefined
+    if (step.inputUnknown || mayReload(step)) server.lastApplied = undefined
     return
   }
   if (server.lastApplied !== undefined) checkOrder(monitor, step, server.lastApplied, index)
@@ -87,15 +87,15 @@ export const checkApplied = (monitor: MonitorState, step: MonitoredStep): void =
 }
 
 /**
- * Counts the digests that were compared with nothing, after the last line. A state that only one state
- * machine has been in does not count, because it cannot differ from another. The latest state of a
- * running cluster is usually such a state.
+ * After the last line, marks StateMachineDigest as not fully checked if only one server logged a
+ * digest at an index that another may have applied too. An index that only one server has reached,
+ * as is usual at the end of a run, needs no comparison.
  */
 export const countUncomparedDigests = ({ findings, digests, undigested }: MonitorState): void => {
   const { from, to } = undigested
   if (from > to) return
   for (const [index, { compared, at }] of digests.entries())
     if (!compared && from <= index && index <= to)
-      unsettle(findings, ['StateMachineDigest'], 'uncomparedDigest', at)
+      recordGap(findings, ['StateMachineDigest'], 'uncomparedDigest', at)
   if (from <= digests.forgottenThrough()) count(findings, 'StateMachineDigest', 'limit')
 }

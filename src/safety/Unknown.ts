@@ -1,9 +1,9 @@
 /**
- * Comparisons of values that a trace may not show. `undefined` means unknown throughout the monitor,
- * and two unknown values are not equal.
+ * Comparisons of values that a trace may not show. `undefined` means unknown throughout the
+ * monitor, and two unknown values are not equal.
  */
 
-/** The result of a test, or undefined if the logged facts do not settle it. */
+/** The result of a test, or undefined if the trace shows too little to decide it. */
 export type Truth = boolean | undefined
 
 /** Returns true if both numbers are known and `a < b`. */
@@ -18,7 +18,7 @@ export const knownEqual = <A>(a: A | undefined, b: A | undefined): boolean =>
 export const atLeast = (a: number | undefined, b: number | undefined): Truth =>
   a === undefined || b === undefined ? undefined : a >= b
 
-/** Returns whether a number between `least` and `most` reaches `wanted`, if the bounds settle it. */
+/** Returns whether a number in `least..most` is at least `wanted`, or undefined if it may be. */
 export const reaches = (
   { least, most }: { readonly least: number; readonly most: number },
   wanted: number,

@@ -1,6 +1,6 @@
 /**
- * Upper bounds, per term, on the things that one server may have done. The quorum rules argue from
- * these bounds. A missing field can only raise a bound, so logging less never creates a violation.
+ * A per-term upper bound on one quantity of one server, such as the number of entries that it has
+ * stored. A missing field can only raise a bound, so logging less never causes a false alarm.
  */
 
 interface TermBounds {
@@ -14,9 +14,9 @@ export interface UpperBounds {
   readonly byTerm: Map<number, TermBounds>
   /** The bounds that were raised last. Most steps are in the same term as the previous one. */
   recent: TermBounds | undefined
-  /** Ranges of terms in which anything may have happened, in ascending order. */
+  /** The ranges of terms in which the bound is infinite, in ascending order. */
   readonly unbounded: { from: number; to: number }[]
-  /** Anything may have happened from this term on, until the server shows its term again. */
+  /** The bound is infinite from this term on, because the server's latest steps show no term. */
   unboundedFrom: number
   /** The highest term in `byTerm`. */
   latestTerm: number
@@ -61,20 +61,20 @@ export const raise = (
   else if ((known.byPeer?.get(peer) ?? 0) < value) (known.byPeer ??= new Map()).set(peer, value)
 }
 
-/** Records that anything may have happened in the terms `from` through `to`. */
-export const lift = ({ unbounded }: UpperBounds, from: number, to: number): void => {
+/** Makes the bound infinite in the terms `from` through `to`. */
+export const markUnbounded = ({ unbounded }: UpperBounds, from: number, to: number): void => {
   const last = unbounded.at(-1)
   if (last === undefined || last.to + 1 < from) unbounded.push({ from, to })
   else Object.assign(last, { from: Math.min(last.from, from), to: Math.max(last.to, to) })
 }
 
 /** Records that the server is in `term`, so its earlier steps cannot have been in a later term. */
-export const closeAt = (bounds: UpperBounds, term: number): void => {
-  if (bounds.unboundedFrom < Infinity) lift(bounds, bounds.unboundedFrom, term)
+export const endUnboundedAt = (bounds: UpperBounds, term: number): void => {
+  if (bounds.unboundedFrom < Infinity) markUnbounded(bounds, bounds.unboundedFrom, term)
   bounds.unboundedFrom = Infinity
 }
 
-/** Returns the bound for `term` and `peer`: 0 if nothing happened, Infinity if anything may have. */
+/** Returns the bound for `term` and `peer`, which is 0 if it was never raised. */
 export const boundOf = (bounds: UpperBounds, term: number, peer?: string): number => {
   if (term >= bounds.unboundedFrom) return Infinity
   const range = bounds.unbounded.findLast(({ from, to }) => from <= term || to < term)
@@ -86,7 +86,7 @@ export const boundOf = (bounds: UpperBounds, term: number, peer?: string): numbe
 /** The number of terms that `mayReachSince` scans before it assumes that the bound is reached. */
 const MAX_SCANNED_TERMS = 1_000
 
-/** Returns false only if the bound is below `value` in every term from `since` on that `counts`. */
+/** Returns false only if no term from `since` on satisfies `counts` and has a bound >= `value`. */
 export const mayReachSince = (
   bounds: UpperBounds,
   since: number,
