@@ -9,7 +9,7 @@ import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { reportedState, type ScheduleView } from '../Schedule.ts'
 
-/** The number of inputs so far in each situation. */
+/** How often the search has tried each class of input, keyed by the result of `situationOf`. */
 export type SituationCounts = Map<string, number>
 
 type Feature = string | number | boolean | undefined

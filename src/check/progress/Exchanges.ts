@@ -100,13 +100,13 @@ export const recordRequest = (follower: TrackedFollower, request: RequestOutline
 }
 
 /**
- * The effect of a response.
+ * The effect of a response on `ineffective`, the count of consecutive exchanges without progress.
  *
- * - `reset`: it advanced the follower, may have done so, or had nothing to do.
- * - `neutral`: it proves nothing either way.
- * - `none`: it had no effect.
+ * - `progress` resets it. The follower advanced, may have advanced, or was already up to date.
+ * - `unclear` leaves it unchanged.
+ * - `stalled` increments it, once per exchange.
  */
-type ResponseEffect = 'reset' | 'neutral' | 'none'
+type ResponseEffect = 'progress' | 'unclear' | 'stalled'
 
 const isAfter = (a: Chunk, b: Chunk): boolean => (a.index - b.index || a.offset - b.offset) > 0
 
@@ -114,9 +114,9 @@ const isAfter = (a: Chunk, b: Chunk): boolean => (a.index - b.index || a.offset 
 const recordChunk = (follower: TrackedFollower, chunk: Chunk): ResponseEffect => {
   const { lastChunk, furthestChunk } = follower
   follower.lastChunk = chunk
-  if (!isAfter(chunk, furthestChunk)) return isAfter(chunk, lastChunk) ? 'neutral' : 'none'
+  if (!isAfter(chunk, furthestChunk)) return isAfter(chunk, lastChunk) ? 'unclear' : 'stalled'
   follower.furthestChunk = chunk
-  return 'reset'
+  return 'progress'
 }
 
 /** Returns true if the latest request carried only entries that the follower had acknowledged. */
@@ -131,7 +131,7 @@ const recordSuccess = (follower: TrackedFollower, index: Index, lastLogIndex: In
   const advances = recordMatch(follower, index) || index > follower.regained
   follower.regained = Math.max(follower.regained, index)
   const isIdle = !lacks(follower, lastLogIndex) && !isRedundant(follower)
-  return advances || isIdle ? 'reset' : 'none'
+  return advances || isIdle ? 'progress' : 'stalled'
 }
 
 /** A leader may need any number of rejections to find a match, so its nextIndex must be visible. */
@@ -139,7 +139,7 @@ const recordRejection = (follower: TrackedFollower): ResponseEffect => {
   const { showsProbe, lowestProbe } = follower
   follower.showsProbe = false
   follower.hidesProbe = !showsProbe && lowestProbe === Infinity
-  return showsProbe ? 'none' : 'neutral'
+  return showsProbe ? 'stalled' : 'unclear'
 }
 
 /** The facts about the leader on the line that receives a response. */
@@ -185,7 +185,7 @@ export const recordResponse = (
   follower.response = { outline, at }
   follower.unanswered = 0
   if (effect === undefined) recordUnknownResponse(follower, lastLogIndex)
-  else if (effect === 'reset') follower.ineffective = undefined
-  else if (effect === 'none' && endsExchange)
+  else if (effect === 'progress') follower.ineffective = undefined
+  else if (effect === 'stalled' && endsExchange)
     follower.ineffective = repeated(follower.ineffective, at)
 }
