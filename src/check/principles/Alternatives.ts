@@ -46,11 +46,11 @@ const withAnyOf = (steps: Steps, extensions: readonly Extension[]): readonly Par
 export const beforeLine = (step: PartialStep): readonly PartialStep[] =>
   withAnyOf([step], [learnCommit, abortTransfer]).slice(1)
 
-const AT_END = [
+const AT_END: readonly Extension[] = [
   adoptLoggedProgress,
   adoptLowerCommit,
   adoptLoggedSnapshot,
-  abortTransfer,
+  (step) => (step.line.state?.transferTarget === null ? abortTransfer(step) : undefined),
   adoptLoggedRole,
   adoptLoggedVote,
 ]

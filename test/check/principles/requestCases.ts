@@ -90,10 +90,16 @@ const removeS3 = (appended: ReturnType<typeof entry>) => ({
   args: { j: 's3' },
 })
 
-const applyDuringTransferTo = (j: string): TraceLines => [
-  { ...act('s1', 'TransferLeadership', { lastApplied: 2 }), args: { j } },
-  act('s1', 'ApplyEntry', { lastApplied: 3, transferTarget: null }),
-]
+/** s1 is transferring leadership to s3, whose removal it has committed but not applied. */
+const TRANSFERRING_TO_REMOVED: Pick<DeviationCase, 'header' | 'before'> = {
+  header: { options: ['SingleServerChanges', 'LeadershipTransfer', 'ConfigurationAppliedLate'] },
+  before: [
+    ...COMMITTED,
+    { ...act('s1', 'RemoveServer'), args: { j: 's3' } },
+    ...replicate(removal, { commitIndex: 3, lastApplied: 2 }),
+    { ...act('s1', 'TransferLeadership', { lastApplied: 2 }), args: { j: 's3' } },
+  ],
+}
 
 export const REQUEST_CASES = {
   'pipelined append': {
@@ -312,17 +318,21 @@ export const REQUEST_CASES = {
     benign: ['transfer-aborted'],
     cases: [
       {
-        header: {
-          options: ['SingleServerChanges', 'LeadershipTransfer', 'ConfigurationAppliedLate'],
-        },
-        before: [
-          ...COMMITTED,
-          { ...act('s1', 'RemoveServer'), args: { j: 's3' } },
-          ...replicate(removal, { commitIndex: 3, lastApplied: 2 }),
-        ],
-        benign: applyDuringTransferTo('s3'),
+        ...TRANSFERRING_TO_REMOVED,
+        benign: [act('s1', 'ApplyEntry', { lastApplied: 3, transferTarget: null })],
       },
     ],
+  },
+  'transfer kept on removal, in a step with another deviation': {
+    benign: ['entries-sent-freely'],
+    cases: [{ transferTarget: 's3' }, {}].map((logged) => ({
+      ...TRANSFERRING_TO_REMOVED,
+      variant: JSON.stringify(logged),
+      benign: [
+        act('s1', 'ApplyEntry', { lastApplied: 3, ...logged }, [append('s2', [3, 1], [], 2)]),
+        act('s1', 'AbortTransfer'),
+      ],
+    })),
   },
   'TimeoutNow sent early': {
     benign: ['timeout-now-sent-early'],
