@@ -302,6 +302,44 @@ for (const name of ['openSync', 'appendFileSync', 'fdatasync'] as const)
     t.deepEqual(await recovered(directory), [...RECORDS.flat(), { currentTerm: 9 }])
   })
 
+test('a replacement waits for a running sync, and closes the old file before the rename', async (t) => {
+  const { directory } = await filledJournal(t)
+  const journal = openJournal(directory)
+  const calls: string[] = []
+  const { closeSync, renameSync } = fs
+  const slowSync = (fd: number, done: (error: null) => void): void => {
+    mock.method(fs, 'closeSync', (closed: number) => {
+      if (closed === fd) calls.push('close')
+      closeSync(closed)
+    })
+    // The sync of the old file ends only after the new file is complete.
+    mock.method(fs, 'fdatasyncSync', () =>
+      setImmediate(() => {
+        calls.push('synced')
+        done(null)
+      }),
+    )
+  }
+  mock.method(fs, 'fdatasync', slowSync, { times: 1 })
+  mock.method(fs, 'renameSync', (from: string, to: string) => {
+    calls.push('rename')
+    renameSync(from, to)
+  })
+  const appended = journal.append([{ currentTerm: 4 }])
+  await new Promise(setImmediate)
+  await Promise.all([appended, journal.replace([{ currentTerm: 5 }]), journal.close()])
+  t.deepEqual(calls.slice(0, 3), ['synced', 'close', 'rename'])
+})
+
+test('a write fails if it shares its sync with a replacement that could not be renamed', async (t) => {
+  const { directory } = await filledJournal(t)
+  const journal = openJournal(directory)
+  mock.method(fs, 'renameSync', fail)
+  const writes = [journal.append([{ currentTerm: 4 }]), journal.replace([{ currentTerm: 4 }])]
+  await Promise.all(writes.map((write) => t.throwsAsync(write, { is: failure })))
+  await journal.close()
+})
+
 for (const [name, write, replacement] of [
   ['appendFileSync', 'append', fail],
   ['fdatasync', 'append', (_fd: number, done: (error: Error) => void) => done(failure)],
