@@ -2,7 +2,7 @@
  * Runs an adapter as a child process. The adapter reads one request per line from its standard
  * input and writes one response per line to its standard output.
  */
-import { spawn, type ChildProcess } from 'node:child_process'
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
 import type { AdapterProcess, ProcessFailure } from '../../adapter/Client.ts'
 import { show } from '../../trace/explain.ts'
@@ -13,22 +13,33 @@ const STDERR_TAIL_LENGTH = 16_000
 const GRACE_MS = 1000
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
+/** True if `detached` gives a child its own process group. On Windows, it would open a console. */
+export const HAS_PROCESS_GROUPS = process.platform !== 'win32'
+
+/** Kills a child and its descendants. Windows can find the descendants only while the child lives. */
+const killTree = (child: ChildProcess, signal: NodeJS.Signals): void => {
+  if (child.pid === undefined) return
+  if (HAS_PROCESS_GROUPS)
+    try {
+      process.kill(-child.pid, signal)
+    } catch {
+      // Every process in the group has already exited.
+    }
+  else if (child.exitCode === null && child.signalCode === null) {
+    spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
+    child.kill() // Even if taskkill fails, nothing may wait for the child forever.
+  }
+}
+
 /**
- * Kills the child's process group when this program exits or receives a termination signal. Returns
- * a function that kills the group immediately. The child has its own process group, so a signal
- * such as Ctrl-C would not reach it otherwise.
+ * Kills a child and its descendants when this program exits or receives a termination signal, since
+ * Ctrl-C does not reach another process group. Returns a function that kills them immediately.
  */
 export const killOnExit = (
   child: ChildProcess,
   killSignal: NodeJS.Signals = 'SIGKILL',
 ): (() => void) => {
-  const kill = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, killSignal)
-    } catch {
-      // Every process in the group has already exited.
-    }
-  }
+  const kill = (): void => killTree(child, killSignal)
   const forwardSignal = (signal: NodeJS.Signals): void => {
     kill()
     removeHandlers()
@@ -48,12 +59,12 @@ const describeExit = (code: number | null, signal: NodeJS.Signals | null): strin
   signal === null ? `exited with code ${code ?? 0}` : `was killed by ${signal}`
 
 /**
- * Runs `command` with `sh -c` in a new process group.
+ * Runs `command` with `sh -c` in a new process group, or with `cmd.exe` on Windows.
  *
  * @param maxLineLength the maximum length of a response in characters; a longer line is a failure
  */
 export const spawnAdapter = (command: string, maxLineLength: number): AdapterProcess => {
-  const child = spawn(command, { shell: true, detached: true, stdio: 'pipe' })
+  const child = spawn(command, { shell: true, detached: HAS_PROCESS_GROUPS, stdio: 'pipe' })
   const kill = killOnExit(child)
   const utf8 = new TextDecoder('utf-8', { fatal: true })
   const state: {

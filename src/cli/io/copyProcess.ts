@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
-import { killOnExit } from './adapterProcess.ts'
+import { HAS_PROCESS_GROUPS, killOnExit } from './adapterProcess.ts'
 import type { Io } from './Io.ts'
 
 /** The arguments with which Node started this program. A standalone executable is its own script. */
@@ -13,7 +13,7 @@ const programArguments = (): readonly string[] => {
 
 export const runCopy: Io['runCopy'] = async (args, signal) => {
   const child = spawn(process.execPath, [...programArguments(), ...args], {
-    detached: true,
+    detached: HAS_PROCESS_GROUPS,
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   // Unlike SIGKILL, this signal lets the copy end the processes that it has started.

@@ -1,14 +1,13 @@
 /** Writes a simulated run as one trace file per server, for `simulate --per-server`. */
+import { extname } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
 /** Inserts the server ID before the extension. For s1, `run.ndjson` becomes `run.s1.ndjson`. */
 const serverLogPath = (path: string, server: string): string => {
-  const dot = path.lastIndexOf('.')
-  return dot > path.lastIndexOf('/') + 1
-    ? `${path.slice(0, dot)}.${server}${path.slice(dot)}`
-    : `${path}.${server}`
+  const extension = extname(path)
+  return `${path.slice(0, path.length - extension.length)}.${server}${extension}`
 }
 
 interface LogFiles {
