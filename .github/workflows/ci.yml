@@ -3,6 +3,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -42,6 +43,29 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'proof'
       - run: .ci/run ${{ matrix.stage }}
+
+  # The other stages need Linux, and many quick tests need a POSIX shell.
+  platform:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm test -- test/platform.slow.test.ts
+      - run: npm start
+      - run: npm test
+        if: runner.os == 'macOS'
 
   # Tests the GitHub action as its users get it: built from source with the runner's default Node.
   action:

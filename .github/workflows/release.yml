@@ -1,5 +1,5 @@
-# Publishes the npm package with provenance, and attaches a standalone executable for each platform
-# to the release. This workflow must be registered with npm as the package's trusted publisher.
+# Runs all tests, and then publishes the npm package with provenance, a standalone executable for each
+# platform, and the site. RELEASING.md lists the steps that come before and after.
 name: release
 on:
   release:
@@ -9,7 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+
   package:
+    needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
@@ -25,9 +29,24 @@ jobs:
       - run: npm install --global npm@11
       # Provenance requires package.json to name the repository that builds the package.
       - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
+      # npm can trust this workflow only once the package exists, so the first release needs a token.
+      - env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          registry=$(npm config get registry)
+          test -z "$NPM_TOKEN" || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
       - run: npm publish --provenance --access public
 
+  site:
+    needs: package
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    uses: ./.github/workflows/site.yml
+
   executable:
+    needs: package
     strategy:
       fail-fast: false
       matrix:

@@ -1,9 +1,8 @@
-# Publishes the documentation to GitHub Pages. In the repository settings, the Pages source must be
-# set to "GitHub Actions".
+# Publishes the documentation to GitHub Pages, as part of a release or by hand. A push never does,
+# because a person decides when the results may become public (RELEASING.md).
 name: site
 on:
-  push:
-    branches: [main]
+  workflow_call:
   workflow_dispatch:
 
 permissions:
@@ -11,7 +10,7 @@ permissions:
   pages: write
   id-token: write
 
-# A new push cancels any deployment in progress.
+# A new deployment cancels any that is in progress.
 concurrency:
   group: site
   cancel-in-progress: true
@@ -19,7 +18,7 @@ concurrency:
 jobs:
   publish:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     environment:
       name: github-pages
       url: ${{ steps.publish.outputs.page_url }}
@@ -30,6 +29,8 @@ jobs:
           node-version: 24
           cache: npm
           cache-dependency-path: '**/package-lock.json'
+      # These tests include the check that the site has no details of an undisclosed bug.
+      - run: .ci/run browser
       - id: pages
         uses: actions/configure-pages@v5
       - run: npm run site -- build --base "${{ steps.pages.outputs.base_path }}/"
