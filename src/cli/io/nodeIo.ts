@@ -2,6 +2,7 @@ import { appendFile, open, readFile, readdir, stat } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
+import { buffer } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -48,14 +49,6 @@ const openChunks = async (path: string): Promise<AsyncIterable<Uint8Array>> => {
   return handle.createReadStream({ highWaterMark: CHUNK_BYTES })
 }
 
-const standardInput = (): AsyncIterable<Uint8Array> => process.stdin
-
-const readStandardInput = async (): Promise<Uint8Array> => {
-  const chunks: Uint8Array[] = []
-  for await (const chunk of standardInput()) chunks.push(chunk)
-  return Buffer.concat(chunks)
-}
-
 const isFile = async (path: string): Promise<boolean> => {
   try {
     return (await stat(path)).isFile()
@@ -96,11 +89,11 @@ const fileOperations = (cwd: string) => {
   return {
     readText: async (path: string) =>
       pipe(
-        await attempt(path, () => (path === '-' ? readStandardInput() : readFile(at(path)))),
+        await attempt(path, () => (path === '-' ? buffer(process.stdin) : readFile(at(path)))),
         E.flatMap((bytes) => decode(path, bytes)),
       ),
     openFile: async (path: string) =>
-      path === '-' ? E.right(standardInput()) : attempt(path, () => openChunks(at(path))),
+      path === '-' ? E.right(process.stdin) : attempt(path, () => openChunks(at(path))),
     listDirectory: async (path: string) =>
       pipe(
         await attempt(path, () => readdir(at(path))),

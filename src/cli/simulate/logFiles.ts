@@ -1,54 +1,13 @@
-/** Writes a simulated run as one trace file per server, for `simulate --per-server`. */
+/** Writes a simulated run to one trace file, or to one file per server. */
 import { extname } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
 /** Inserts the server ID before the extension. For s1, `run.ndjson` becomes `run.s1.ndjson`. */
-const serverLogPath = (path: string, server: string): string => {
+export const serverLogPath = (path: string, server: string): string => {
   const extension = extname(path)
   return `${path.slice(0, path.length - extension.length)}.${server}${extension}`
-}
-
-interface LogFiles {
-  readonly write: (server: string, text: string) => Promise<void>
-  readonly commit: () => Promise<E.Either<Problem, void>>
-  readonly discard: () => Promise<void>
-}
-
-const createLogFiles = async (
-  io: Io,
-  path: string,
-  servers: readonly string[],
-): Promise<E.Either<Problem, LogFiles>> => {
-  const sinks = new Map<string, TextSink>()
-  const discard = async (): Promise<void> => {
-    for (const sink of sinks.values()) await sink.discard()
-  }
-  for (const server of servers) {
-    const sink = await io.createText(serverLogPath(path, server))
-    if (E.isLeft(sink)) {
-      await discard()
-      return sink
-    }
-    sinks.set(server, sink.right)
-  }
-  return E.right({
-    write: async (server, text) => {
-      await sinks.get(server)?.write(text)
-    },
-    commit: async () => {
-      for (const [server, sink] of sinks) {
-        const committed = await sink.commit()
-        sinks.delete(server)
-        if (E.isRight(committed)) continue
-        await discard()
-        return E.left(committed.left)
-      }
-      return E.right(undefined)
-    },
-    discard,
-  })
 }
 
 /** The approximate size of each buffered write, in characters. */
@@ -80,26 +39,30 @@ export const bufferedWriter = (write: Write, perServer: boolean) => {
 }
 
 /**
- * Calls `run` with a writer for the per-server files, then commits the files and returns the result
- * of `run`. Discards all files if one cannot be created or `run` throws. The files are committed
- * one at a time, so a failed commit leaves the earlier files in place.
+ * Calls `run` with a sink for each path, then commits the files and returns the result of `run`.
+ * Discards all files if one cannot be created or `run` throws. The files are committed one at a
+ * time, so a failed commit leaves the earlier files in place.
  */
-export const withServerLogs = async <A>(
+export const withFiles = async <A>(
   io: Io,
-  path: string,
-  servers: readonly string[],
-  run: (write: Write) => Promise<A>,
+  paths: readonly string[],
+  run: (sinks: readonly TextSink[]) => Promise<A>,
 ): Promise<E.Either<Problem, A>> => {
-  const logs = await createLogFiles(io, path, servers)
-  if (E.isLeft(logs)) return logs
-  const { write, commit, discard } = logs.right
+  const open = new Set<TextSink>()
   try {
-    const result = await run(async (text, server) => {
-      for (const id of server === undefined ? servers : [server]) await write(id, text)
-    })
-    return E.as(await commit(), result)
-  } catch (thrown) {
-    await discard()
-    throw thrown
+    for (const path of paths) {
+      const sink = await io.createText(path)
+      if (E.isLeft(sink)) return sink
+      open.add(sink.right)
+    }
+    const result = await run([...open])
+    for (const sink of open) {
+      const committed = await sink.commit()
+      open.delete(sink)
+      if (E.isLeft(committed)) return committed
+    }
+    return E.right(result)
+  } finally {
+    for (const sink of open) await sink.discard()
   }
 }

@@ -12,8 +12,8 @@ import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
-import type { Io, TextSink } from '../io/Io.ts'
-import { bufferedWriter, withServerLogs, type Write } from './logFiles.ts'
+import type { Io } from '../io/Io.ts'
+import { bufferedWriter, serverLogPath, withFiles, type Write } from './logFiles.ts'
 import type { Problem } from '../Problem.ts'
 import { type StatusLine, statusLine } from '../statusLine.ts'
 import { raftOptions } from '../raftOptions.ts'
@@ -143,30 +143,14 @@ const writeRun = async (
   }
 }
 
-const withFile = async <A>(
-  io: Io,
-  path: string,
-  run: (write: TextSink['write']) => Promise<A>,
-): Promise<E.Either<Problem, A>> => {
-  const sink = await io.createText(path)
-  if (E.isLeft(sink)) return sink
-  try {
-    const result = await run(sink.right.write)
-    return E.as(await sink.right.commit(), result)
-  } catch (thrown) {
-    await sink.right.discard()
-    throw thrown
-  }
-}
-
 /** Writes the client history, one operation per line. */
 const writeHistory = (
   io: Io,
   path: string,
   history: readonly ClientOperation[],
 ): Promise<E.Either<Problem, void>> =>
-  withFile(io, path, async (write) => {
-    for (const operation of history) await write(`${formatOperation(operation)}\n`)
+  withFiles(io, [path], async ([sink]) => {
+    for (const operation of history) await sink?.write(`${formatOperation(operation)}\n`)
   })
 
 /** Returns the summary line that counts client operations. */
@@ -257,7 +241,13 @@ const writeTo = async <A>(
   run: (write: Write) => Promise<A>,
 ): Promise<E.Either<Problem, A>> => {
   if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
-  return perServer ? withServerLogs(io, out, servers, run) : withFile(io, out, run)
+  const paths = perServer ? servers.map((id) => serverLogPath(out, id)) : [out]
+  return withFiles(io, paths, (sinks) =>
+    run(async (text, server) => {
+      for (const [k, sink] of sinks.entries())
+        if (server === undefined || server === servers[k]) await sink.write(text)
+    }),
+  )
 }
 
 /**
