@@ -3,7 +3,7 @@
  * inconclusive, but must never make it deviate.
  */
 import test from 'ava'
-import { draw, seeded } from '../../src/sim/Random.ts'
+import { newRng } from '../../src/sim/Rng.ts'
 import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
@@ -49,16 +49,11 @@ const runOf = (seed: number): InMemoryTrace => {
 type Drops = (name: string) => boolean
 
 const dropping = (seed: number, percent: number, perField: boolean): Drops => {
-  let rng = seeded(seed)
+  const rng = newRng(seed)
   const byName = new Map<string, boolean>()
-  const draws = (): boolean => {
-    const [n, next] = draw(rng, 100)
-    rng = next
-    return n < percent
-  }
   return (name) => {
     const known = perField ? byName.get(name) : undefined
-    const dropped = known ?? draws()
+    const dropped = known ?? rng.below(100) < percent
     byName.set(name, dropped)
     return dropped
   }

@@ -11,7 +11,7 @@ import { textSource } from '../../src/check/runs/TraceSources.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { constantsOf, defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
-import { draw, seeded } from '../../src/sim/Random.ts'
+import { newRng } from '../../src/sim/Rng.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { Specification } from '../../src/tla/Tla.ts'
 import { stateOf } from '../../src/trace/observe.ts'
@@ -113,12 +113,8 @@ export const validTrace = (seed: number): InMemoryTrace => {
 }
 
 const seededChooser = (seed: number): Choose => {
-  let rng = seeded(seed)
-  return (bound) => {
-    const [n, next] = draw(rng, Math.max(1, bound))
-    rng = next
-    return n
-  }
+  const rng = newRng(seed)
+  return (bound) => rng.below(Math.max(1, bound))
 }
 
 /** The conformance of a trace to the specification alone. Benign deviations count as deviations. */

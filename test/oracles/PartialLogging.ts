@@ -1,17 +1,13 @@
 /** Removes random fields from a trace, to imitate an implementation that logs less. */
-import { draw, seeded } from '../../src/sim/Random.ts'
+import { newRng } from '../../src/sim/Rng.ts'
 import { TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { OracleTrace } from './TraceData.ts'
 
 type Json = Readonly<Record<string, unknown>>
 
 const chance = (seed: number): ((oneIn: number) => boolean) => {
-  let rng = seeded(seed)
-  return (oneIn) => {
-    const [n, next] = draw(rng, oneIn)
-    rng = next
-    return n === 0
-  }
+  const rng = newRng(seed)
+  return (oneIn) => rng.below(oneIn) === 0
 }
 
 const isJson = (value: unknown): value is Json =>

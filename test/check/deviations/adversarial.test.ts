@@ -4,7 +4,7 @@ import { createChecker } from '../../../src/check/Checker.ts'
 import { isDeviationName } from '../../../src/check/deviations/DeviationNames.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { draw, seeded } from '../../../src/sim/Random.ts'
+import { newRng } from '../../../src/sim/Rng.ts'
 import { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { membershipRun } from '../partialRuns.ts'
 import { checkLines, corruptedTraces, deviationsOf } from '../testTraces.ts'
@@ -53,12 +53,7 @@ test('corrupted traces are checked to the end, and `accept` takes every reported
 })
 
 test('randomly distorted lines never crash the checker', (t) => {
-  let state = seeded(1)
-  const randomInt: RandomInt = (of) => {
-    const [drawn, next] = draw(state, of)
-    state = next
-    return drawn
-  }
+  const randomInt = newRng(1).below
   let deviations = 0
   for (let run = 1; run <= RUNS; run++) {
     const { header, steps } = membershipRun(run)

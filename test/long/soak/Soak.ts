@@ -1,5 +1,5 @@
 /** Chooses the Raft options and the fault rates that the soak test simulates for each seed. */
-import { draw, seeded } from '../../../src/sim/Random.ts'
+import { newRng } from '../../../src/sim/Rng.ts'
 
 /**
  * Options that are always enabled. A run adds one alternative from each of the lists below, and
@@ -37,7 +37,7 @@ export const simulateArguments = (seed: number, steps: number): readonly string[
   const options = optionsOf(seed)
   const changes = options.includes('CatchUp')
   const transfers = options.includes('LeadershipTransfer')
-  const [fault] = draw(seeded(seed), 27)
+  const fault = newRng(seed).below(27)
   return [
     ...['--seed', String(seed), '--steps', String(steps)],
     ...['--servers', changes ? '7' : '5', '--voters', changes ? '3' : '5'],
