@@ -48,7 +48,8 @@ export type {
   Instance,
   Action,
 } from './compile/CompiledSpec.ts'
-export type { Specification, ConfigValue } from './names/Ir.ts'
+export type { Specification } from './names/Ir.ts'
+export type { ConfigValue } from './syntax/Config.ts'
 export type { Value } from './values/Value.ts'
 export { show } from './values/Show.ts'
 export { showSpan } from './syntax/Span.ts'

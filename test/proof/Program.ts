@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs'
 import { RECORDS } from '../../scripts/proof/Signatures.ts'
 import { type ModuleSource, translateSpecification } from '../../scripts/proof/Translation.ts'
-import { items, type JsonInput } from '../../src/tla/Embedding.ts'
+import { items } from '../../src/tla/Embedding.ts'
 import { show, type Specification, type State, type Value } from '../../src/tla/Tla.ts'
 import type { Sample } from './Samples.ts'
 import { formulasOf, moduleNameOf, type Subject } from './Subjects.ts'
 
 /** Encodes a value as `Executable.lean` expects it. */
-const encode = (value: Value): JsonInput => {
+const encode = (value: Value): unknown => {
   if (typeof value !== 'object') return value
   if (value.kind === 'String') return value.text
   if (value.kind === 'ModelValue') return null
@@ -19,13 +19,13 @@ const encode = (value: Value): JsonInput => {
     (key, k) => [encode(key), encode(value.values[k] as Value)] as const,
   )
   return pairs.every(([key]) => typeof key === 'string')
-    ? Object.fromEntries(pairs as readonly (readonly [string, JsonInput])[])
+    ? Object.fromEntries(pairs as readonly (readonly [string, unknown])[])
     : { '#map': pairs }
 }
 
 /** Returns one line of the program's input. Decoding is slow, so unchanged values are not repeated. */
 export const inputOf = ({ model, step: [before, after] }: Sample): string => {
-  const record = (state: State, known: State): JsonInput =>
+  const record = (state: State, known: State): unknown =>
     Object.fromEntries(
       model.specification.variables.flatMap(({ name }, k) =>
         state[k] === known[k] ? [] : [[name, encode(state[k] as Value)]],

@@ -3,7 +3,7 @@
  * this bag can be compared with the specification's `messages`. Bags, messages, and changes to bags
  * are identified by integer IDs.
  */
-import { makeValueIds } from '../../tla/Embedding.ts'
+import { makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { Message } from '../../raft/Message.ts'
 import type { InFlightMessages, SpecProjection } from '../../mapping/Projection.ts'
@@ -11,7 +11,6 @@ import { numberOf, mappingOf } from '../../mapping/readValue.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs } from './IntPairs.ts'
-import type { CellIds } from './RowSpace.ts'
 
 export interface Bags {
   /** Returns the IDs of the distinct messages in a bag. */
@@ -102,7 +101,7 @@ type Messages = ReturnType<typeof makeMessages>
 /**
  * Returns a memoized function that lists a bag's contents as alternating message IDs and counts.
  */
-const makeContents = (bagIds: CellIds, messages: Messages) => {
+const makeContents = (bagIds: ValueIds, messages: Messages) => {
   const contents: Int32Array[] = []
   return (bag: number): Int32Array => {
     const known = contents[bag]
@@ -123,7 +122,7 @@ const makeContents = (bagIds: CellIds, messages: Messages) => {
  */
 const bagOf = (
   network: ReadonlyMap<number, number>,
-  bagIds: CellIds,
+  bagIds: ValueIds,
   projection: SpecProjection,
   messages: Messages,
   contentOf: (bag: number) => Int32Array,
@@ -156,7 +155,7 @@ const changed = (content: Int32Array, { consumed, sent }: Change) => {
   return network
 }
 
-export const makeBags = (bagIds: CellIds, projection: SpecProjection): Bags => {
+export const makeBags = (bagIds: ValueIds, projection: SpecProjection): Bags => {
   const messages = makeMessages(projection)
   const changes = makeChanges()
   const contentOf = makeContents(bagIds, messages)

@@ -46,7 +46,6 @@ export interface Bindings {
    * that the model excludes or whose arguments are out of range.
    */
   readonly numberOf: (label: BoundAction) => number
-  readonly count: () => number
 }
 
 /**
@@ -137,6 +136,5 @@ export const makeBindings = (
     },
     argumentsOf: ({ label, message }) => argumentsOf(label, message),
     numberOf,
-    count: () => instances.length,
   }
 }

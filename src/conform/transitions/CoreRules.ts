@@ -9,7 +9,6 @@ import { afterCrash, diskAfter, diskOf, recover, afterWrite } from '../../raft/D
 import type { Effect } from '../../raft/Effect.ts'
 import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
 import type { Event } from '../../raft/Event.ts'
-import { contentOf } from '../../raft/Log.ts'
 import type { Constants, Disk, Server } from '../../raft/Server.ts'
 import { step } from '../../raft/step.ts'
 import { hasRule } from '../../mapping/Correspondence.ts'
@@ -19,7 +18,7 @@ import { checkAppliedEntries } from './AppliedEntries.ts'
 import type { Bags } from './Bags.ts'
 import type { Bindings } from './Bindings.ts'
 import { makeIntPairs } from './IntPairs.ts'
-import type { ServerStates } from './ServerStates.ts'
+import { type ServerStates, withLogContents } from './ServerStates.ts'
 
 export type CoreResult =
   | { readonly _tag: 'Disabled' }
@@ -59,15 +58,6 @@ export interface CoreSide {
 
 const disabled: CoreResult = { _tag: 'Disabled' }
 const failed = (description: string): CoreResult => ({ _tag: 'Failed', description })
-
-/**
- * Replaces each log with its contents, so that comparisons ignore a log's internal tree structure.
- */
-const withLogContents = <A extends Disk>(disk: A) => ({
-  ...disk,
-  log: contentOf(disk.log),
-  stored: disk.stored.map(contentOf),
-})
 
 const sameDisk = (a: Disk, b: Disk): boolean =>
   sameStructure(withLogContents(a), withLogContents(b))

@@ -3,7 +3,7 @@
  * variable values in the specification and in the core.
  */
 import type { Arguments } from '../../raft/Actions.ts'
-import { show, type StateTable } from '../../tla/Embedding.ts'
+import { show, type StateTable, pathTo } from '../../tla/Embedding.ts'
 import { type BoundAction, parametersOf } from '../../mapping/Correspondence.ts'
 import { runSpec, sameRow, type Sides } from './Comparison.ts'
 import type { ConformFinding } from './Finding.ts'
@@ -62,11 +62,6 @@ const showRow = ({ spec }: Sides, row: Int32Array): FormattedState =>
     .decode(row)
     .map((value, cell) => [spec.space.names[cell] as string, show(value)] as const)
 
-const rowOf = (table: StateTable, width: number, state: number): Int32Array => {
-  const offset = table.offsetOf(state)
-  return table.chunkOf(state).slice(offset, offset + width)
-}
-
 /**
  * Finds the action instance that leads from one state to another, or returns `?`. The state table
  * stores only parent pointers, so the action has to be recomputed.
@@ -80,15 +75,6 @@ const actionBetween = (sides: Sides, from: Int32Array, to: Int32Array): string =
     (number) => runSpec(spec, bindings.instance(number).handle) === 1 && sameRow(spec.next, to),
   )
   return found === undefined ? '?' : showAction(bindings.instance(found).label)
-}
-
-/** Returns the states from the initial state to `state`, or none if `state` is -1. */
-const rowsTo = (sides: Sides, table: StateTable, state: number): readonly Int32Array[] => {
-  const rows: Int32Array[] = []
-  for (let at = state; at >= 0; at = table.parentOf(at)) {
-    rows.unshift(rowOf(table, sides.spec.space.width, at))
-  }
-  return rows
 }
 
 /** The number of states that are shown of a random run, which may have thousands. */
@@ -149,7 +135,7 @@ export const mismatchOf = (
 ): ConformMismatch => {
   const { bindings } = sides
   const { disabledAt, seed } = finding
-  const rows = rowsTo(sides, table, finding.state)
+  const rows = pathTo(table, finding.state, sides.spec.space.width)
   const first = seed === undefined ? 0 : Math.max(0, rows.length - RANDOM_RUN_TAIL)
   const explanation = disabledAt && why(finding.instance, disabledAt)
   const shown = (instance: number): string => showAction(bindings.instance(instance).label)

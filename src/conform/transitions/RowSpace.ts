@@ -5,9 +5,6 @@
 import type { ValueIds } from '../../tla/Embedding.ts'
 import type { Specification, Value } from '../../tla/Tla.ts'
 
-/** Maps the values of one variable to IDs and back. */
-export type CellIds = Pick<ValueIds, 'idOf' | 'valueOf'>
-
 export interface RowSpace {
   readonly width: number
   readonly names: readonly string[]
@@ -18,15 +15,15 @@ export interface RowSpace {
    */
   readonly cellOf: (variable: string) => number
   /** Returns the table that maps values to IDs and back for the variable at position `cell`. */
-  readonly ids: (cell: number) => CellIds
+  readonly ids: (cell: number) => ValueIds
   readonly decode: (row: Int32Array) => readonly Value[]
   readonly encode: (values: readonly Value[], row: Int32Array) => void
 }
 
 /** Creates the row encoding. `ids` has one ID table per variable, in declaration order. */
-export const makeRowSpace = (specification: Specification, ids: readonly CellIds[]): RowSpace => {
+export const makeRowSpace = (specification: Specification, ids: readonly ValueIds[]): RowSpace => {
   const names = specification.variables.map(({ name }) => name)
-  const idsOf = (cell: number): CellIds => {
+  const idsOf = (cell: number): ValueIds => {
     const found = ids[cell]
     if (found === undefined) throw new Error(`cell ${String(cell)} is out of range`)
     return found

@@ -19,8 +19,6 @@ import { makeStepReplay, type StepReplay } from './StepReplay.ts'
 export interface ConformProgress {
   /** The number of states in which every action instance has been compared. */
   readonly states: number
-  /** The number of states that have been discovered but not yet compared. */
-  readonly queued: number
   /** The number of transitions compared so far, excluding network actions. */
   readonly transitions: number
   /**
@@ -139,7 +137,7 @@ export const goTo = ({ setup, table, current }: Search, state: number): void => 
   current.state = state
   current.row.set(table.chunkOf(state).subarray(offset, offset + current.row.length))
   for (let serverIndex = 0; serverIndex < current.servers.length; serverIndex++) {
-    current.servers[serverIndex] = states.at(current.row, 0, serverIndex)
+    current.servers[serverIndex] = states.at(current.row, serverIndex)
   }
   spec.goTo(current.row)
 }
@@ -155,7 +153,6 @@ const isNetwork = (action: number): boolean => {
 export const report = (run: Search): void => {
   run.options.progress?.({
     states: run.compared,
-    queued: run.table.count() - run.compared,
     transitions: rulesTaken(run),
     replayed: run.replayed,
   })

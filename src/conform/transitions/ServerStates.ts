@@ -5,7 +5,7 @@
  */
 import { type Interner, makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import type { Server } from '../../raft/Server.ts'
+import type { Disk, Server } from '../../raft/Server.ts'
 import { contentOf } from '../../raft/Log.ts'
 import type { Atoms } from '../../mapping/Atoms.ts'
 import {
@@ -19,11 +19,11 @@ import {
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs, type IntPairs } from './IntPairs.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
-import type { CellIds, RowSpace } from './RowSpace.ts'
+import type { RowSpace } from './RowSpace.ts'
 
 export interface ServerStates {
-  /** Returns the ID of a server's state within the cluster state that starts at `row[offset]`. */
-  readonly at: (row: Int32Array, offset: number, serverIndex: number) => number
+  /** Returns the ID of a server's state within the cluster state in `row`. */
+  readonly at: (row: Int32Array, serverIndex: number) => number
   /** Returns the server state with the given ID, in the core's representation and frozen. */
   readonly server: (state: number) => Server
   /**
@@ -34,7 +34,6 @@ export interface ServerStates {
   readonly number: (serverIndex: number, server: Server) => number
   /** Updates `row` in place, changing one server's state from ID `from` to ID `to`. */
   readonly move: (row: Int32Array, serverIndex: number, from: number, to: number) => void
-  readonly count: () => number
 }
 
 /** A specification variable that maps each server to a value, such as currentTerm. */
@@ -42,7 +41,7 @@ interface Column {
   readonly name: ServerVariable
   /** The variable's position in the integer array that encodes a cluster state. */
   readonly cell: number
-  readonly functions: CellIds
+  readonly functions: ValueIds
   readonly parts: ValueIds
   /**
    * Caches lookups of one server's value, such as currentTerm[s1]. The index is `functionId *
@@ -115,10 +114,10 @@ const joinColumn = (
 /**
  * Replaces each log with its contents, so that comparisons ignore a log's internal tree structure.
  */
-const comparable = (server: Server): unknown => ({
-  ...server,
-  log: contentOf(server.log),
-  stored: server.stored.map(contentOf),
+export const withLogContents = <A extends Disk>(disk: A) => ({
+  ...disk,
+  log: contentOf(disk.log),
+  stored: disk.stored.map(contentOf),
 })
 
 interface ServerStateRecord {
@@ -187,9 +186,9 @@ export const makeServerStates = (
     })
 
   return {
-    at: (row, offset, serverIndex) => {
+    at: (row, serverIndex) => {
       for (const [k, column] of columns.entries()) {
-        parts[k] = splitColumn(column, servers, row[offset + column.cell] as number, serverIndex)
+        parts[k] = splitColumn(column, servers, row[column.cell] as number, serverIndex)
       }
       return numberOf(serverIndex)
     },
@@ -198,7 +197,7 @@ export const makeServerStates = (
       const values = projection.alphaServer(server)
       for (const [k, column] of columns.entries()) parts[k] = column.parts.idOf(values[column.name])
       const state = numberOf(serverIndex)
-      if (!sameStructure(comparable(find(state).server), comparable(server))) {
+      if (!sameStructure(withLogContents(find(state).server), withLogContents(server))) {
         throw new Error(
           'gamma(alpha(s)) does not match s: a server has a field that the specification does not model',
         )
@@ -223,6 +222,5 @@ export const makeServerStates = (
         )
       }
     },
-    count: () => known.length,
   }
 }

@@ -36,24 +36,15 @@ const directBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
 export const directSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const { specification } = machine
   const space = makeRowSpace(specification, specification.variables.map(makeValueIds))
-  const actions = new Map<string, Action>()
   const bound: { readonly action: Action; readonly args: readonly Value[] }[] = []
   const next = new Int32Array(space.width)
   let state: State = []
-
-  const actionOf = (name: string): Action => {
-    const known = actions.get(name)
-    if (known !== undefined) return known
-    const action = machine.action(name)
-    actions.set(name, action)
-    return action
-  }
 
   return {
     machine,
     space,
     bounds: directBounds(machine, space),
-    bind: (name, args) => bound.push({ action: actionOf(name), args }) - 1,
+    bind: (name, args) => bound.push({ action: machine.action(name), args }) - 1,
     goTo: (row) => {
       state = space.decode(row)
     },

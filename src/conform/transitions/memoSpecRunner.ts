@@ -7,13 +7,8 @@ import {
 } from '../../tla/Embedding.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
-import { type CellIds, makeRowSpace } from './RowSpace.ts'
+import { makeRowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'
-
-const idsOf = (memo: Memo, variable: number): CellIds => ({
-  idOf: (value) => memo.idOf(variable, value),
-  valueOf: (id) => memo.valueOf(variable, id),
-})
 
 const memoBounds = (memo: Memo): Bounds => {
   const { constraints, actionConstraints, invariants, actionProperties } =
@@ -29,7 +24,7 @@ const memoBounds = (memo: Memo): Bounds => {
     return pair
   }
   const isAllowed = (from: Int32Array, to: Int32Array): boolean =>
-    steps.every((holds) => holds.at(pairOf(from, to), 0))
+    steps.every((holds) => holds.at(pairOf(from, to)))
   return {
     hasActionProperties: propertyTests.length > 0,
     inModel: (from, to) =>
@@ -40,19 +35,14 @@ const memoBounds = (memo: Memo): Bounds => {
     violatedActionProperty: (from, to) =>
       propertyTests.length === 0
         ? undefined
-        : actionProperties[propertyTests.findIndex((holds) => !holds.at(pairOf(from, to), 0))]
-            ?.name,
+        : actionProperties[propertyTests.findIndex((holds) => !holds.at(pairOf(from, to)))]?.name,
   }
 }
 
 /** Returns a SpecRunner that memoizes each action instance by the values that it reads. */
 export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const memo = createMemo(machine)
-  const { specification } = machine
-  const space = makeRowSpace(
-    specification,
-    specification.variables.map((_, variable) => idsOf(memo, variable)),
-  )
+  const space = makeRowSpace(machine.specification, memo.ids)
   const bound: MemoInstance[] = []
   const next = new Int32Array(space.width)
   let current: Int32Array = next
@@ -60,16 +50,16 @@ export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
     machine,
     space,
     bounds: memoBounds(memo),
-    bind: (name, args) => bound.push(memo.action(name).instance(args)) - 1,
+    bind: (name, args) => bound.push(memo.action(name, args)) - 1,
     goTo: (row) => {
       current = row
     },
     run: (handle) => {
       const instance = bound[handle]
       if (instance === undefined) throw new Error(`unknown action handle ${String(handle)}`)
-      const successors = instance.at(current, 0)
+      const successors = instance.at(current)
       const [first] = successors
-      if (first !== undefined) writeSuccessor(first, current, 0, next)
+      if (first !== undefined) writeSuccessor(first, current, next)
       return successors.length
     },
     next,

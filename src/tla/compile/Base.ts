@@ -8,7 +8,6 @@ import type { Interner } from '../values/Interner.ts'
 import { elements } from '../values/Iterate.ts'
 import type { Enumeration } from '../values/Iterate.ts'
 import type { SetLike, SetValue, Value } from '../values/Value.ts'
-import type { EvaluationLimits } from './CompiledSpec.ts'
 import type { Registers } from './standard/Registers.ts'
 
 /**
@@ -23,7 +22,6 @@ export type Thunk = () => Value
 /** The state and helpers that all runtime library functions of one specification share. */
 export interface Base {
   readonly interner: Interner
-  readonly limits: EvaluationLimits
   readonly enumeration: Enumeration
   readonly spans: Span[]
   readonly registers: Registers
@@ -64,8 +62,12 @@ const withLocation = (error: unknown, span: Span | undefined): unknown => {
   return new TlaError({ ...error.diagnostic, span })
 }
 
-export const createBase = (interner: Interner, limits: EvaluationLimits, spans: Span[]): Base => {
-  const enumeration: Enumeration = { interner, setSize: limits.setSize }
+/** The maximum size of a set that is enumerated, which is TLC's default. */
+const MAX_SET_SIZE = 1_000_000
+
+export const createBase = (interner: Interner): Base => {
+  const spans: Span[] = []
+  const enumeration: Enumeration = { interner, setSize: MAX_SET_SIZE }
   const locate = (error: unknown, at: At): unknown => withLocation(error, spans[at])
   const failAt = (failure: FailureKind, message: string, at: At): never => {
     try {
@@ -106,7 +108,6 @@ export const createBase = (interner: Interner, limits: EvaluationLimits, spans: 
   }
   return {
     interner,
-    limits,
     enumeration,
     spans,
     registers: { numbered: new Map(), named: () => ({}), from: undefined, level: -1 },

@@ -5,20 +5,12 @@ import type { Base } from './Base.ts'
 import { createCompiler, definitionOf, evaluator } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
 import { value } from './Expression.ts'
-import { defaultLimits } from './CompiledSpec.ts'
-import type {
-  Action,
-  Emit,
-  Instance,
-  EvaluationLimits,
-  CompiledSpec,
-  State,
-} from './CompiledSpec.ts'
-import type { Path } from './Path.ts'
+import type { Action, Instance, CompiledSpec, State } from './CompiledSpec.ts'
 import { initialStates, runner } from './Runner.ts'
 import { arrowBody, createBlock } from './Scope.ts'
 import { splitNext } from './Split.ts'
 import type { Subaction } from './Split.ts'
+import { memoize } from './memoize.ts'
 
 /** Returns the subactions of Next, evaluating constant quantifier domains at compile time. */
 export const splitSubactions = (compiler: Compiler): readonly Subaction[] =>
@@ -30,14 +22,6 @@ export const splitSubactions = (compiler: Compiler): readonly Subaction[] =>
     }) as () => Value
     return compiler.base.elements(evaluate(), -1)
   })
-
-/** Returns the quantifier elements that `path` fixes at compile time, outermost first. */
-const staticArguments = (path: Path): readonly Value[] => {
-  if (path.kind === 'here') return []
-  return path.kind === 'element'
-    ? [...path.values, ...staticArguments(path.rest)]
-    : staticArguments(path.rest)
-}
 
 /** Wraps `run` so that a JavaScript stack overflow is reported as a TLA+ evaluation error. */
 const catchingOverflow = <A extends readonly unknown[], R>(
@@ -59,34 +43,12 @@ const createAction = (compiler: Compiler, name: string): Action => {
     compiler.base,
     runner(compiler, definition.body, undefined, definition.params),
   )
-  let test: ReturnType<typeof evaluator> | undefined
   return {
-    name,
-    arity: definition.params.length,
     run: (args, state) => {
       const states: State[] = []
       run(state, (_, next) => states.push(next), ...args)
       return states
     },
-    holds: (args, state, next) => {
-      test ??= catchingOverflow(
-        compiler.base,
-        evaluator(compiler, definition.body, definition.params),
-      )
-      return compiler.base.boolean(test(state, next, ...args), -1)
-    },
-  }
-}
-
-/** Returns a function that calls `make` once per key and caches the result. */
-export const memoize = <K, V>(make: (key: K) => V): ((key: K) => V) => {
-  const known = new Map<K, V>()
-  return (key) => {
-    const found = known.get(key)
-    if (found !== undefined) return found
-    const created = make(key)
-    known.set(key, created)
-    return created
   }
 }
 
@@ -96,11 +58,7 @@ export const createInstances = (compiler: Compiler): readonly Instance[] =>
     const run = runner(compiler, compiler.specification.next, part.path, [])
     return {
       name: part.name,
-      args: staticArguments(part.path),
-      dynamic: part.dynamic,
-      successors: catchingOverflow(compiler.base, (state: State, emit: Emit) => {
-        run(state, emit)
-      }),
+      successors: catchingOverflow(compiler.base, run),
     }
   })
 
@@ -132,11 +90,8 @@ export const setCurrentState = (
  * Returns the executable form of `specification`. Init is compiled immediately, which can throw a
  * TlaError. Everything else is compiled on first use.
  */
-export const compileSpecification = (
-  specification: Specification,
-  limits: EvaluationLimits = defaultLimits,
-): CompiledSpec => {
-  const compiler = createCompiler(specification, limits)
+export const compileSpecification = (specification: Specification): CompiledSpec => {
+  const compiler = createCompiler(specification)
   const { base } = compiler
   const known: { instances?: readonly Instance[] } = {}
   const instances = (): readonly Instance[] => (known.instances ??= createInstances(compiler))

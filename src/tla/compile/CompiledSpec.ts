@@ -25,27 +25,17 @@ export interface ActionLabel {
 /** A callback that receives one step: the action's label and the resulting state. */
 export type Emit = (label: ActionLabel, next: State) => void
 
-/**
- * One subaction of Next, found by splitting Next at `\/`, `\E`, and definitions. `args` holds the
- * quantifier elements that were fixed at compile time. `dynamic` names the variables that are bound
- * at run time, outermost first, typically because their domain depends on the state.
- */
+/** One subaction of Next, found by splitting Next at `\/`, `\E`, and definitions. */
 export interface Instance {
   readonly name: string
-  readonly args: readonly Value[]
-  readonly dynamic: readonly string[]
   /** Calls `emit` once per branch, even if several branches lead to the same state. */
   successors: (state: State, emit: Emit) => void
 }
 
 /** An action defined in the root module. The caller supplies its arguments. */
 export interface Action {
-  readonly name: string
-  readonly arity: number
   /** Returns all successors, including duplicates. The list is empty if the action is disabled. */
   run: (args: readonly Value[], state: State) => State[]
-  /** Returns true if the action with these arguments allows a step from `state` to `next`. */
-  holds: (args: readonly Value[], state: State, next: State) => boolean
 }
 
 /**
@@ -78,13 +68,3 @@ export interface CompiledSpec {
   /** Evaluates an expression, or a named definition applied to `args`. Each is compiled once. */
   evaluate: (of: string | Expr, args: readonly Value[], state?: State, next?: State) => Value
 }
-
-/** Resource limits for evaluating expressions. */
-export interface EvaluationLimits {
-  /** The maximum size of a set that is enumerated. The default matches TLC's. */
-  readonly setSize: number
-  /** Currently unused. Only the JavaScript stack limits the depth of recursion. */
-  readonly depth: number
-}
-
-export const defaultLimits: EvaluationLimits = { setSize: 1_000_000, depth: 10_000 }

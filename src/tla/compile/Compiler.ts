@@ -1,5 +1,5 @@
 /** The compiler's per-specification state, and helpers that compile a single expression. */
-import type { Binder, ConfigValue, OperatorDefinition, Expr, Specification } from '../names/Ir.ts'
+import type { Binder, OperatorDefinition, Expr, Specification } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { createInterner } from '../values/Interner.ts'
 import type { Interner } from '../values/Interner.ts'
@@ -10,10 +10,11 @@ import { createLinker, plain } from './Context.ts'
 import type { CodegenContext, Flavor, Linker, CodePlace } from './Context.ts'
 import { boolean, value } from './Expression.ts'
 import { createLibrary } from './Library.ts'
-import type { EvaluationLimits, State } from './CompiledSpec.ts'
+import type { State } from './CompiledSpec.ts'
 import { definitionFunction } from './Names.ts'
 import { arrowBody, bind, createBlock } from './Scope.ts'
 import type { Mode, Scope } from './Scope.ts'
+import type { ConfigValue } from '../syntax/Config.ts'
 
 const configValue = (of: ConfigValue, interner: Interner): Value => {
   switch (of.kind) {
@@ -51,12 +52,9 @@ export interface Compiler {
   withFlavor: (flavor: Flavor, library: Readonly<Record<string, unknown>>) => Linker
 }
 
-export const createCompiler = (
-  specification: Specification,
-  limits: EvaluationLimits,
-): Compiler => {
+export const createCompiler = (specification: Specification): Compiler => {
   const interner = createInterner()
-  const base = createBase(interner, limits, [])
+  const base = createBase(interner)
   const constants = specification.constants.map((of) => configValue(of.value, interner))
   for (const constant of constants) interner.pin(constant)
   const variables = specification.variables.map((variable) => variable.name)

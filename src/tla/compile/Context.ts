@@ -17,7 +17,6 @@ export type Embedded = Value | object
  * compiled once per flavor.
  */
 export interface Flavor {
-  readonly name: string
   /** Returns replacement code for `expr`, or undefined to compile it normally. */
   intercept: (expr: Expr, place: CodePlace) => string | undefined
   /**
@@ -28,7 +27,6 @@ export interface Flavor {
 }
 
 export const plain: Flavor = {
-  name: 'plain',
   intercept: () => undefined,
   checkCall: () => undefined,
 }

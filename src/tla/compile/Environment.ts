@@ -107,15 +107,7 @@ export const assignedVariable = (
   compiler: Compiler,
   expr: Expr,
   env: EvalEnvironment,
-): number | undefined => {
-  let found: number | undefined
-  compiler.linker.link((context) => {
-    const scope = { bindings: undefined, state: 's', next: 'n', mode: 'next' } as const
-    found = assignableIn(expr, replay(env, { context, scope, block: { declarations: [] } }))
-    return 'undefined'
-  })
-  return found
-}
+): number | undefined => assignableIn(expr, replay(env, placeOf(compiler.linker.context, 'next')))
 
 /**
  * Returns the body of the named action and an environment that binds its parameters to `args`.

@@ -9,16 +9,15 @@ import { patterns } from './Bounds.ts'
 import type { CodegenContext, CodePlace } from './Context.ts'
 import { inlineArguments, levelIn } from './Names.ts'
 import type { Path } from './Path.ts'
-import { bind, createBlock, lookup } from './Scope.ts'
+import { bind, lookup } from './Scope.ts'
 import type { Scope } from './Scope.ts'
 import { reaches } from './Walk.ts'
+import { placeOf } from './Compiler.ts'
 
 /** A subaction of Next, before it is compiled. */
 export interface Subaction {
   readonly name: string
   readonly path: Path
-  /** The quantified variables that are bound at run time, outermost first. */
-  readonly dynamic: readonly string[]
   /**
    * The outermost quantifier that is enumerated at run time. Undefined if there is none, if it
    * binds a tuple, or if a guard or LET comes before it.
@@ -45,7 +44,6 @@ interface Walk {
   readonly place: CodePlace
   /** The name of the definition whose body is being split. */
   readonly within: string
-  readonly dynamic: readonly string[]
   readonly loop: RuntimeQuantifier | undefined
   /**
    * True if this expression is preceded by another conjunct, or is inside a LET or a quantifier
@@ -89,7 +87,7 @@ const wrap = (parts: readonly Subaction[], around: (rest: Path) => Path): readon
   parts.map((part) => ({ ...part, path: around(part.path) }))
 
 const here = (walk: Walk, name: string): readonly Subaction[] => [
-  { name, path: { kind: 'here', name }, dynamic: walk.dynamic, loop: walk.loop },
+  { name, path: { kind: 'here', name }, loop: walk.loop },
 ]
 
 /** Chooses the conjunct to split into subactions. Returns its index, or -1 if none qualifies. */
@@ -127,7 +125,8 @@ const isDynamic = (expr: Expr, place: CodePlace): boolean =>
     return ref?.kind !== 'constant'
   })
 
-const choices = (lists: readonly (readonly Value[])[]): readonly (readonly Value[])[] =>
+/** Returns every way to choose one value from each list. */
+export const combinations = (lists: readonly (readonly Value[])[]): readonly (readonly Value[])[] =>
   lists.reduce<readonly (readonly Value[])[]>(
     (all, list) => all.flatMap((choice) => list.map((value) => [...choice, value])),
     [[]],
@@ -159,15 +158,14 @@ const splitExists = (
     const binders = bound.flatMap((pattern) => pattern.binders)
     let { scope } = walk.place
     for (const binder of binders) scope = bind(scope, binder, { kind: 'unknown' })
-    const dynamic = [...walk.dynamic, ...binders.map((binder) => binder.name)]
     const isFirst = !walk.isGuarded && walk.loop === undefined && !bound.some((b) => b.tuple)
     const domains = bound.map(({ domain }) => domain)
     const loop = isFirst ? { domains, scope: walk.place.scope } : walk.loop
-    const inner = { ...walk, place: { ...walk.place, scope }, dynamic, loop, isGuarded: true }
+    const inner = { ...walk, place: { ...walk.place, scope }, loop, isGuarded: true }
     const parts = split(expr.body, inner)
     return wrap(parts, (rest) => ({ kind: 'every', rest }))
   }
-  return choices(lists).flatMap((choice) => {
+  return combinations(lists).flatMap((choice) => {
     let { scope } = walk.place
     bound.forEach((pattern, k) => {
       const value = choice[k] as Value
@@ -249,13 +247,10 @@ export const splitNext = (
   evaluate: EvaluateStatic,
 ): readonly Subaction[] => {
   const { next } = specification
-  const scope: Scope = { bindings: undefined, state: 's', next: 'n', mode: 'next' }
-  const place: CodePlace = { context, scope, block: createBlock() }
   const walk: Walk = {
     evaluate,
-    place,
+    place: placeOf(context, 'next'),
     within: 'Next',
-    dynamic: [],
     loop: undefined,
     isGuarded: false,
     isSplitConjunct: false,

@@ -11,10 +11,11 @@ import type { Value } from '../values/Value.ts'
 import { describePath, type ExplorationFinding } from './Counterexample.ts'
 import { checkLiveness, negateProperties, type NegatedProperty } from './Liveness.ts'
 import type { ActionCount, Ending, ExplorationOutcome, PropertyKind } from './Outcome.ts'
-import { endingOfError, pathTo, search } from './Search.ts'
+import { endingOfError, search } from './Search.ts'
 import type { Progress, SearchEnding, SearchOptions, SearchResult } from './Search.ts'
 import { createStepLog, type StepLog } from './StateGraph.ts'
 import type { Stepper } from './Stepper.ts'
+import { pathTo } from './StateTable.ts'
 
 /** The result of `explore`. */
 export interface Exploration {

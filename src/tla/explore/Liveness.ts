@@ -2,7 +2,7 @@
  * Checks temporal properties on the complete state graph by searching for a fair behavior that
  * violates one of them.
  */
-import { compilerOf, memoize } from '../compile/Compile.ts'
+import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import { usesRegisters } from '../compile/Standard.ts'
 import { unsupported } from '../compile/Unsupported.ts'
@@ -14,6 +14,7 @@ import type { LabeledGraph, Lasso } from '../temporal/Lasso.ts'
 import { describePath } from './Counterexample.ts'
 import type { ExplorationFinding } from './Counterexample.ts'
 import type { StateGraph } from './StateGraph.ts'
+import { memoize } from '../compile/memoize.ts'
 
 /**
  * One disjunct of a negated temporal property, conjoined with the specification's fairness

@@ -11,7 +11,7 @@
 import { TlaError, type Diagnostic } from '../syntax/Diagnostic.ts'
 import { failures } from '../values/Failure.ts'
 import type { PropertyKind } from './Outcome.ts'
-import { makeStateTable, type StateTable } from './StateTable.ts'
+import { makeStateTable, type StateTable, pathTo } from './StateTable.ts'
 import { cellHash, type Stepper, type StateVisitor } from './Stepper.ts'
 import { plural } from '../syntax/Diagnostic.ts'
 
@@ -381,19 +381,6 @@ const run = <V>(state: SearchState, stepper: Stepper<V>, options: SearchOptions)
   } catch (error) {
     return state.ending ?? endingOfError(error)
   }
-}
-
-/**
- * Returns the rows on the path from an initial state to state number `last`, or an empty array if
- * `last` is -1.
- */
-export const pathTo = (table: StateTable, last: number, width: number): readonly Int32Array[] => {
-  const path: Int32Array[] = []
-  for (let state = last; state >= 0; state = table.parentOf(state)) {
-    const offset = table.offsetOf(state)
-    path.push(table.chunkOf(state).slice(offset, offset + width))
-  }
-  return path.reverse()
 }
 
 /**

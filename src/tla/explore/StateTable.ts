@@ -130,3 +130,16 @@ export const makeStateTable = (width: number, keyWidth: number, keyIsRow: boolea
     parentOf: (state) => parents[state] ?? -1,
   }
 }
+
+/**
+ * Returns the rows on the path from an initial state to state number `last`, or an empty array if
+ * `last` is -1.
+ */
+export const pathTo = (table: StateTable, last: number, width: number): readonly Int32Array[] => {
+  const path: Int32Array[] = []
+  for (let state = last; state >= 0; state = table.parentOf(state)) {
+    const offset = table.offsetOf(state)
+    path.push(table.chunkOf(state).slice(offset, offset + width))
+  }
+  return path.reverse()
+}

@@ -29,19 +29,16 @@ export const idOf = ({ of, values }: Ids, value: Value, maxMapSize = MAX_MAP_SIZ
 export interface ValueIds {
   readonly idOf: (value: Value) => number
   readonly valueOf: (id: number) => Value
-  readonly size: () => number
 }
 
+export const valueIdsOf = (ids: Ids): ValueIds => ({
+  idOf: (value) => idOf(ids, value),
+  valueOf: (id) => {
+    const value = ids.values[id]
+    if (value === undefined) throw new Error(`no value has id ${String(id)}`)
+    return value
+  },
+})
+
 /** Creates an empty two-way mapping between values and consecutive ids. */
-export const makeValueIds = (): ValueIds => {
-  const ids = createIds()
-  return {
-    idOf: (value) => idOf(ids, value),
-    valueOf: (id) => {
-      const value = ids.values[id]
-      if (value === undefined) throw new Error(`no value has id ${String(id)}`)
-      return value
-    },
-    size: () => ids.values.length,
-  }
-}
+export const makeValueIds = (): ValueIds => valueIdsOf(createIds())

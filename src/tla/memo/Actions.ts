@@ -10,18 +10,10 @@ import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './MemoCompiler.ts'
 import type { RecordedRun, MemoCompiler } from './MemoCompiler.ts'
+import { memoize } from '../compile/memoize.ts'
 
 /** Returns the successors of a state under one action with fixed arguments. */
 export type MemoInstance = Memoized<readonly Successor[]>
-
-export interface MemoAction {
-  readonly name: string
-  readonly arity: number
-  /**
-   * Binds the action's parameters. Equal arguments return the same object, and so share a cache.
-   */
-  instance: (args: readonly Value[]) => MemoInstance
-}
 
 const createInstance = (
   memoCompiler: MemoCompiler,
@@ -32,17 +24,15 @@ const createInstance = (
   const { recorder, budget, decode, compiled, ids } = memoCompiler
   const action = compiled.action(name)
   const label = { name, args }
-  const plain = (rows: Int32Array, offset: number): readonly Successor[] =>
-    action
-      .run(args, decode(rows, offset))
-      .map((next) => plainSuccessor(label, next, rows, offset, ids))
+  const plain = (row: Int32Array): readonly Successor[] =>
+    action.run(args, decode(row)).map((next) => plainSuccessor(label, next, row, ids))
   if (recorded === undefined) {
     return { isPlain: () => true, at: plain }
   }
   return createMemoized<readonly Successor[]>({
     recorder,
     budget,
-    decode: (rows, offset) => [decode(rows, offset), []],
+    decode: (row) => [decode(row), []],
     plain,
     recorded: (state) => {
       const found: Successor[] = []
@@ -52,26 +42,15 @@ const createInstance = (
   })
 }
 
-/** Returns a function that looks up a memoized action by name, compiling it on first use. */
-export const createActions = (memoCompiler: MemoCompiler): ((name: string) => MemoAction) => {
-  const known = new Map<string, MemoAction>()
-  const create = (name: string): MemoAction => {
+/** Returns a function that binds the parameters of a named action, compiling it on first use. */
+export const createActions = (memoCompiler: MemoCompiler) => {
+  const actionNamed = memoize((name: string) => {
     const { params, body } = definitionOf(memoCompiler.compiled.specification, name)
     const recorded = compileRecorded(memoCompiler, body, undefined, params)
-    const instances = createValueTrie<MemoInstance>()
-    return {
-      name,
-      arity: params.length,
-      instance: (args) => {
-        const node = nodeAt(instances, args)
-        node.value ??= createInstance(memoCompiler, name, recorded, args)
-        return node.value
-      },
-    }
-  }
-  return (name) => {
-    const found = known.get(name) ?? create(name)
-    known.set(name, found)
-    return found
+    return { recorded, instances: createValueTrie<MemoInstance>() }
+  })
+  return (name: string, args: readonly Value[]): MemoInstance => {
+    const { recorded, instances } = actionNamed(name)
+    return (nodeAt(instances, args).value ??= createInstance(memoCompiler, name, recorded, args))
   }
 }

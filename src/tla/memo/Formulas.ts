@@ -49,7 +49,7 @@ const flagsHold = (flags: Flags, variable: number, row: Int32Array): boolean => 
   const id = row[variable] as number
   const known = id < flags.table.length ? (flags.table[id] as number) : 0
   if (known !== 0) return known === 1
-  const holds = flags.tests.every((test) => test.holds.at(row, 0))
+  const holds = flags.tests.every((test) => test.holds.at(row))
   if (id >= flags.table.length) flags.table = larger(flags.table, id)
   flags.table[id] = holds ? 1 : 2
   return holds
@@ -78,7 +78,7 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
   const scratch = new Int32Array(memo.width)
   const allHold = (row: Int32Array): boolean =>
     flags.every((flag, variable) => flag === undefined || flagsHold(flag, variable, row)) &&
-    others.every((test) => test.holds.at(row, 0))
+    others.every((test) => test.holds.at(row))
   return {
     violates: (variable, id) => {
       const flag = flags[variable]
@@ -88,10 +88,10 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
     },
     othersHold: (row, changed, count) =>
       others.length === 0 ||
-      others.every((test) => !isAffected(test, changed, count) || test.holds.at(row, 0)),
+      others.every((test) => !isAffected(test, changed, count) || test.holds.at(row)),
     firstFalse: (row) => {
       if (allHold(row)) return -1
-      return tests.find((test) => !test.holds.at(row, 0))?.formula ?? -1
+      return tests.find((test) => !test.holds.at(row))?.formula ?? -1
     },
   }
 }

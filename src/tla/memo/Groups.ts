@@ -26,14 +26,14 @@ import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './MemoCompiler.ts'
 import type { RecordedRun, MemoCompiler } from './MemoCompiler.ts'
+import { combinations } from '../compile/Split.ts'
 
 /**
- * Calls `visit` with batches of successors of the row at `offset`. Stops and returns true as soon
+ * Calls `visit` with batches of successors of `row`. Stops and returns true as soon
  * as `visit` returns true.
  */
 export type ActionGroup = (
-  rows: Int32Array,
-  offset: number,
+  row: Int32Array,
   visit: (successors: readonly Successor[]) => boolean,
 ) => boolean
 
@@ -63,12 +63,12 @@ const parameterize = (path: Path, names: readonly string[]): Path => {
 
 const plainSuccessors =
   (memoCompiler: MemoCompiler, instances: readonly Instance[]) =>
-  (rows: Int32Array, offset: number): readonly Successor[] => {
-    const state = memoCompiler.decode(rows, offset)
+  (row: Int32Array): readonly Successor[] => {
+    const state = memoCompiler.decode(row)
     const found: Successor[] = []
     for (const instance of instances) {
       instance.successors(state, (label, next) => {
-        found.push(plainSuccessor(label, next, rows, offset, memoCompiler.ids))
+        found.push(plainSuccessor(label, next, row, memoCompiler.ids))
       })
     }
     return found
@@ -79,19 +79,19 @@ const plainGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): Act
     memoCompiler,
     members.map(({ instance }) => instance),
   )
-  return (rows, offset, visit) => visit(plain(rows, offset))
+  return (row, visit) => visit(plain(row))
 }
 
 const evaluation = (
   memoCompiler: MemoCompiler,
   runs: readonly RecordedRun[],
   args: readonly Value[],
-  plain: (rows: Int32Array, offset: number) => readonly Successor[],
+  plain: (row: Int32Array) => readonly Successor[],
 ): Memoized<readonly Successor[]> =>
   createMemoized({
     recorder: memoCompiler.recorder,
     budget: memoCompiler.budget,
-    decode: (rows, offset) => [memoCompiler.decode(rows, offset), []],
+    decode: (row) => [memoCompiler.decode(row), []],
     plain,
     recorded: (state) => {
       const found: Successor[] = []
@@ -121,16 +121,10 @@ const staticGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): Ac
     members.map(({ instance }) => instance),
   )
   const memoized = evaluation(memoCompiler, runs, [], plain)
-  return (rows, offset, visit) => visit(memoized.at(rows, offset))
+  return (row, visit) => visit(memoized.at(row))
 }
 
 type Elements = readonly Memoized<readonly Successor[]>[]
-
-const combinations = (lists: readonly (readonly Value[])[]): readonly (readonly Value[])[] =>
-  lists.reduce<readonly (readonly Value[])[]>(
-    (all, list) => all.flatMap((choice) => list.map((value) => [...choice, value])),
-    [[]],
-  )
 
 /** Compiles a function that returns every combination of elements from the quantifier's domains. */
 const compileDomains = (
@@ -166,9 +160,9 @@ const dynamicGroup = (
     plainRunner(memoCompiler, next, parameterize(subaction.path, names)),
   )
   const create = (args: readonly Value[]): Memoized<readonly Successor[]> =>
-    evaluation(memoCompiler, runs, args, (rows, offset) => {
-      const state = memoCompiler.decode(rows, offset)
-      return plainRuns.flatMap((run) => run(state, args, rows, offset))
+    evaluation(memoCompiler, runs, args, (row) => {
+      const state = memoCompiler.decode(row)
+      return plainRuns.flatMap((run) => run(state, args, row))
     })
   const elementsOf = (found: readonly (readonly Value[])[]): Elements =>
     found.map((args) => {
@@ -179,30 +173,24 @@ const dynamicGroup = (
   const elements = createMemoized<Elements>({
     recorder: memoCompiler.recorder,
     budget: memoCompiler.budget,
-    decode: (rows, offset) => [memoCompiler.decode(rows, offset), []],
-    plain: (rows, offset) => elementsOf(plainChoices(memoCompiler.decode(rows, offset))),
+    decode: (row) => [memoCompiler.decode(row), []],
+    plain: (row) => elementsOf(plainChoices(memoCompiler.decode(row))),
     recorded: (state) => elementsOf(choices(state)),
   })
-  return (rows, offset, visit) => {
-    for (const element of elements.at(rows, offset))
-      if (visit(element.at(rows, offset))) return true
+  return (row, visit) => {
+    for (const element of elements.at(row)) if (visit(element.at(row))) return true
     return false
   }
 }
 
 const plainRunner = (memoCompiler: MemoCompiler, next: Expr, path: Path) => {
   const run = runner(memoCompiler.compiler, next, path, [])
-  return (
-    state: State,
-    args: readonly Value[],
-    rows: Int32Array,
-    offset: number,
-  ): readonly Successor[] => {
+  return (state: State, args: readonly Value[], row: Int32Array): readonly Successor[] => {
     const found: Successor[] = []
     run(
       state,
       (label, to) => {
-        found.push(plainSuccessor(label, to, rows, offset, memoCompiler.ids))
+        found.push(plainSuccessor(label, to, row, memoCompiler.ids))
       },
       ...args,
     )

@@ -7,10 +7,10 @@ import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
-import { createIds, idOf } from '../explore/ValueIds.ts'
+import { createIds, idOf, type ValueIds, valueIdsOf } from '../explore/ValueIds.ts'
 import type { Ids } from '../explore/ValueIds.ts'
 import { createActions } from './Actions.ts'
-import type { MemoAction } from './Actions.ts'
+import type { MemoInstance } from './Actions.ts'
 import { createBudget } from './Budget.ts'
 import { createGroups } from './Groups.ts'
 import type { ActionGroup } from './Groups.ts'
@@ -26,12 +26,15 @@ export interface Memo {
   readonly compiled: CompiledSpec
   /** The length of a row, which is the number of variables. */
   readonly width: number
-  idOf: (variable: number, value: Value) => number
-  valueOf: (variable: number, id: number) => Value
+  /** The value IDs of each variable. */
+  readonly ids: readonly ValueIds[]
   rowOf: (state: State) => Int32Array
   stateOf: (rows: Int32Array, offset?: number) => State
-  /** Returns the named action. Throws a TlaError if the root module does not define it. */
-  action: (name: string) => MemoAction
+  /**
+   * Returns the named action with its parameters bound. Equal arguments share a cache. Throws a
+   * TlaError if the root module does not define the action.
+   */
+  action: (name: string, args: readonly Value[]) => MemoInstance
   /** The subactions of Next, in groups that read similar data. */
   readonly next: readonly ActionGroup[]
   /** Returns a memoized state predicate. */
@@ -66,8 +69,7 @@ export const createMemo = (compiled: CompiledSpec, budget = createBudget()): Mem
   return {
     compiled,
     width,
-    idOf: (variable, value) => idOf(ids[variable] as Ids, value),
-    valueOf: (variable, id) => ids[variable]?.values[id] as Value,
+    ids: ids.map(valueIdsOf),
     rowOf: (state) => Int32Array.from(state, (value, k) => idOf(ids[k] as Ids, value)),
     stateOf: decode,
     action: createActions(memoCompiler),

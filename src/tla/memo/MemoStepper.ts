@@ -6,20 +6,12 @@
 import { makeKeying } from '../explore/Keying.ts'
 import { rowHash } from '../explore/Stepper.ts'
 import type { Stepper, StateVisitor } from '../explore/Stepper.ts'
-import type { ValueIds } from '../explore/ValueIds.ts'
 import type { Value } from '../values/Value.ts'
 import { createFormulas } from './Formulas.ts'
 import type { Formulas } from './Formulas.ts'
 import type { Memo } from './Memo.ts'
 import { applyStep, createAppliedStep } from './Steps.ts'
 import type { Successor } from './Successors.ts'
-
-/** Adapts the memo's value IDs for one variable to the explorer's `ValueIds` interface. */
-const valueIds = (memo: Memo, variable: number): ValueIds => ({
-  idOf: (value) => memo.idOf(variable, value),
-  valueOf: (id) => memo.valueOf(variable, id),
-  size: () => 0,
-})
 
 interface StepTests {
   firstFalse: (pair: Int32Array) => number
@@ -30,7 +22,7 @@ const createStepTests = (
   formulas: Memo['compiled']['specification']['actionProperties'],
 ): StepTests => {
   const tests = formulas.map(({ expr }) => memo.stepPredicate(expr))
-  return { firstFalse: (pair) => tests.findIndex((test) => !test.at(pair, 0)) }
+  return { firstFalse: (pair) => tests.findIndex((test) => !test.at(pair)) }
 }
 
 interface ModelFormulas {
@@ -63,8 +55,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
    * being visited.
    */
   const pair = new Int32Array(2 * width)
-  const ids = Array.from({ length: width }, (_, variable) => valueIds(memo, variable))
-  const keying = makeKeying(compiled, row, ids)
+  const keying = makeKeying(compiled, row, memo.ids)
   const isKeyed = keying.key !== row
   const modelFormulas = modelFormulasOf(memo)
   const actions = [...new Set(compiled.instances.map(({ name }) => name))]
@@ -127,7 +118,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
       for (let v = 0; v < width; v++) row[v] = pair[v] = rows[offset + v] as number
       baseHash = rowHash(row, 0, width)
       const each = (successors: readonly Successor[]): boolean => stepAll(successors, visit)
-      for (const group of memo.next) if (group(pair, 0, each)) return
+      for (const group of memo.next) if (group(pair, each)) return
     },
     violatedInvariant: () => modelFormulas.invariants.firstFalse(row),
     violatedInitialPredicate: () => modelFormulas.initial.firstFalse(row),
@@ -135,6 +126,6 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
       writeNext()
       return modelFormulas.actionProperties.firstFalse(pair)
     },
-    decode: (rows, offset) => memo.stateOf(rows, offset),
+    decode: memo.stateOf,
   }
 }

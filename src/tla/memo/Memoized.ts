@@ -8,8 +8,8 @@ import type { ReadRecorder } from './Recorder.ts'
 import { add, createTrie, find } from './Trie.ts'
 
 export interface Memoized<L> {
-  /** Returns the result of the evaluation for the state whose row starts at `rows[offset]`. */
-  at: (rows: Int32Array, offset: number) => L
+  /** Returns the result of the evaluation for the state in `row`. */
+  at: (row: Int32Array) => L
   isPlain: () => boolean
 }
 
@@ -17,11 +17,11 @@ export interface Evaluation<L> {
   readonly recorder: ReadRecorder
   readonly budget: MemoBudget
   /** Decodes a row into the current state and, for an action predicate, the next state. */
-  readonly decode: (rows: Int32Array, offset: number) => readonly [State, State]
+  readonly decode: (row: Int32Array) => readonly [State, State]
   /** Evaluates with recording code. The result must depend only on the recorded reads. */
   readonly recorded: (state: State, next: State) => L
   /** Evaluates without recording or caching. */
-  readonly plain: (rows: Int32Array, offset: number) => L
+  readonly plain: (row: Int32Array) => L
 }
 
 /** The number of cache misses between checks of the miss rate. */
@@ -51,10 +51,10 @@ export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
       misses = 0
     }
   }
-  const evaluate = (rows: Int32Array, offset: number): L => {
-    const states = decode(rows, offset)
+  const evaluate = (row: Int32Array): L => {
+    const states = decode(row)
     let result: L | undefined
-    const reads = recorder.record({ rows, offset }, states, () => {
+    const reads = recorder.record(row, states, () => {
       result = recorded(...states)
     })
     const before = trie.bytes
@@ -66,11 +66,11 @@ export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
   }
   return {
     isPlain: () => isPlain,
-    at: (rows, offset) => {
-      if (isPlain) return plain(rows, offset)
+    at: (row) => {
+      if (isPlain) return plain(row)
       lookups++
-      const known = find(trie, rows, offset)
-      return known === undefined ? evaluate(rows, offset) : known
+      const known = find(trie, row)
+      return known === undefined ? evaluate(row) : known
     },
   }
 }

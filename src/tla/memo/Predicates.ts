@@ -38,11 +38,11 @@ export const createPredicates = (memoCompiler: MemoCompiler): Predicates => {
     if (found !== undefined) return found
     const test = compileTest(memoCompiler, expr)
     const holds = isStep ? compiled.actionPredicate(named(expr)) : compiled.predicate(named(expr))
-    const both = (rows: Int32Array, offset: number): readonly [State, State] => [
-      decode(rows, offset),
-      isStep ? decode(rows, offset + width) : [],
+    const both = (row: Int32Array): readonly [State, State] => [
+      decode(row),
+      isStep ? decode(row, width) : [],
     ]
-    const plain = (rows: Int32Array, offset: number): boolean => holds(...both(rows, offset))
+    const plain = (row: Int32Array): boolean => holds(...both(row))
     const created: Memoized<boolean> =
       test === undefined
         ? { isPlain: () => true, at: plain }

@@ -25,7 +25,7 @@ export interface ReadRecorder {
    * reads do not determine the result. `states` holds the decoded current and next states.
    */
   record: (
-    row: { readonly rows: Int32Array; readonly offset: number },
+    row: Int32Array,
     states: readonly [State, State],
     run: () => void,
   ) => readonly Read[] | undefined
@@ -50,8 +50,7 @@ const attempt = (captured: Captured): readonly Value[] | undefined => {
 
 /** The row that the current recording run evaluates, and the reads that it has made so far. */
 interface Session {
-  rows: Int32Array
-  start: number
+  row: Int32Array
   state: State
   next: State
   /**
@@ -64,8 +63,7 @@ interface Session {
 }
 
 const createSession = (): Session => ({
-  rows: new Int32Array(0),
-  start: 0,
+  row: new Int32Array(0),
   state: [],
   next: [],
   run: 0,
@@ -76,7 +74,7 @@ const createSession = (): Session => ({
 const createNotes = (session: Session) => {
   const canonical = createCanonical()
   const note = (column: MemoColumn): number => {
-    const result = resultFor(column, session.rows[session.start + column.cell] as number)
+    const result = resultFor(column, session.row[column.cell] as number)
     if (column.run !== session.run) {
       column.run = session.run
       session.reads.push({ column, result })
@@ -89,7 +87,7 @@ const createNotes = (session: Session) => {
       const result = note(projection)
       if (result !== projection.failed) return projection.results.values[result - 1] as Value
       // The column caches only the fact of failure, so evaluate again to throw the actual error.
-      const id = session.rows[session.start + projection.cell] as number
+      const id = session.row[projection.cell] as number
       return projection.evaluate(projection.source.values[id] as Value)
     },
     /**
@@ -215,14 +213,14 @@ const createWrites = (
     }
     const column = sites.update(site, key)
     writes[variable] = column
-    const id = resultFor(column, session.rows[session.start + variable] as number) - 1
+    const id = resultFor(column, session.row[variable] as number) - 1
     return ids[variable]?.values[id] as Value
   },
 })
 
 const runIn = (session: Session, base: Base): ReadRecorder['record'] => {
-  return ({ rows, offset }, [state, next], evaluate) => {
-    Object.assign(session, { rows, start: offset, state, next, reads: [], isUncacheable: false })
+  return (row, [state, next], evaluate) => {
+    Object.assign(session, { row, state, next, reads: [], isUncacheable: false })
     session.run++
     try {
       evaluate()

@@ -163,7 +163,6 @@ const expanded = (expr: Expr & { kind: 'Apply' }, place: CodePlace): string => {
 }
 
 export const recording = (sites: Sites): Flavor => ({
-  name: 'recording',
   checkCall: (definition, place) => {
     if (primesSlots(definition, place)) giveUp()
   },

@@ -60,15 +60,14 @@ export const createSuccessors = (ids: readonly Ids[], budget: MemoBudget): MakeS
 export const plainSuccessor = (
   label: ActionLabel | undefined,
   next: State,
-  rows: Int32Array,
-  offset: number,
+  row: Int32Array,
   ids: readonly Ids[],
 ): Successor => {
   const cells: number[] = []
   const constants: number[] = []
   next.forEach((value, variable) => {
     const id = idOf(ids[variable] as Ids, value)
-    if (id === rows[offset + variable]) return
+    if (id === row[variable]) return
     cells.push(variable)
     constants.push(id)
   })
@@ -81,17 +80,12 @@ export const writtenId = (successor: Successor, k: number, old: number): number 
   return update === undefined ? (successor.constants[k] as number) : resultFor(update, old) - 1
 }
 
-/** Writes the successor's row to `into`. The predecessor's row starts at `offset` in `rows`. */
-export const writeSuccessor = (
-  successor: Successor,
-  rows: Int32Array,
-  offset: number,
-  into: Int32Array,
-): void => {
-  for (let v = 0; v < into.length; v++) into[v] = rows[offset + v] as number
+/** Writes the successor's row to `into`. `row` is the predecessor's. */
+export const writeSuccessor = (successor: Successor, row: Int32Array, into: Int32Array): void => {
+  for (let v = 0; v < into.length; v++) into[v] = row[v] as number
   const { cells } = successor
   for (let k = 0; k < cells.length; k++) {
     const cell = cells[k] as number
-    into[cell] = writtenId(successor, k, rows[offset + cell] as number)
+    into[cell] = writtenId(successor, k, row[cell] as number)
   }
 }

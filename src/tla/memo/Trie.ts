@@ -28,15 +28,13 @@ export interface Trie<L> {
 
 export const createTrie = <L>(): Trie<L> => ({ root: createNode(), bytes: 0 })
 
-/**
- * Returns the cached result for the row that starts at `offset` in `rows`, or undefined on a miss.
- */
-export const find = <L>(trie: Trie<L>, rows: Int32Array, offset: number): L | undefined => {
+/** Returns the cached result for `row`, or undefined on a miss. */
+export const find = <L>(trie: Trie<L>, row: Int32Array): L | undefined => {
   let node = trie.root
   for (;;) {
     const { column } = node
     if (column === undefined) return node.leaf
-    const child = node.children[resultFor(column, rows[offset + column.cell] as number)]
+    const child = node.children[resultFor(column, row[column.cell] as number)]
     if (child === undefined) return undefined
     node = child
   }

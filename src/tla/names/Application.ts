@@ -2,17 +2,17 @@
 import { UNSUPPORTED_SUBEXPRESSION } from '../syntax/Ast.ts'
 import type { ArgumentSyntax, Qualifier, Syntax } from '../syntax/Ast.ts'
 import type { Span } from '../syntax/Span.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import type { Argument, Binder, OperatorDefinition, Expr, OperatorArgument } from './Ir.ts'
 import { applicationLevel } from './ApplicationLevel.ts'
 import { applyBuiltin } from './Builtins.ts'
-import { isExpr, levelOfAll, maxLevel } from './Levels.ts'
+import { levelOfAll, maxLevel } from './Levels.ts'
 import { subexpressionAt } from './Subexpressions.ts'
 import { find, implicitParameters } from './Scope.ts'
 import type { ScopeEntry, Env, InstanceEntry, DefinitionItem } from './Scope.ts'
-import { language } from './Standard.ts'
-import { plural } from '../syntax/Diagnostic.ts'
+import { language, standardModules } from './Standard.ts'
+import { plural, reject } from '../syntax/Diagnostic.ts'
+import { isExpr } from '../compile/Walk.ts'
 
 type Reference = Extract<Syntax, { kind: 'Reference' }>
 
@@ -60,19 +60,10 @@ const undefinedName = (name: string, span: Span): never =>
 
 /** Returns a hint to extend the standard module that defines `name`, or '' for an unknown name. */
 const hint = (name: string): string => {
-  const definingModules = new Map([
-    ...['Nat', '+', '-', '*', '^', '<', '>', '<=', '>=', '%', '\\div', '..'].map(
-      (n) => [n, 'Naturals'] as const,
-    ),
-    ...['Int', '-.'].map((n) => [n, 'Integers'] as const),
-    ...['Seq', 'Len', '\\o', 'Append', 'Head', 'Tail', 'SubSeq', 'SelectSeq'].map(
-      (n) => [n, 'Sequences'] as const,
-    ),
-    ...['Cardinality', 'IsFiniteSet'].map((n) => [n, 'FiniteSets'] as const),
-    ...[':>', '@@', 'Print', 'PrintT', 'Assert', 'Permutations'].map((n) => [n, 'TLC'] as const),
-  ])
-  const definingModule = definingModules.get(name)
-  return definingModule === undefined ? '' : ` Add ${definingModule} to EXTENDS to use it.`
+  const module = ['Naturals', 'Integers', 'Sequences', 'FiniteSets', 'TLC'].find((each) =>
+    standardModules.get(each)?.operators.has(name),
+  )
+  return module === undefined ? '' : ` Add ${module} to EXTENDS to use it.`
 }
 
 const lookUp = (context: ResolverContext, reference: Reference, env: Env): LookupResult => {
@@ -128,7 +119,8 @@ const replacement = (
 export const replacedBy = (context: ResolverContext, entry: ScopeEntry): ScopeEntry =>
   entry.kind === 'Replaced' ? replacement(context, entry) : entry
 
-const rootEnv = (context: ResolverContext): Env => ({
+/** Returns the environment at the end of the root module. */
+export const rootEnv = (context: ResolverContext): Env => ({
   scope: context.root(),
   order: Infinity,
   locals: undefined,

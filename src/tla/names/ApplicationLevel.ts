@@ -1,7 +1,7 @@
 /** Computes the level of an application of a defined operator (Specifying Systems, §17.2). */
-import { forEachChild, uses } from '../compile/Walk.ts'
+import { forEachChild, uses, isExpr } from '../compile/Walk.ts'
 import type { Argument, Binder, Expr, Level, OperatorDefinition } from './Ir.ts'
-import { isExpr, levelOf, maxLevel } from './Levels.ts'
+import { levelOf, maxLevel } from './Levels.ts'
 
 /** Returns true if `param` occurs in the body of `definition`, but only inside ENABLED. */
 const isOnlyInEnabled = (definition: OperatorDefinition, param: Binder | undefined): boolean => {

@@ -1,7 +1,7 @@
 import type { Name } from '../syntax/Ast.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext, ConstantSetting } from './Context.ts'
 import type { ScopeEntry, ModuleScope } from './Scope.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 const arityOf = (entry: ScopeEntry): number => {
   switch (entry.kind) {

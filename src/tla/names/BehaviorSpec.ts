@@ -3,12 +3,13 @@
  */
 import type { Name } from '../syntax/Ast.ts'
 import type { Span } from '../syntax/Span.ts'
-import { reject } from './Context.ts'
 import type { QuantifierBound, Expr, NamedExpr, OperatorDefinition } from './Ir.ts'
-import { isExpr, levelOfAll } from './Levels.ts'
+import { levelOfAll } from './Levels.ts'
 import { mentions } from './Mentions.ts'
 import { enter, standalone } from './Subformula.ts'
 import type { Subformula } from './Subformula.ts'
+import { isExpr } from '../compile/Walk.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 /**
  * Expands action-level and temporal definitions that have no parameters, to expose the structure of

@@ -1,10 +1,10 @@
 /** Creates the binders for parameters and quantified variables. */
 import type { BoundSyntax, Name, Parameter } from '../syntax/Ast.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import type { Binder, QuantifierBound } from './Ir.ts'
 import { bindAll, findSlot } from './Scope.ts'
 import type { Env } from './Scope.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 /** Throws a TlaError if `name` is already in scope, because TLA+ does not allow shadowing. */
 export const checkNotShadowing = (name: Name, env: Env): void => {

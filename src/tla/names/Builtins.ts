@@ -1,10 +1,11 @@
 /** Resolves applications of built-in operators, checking and computing their levels. */
 import type { Span } from '../syntax/Span.ts'
-import { reject } from './Context.ts'
 import type { Argument, Expr } from './Ir.ts'
-import { checkLevel, isExpr, levelOfAll, maxLevel } from './Levels.ts'
+import { checkLevel, levelOfAll, maxLevel } from './Levels.ts'
 import type { Env } from './Scope.ts'
 import type { StandardOperator } from './Standard.ts'
+import { isExpr } from '../compile/Walk.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 type Special = (args: readonly Expr[], span: Span, env: Env) => Expr
 

@@ -1,8 +1,8 @@
 import type { ArgumentSyntax, ModuleSyntax, Name, Syntax, ModuleUnit } from '../syntax/Ast.ts'
-import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
-import type { Argument, ConfigValue, Expr, Level, OperatorDefinition } from './Ir.ts'
+import type { Argument, Expr, Level, OperatorDefinition } from './Ir.ts'
 import type { Env, DefinitionItem, ModuleScope } from './Scope.ts'
+import type { ConfigValue } from '../syntax/Config.ts'
 
 /** An assignment `X = v` or a replacement `X <- Y` from the configuration file. */
 export type ConstantSetting =
@@ -50,9 +50,4 @@ export interface ResolverContext {
   readonly argument: (syntax: ArgumentSyntax, arity: number, env: Env) => Argument
   /** Resolves the body of a definition if it has not been resolved yet. */
   readonly force: (item: DefinitionItem) => void
-}
-
-/** Throws a TlaError with the given code, message and location. */
-export const reject = (code: string, message: string, span: Span): never => {
-  throw new TlaError({ code, message, span })
 }

@@ -1,7 +1,6 @@
 /** Builds the symbol table of a module. The bodies of definitions are resolved later. */
 import type { ModuleSyntax, Name, Parameter, ModuleUnit } from '../syntax/Ast.ts'
 import { bindersOf } from './Binding.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import { applyRootSetting, applyModuleSetting } from './ApplySettings.ts'
 import type { OperatorDefinition } from './Ir.ts'
@@ -17,7 +16,7 @@ import type {
 } from './Scope.ts'
 import { nativeOperator, standardModules } from './Standard.ts'
 import type { StandardModule } from './Standard.ts'
-import { plural } from '../syntax/Diagnostic.ts'
+import { plural, reject } from '../syntax/Diagnostic.ts'
 
 export type DefinitionUnit = Extract<ModuleUnit, { kind: 'Operator' | 'FunctionDefinition' }>
 type InstanceUnit = Extract<ModuleUnit, { kind: 'Instance' }>

@@ -1,12 +1,12 @@
 /** Resolves the body of each definition once, on demand. */
 import { bindBounds } from './Binding.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import type { Binder, QuantifierBound, Expr } from './Ir.ts'
 import { levelOfAll } from './Levels.ts'
 import { mentions } from './Mentions.ts'
 import { bind, bindAll } from './Scope.ts'
 import type { Env, DefinitionItem } from './Scope.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 /** Resolves a function definition `f[x \in S] == e`, where `e` may refer to `f`. */
 const functionBody = (

@@ -5,6 +5,7 @@
  */
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
+import type { ConfigValue } from '../syntax/Config.ts'
 
 /** The level of an expression: constant, state, action or temporal (Specifying Systems, §17.2). */
 export type Level = 0 | 1 | 2 | 3
@@ -180,14 +181,6 @@ export type Expr = Node &
  * become `<=`, `\union` becomes `\cup`, and so on.
  */
 export type Builtin = string
-
-/** A value assigned to a constant by the configuration file or by the caller. */
-export type ConfigValue =
-  | { readonly kind: 'Number'; readonly value: number }
-  | { readonly kind: 'String'; readonly value: string }
-  | { readonly kind: 'Boolean'; readonly value: boolean }
-  | { readonly kind: 'ModelValue'; readonly name: string }
-  | { readonly kind: 'Set'; readonly items: readonly ConfigValue[] }
 
 export interface NamedExpr {
   readonly name: string

@@ -4,7 +4,6 @@
  */
 import type { Syntax, ModuleUnit } from '../syntax/Ast.ts'
 import { checkNotShadowing } from './Binding.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import { checkArity, instantiate, createItem } from './Declare.ts'
 import type { DefinitionUnit } from './Declare.ts'
@@ -12,6 +11,7 @@ import type { OperatorDefinition, Expr } from './Ir.ts'
 import { levelOfAll } from './Levels.ts'
 import { bind } from './Scope.ts'
 import type { Env, DefinitionItem } from './Scope.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 const isDefinition = (unit: ModuleUnit): unit is DefinitionUnit =>
   unit.kind === 'Operator' || unit.kind === 'FunctionDefinition'

@@ -2,9 +2,8 @@
  * Computes and checks the levels of expressions: 0 for constant, 1 for state, 2 for action and 3
  * for temporal (Specifying Systems, §17.2).
  */
-import type { Span } from '../syntax/Span.ts'
-import { reject } from './Context.ts'
 import type { Argument, Expr, Level } from './Ir.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 const names = ['constant', 'state', 'action', 'temporal'] as const
 
@@ -24,16 +23,6 @@ export const levelOf = (argument: Argument): Level => {
   }
 }
 
-const operatorKinds: ReadonlySet<string> = new Set([
-  'Lambda',
-  'DefinitionRef',
-  'BuiltinRef',
-  'BinderRef',
-])
-
-/** Returns true if an argument is an expression rather than an operator. */
-export const isExpr = (argument: Argument): argument is Expr => !operatorKinds.has(argument.kind)
-
 export const maxLevel = (levels: readonly Level[]): Level =>
   levels.reduce<Level>((max, level) => (level > max ? level : max), 0)
 
@@ -45,11 +34,11 @@ export const levelOfAll = (args: readonly Argument[]): Level => maxLevel(args.ma
  *
  * @param where the subject of the error message, such as "INVARIANT TypeOK"
  */
-export const checkLevel = (expr: Expr, max: Level, where: string, span: Span = expr.span): Expr =>
+export const checkLevel = (expr: Expr, max: Level, where: string): Expr =>
   expr.level <= max
     ? expr
     : reject(
         'TLA110',
         `${where} has ${levelName(expr.level)} level, but the highest level allowed is ${levelName(max)}.`,
-        span,
+        expr.span,
       )

@@ -1,12 +1,11 @@
 /** Loads and caches parsed modules by name. */
 import type { ModuleSyntax } from '../syntax/Ast.ts'
-import { TlaError } from '../syntax/Diagnostic.ts'
+import { TlaError, reject } from '../syntax/Diagnostic.ts'
 import type { Grammar } from '../syntax/Grammar.ts'
 import { maximumModules } from '../syntax/Limits.ts'
 import { parseModule } from '../syntax/parse.ts'
 import { expandTabs, laterModule } from '../syntax/Source.ts'
 import type { SourceText } from '../syntax/Span.ts'
-import { reject } from './Context.ts'
 
 /** The source of a module. If `syntax` is present, it is used instead of parsing the text. */
 export interface ModuleText extends SourceText {

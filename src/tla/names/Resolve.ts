@@ -5,13 +5,12 @@ import type { ArgumentSyntax, BoundSyntax, LambdaSyntax, Syntax } from '../synta
 import { levelOfAll, checkLevel, maxLevel } from './Levels.ts'
 import { resolveOperator, resolveSubexpression, resolveReference } from './Application.ts'
 import { bindBounds, bindersOf } from './Binding.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import { resolveLet } from './Let.ts'
 import type { Argument, Binder, QuantifierBound, ExceptClause, Expr, Lambda, Level } from './Ir.ts'
 import { bindAll } from './Scope.ts'
 import type { Env } from './Scope.ts'
-import { plural } from '../syntax/Diagnostic.ts'
+import { plural, reject } from '../syntax/Diagnostic.ts'
 
 type Kind = Syntax['kind']
 type Of<K extends Kind> = Extract<Syntax, { kind: K }>

@@ -1,28 +1,12 @@
 /**
  * Collects the CONSTANTS section of a configuration file and checks it against the specification.
  */
-import type { ModelConfig, ValueSyntax } from '../syntax/Config.ts'
+import type { ModelConfig, ConfigValue } from '../syntax/Config.ts'
 import type { Name } from '../syntax/Ast.ts'
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext, ConstantSetting, ConstantSettings } from './Context.ts'
-import type { ConfigValue } from './Ir.ts'
 import type { ScopeEntry, ModuleScope } from './Scope.ts'
-
-const valueOf = (value: ValueSyntax): ConfigValue => {
-  switch (value.kind) {
-    case 'Number':
-      return { kind: 'Number', value: value.value }
-    case 'String':
-      return { kind: 'String', value: value.value }
-    case 'Boolean':
-      return { kind: 'Boolean', value: value.value }
-    case 'ModelValue':
-      return { kind: 'ModelValue', name: value.name }
-    case 'Set':
-      return { kind: 'Set', items: value.items.map(valueOf) }
-  }
-}
+import { reject } from '../syntax/Diagnostic.ts'
 
 const enter = (settings: Map<string, ConstantSetting>, setting: ConstantSetting): void => {
   const { name } = setting
@@ -44,13 +28,13 @@ export const settingsOf = (config: ModelConfig): ConstantSettings => {
     return known
   }
   for (const { name, module, value } of config.assignments)
-    enter(settingsFor(module), { kind: 'Value', name, value: valueOf(value) })
+    enter(settingsFor(module), { kind: 'Value', name, value })
   for (const { name, module, target } of config.replacements)
     enter(settingsFor(module), { kind: 'Replacement', name, target })
   return { root, modules }
 }
 
-const modelValues = (value: ValueSyntax): readonly string[] => {
+const modelValues = (value: ConfigValue): readonly string[] => {
   if (value.kind === 'ModelValue') return [value.name]
   return value.kind === 'Set' ? value.items.flatMap(modelValues) : []
 }

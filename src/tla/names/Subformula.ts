@@ -2,10 +2,9 @@
  * A part of a formula, together with the LETs and operator applications that bind its names. This
  * allows a formula such as `Spec(3)` to be taken apart without substituting into it.
  */
-import { uses } from '../compile/Walk.ts'
+import { uses, isExpr } from '../compile/Walk.ts'
 import { applicationLevel } from './ApplicationLevel.ts'
 import type { Expr } from './Ir.ts'
-import { isExpr } from './Levels.ts'
 
 type Enclosing = Extract<Expr, { kind: 'Let' | 'Apply' }>
 

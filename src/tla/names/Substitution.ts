@@ -1,7 +1,7 @@
 import type { ArgumentSyntax, Name, ModuleUnit } from '../syntax/Ast.ts'
-import { reject } from './Context.ts'
 import { bindAll, find } from './Scope.ts'
 import type { ScopeEntry, Env, Instantiation } from './Scope.ts'
+import { reject } from '../syntax/Diagnostic.ts'
 
 type InstanceUnit = Extract<ModuleUnit, { kind: 'Instance' }>
 

@@ -3,15 +3,14 @@ import { reaches } from '../compile/Walk.ts'
 import type { Name } from '../syntax/Ast.ts'
 import { parseConfig } from '../syntax/Config.ts'
 import type { ModelConfig } from '../syntax/Config.ts'
-import { TlaError } from '../syntax/Diagnostic.ts'
+import { TlaError, reject } from '../syntax/Diagnostic.ts'
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 import type { Grammar } from '../syntax/Grammar.ts'
 import { expandTabs } from '../syntax/Source.ts'
 import type { SourceText } from '../syntax/Span.ts'
-import { replacedBy, resolveReference } from './Application.ts'
+import { replacedBy, resolveReference, rootEnv } from './Application.ts'
 import { splitSpecification, splitProperty } from './BehaviorSpec.ts'
 import type { BehaviorSpec, PropertyGroups } from './BehaviorSpec.ts'
-import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
 import { declareModule } from './Declare.ts'
 import { force } from './Define.ts'
@@ -103,20 +102,12 @@ const resolveRoot = (modules: Modules, root: string, config: ModelConfig): Resol
   const levels: ResolverContext['levels'] = new Map()
   for (;;) {
     const context = newContext(modules, root, config, levels)
-    const scope = context.root()
+    const env = rootEnv(context)
     checkSettings(config, context)
     for (const item of context.items) context.force(item)
     const assumptions = context.assumptions.map(({ body, env }) =>
       checkStateless(context.resolve(body, env), 'ASSUME'),
     )
-    const env: Env = {
-      scope,
-      order: Infinity,
-      locals: undefined,
-      parameters: [],
-      at: undefined,
-      letDefinitions: undefined,
-    }
     if (context.raisedLevels.size === 0) return { context, env, assumptions }
   }
 }

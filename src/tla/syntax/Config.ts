@@ -8,22 +8,20 @@ import type { Token } from './ConfigTokens.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumDepth } from './Limits.ts'
 import type { SourceText } from './Span.ts'
-import { spanOver } from './Span.ts'
-import type { Span } from './Span.ts'
 
-export type ValueSyntax = { readonly span: Span } & (
+/** A value assigned to a constant by the configuration file or by the caller. */
+export type ConfigValue =
   | { readonly kind: 'Number'; readonly value: number }
   | { readonly kind: 'String'; readonly value: string }
   | { readonly kind: 'Boolean'; readonly value: boolean }
   | { readonly kind: 'ModelValue'; readonly name: string }
-  | { readonly kind: 'Set'; readonly items: readonly ValueSyntax[] }
-)
+  | { readonly kind: 'Set'; readonly items: readonly ConfigValue[] }
 
 /** `C = 3`, or `C = [Module] 3` to assign the constant in that module only. */
 export interface Assignment {
   readonly name: Name
   readonly module: Name | undefined
-  readonly value: ValueSyntax
+  readonly value: ConfigValue
 }
 
 /** `Op <- Other`, or `Op <- [Module] Other` to replace the operator in that module only. */
@@ -100,7 +98,7 @@ interface Cursor {
   at: number
 }
 
-const peek = (cursor: Cursor, ahead = 0): Token | undefined => cursor.tokens[cursor.at + ahead]
+const peek = (cursor: Cursor): Token | undefined => cursor.tokens[cursor.at]
 
 const reject = (token: Token, message: string): never => {
   throw new TlaError({ code: 'CFG001', message, span: token.span })
@@ -135,35 +133,36 @@ const symbol = (cursor: Cursor, text: string): Token => {
   return token
 }
 
-const nextIs = (cursor: Cursor, text: string, ahead = 0): boolean => {
-  const token = peek(cursor, ahead)
+const nextIs = (cursor: Cursor, text: string): boolean => {
+  const token = peek(cursor)
   return token?.kind === 'symbol' && token.text === text
 }
 
-const setOf = (cursor: Cursor, depth: number): ValueSyntax => {
-  const open = symbol(cursor, '{')
-  const items: ValueSyntax[] = []
+const setOf = (cursor: Cursor, depth: number): ConfigValue => {
+  symbol(cursor, '{')
+  const items: ConfigValue[] = []
   while (!nextIs(cursor, '}')) {
     if (items.length > 0) symbol(cursor, ',')
     items.push(valueOf(cursor, depth + 1))
   }
-  return { kind: 'Set', items, span: spanOver(open.span, symbol(cursor, '}').span) }
+  symbol(cursor, '}')
+  return { kind: 'Set', items }
 }
 
-const valueOf = (cursor: Cursor, depth: number): ValueSyntax => {
+const valueOf = (cursor: Cursor, depth: number): ConfigValue => {
   const token = peek(cursor)
   if (token === undefined) return expected(cursor, 'a value')
   if (depth > maximumDepth)
     return reject(token, `Sets are nested more than ${String(maximumDepth)} levels deep.`)
   if (nextIs(cursor, '{')) return setOf(cursor, depth)
-  const { span, text } = token
+  const { text } = token
   if (token.kind === 'symbol' || keywords.has(text))
     return expected(cursor, 'a number, a string, TRUE, FALSE, a model value, or a set of these')
   cursor.at += 1
-  if (token.kind === 'number') return { kind: 'Number', value: token.value, span }
-  if (token.kind === 'string') return { kind: 'String', value: token.value, span }
-  if (text === 'TRUE' || text === 'FALSE') return { kind: 'Boolean', value: text === 'TRUE', span }
-  return { kind: 'ModelValue', name: text, span }
+  if (token.kind === 'number') return { kind: 'Number', value: token.value }
+  if (token.kind === 'string') return { kind: 'String', value: token.value }
+  if (text === 'TRUE' || text === 'FALSE') return { kind: 'Boolean', value: text === 'TRUE' }
+  return { kind: 'ModelValue', name: text }
 }
 
 interface Draft {

@@ -1,9 +1,10 @@
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
 import { stringValue } from './Literals.ts'
-import { expandTabs } from './Source.ts'
+import { expandTabs, commentEnd } from './Source.ts'
 import type { SourceText } from './Span.ts'
 import type { Span } from './Span.ts'
+import { lineIndex } from './Span.ts'
 
 export type Token = { readonly text: string; readonly span: Span } & (
   | { readonly kind: 'word' | 'symbol' }
@@ -14,37 +15,8 @@ export type Token = { readonly text: string; readonly span: Span } & (
 const pattern =
   /(?<blank>\s+|\\\*[^\n]*)|(?<comment>\(\*)|(?<string>"(?:[^"\\\n]|\\[^\n])*")|(?<number>-?\d+(?![A-Za-z_0-9]))|(?<word>[A-Za-z0-9_!]+)|(?<symbol><-|[={},[\]()])|(?<other>[^])/uy
 
-const commentEnd = (text: string, start: number): number => {
-  const bracket = /\(\*|\*\)/g
-  bracket.lastIndex = start
-  let depth = 0
-  for (let m = bracket.exec(text); m !== null; m = bracket.exec(text)) {
-    depth += m[0] === '(*' ? 1 : -1
-    if (depth === 0) return bracket.lastIndex
-  }
-  return -1
-}
-
 const reject = (span: Span, message: string): never => {
   throw new TlaError({ code: 'CFG001', message, span })
-}
-
-/**
- * Returns a function that converts a range of offsets to a span. It scans the text only once, so
- * the offsets must not decrease between calls.
- */
-const locator = (source: SourceText): ((from: number, to: number) => Span) => {
-  let line = 1
-  let start = 0
-  return (from, to) => {
-    for (let n = source.text.indexOf('\n', start); n >= 0 && n < from;) {
-      line += 1
-      start = n + 1
-      n = source.text.indexOf('\n', start)
-    }
-    const column = from - start + 1
-    return { file: source.file, line, column, endLine: line, endColumn: column + to - from }
-  }
 }
 
 const tokenOf = (text: string, groups: Readonly<Record<string, string>>, span: Span): Token => {
@@ -62,7 +34,11 @@ const tokenOf = (text: string, groups: Readonly<Record<string, string>>, span: S
  */
 export const tokenize = (given: SourceText): readonly Token[] => {
   const source = { file: given.file, text: expandTabs(given.text) }
-  const locate = locator(source)
+  const position = lineIndex(source.text)
+  const locate = (from: number, to: number): Span => {
+    const { line, column } = position(from)
+    return { file: source.file, line, column, endLine: line, endColumn: column + to - from }
+  }
   if (source.text.length > maximumTextLength)
     reject(locate(0, 1), `The file exceeds the limit of ${String(maximumTextLength)} characters.`)
   const tokens: Token[] = []

@@ -24,6 +24,11 @@ export class TlaError extends Error {
   }
 }
 
+/** Throws a TlaError with the given code, message and location. */
+export const reject = (code: string, message: string, span: Span): never => {
+  throw new TlaError({ code, message, span })
+}
+
 /** Formats a count with its noun for a message, such as "1 argument" or "2 arguments". */
 export const plural = (n: number, noun: string): string =>
   `${String(n)} ${noun}${n === 1 ? '' : 's'}`

@@ -13,7 +13,7 @@ import type {
 import { UNSUPPORTED_SUBEXPRESSION } from './Ast.ts'
 import { childIn, inField, named, nth, ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
-import { TlaError } from './Diagnostic.ts'
+import { reject } from './Diagnostic.ts'
 import { nameOf, numberOf, stringValue } from './Literals.ts'
 import { infixOperators, postfixOperators, prefixOperators } from './Operators.ts'
 import { checkPrecedence } from './Precedence.ts'
@@ -279,12 +279,7 @@ const fields = (node: CstNode, read: Reader): readonly FieldSyntax[] => {
     pairs.push([nameOf(nth(parts, i)), expression(nth(parts, i + 1), read)])
   const seen = new Set<string>()
   for (const [{ text, span }] of pairs) {
-    if (seen.has(text))
-      throw new TlaError({
-        code: 'TLA008',
-        message: `Duplicate field \`${text}\`.`,
-        span,
-      })
+    if (seen.has(text)) reject('TLA008', `Duplicate field \`${text}\`.`, span)
     seen.add(text)
   }
   return pairs

@@ -1,5 +1,5 @@
 import type { CstNode } from './Cst.ts'
-import { TlaError } from './Diagnostic.ts'
+import { reject } from './Diagnostic.ts'
 
 /** A node and the column of its innermost enclosing bullet, which is 0 outside a bulleted list. */
 interface Indented {
@@ -25,11 +25,11 @@ export const checkIndentation = (root: CstNode): void => {
     const { node, bullet } = next
     if (isBullet(node)) continue
     if (node.children.length === 0 && node.span.column <= bullet)
-      throw new TlaError({
-        code: 'TLA009',
-        message: `\`${node.text}\` must be indented to the right of its list's bullets, which are in column ${String(bullet)}.`,
-        span: node.span,
-      })
+      reject(
+        'TLA009',
+        `\`${node.text}\` must be indented to the right of its list's bullets, which are in column ${String(bullet)}.`,
+        node.span,
+      )
     const inside = isItem(node) ? node.span.column : bullet
     // Push the children in reverse order, so that the earliest error in the text is reported.
     for (let i = node.children.length - 1; i >= 0; i -= 1) {

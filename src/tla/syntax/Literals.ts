@@ -1,7 +1,7 @@
 import type { Name } from './Ast.ts'
 import { ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
-import { TlaError } from './Diagnostic.ts'
+import { reject } from './Diagnostic.ts'
 
 /** The reserved words of TLA+. The tree-sitter grammar accepts some of them as identifiers. */
 const reserved: ReadonlySet<string> = new Set(
@@ -16,11 +16,7 @@ const maximumNumber = 2_147_483_647
 /** Returns the name in an identifier node. Throws a TlaError if it is a reserved word. */
 export const nameOf = (node: CstNode): Name => {
   if (reserved.has(node.text))
-    throw new TlaError({
-      code: 'TLA001',
-      message: `Expected a name, but found the reserved word \`${node.text}\`.`,
-      span: node.span,
-    })
+    reject('TLA001', `Expected a name, but found the reserved word \`${node.text}\`.`, node.span)
   return { text: node.text, span: node.span }
 }
 
@@ -34,11 +30,11 @@ export const numberOf = (node: CstNode): number => {
   ]).get(node.type)
   const value = parseInt(digits ?? node.text, radix ?? 10)
   if (value <= maximumNumber) return value
-  throw new TlaError({
-    code: 'TLA006',
-    message: `${node.text} exceeds the maximum integer ${String(maximumNumber)}.`,
-    span: node.span,
-  })
+  return reject(
+    'TLA006',
+    `${node.text} exceeds the maximum integer ${String(maximumNumber)}.`,
+    node.span,
+  )
 }
 
 const escapes: ReadonlyMap<string, string> = new Map([

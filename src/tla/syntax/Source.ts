@@ -37,16 +37,22 @@ const fail = (code: string, source: SourceText, offset: number, message: string)
 
 /**
  * Returns the offset just after the block comment that opens at `start`. Comments can be nested.
+ * Returns -1 if the comment is unterminated.
  */
-const endOfComment = (source: SourceText, start: number): number => {
+export const commentEnd = (text: string, start: number): number => {
   const bracket = /\(\*|\*\)/g
   bracket.lastIndex = start
   let depth = 0
-  for (let m = bracket.exec(source.text); m !== null; m = bracket.exec(source.text)) {
+  for (let m = bracket.exec(text); m !== null; m = bracket.exec(text)) {
     depth += m[0] === '(*' ? 1 : -1
     if (depth === 0) return bracket.lastIndex
   }
-  return fail('TLA003', source, start, 'Unterminated comment: `*)` is missing.')
+  return -1
+}
+
+const endOfComment = (source: SourceText, start: number): number => {
+  const end = commentEnd(source.text, start)
+  return end >= 0 ? end : fail('TLA003', source, start, 'Unterminated comment: `*)` is missing.')
 }
 
 /**

@@ -27,15 +27,6 @@ export const spanAt = (file: string, text: string, offset: number): Span => {
   return { file, line, column, endLine: line, endColumn: column + 1 }
 }
 
-/**
- * Returns the span from the start of `first` to the end of `last`, which must be in the same file.
- */
-export const spanOver = (first: Span, last: Span): Span => ({
-  ...first,
-  endLine: last.endLine,
-  endColumn: last.endColumn,
-})
-
 export interface Position {
   readonly line: number
   readonly column: number

@@ -1,7 +1,7 @@
 import type { ModuleSyntax } from './Ast.ts'
 import { ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
-import { TlaError } from './Diagnostic.ts'
+import { TlaError, reject } from './Diagnostic.ts'
 import { expressionOf } from './Expressions.ts'
 import type { Grammar } from './Grammar.ts'
 import { checkIndentation } from './Junctions.ts'
@@ -13,11 +13,11 @@ import { moduleOf, unitOf } from './Units.ts'
 
 const checkDepth = (node: CstNode, depth: number): void => {
   if (depth > maximumDepth)
-    throw new TlaError({
-      code: 'TLA005',
-      message: `Expressions are nested more than ${String(maximumDepth)} levels deep.`,
-      span: node.span,
-    })
+    reject(
+      'TLA005',
+      `Expressions are nested more than ${String(maximumDepth)} levels deep.`,
+      node.span,
+    )
 }
 
 const readerAt = (depth: number): Reader => ({

@@ -5,7 +5,7 @@
  */
 import { compare } from './Compare.ts'
 import { hashOf, ofElement, ofPair, ofText, seeds } from './Hash.ts'
-import { createReachable } from './Reachable.ts'
+import { reachableFrom } from './Reachable.ts'
 import { insert, retain, createTable } from './Table.ts'
 import type { Table } from './Table.ts'
 import type {
@@ -267,9 +267,7 @@ const internModelValue = (tables: Tables, name: string): ModelValue => {
 }
 
 const sweepTables = (tables: Tables, roots: Iterable<Value>, pinned: Iterable<Value>): void => {
-  const reachable = createReachable()
-  for (const root of pinned) reachable.add(root)
-  for (const root of roots) reachable.add(root)
+  const reachable = reachableFrom([...pinned, ...roots])
   const keep = (value: Composite): boolean => reachable.has(value)
   retain(tables.sets, keep)
   retain(tables.functions, keep)

@@ -1,11 +1,5 @@
 import type { Composite, LazySet, SetLike, Value } from './Value.ts'
 
-/** The set of composite values that are reachable from the roots added so far. */
-export interface Reachable {
-  add: (value: Value) => void
-  has: (value: Composite) => boolean
-}
-
 /** Returns the sets from which a lazy set is constructed. */
 const partsOf = (set: LazySet): readonly SetLike[] => {
   switch (set.form) {
@@ -58,24 +52,15 @@ const children = (value: Composite, visit: (child: Value) => void): void => {
 }
 
 /**
- * Creates an empty reachable set. Marking uses an explicit stack, because recursing through the
+ * Returns the composite values that are reachable from `roots`. It does not recurse, because the
  * parent pointers of a long sequence would overflow the call stack.
  */
-export const createReachable = (): Reachable => {
+export const reachableFrom = (roots: Iterable<Value>): ReadonlySet<Composite> => {
   const seen = new Set<Composite>()
-  const pending: Composite[] = []
   const visit = (value: Value): void => {
-    if (typeof value !== 'object' || seen.has(value)) return
-    seen.add(value)
-    pending.push(value)
+    if (typeof value === 'object') seen.add(value)
   }
-  return {
-    add: (value) => {
-      visit(value)
-      for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-        children(next, visit)
-      }
-    },
-    has: (value) => seen.has(value),
-  }
+  for (const root of roots) visit(root)
+  for (const value of seen) children(value, visit)
+  return seen
 }

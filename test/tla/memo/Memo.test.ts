@@ -91,11 +91,10 @@ const memoized = (
   const row = memo.rowOf(state)
   const into = new Int32Array(memo.width)
   return memo
-    .action(name)
-    .instance(args)
-    .at(row, 0)
+    .action(name, args)
+    .at(row)
     .map((successor) => {
-      writeSuccessor(successor, row, 0, into)
+      writeSuccessor(successor, row, into)
       return into.join()
     })
 }
@@ -118,10 +117,10 @@ test('a memoized action has the same successors as the compiled action in every 
 
 test('a memoized action returns the same instance for the same arguments', async (t) => {
   const compiled = await compileSource('Mail', mail, config)
-  const send = createMemo(compiled).action('Send')
+  const { action } = createMemo(compiled)
   const [a, b] = [compiled.interner.string('a'), compiled.interner.string('b')]
-  t.is(send.instance([a, b]), send.instance([a, b]))
-  t.not(send.instance([a, b]), send.instance([b, a]))
+  t.is(action('Send', [a, b]), action('Send', [a, b]))
+  t.not(action('Send', [a, b]), action('Send', [b, a]))
 })
 
 test('distinct states have distinct rows, and each row decodes to its state', async (t) => {
@@ -212,8 +211,8 @@ test('an action stops memoizing when the tries exceed their budget', async (t) =
   const [state = []] = compiled.initialStates()
   const isPlainAfterOneMiss = (budget: MemoBudget): boolean => {
     const memo = createMemo(compiled, budget)
-    const bump = memo.action('Bump').instance([compiled.interner.string('a')])
-    bump.at(memo.rowOf(state), 0)
+    const bump = memo.action('Bump', [compiled.interner.string('a')])
+    bump.at(memo.rowOf(state))
     return bump.isPlain()
   }
   t.false(isPlainAfterOneMiss(createBudget()))

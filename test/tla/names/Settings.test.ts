@@ -1,5 +1,5 @@
 import test from 'ava'
-import type { ConfigValue, Specification } from '../../../src/tla/names/Ir.ts'
+import type { ConfigValue, Specification } from '../../../src/tla/Tla.ts'
 import { definition, load, messageOf, moduleM, errorOf, resolved } from '../support.ts'
 
 const head = `EXTENDS Naturals

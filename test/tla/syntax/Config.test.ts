@@ -1,14 +1,14 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { parseConfig } from '../../../src/tla/syntax/Config.ts'
-import type { ModelConfig, ValueSyntax } from '../../../src/tla/syntax/Config.ts'
+import type { ModelConfig, ConfigValue } from '../../../src/tla/syntax/Config.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { maximumDepth } from '../../../src/tla/syntax/Limits.ts'
 import { messageOf, errorOf } from '../support.ts'
 
 const read = (text: string): ModelConfig => parseConfig({ file: 'M.cfg', text })
 
-const show = (value: ValueSyntax): string => {
+const show = (value: ConfigValue): string => {
   switch (value.kind) {
     case 'Set':
       return `{${value.items.map(show).join(',')}}`
@@ -97,10 +97,9 @@ test('JavaScript property names such as __proto__ are valid in a configuration f
   ])
 })
 
-test('an assignment records the source spans of its name and value', (t) => {
+test('an assignment records the source span of its name', (t) => {
   const [first] = read('CONSTANT\n\tN =\n  {1,\n 2}').assignments
   t.deepEqual(first?.name.span, { file: 'M.cfg', line: 2, column: 9, endLine: 2, endColumn: 10 })
-  t.deepEqual(first?.value.span, { file: 'M.cfg', line: 3, column: 3, endLine: 4, endColumn: 4 })
 })
 
 const rejected = [

@@ -3,8 +3,6 @@ import fc from 'fast-check'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import type { Interner } from '../../../src/tla/values/Interner.ts'
 import { compare, equal } from '../../../src/tla/values/Compare.ts'
-import { fromJson, toJson } from '../../../src/tla/values/Json.ts'
-import type { JsonInput } from '../../../src/tla/values/Json.ts'
 import { at, items, prefix } from '../../../src/tla/values/Sequence.ts'
 import { show } from '../../../src/tla/values/Show.ts'
 import { hashOf } from '../../../src/tla/values/Hash.ts'
@@ -12,58 +10,56 @@ import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/value
 
 const integers = fc.integer({ min: -50, max: 50 })
 
-/** Generates JSON-encoded values in which the elements of every set are comparable. */
-const json: fc.Arbitrary<JsonInput> = fc.letrec<{ value: JsonInput }>((tie) => ({
+/** Builds one particular value in any interner. */
+type Builder = (interner: Interner) => Value
+
+/** Generates values in which the elements of every set are comparable. */
+const builders = fc.letrec<{ value: Builder }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
-    integers,
-    fc.array(integers, { maxLength: 5 }).map((list): JsonInput => ({ '#set': list })),
-    fc.array(tie('value'), { maxLength: 4 }).map((list): JsonInput => ({ '#tup': list })),
+    integers.map<Builder>((n) => () => n),
+    fc.array(integers, { maxLength: 5 }).map<Builder>((list) => (of) => of.set(list)),
+    fc
+      .array(tie('value'), { maxLength: 4 })
+      .map<Builder>((list) => (of) => of.sequence(list.map((build) => build(of)))),
     fc
       .dictionary(fc.constantFrom('term', 'log', '__proto__', 'x y'), tie('value'))
-      .map((fields): JsonInput => (Object.keys(fields).length === 0 ? 0 : fields)),
+      .map<Builder>(
+        (fields) => (of) =>
+          of.record(Object.entries(fields).map(([name, build]) => [name, build(of)])),
+      ),
     fc
       .uniqueArray(integers, { maxLength: 4 })
-      .map((keys): JsonInput => ({ '#map': keys.map((key) => [key, key * 2]) })),
+      .map<Builder>((keys) => (of) => of.fn(of.set(keys), keys)),
   ),
 })).value
 
 test('interning a value twice returns the same object', (t) => {
   const interner = createInterner()
   fc.assert(
-    fc.property(json, (data) => {
-      t.is(fromJson(data, interner), fromJson(data, interner))
-    }),
-  )
-})
-
-test('converting a value to JSON and back returns the same object', (t) => {
-  const interner = createInterner()
-  fc.assert(
-    fc.property(json, (data) => {
-      const value = fromJson(data, interner)
-      t.is(fromJson(toJson(value), interner), value)
+    fc.property(builders, (build) => {
+      t.is(build(interner), build(interner))
     }),
   )
 })
 
 test('replacing one value of a function gives the same object and hash as building it directly', (t) => {
   const [interner, other] = [createInterner(), createInterner()]
-  const built = (of: Interner, images: readonly JsonInput[]): FunctionValue => {
+  const built = (of: Interner, images: readonly Builder[]): FunctionValue => {
     const domain = of.set(images.map((_, k) => of.string(`k${k}`)))
     return of.fn(
       domain,
-      images.map((image) => fromJson(image, of)),
+      images.map((image) => image(of)),
     ) as FunctionValue
   }
   fc.assert(
     fc.property(
-      fc.array(json, { minLength: 1, maxLength: 6 }),
+      fc.array(builders, { minLength: 1, maxLength: 6 }),
       fc.nat(),
-      json,
+      builders,
       (images, n, image) => {
         const place = n % images.length
-        const replaced = interner.replace(built(interner, images), place, fromJson(image, interner))
+        const replaced = interner.replace(built(interner, images), place, image(interner))
         t.is(replaced, built(interner, images.with(place, image)))
         const same = built(other, images.with(place, image))
         t.is(hashOf(replaced), hashOf(same))
@@ -74,10 +70,10 @@ test('replacing one value of a function gives the same object and hash as buildi
 
 test('equal values have the same hash in different interners', (t) => {
   fc.assert(
-    fc.property(json, json, (noise, data) => {
+    fc.property(builders, builders, (noise, build) => {
       const [one, other] = [createInterner(), createInterner()]
-      fromJson(noise, one)
-      const [a, b] = [fromJson(data, one), fromJson(data, other)]
+      noise(one)
+      const [a, b] = [build(one), build(other)]
       t.is(hashOf(a), hashOf(b))
     }),
   )
@@ -200,4 +196,11 @@ test('show formats values in TLA+ syntax', (t) => {
   t.is(show(record), '[log |-> <<1, TRUE>>, who |-> "a\\"b"]')
   t.is(show(interner.fn(interner.set([4, 2]), [1, 2])), '(2 :> 1 @@ 4 :> 2)')
   t.is(show(interner.emptySet), '{}')
+})
+
+test('a function is shown as a record only if all of its keys are identifiers', (t) => {
+  const { record, string, fn, set } = createInterner()
+  t.is(show(record([['__proto__', string('a "b"')]])), '[__proto__ |-> "a \\"b\\""]')
+  t.is(show(record([['two words', true]])), '("two words" :> TRUE)')
+  t.is(show(fn(set([0, 5]), [1, 2])), '(0 :> 1 @@ 5 :> 2)')
 })

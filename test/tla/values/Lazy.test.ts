@@ -3,7 +3,7 @@ import test from 'ava'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import { member } from '../../../src/tla/values/Member.ts'
 import { isFiniteSet, sizeBound } from '../../../src/tla/values/Size.ts'
-import { createReachable } from '../../../src/tla/values/Reachable.ts'
+import { reachableFrom } from '../../../src/tla/values/Reachable.ts'
 import type { LazyForm, LazySet, SetLike, Value } from '../../../src/tla/values/Value.ts'
 
 const interner = createInterner()
@@ -121,9 +121,8 @@ const components: readonly (readonly [LazyForm, readonly Value[]])[] = [
 
 for (const [form, parts] of components)
   test(`a lazy ${form.form} set keeps exactly its component sets reachable`, (t) => {
-    const reachable = createReachable()
     const set = lazy(form)
-    reachable.add(set)
+    const reachable = reachableFrom([set])
     t.true(reachable.has(set))
     for (const known of [letters, numbers]) t.is(reachable.has(known), parts.includes(known))
   })
