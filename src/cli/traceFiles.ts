@@ -5,7 +5,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import type { Lines } from '../trace/lines.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { noEvent, type NumberedLine, type OpenTrace } from '../trace/read.ts'
-import type { FileIo, Io } from './io/Io.ts'
+import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { statusLine } from './statusLine.ts'
 import { plural } from '../report/Format.ts'
@@ -51,7 +51,7 @@ export interface TraceFile {
  * line is invalid or the trace has no events.
  */
 async function* readLines(
-  io: FileIo,
+  io: Io,
   file: string,
   { batches }: Pick<OpenTrace, 'batches'>,
 ): AsyncGenerator<Lines<NumberedLine, Problem>, void> {
@@ -77,7 +77,7 @@ async function* readLines(
  * Returns the source for a file on the command line. A pipe is buffered. Errors are reported when
  * the source is opened.
  */
-export const sourceOf = async (io: FileIo, file: string): Promise<TraceSource> => {
+export const sourceOf = async (io: Io, file: string): Promise<TraceSource> => {
   if (await io.isFile(file)) return { file, open: () => io.openFile(file) }
   const stream = await io.openFile(file)
   return E.isLeft(stream)
@@ -86,10 +86,7 @@ export const sourceOf = async (io: FileIo, file: string): Promise<TraceSource> =
 }
 
 /** Opens a trace. Returns a `Problem` if the file cannot be read or its header is invalid. */
-export const openTraceFile = async (
-  io: FileIo,
-  file: string,
-): Promise<E.Either<Problem, TraceFile>> =>
+export const openTraceFile = async (io: Io, file: string): Promise<E.Either<Problem, TraceFile>> =>
   pipe(
     await openSource(await sourceOf(io, file)),
     E.map((trace) => ({ header: trace.header, batches: readLines(io, file, trace) })),

@@ -12,12 +12,12 @@ import type { WrittenTrace } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/write.ts'
-import type { FileIo } from '../io/Io.ts'
+import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
 /** Returns a problem if there are several runs or `file` exists. Call it before checking starts. */
 export const validateCauseFile = async (
-  io: FileIo,
+  io: Io,
   file: string,
   runs: number,
 ): Promise<Problem | undefined> => {
@@ -74,7 +74,7 @@ const causeOf = async (
 
 /** Writes the minimized trace, if there is one. Returns a problem if the write fails. */
 export const writeCauseFile = async (
-  io: FileIo,
+  io: Io,
   file: string,
   checked: CheckedRun,
   options: RunSearchOptions,

@@ -3,12 +3,13 @@ import type { AdapterProcess } from '../../adapter/Client.ts'
 import type { Problem } from '../Problem.ts'
 
 /**
- * File access and progress output. This subset of `Io` can also be implemented in a browser.
+ * The interface between a command and the operating system. Commands receive it as an argument, so
+ * that tests can run them in memory (see `test/cli/memoryIo.ts`).
  *
  * Paths are passed as the user wrote them, so that error messages can quote them. When reading, the
  * path `-` means standard input.
  */
-export type FileIo = {
+export type Io = {
   /** Reads an entire UTF-8 file. */
   readonly readText: (path: string) => Promise<Either<Problem, string>>
   /** Opens a file for reading in chunks, for files that may not fit in memory. */
@@ -28,13 +29,6 @@ export type FileIo = {
   readonly width: number
   /** Returns the time in milliseconds from a monotonic clock. */
   readonly now: () => number
-}
-
-/**
- * The interface between a command and the operating system. Commands receive it as an argument, so
- * that tests can run them in memory (see `test/cli/memoryIo.ts`).
- */
-export type Io = FileIo & {
   /**
    * Writes results to standard output, escaping control characters (see `src/report/Sanitize.ts`).
    * Resolves when the lines have been written. Callers must await the promise, or long output
