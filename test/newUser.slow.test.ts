@@ -6,6 +6,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
   copyFileSync,
+  existsSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
@@ -17,7 +18,8 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
-import { commandsBelow } from '../scripts/pages/Page.ts'
+import { commandsBelow, runBlockCommands } from '../scripts/pages/Page.ts'
+import { PUBLIC_AS_UNDISCLOSED, undisclosedDetailsIn } from './libraries/runner/disclosure.ts'
 import { TEST_TIMEOUT_MS } from './timeout.ts'
 
 const quickStart = readFileSync('docs/check/quick-start.md', 'utf8')
@@ -187,6 +189,32 @@ test('npm accepts the package without corrections, and it has no tests, scripts 
     paths.filter((path) =>
       /^build\/(?!src|spec|grammar|bundle)|^(scripts|site)\/|\.map$/.test(path),
     ),
+    [],
+  )
+})
+
+const unpacked = join(directory, 'node_modules/raft-conformance')
+
+test('the package has no details of an undisclosed bug', (t) => {
+  t.deepEqual(undisclosedDetailsIn(unpacked), [])
+  t.regex(undisclosedDetailsIn(unpacked, PUBLIC_AS_UNDISCLOSED).join('\n'), /bugs-found\.md:/)
+})
+
+test('the package has the pages that its messages name, and the inputs of its documented commands', (t) => {
+  const read = (file: string): string => readFileSync(join(unpacked, file), 'utf8')
+  const named = read('build/bundle/program.js').match(/\bdocs\/[\w/-]+\.md/g) ?? []
+  const inputs = readdirSync(unpacked, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((page) => runBlockCommands(read(page)))
+    .filter((command) => command.includes('raft-conformance '))
+    .flatMap((command) => {
+      const [, start = '.'] = /^cd ([\w/-]+)/.exec(command) ?? []
+      return (command.match(/[\w./-]+\.\w+/g) ?? []).map((word) => join(start, word))
+    })
+    .filter((file) => !file.startsWith('build/') && existsSync(file))
+  t.true(named.length > 0 && inputs.length > 0)
+  t.deepEqual(
+    [...named, ...inputs].filter((file) => !existsSync(join(unpacked, file))),
     [],
   )
 })

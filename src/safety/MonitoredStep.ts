@@ -138,8 +138,8 @@ export const acknowledgedIndex = (m: LoggedMessage): number => {
 
 /**
  * Returns true if a request is from a term that the step's server had already left. Its entries and
- * leaderCommit then prove nothing: in hashicorp/raft, a deposed leader can build a request with its
- * old term from the log that a later leader has given it.
+ * leaderCommit then prove nothing: a deposed leader with several threads can build a request with
+ * its old term from the log that a later leader has given it.
  */
 export const isStaleRequest = ({ minTerm }: MonitoredStep, m: LoggedMessage): boolean =>
   m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term < minTerm

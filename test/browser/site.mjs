@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-const BUILT = 'docs/site/build'
+export const BUILT = 'docs/site/build'
 const HOST = 'http://site.test'
 
 /**

@@ -78,7 +78,7 @@ export const bugs: readonly LibraryBug[] = [
     ...reported('sole-voter-term'),
   },
   {
-    title: 'A follower acknowledges entries that the leader does not have',
+    title: 'A follower acknowledges stale entries in its response to a heartbeat',
     impact: 'safety',
     foundBy: 'tool',
     latestRelease: 'fixed',

@@ -212,7 +212,7 @@ export const pySyncObj: Library = {
   version: VERSION,
   released: '2026-08-30',
   harness:
-    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It adds the sender’s term to responses, which carry none, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know, except for the vote requests of a removed server. Commands arrive at the leader or at a follower, which forwards them. The recorder stops at the first crash in the middle of a step, because it delays sends and would hide a late write. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
+    'The adapter runs `SyncObj` with its file journal, its dumps and our recorder, and replaces the transport and the clock. It completes each message with the fields that the trace format needs, and leaves a server out of its own configuration while its log says that it is no voter. Unlike the TCP transport, it delivers requests from servers that the recipient does not know, except for the vote requests of a removed server. Commands arrive at the leader or at a follower, which forwards them. The recorder stops at the first crash in the middle of a step, because it delays sends and would hide a late write. A leadership transfer is pending in the adapter until the target has caught up, because the library denies it before then.',
   lacks: {
     PreVote: 'An election timeout increments the term at once (`syncobj.py:635-640`).',
     CheckQuorum:

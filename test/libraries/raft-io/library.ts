@@ -15,7 +15,7 @@ const reproducer = (name: string) => cargoReproducer('raft-io', 'raft-io', name)
 
 const ONLY_SINGLE_CHANGES = 'The membership changes one server at a time (PROTOCOL.md, section 6).'
 const NO_LEADER_TIMEOUT =
-  'A leader’s `tick` only sends heartbeats and read probes (`src/node.rs:756`), and every read is confirmed by a quorum.'
+  'A leader does not step down when it loses its quorum, and every read is confirmed by a quorum.'
 
 export const raftIo: Library = {
   id: 'raft-io',

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { undisclosedDetailsIn } from '../../libraries/runner/disclosure.ts'
 import { TEST_TIMEOUT_MS } from '../../timeout.ts'
 
 /**
@@ -20,8 +21,15 @@ const run = (program: string, args: readonly string[]) => {
   return { status, output: output.replace(/ +/g, ' ') }
 }
 
-test('the standalone executable gives the same results as the npm package', async (t) => {
+test.before(async (t) => {
   t.is(await main(), 0)
+})
+
+test('the standalone executable has no details of an undisclosed bug', (t) => {
+  t.deepEqual(undisclosedDetailsIn('build/binary'), [])
+})
+
+test('the standalone executable gives the same results as the npm package', async (t) => {
   const program = 'build/binary/raft-conformance'
   const commands = [
     [1, 'check', 'traces/examples/old-term-committed.ndjson'],

@@ -88,8 +88,7 @@ public final class MicroRaftEncoder {
     public Map<String, Object> message(RaftMessage message, RaftEndpoint dest) {
         var encoded = encodeBody(message);
         if (encoded == null) return null;
-        // MicroRaft can deny a pre-vote with the requested term, which the recipient never adopts.
-        // In the trace format, a denial has the term of its sender.
+        // In the trace format, a denied pre-vote has the term of its sender.
         boolean isDenial = message instanceof PreVoteResponse && !((PreVoteResponse) message).isGranted();
         if (!isDenial) encoded.put("term", message.getTerm());
         else if (message.getSender().equals(state.localEndpoint())) encoded.put("term", state.term());
