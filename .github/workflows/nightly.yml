@@ -1,4 +1,7 @@
 # Checks that are too slow to run on every push. `.ci/run` runs shorter versions of most of them.
+#
+# A job must pass unless something has changed, so each one has fixed seeds and a fixed amount of
+# work. A check that depends on a time limit or on thread timing belongs in on-demand.yml.
 name: nightly
 on:
   schedule:
@@ -25,12 +28,8 @@ jobs:
           - npm run verify -- oracles models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser
           - npm run verify -- soak
-          - npm run verify -- faults --seconds 3600 --rate 15 --seed $GITHUB_RUN_NUMBER
-          - npm run verify -- faults --bugs
-          - npm run verify -- recorders --seeds 100 --steps 1000
           - npm run verify -- bench
-          - npm run verify -- libraries --seconds 600 --seed $GITHUB_RUN_NUMBER
-          - npm run verify -- libraries --reproducers
+          - npm run verify -- libraries --stepped --runs 50 --seed 1
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -45,4 +44,11 @@ jobs:
         with:
           go-version-file: test/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
-      - run: ${{ matrix.command }}
+      # A library's results can describe a bug that its maintainers have not heard of, and anyone can
+      # read the logs of a public repository. To see the results, run the command locally.
+      - run: |
+          if [[ $COMMAND =~ libraries|recorders && $IS_PRIVATE != true ]]; then exec &>/dev/null; fi
+          eval "$COMMAND"
+        env:
+          COMMAND: ${{ matrix.command }}
+          IS_PRIVATE: ${{ github.event.repository.private }}

@@ -1,7 +1,7 @@
 /**
- * `npm run verify -- fuzz [planted|correct|mutants] [NAME...] [--seconds N] [--seeds N]`
+ * `npm run verify -- fuzz [planted|correct|mutants] [NAME...] [--runs N] [--seeds N]`
  *
- * Measures how well `fuzz` finds bugs, with no flags other than the time limit and `--fail-fast`.
+ * Measures how well `fuzz` finds bugs, with no flags other than the number of runs and `--fail-fast`.
  *
  * - `planted` tests each planted bug of the two Rafts in this directory. They were written without
  *   knowledge of the core or the gallery. At least 90% of the bugs must be found.
@@ -77,12 +77,9 @@ const SUBJECTS: Readonly<Record<string, (seeds: number) => readonly Subject[]>> 
     }),
 }
 
-const measure = async (
-  { name, spawn, seed = 1 }: Subject,
-  seconds: number,
-): Promise<FuzzOutput> => {
+const measure = async ({ name, spawn, seed = 1 }: Subject, runs: number): Promise<FuzzOutput> => {
   const { io, stdout, stderr } = specIo({}, { spawnAdapter: spawn, now: () => performance.now() })
-  const flags = ['--adapter', name, '--seconds', String(seconds), '--seed', String(seed), '--json']
+  const flags = ['--adapter', name, '--runs', String(runs), '--seed', String(seed), '--json']
   if ((await run(['fuzz', '--fail-fast', ...flags], io)) === 2) printLine(stderr().trimEnd())
   const output = JSON.parse(stdout()) as FuzzOutput
   const {
@@ -108,7 +105,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
       args: [...args],
       allowPositionals: true,
       options: {
-        seconds: { type: 'string', default: '60' },
+        runs: { type: 'string', default: '300' },
         seeds: { type: 'string', default: '20' },
       },
     })
@@ -120,7 +117,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
       throw new Error('expected planted, correct or mutants, and then any prefixes of names')
     const outputs: FuzzOutput[] = []
     for (const subject of subjects)
-      outputs.push(await measure(subject, parseIntegerOption('seconds', values.seconds, 1)))
+      outputs.push(await measure(subject, parseIntegerOption('runs', values.runs, 1)))
     const findings = outputs.flatMap((output) => output.findings)
     printLine(`${findings.length} of ${subjects.length} had a finding.`)
     if (findings.length > 0)

@@ -1,0 +1,73 @@
+/** Tests the workflows for the long checks, which no pull request runs. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { parse } from 'yaml'
+
+interface Workflow {
+  readonly on: { readonly workflow_dispatch?: { inputs: { command: { options: string[] } } } }
+  readonly jobs: Readonly<Record<string, Job>>
+}
+
+interface Job {
+  readonly strategy?: { readonly matrix: { readonly command: readonly string[] } }
+  readonly steps: readonly { readonly run?: string; readonly uses?: string }[]
+}
+
+const read = (file: string) => parse(readFileSync(`.github/workflows/${file}`, 'utf8')) as Workflow
+
+const nightly = read('nightly.yml')
+const onDemand = read('on-demand.yml')
+const scheduled = Object.values(nightly.jobs).flatMap((job) => job.strategy?.matrix.command ?? [])
+const manual = onDemand.on.workflow_dispatch?.inputs.command.options ?? []
+
+test('only the nightly workflow has a schedule', (t) => {
+  const files = readdirSync('.github/workflows').filter((file) => 'schedule' in read(file).on)
+  t.deepEqual(files, ['nightly.yml'])
+})
+
+test('scheduled commands have no variable arguments and no time limits', (t) => {
+  for (const command of scheduled) t.notRegex(command, /[$`]|--seconds/)
+})
+
+test('the long checks that depend on timing run only on demand', (t) => {
+  t.deepEqual(Object.keys(onDemand.on), ['workflow_dispatch'])
+  for (const check of [/faults/, /recorders/, /--reproducers/, /libraries(?! --stepped)/]) {
+    t.notRegex(scheduled.join('\n'), check)
+    t.regex(manual.join('\n'), check)
+  }
+})
+
+for (const script of ['verify', 'demo'])
+  test(`the workflows name only existing tasks of npm run ${script}`, (t) => {
+    const usage = execFileSync(process.execPath, ['scripts/run.mjs', script], { encoding: 'utf8' })
+    const commands = [...scheduled, ...manual].join('\n')
+    for (const [, task = ''] of commands.matchAll(new RegExp(`run ${script} -- (\\S+)`, 'g')))
+      t.true(usage.includes(`\n  ${task} `), task)
+  })
+
+for (const [name, { jobs }] of Object.entries({ nightly, 'on-demand': onDemand })) {
+  const steps = Object.values(jobs).flatMap((job) => job.steps)
+
+  test(`the ${name} workflow uploads nothing`, (t) => {
+    for (const action of steps.flatMap(({ uses }) => uses ?? []))
+      t.regex(action, /^actions\/(checkout|setup-\w+)@/)
+  })
+
+  test(`in a public repository, the ${name} workflow shows only a library's exit code`, (t) => {
+    const failingNpm = 'npm() { echo finding; echo details >&2; return 1; }'
+    const script = [failingNpm, ...steps.flatMap(({ run }) => run ?? [])].join('\n')
+    const runTask = (task: string, IS_PRIVATE: string) =>
+      spawnSync('bash', ['-ec', script], {
+        encoding: 'utf8',
+        env: { ...process.env, COMMAND: `npm run verify -- ${task}`, IS_PRIVATE },
+      })
+    const hidden = { status: 1, stdout: '', stderr: '' }
+    const shown = { status: 1, stdout: 'finding\n', stderr: 'details\n' }
+    t.like(runTask('libraries', 'false'), hidden)
+    t.like(runTask('libraries', ''), hidden)
+    t.like(runTask('recorders', 'false'), hidden)
+    t.like(runTask('libraries', 'true'), shown)
+    t.like(runTask('soak', 'false'), shown)
+  })
+}
