@@ -3,17 +3,12 @@
  * guards. A leader may refuse such a request, ignore it or queue it. The request is then *withheld*.
  */
 import { observedLastIndex } from '../check/observed/Observation.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
-import {
-  type Inputs,
-  isSameJson,
-  messageTypeOf,
-  reportedState,
-  type ScheduleView,
-} from './Schedule.ts'
+import { type Inputs, reportedState, type ScheduleView } from './Schedule.ts'
 import { termAt } from './search/Situations.ts'
 
 /** Returns true if the input asks for a membership change that would make sense at another time. */
@@ -91,7 +86,7 @@ export const isCarriedOut = (
   if (action === 'TransferLeadership')
     return (
       typeof transferTarget === 'string' ||
-      sent.some(({ message }) => messageTypeOf(message) === 'TimeoutNowRequest')
+      sent.some(({ message }) => message.type === 'TimeoutNowRequest')
     )
   // A read that waits for a higher index than commitIndex is only postponed.
   if (action === 'BeginReadRound')
@@ -119,7 +114,7 @@ export const sideEffectsOf = (
   const fields = LASTING_FIELDS.filter((field) => state[field] !== undefined)
   const isUnchanged =
     lastIndexIn(state, before) !== undefined &&
-    fields.every((field) => isSameJson(state[field], before[field]))
+    fields.every((field) => sameStructure(state[field], before[field]))
   return isUnchanged ? undefined : Object.fromEntries(fields.map((field) => [field, state[field]]))
 }
 
@@ -130,5 +125,4 @@ export const sideEffectsOf = (
 export function* give(view: ScheduleView, input: AdapterInput): Inputs {
   yield input
   if (view.hasPostponed()) yield { server: input.server, action: 'Restart' }
-  return undefined
 }

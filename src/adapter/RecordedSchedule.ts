@@ -26,7 +26,6 @@ import {
   isRequestable,
   isSameKind,
   mayRequest,
-  messageTypeOf,
   type Schedule,
   type ScheduleView,
   shorten,
@@ -94,7 +93,7 @@ const withArguments = (
 }
 
 const receive = (view: ScheduleView, line: TraceLine, received?: AdapterEnvelope): Translation => {
-  const type = received && messageTypeOf(received.message)
+  const type = received?.message.type
   if (received === undefined || type === undefined) return 'skipped'
   const input = (['UpdateTerm', `Handle${type}`] as const)
     .map((action): AdapterInput => ({ server: line.server, action, received }))
@@ -109,7 +108,7 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
     .inFlight()
     .some(
       ({ message }) =>
-        messageTypeOf(message) === `${action}Request` &&
+        message.type === `${action}Request` &&
         message.source === line.server &&
         message.dest === sendsTo(line),
     )

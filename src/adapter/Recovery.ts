@@ -26,8 +26,8 @@ import {
 } from './Outage.ts'
 import {
   compareLogs,
-  deliver,
   electionAction,
+  handlerOf,
   HEARTBEAT_ACTIONS,
   type Inputs,
   mayRequest,
@@ -88,17 +88,15 @@ interface RecoveryState {
 function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inputs {
   const input = choices.find((each) => mayRequest(view, each))
   if (input !== undefined) yield input
-  return undefined
 }
 
 /** Has a server finish its work after an input. A new candidate requests votes. */
 export function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
   yield* takeOwnSteps(view, server, OWN_STEPS)
   const { role, configuration } = view.statusOf(server)
-  if (role === roleBefore || (role !== 'Candidate' && role !== 'PreCandidate')) return undefined
+  if (role === roleBefore || (role !== 'Candidate' && role !== 'PreCandidate')) return
   const action = role === 'Candidate' ? 'RequestVote' : 'RequestPreVote'
   for (const j of votersOf(configuration)) yield* tryInput(view, { server, action, args: { j } })
-  return undefined
 }
 
 function* deliverAll(recovery: RecoveryState): Inputs {
@@ -110,7 +108,9 @@ function* deliverAll(recovery: RecoveryState): Inputs {
     const { role } = view.statusOf(message.dest)
     view.network.remove(envelope)
     if (!reaches(outage, message.source ?? '', message.dest)) continue
-    yield* deliver(view, envelope)
+    const handler = handlerOf(envelope)
+    yield* tryInput(view, { ...handler, action: 'UpdateTerm' })
+    yield* tryInput(view, handler)
     yield* finishStep(view, message.dest, role)
     if (!('type' in message) || message.type.includes('Vote')) continue
     recovery.delivered.push(message)
@@ -120,7 +120,6 @@ function* deliverAll(recovery: RecoveryState): Inputs {
     const { commitIndex, lastApplied } = reportedState(view, server)
     positions.add([server, view.statusOf(server).end, commitIndex, lastApplied].join())
   }
-  return undefined
 }
 
 export function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
@@ -135,7 +134,6 @@ export function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
       { server, action: 'InstallSnapshot', args: { j, n: 1 } },
     )
   }
-  return undefined
 }
 
 /** Returns true if the server reports a snapshot from before one of the current members joined. */
@@ -165,7 +163,7 @@ function* lead(recovery: RecoveryState, server: ServerId): Inputs {
     if (index > end[1]) recovery.command = { term, index }
     yield* finishStep(view, server)
   }
-  return view.statusOf(server).role === 'Leader' ? yield* sendHeartbeats(view, server) : undefined
+  if (view.statusOf(server).role === 'Leader') yield* sendHeartbeats(view, server)
 }
 
 /** Expires the timers of the servers that have heard from no leader, or no quorum, in the last round. */
@@ -201,11 +199,11 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
     .toSorted((a, b) => compareLogs(view, b, a))
   const turn = Math.floor(recovery.timeouts / TIMEOUTS_PER_TURN)
   const server = candidates[turn % candidates.length]
-  if (server === undefined && leader !== undefined) return undefined
+  if (server === undefined && leader !== undefined) return
   recovery.timeouts++
-  if (server === undefined) return undefined
+  if (server === undefined) return
   yield { server, action }
-  return yield* finishStep(view, server)
+  yield* finishStep(view, server)
 }
 
 /** Returns the reason that the cluster has not recovered yet, or undefined if it has. */

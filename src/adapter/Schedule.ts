@@ -1,10 +1,10 @@
 /** A schedule chooses the inputs of a run. This module defines its view of the run. */
 import type { ElectionView } from '../check/state/ElectionView.ts'
 import { isPossible } from '../mapping/Correspondence.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { Options, ServerId } from '../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
-import { isObject } from '../trace/Codec.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
@@ -25,27 +25,15 @@ export interface AdapterNetwork {
 export const isOnSameLink = ({ message: a }: AdapterEnvelope, { message: b }: AdapterEnvelope) =>
   a.source === b.source && a.dest === b.dest
 
-export const messageTypeOf = (message: ObservedMessage) =>
-  'type' in message ? message.type : undefined
-
 /** Returns true if two messages have the same type, sender and recipient. */
 export const isSameKind = (a: ObservedMessage, b: ObservedMessage): boolean =>
-  a.source === b.source && a.dest === b.dest && messageTypeOf(a) === messageTypeOf(b)
-
-/** Compares JSON values. The order of keys does not matter, because saving a run changes it. */
-export const isSameJson = (a: unknown, b: unknown): boolean => {
-  if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((item, k) => isSameJson(item, b[k]))
-  if (isObject(a) && isObject(b))
-    return Object.keys({ ...a, ...b }).every((key) => isSameJson(a[key], b[key]))
-  return a === b
-}
+  a.source === b.source && a.dest === b.dest && a.type === b.type
 
 /** Returns the number of fields that both messages have, but with different values. */
 export const distance = (a: ObservedMessage, b: ObservedMessage): number => {
   const fields = new Map<string, unknown>(Object.entries(b))
   return Object.entries(a).filter(
-    ([key, value]) => fields.has(key) && !isSameJson(value, fields.get(key)),
+    ([key, value]) => fields.has(key) && !sameStructure(value, fields.get(key)),
   ).length
 }
 
@@ -121,7 +109,7 @@ export interface ScheduleView {
 }
 
 /** A sequence of inputs that ends with a value. The view reflects each response before the next input. */
-export type Inputs<Result = undefined> = Generator<AdapterInput, Result, undefined>
+export type Inputs<Result = void> = Generator<AdapterInput, Result, undefined>
 
 /** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip or alter. */
 export type Schedule = (view: ScheduleView) => Inputs<number>
@@ -172,21 +160,6 @@ export const handlerOf = (received: AdapterEnvelope): AdapterInput => {
   return { server: message.dest, action, received }
 }
 
-/**
- * Yields the inputs that deliver a message: UpdateTerm, if the recipient needs it as a separate step,
- * and then the message's handler. Returns false if the recipient cannot handle the message.
- */
-export function* deliver(view: ScheduleView, received: AdapterEnvelope): Inputs<boolean> {
-  const { message } = received
-  if (!('type' in message)) return false
-  const adoptTerm = { server: message.dest, action: 'UpdateTerm', received } as const
-  if (mayRequest(view, adoptTerm)) yield adoptTerm
-  const handle = { ...adoptTerm, action: `Handle${message.type}` } as const
-  if (!mayRequest(view, handle)) return false
-  yield handle
-  return true
-}
-
 /** Limits the indexes to try, because a reported index is untrusted. */
 const MAX_INDEXES = 1000
 
@@ -217,7 +190,6 @@ export function* takeOwnSteps(
       .flatMap((action) => instancesOf(view, server, action))
       .find(view.isEnabled)
     if (input !== undefined) yield input
-    if (view.latest(server) === before) return undefined
+    if (view.latest(server) === before) return
   }
-  return undefined
 }

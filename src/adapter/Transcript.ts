@@ -19,7 +19,6 @@ import {
   createNetwork,
   handlerOf,
   HEARTBEAT_ACTIONS,
-  messageTypeOf,
   type ScheduleView,
 } from './Schedule.ts'
 
@@ -135,16 +134,13 @@ const withActualHeartbeat = (
   sent: readonly ObservedMessage[],
 ): AdapterInput => {
   if (input.args !== undefined || !HEARTBEAT_ACTIONS.includes(input.action)) return input
-  const action = HEARTBEAT_ACTIONS.find((name) =>
-    sent.some((m) => 'type' in m && m.type === `${name}Request`),
-  )
+  const action = HEARTBEAT_ACTIONS.find((name) => sent.some((m) => m.type === `${name}Request`))
   return { ...input, action: action ?? input.action }
 }
 
 /** Returns true if `message` is a response of the type and to the server that `request` calls for. */
 const respondsTo = ({ message: request }: AdapterEnvelope, message: ObservedMessage): boolean =>
-  message.dest === request.source &&
-  messageTypeOf(message) === messageTypeOf(request)?.replace('Request', 'Response')
+  message.dest === request.source && message.type === request.type?.replace('Request', 'Response')
 
 /**
  * Returns a line for a step's input, and one for the request that arrived in the middle of the step. A

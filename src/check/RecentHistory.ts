@@ -26,7 +26,7 @@ import { withImpliedFields } from './observed/ImpliedFields.ts'
 import { matchesMessage, showValue } from './observed/Observation.ts'
 import { type ActionAttempt, attemptsOf, pathTo, type SearchNode } from './search/Path.ts'
 import { receivedBy } from './search/Received.ts'
-import { field, textOf } from './observed/Records.ts'
+import { field, textOf, typeOf } from './observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from './observed/ServerView.ts'
 import { isComplete } from './observed/Vocabulary.ts'
 
@@ -187,16 +187,10 @@ const showStep = (
   states: nodes.length,
 })
 
-const hasSameEnvelope = (sent: FunctionValue, { type, dest, term }: Partial<Envelope>): boolean =>
-  textOf(field(sent, 'type')) === type &&
+const hasSameEnvelope = (sent: FunctionValue, { type, dest, term }: ObservedMessage): boolean =>
+  typeOf(sent) === type &&
   textOf(field(sent, 'dest')) === dest &&
   (term === undefined || field(sent, 'term') === term)
-
-interface Envelope {
-  readonly type: string
-  readonly dest: string
-  readonly term: number
-}
 
 /**
  * Returns the index of the latest step before `receivedAt` that sent `message`, or undefined. A
@@ -244,7 +238,7 @@ const receivedMessages = (
     const sentAt = findSendStep(recorded, receivedAt, observed)
     return [
       {
-        type: 'type' in observed ? observed.type : 'message',
+        type: observed.type ?? 'message',
         from: observed.source,
         to: step.line.server,
         ...(message && { message }),
@@ -262,7 +256,7 @@ const inFlightMessages = (
 ): readonly RecentMessage[] =>
   recorded.flatMap(({ line, nodes }, sentAt) =>
     (line.sent === undefined ? [] : (nodes[0]?.sent ?? [])).flatMap((sent) => {
-      const type = textOf(field(sent, 'type')) ?? ''
+      const type = typeOf(sent)
       const to = textOf(field(sent, 'dest')) ?? ''
       const arrived = received.some(
         (one) => one.sentAt === sentAt && one.type === type && one.to === to,

@@ -28,7 +28,7 @@ export interface ReportedRun extends CheckedRun {
 }
 
 /** Formats a titled row of names, each followed by its count. */
-export const showCounts = (title: string, counts: Readonly<Record<string, number>>): string =>
+const showCounts = (title: string, counts: Readonly<Record<string, number>>): string =>
   `  ${title.padEnd(15)} ${Object.entries(counts)
     .map(([name, n]) => `${name} ${count(n)}`)
     .join(', ')}`

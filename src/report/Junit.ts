@@ -1,49 +1,28 @@
 /** Generates test reports in the JUnit XML format, which most CI systems can display. */
 import { element, textOf, type Markup } from './Markup.ts'
+import type { TraceOutcome } from './TraceOutcome.ts'
 
-export interface JunitCase {
-  readonly className: string
-  readonly name: string
-  readonly seconds?: number
-  /**
-   * A `failure` means that the test found a defect. An `error` means that it reached no verdict.
-   */
-  readonly problem?: {
-    readonly kind: 'failure' | 'error'
-    readonly type?: string
-    readonly message: string
-    readonly text: readonly string[]
-  }
-  /** The lines to record as the test case's standard output. */
-  readonly output?: readonly string[]
+/** The element for each verdict. A run without a result is an error, so that it does not pass. */
+const ELEMENTS = {
+  passed: 'system-out',
+  failed: 'failure',
+  inconclusive: 'error',
+  unusable: 'error',
 }
 
-const testCase = ({ className, name, seconds, ...rest }: JunitCase): Markup => {
-  const { problem, output } = rest
-  const attributes = { classname: className, name, time: seconds?.toFixed(3) }
-  return element(
-    'testcase',
-    attributes,
-    ...(problem === undefined
-      ? []
-      : [
-          element(
-            problem.kind,
-            { message: problem.message, type: problem.type },
-            textOf(problem.text),
-          ),
-        ]),
-    ...(output === undefined ? [] : [element('system-out', {}, textOf(output))]),
-  )
+const testCase = ({ name, verdict, headline, text, seconds }: TraceOutcome): Markup => {
+  const problem = verdict === 'passed' ? {} : { message: headline, type: verdict }
+  const result = element(ELEMENTS[verdict], problem, textOf(text))
+  return element('testcase', { classname: 'check', name, time: seconds.toFixed(3) }, result)
 }
 
-/** Returns a JUnit XML document that contains one test suite with the given cases. */
-export const junitOf = (suite: string, cases: readonly JunitCase[]): string => {
-  const count = (predicate: (test: JunitCase) => boolean): number => cases.filter(predicate).length
+/** Returns a JUnit XML document that contains one test suite, with a test case for each run. */
+export const junitOf = (suite: string, cases: readonly TraceOutcome[]): string => {
+  const count = (name: string) => cases.filter(({ verdict }) => ELEMENTS[verdict] === name).length
   const counts = {
     tests: cases.length,
-    failures: count(({ problem }) => problem?.kind === 'failure'),
-    errors: count(({ problem }) => problem?.kind === 'error'),
+    failures: count('failure'),
+    errors: count('error'),
     skipped: 0,
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })

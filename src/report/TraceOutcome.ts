@@ -4,7 +4,6 @@ import type { Verdict } from '../check/Verdict.ts'
 import { type ReportedRun, sectionsOf, showCheckedRun } from './Check.ts'
 import { plural } from './Format.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
-import type { JunitCase } from './Junit.ts'
 
 export interface TraceOutcome {
   /** The name of the run. */
@@ -64,20 +63,3 @@ export const unusable = (
   events: 0,
   seconds: 0,
 })
-
-/**
- * Converts an outcome to a JUnit test case. An inconclusive or unusable
- * trace is an error, so that CI systems do not count it as a pass.
- */
-export const junitCaseOf = ({
-  name,
-  verdict,
-  headline,
-  text,
-  seconds,
-}: TraceOutcome): JunitCase => {
-  const common = { className: 'check', name, seconds }
-  if (verdict === 'passed') return { ...common, output: text }
-  const kind = verdict === 'failed' ? 'failure' : 'error'
-  return { ...common, problem: { kind, type: verdict, message: headline, text } }
-}

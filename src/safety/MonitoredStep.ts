@@ -1,5 +1,5 @@
 /** Reads a trace line as a step of its server, using only facts that the line states or implies. */
-import type { ObservedState, UntypedMessage } from '../trace/Observed.ts'
+import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
 import type { Witness } from './Findings.ts'
@@ -8,9 +8,7 @@ import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 
 export type LoggedMessage = {
-  readonly [F in keyof UntypedMessage]?: UntypedMessage[F] | undefined
-} & {
-  readonly type?: MessageType | undefined
+  readonly [F in keyof ObservedMessage]?: ObservedMessage[F] | undefined
 }
 
 /** Copies the fields that the monitor reads. All results have one shape, which is faster. */

@@ -24,8 +24,9 @@ import { ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
   ACTIONS,
-  OPTIONS,
+  Implementation,
   type ObservedArguments,
+  OPTIONS,
   ReadMarks,
   type TraceHeader,
 } from './RaftTrace.ts'
@@ -143,11 +144,6 @@ export const inputText = ({
       ...(meanwhile && { meanwhile: withNote(meanwhile) }),
     },
   })
-
-const Implementation = closed<{ readonly name: string; readonly version?: string }>(
-  'an implementation',
-  { name: required(text('a string')), version: optional(text('a string')) },
-)
 
 /** A server cannot refuse to crash. */
 const DECLINABLE = ACTIONS.filter((action) => action !== 'Restart')

@@ -110,18 +110,14 @@ interface NestedFields {
   readonly data?: readonly ObservedChunk[]
 }
 
-/** A partially logged message without a `type` field. */
-export interface UntypedMessage
+/** A partially logged message. */
+export interface ObservedMessage
   extends
     NestedFields,
     Partial<Pick<Message, 'source' | 'dest' | 'term'>>,
-    Partial<Omit<AnyFields, keyof NestedFields>> {}
-
-interface TypedMessage extends UntypedMessage {
-  readonly type: MessageType
+    Partial<Omit<AnyFields, keyof NestedFields>> {
+  readonly type?: MessageType
 }
-
-export type ObservedMessage = TypedMessage | UntypedMessage
 
 export const ServerId = text('a server ID (a non-empty string)', 1)
 
@@ -239,7 +235,7 @@ const envelope = {
   term: optional(Integer),
 }
 
-const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
+const typedMessage = (type: MessageType): Codec<ObservedMessage, ClosedForm> =>
   closed<{ readonly type: MessageType }>(`${/^[AI]/.test(type) ? 'an' : 'a'} ${type}`, {
     type: required(constant(type)),
     ...envelope,
@@ -248,7 +244,7 @@ const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
     ...(type === 'AppendEntriesResponse' && { lastLogIndex: optional(Integer) }),
   })
 
-export const ObservedMessage: Codec<ObservedMessage> = cases<TypedMessage, UntypedMessage>(
+export const ObservedMessage: Codec<ObservedMessage> = cases(
   'type',
   Object.fromEntries(messageTypes.map((type) => [type, typedMessage(type)])),
   closed<object>('a message without a type', {

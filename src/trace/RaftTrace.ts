@@ -222,17 +222,17 @@ export const TraceLine = closed<TraceLine>(
   ['action', 'actions'],
 )
 
+export const Implementation = closed<Required<TraceHeader>['implementation']>('an implementation', {
+  name: required(text('a string')),
+  version: optional(text('a string')),
+})
+
 export const TraceHeader = closed<TraceHeader>('a header', {
   format: required(constant(FORMAT)),
   version: required(constant(VERSION)),
   servers: required(list(ServerId, { min: 1, max: MAX_SERVERS, unique: true })),
   initialVoters: optional(list(ServerId, { min: 1, unique: true })),
-  implementation: optional(
-    closed<{ readonly name: string; readonly version?: string }>('an implementation', {
-      name: required(text('a string')),
-      version: optional(text('a string')),
-    }),
-  ),
+  implementation: optional(Implementation),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
   waive: optional(list(text('the name of a safety rule (a string)'), { unique: true })),

@@ -2,7 +2,7 @@
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
 import { recover } from '../../src/adapter/Recovery.ts'
-import { deliver } from '../../src/adapter/Schedule.ts'
+import { handlerOf } from '../../src/adapter/Schedule.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { BecomeLeader, HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
@@ -118,7 +118,7 @@ test('a deadlock of the specification is not a stuck cluster', (t) => {
     yield { server: 's1', action: 'AppendEntries', args: { j: 's2', n: 1 } }
     yield { server: 's1', action: 'ClientRequest', args: { v: 'lost' } }
     for (let k = 0; k < 2; k++)
-      for (const envelope of view.network.history().slice(-1)) yield* deliver(view, envelope)
+      for (const envelope of view.network.history().slice(-1)) yield handlerOf(envelope)
   })
   t.is(outcomeOf(cluster), 'unknown')
 })

@@ -19,11 +19,13 @@ const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<Explai
 
 const envelope = { source: 's1', dest: 's2', term: 1 } as const
 const request = {
-  ...{ type: 'RequestVoteRequest', ...envelope, lastLogIndex: 0, lastLogTerm: 0 },
+  type: 'RequestVoteRequest',
+  ...{ ...envelope, lastLogIndex: 0, lastLogTerm: 0 },
   leadershipTransfer: false,
 } as const
 const vote = {
-  ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
+  type: 'RequestVoteResponse',
+  ...{ source: 's2', dest: 's1', term: 1 },
   voteGranted: true,
 } as const
 
@@ -64,7 +66,8 @@ test('a message links its logged or inferred send to its receive, or is still in
 test('a request whose entries were not logged is linked to the last send of the same type', async (t) => {
   const entry = { term: 1, value: 'x' }
   const append = {
-    ...{ type: 'AppendEntriesRequest', ...envelope, prevLogIndex: 0, prevLogTerm: 0 },
+    type: 'AppendEntriesRequest',
+    ...{ ...envelope, prevLogIndex: 0, prevLogTerm: 0 },
     ...{ entries: [entry], leaderCommit: 0, readRound: 0 },
   } as const
   const { messages, steps } = await recentOf([

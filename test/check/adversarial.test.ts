@@ -19,11 +19,13 @@ const verdictOn = async (of: TraceHeader, lines: readonly TraceLine[]): Promise<
 }
 
 const asksForVote = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'RequestVoteRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
 } as const
 const vote = {
-  ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true },
+  type: 'RequestVoteResponse',
+  ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
 } as const
 
 /** Elects s1 as leader of term 1. */
@@ -84,7 +86,8 @@ test('an initial snapshot may cover hundreds of thousands of entries', async (t)
   }
   const of: TraceHeader = { ...header, initial: { s1: leads, s2: { ...state, votedFor: 's1' } } }
   const request = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1, readRound: 0 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's2', term: 1, readRound: 0 },
     ...{ prevLogIndex: 300_000, prevLogTerm: 1, entries: [entry], leaderCommit: 300_000 },
   } as const
   const receives: TraceLine = { server: 's2', message: request, state: { logLength: 300_001 } }

@@ -65,7 +65,8 @@ const replicates = (count: number): readonly TraceLine[] => {
   const asks = { type: 'RequestVoteRequest', ...envelope, lastLogIndex: 0, lastLogTerm: 0 } as const
   const votes = { ...envelope, source: 's2', dest: 's1', voteGranted: true } as const
   const request = {
-    ...{ type: 'AppendEntriesRequest', ...envelope, prevLogIndex: 0 },
+    type: 'AppendEntriesRequest',
+    ...{ ...envelope, prevLogIndex: 0 },
     ...{ entries: entries(count), leaderCommit: 0 },
   } as const
   const response = {

@@ -44,7 +44,8 @@ const vote = { type: 'RequestVoteRequest', lastLogIndex: 0, lastLogTerm: 0 } as 
 const voteRequest = (dest: string) =>
   ({ ...vote, source: 's1', dest, term: 1, leadershipTransfer: false }) as const
 const heartbeat = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'AppendEntriesRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 },
 } as const
 
@@ -107,7 +108,8 @@ test('without CheckQuorum, disregarding a vote request is a benign deviation', a
 const preVote = { ...voteRequest('s2'), type: 'PreVoteRequest' } as const
 const { leadershipTransfer: _, ...preVoteRequest } = preVote
 const grants = {
-  ...{ type: 'PreVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true },
+  type: 'PreVoteResponse',
+  ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
 } as const
 
 test('a pre-candidate with a quorum of pre-votes may become a candidate without logging it', async (t) => {

@@ -14,11 +14,13 @@ const between = (source: string, dest: string) => ({ source, dest, term: 1 })
 const vote = { type: 'RequestVoteResponse', ...between('s2', 's1'), voteGranted: true } as const
 const request = (dest: string, leaderCommit: number) =>
   ({
-    ...{ type: 'AppendEntriesRequest', ...between('s1', dest), prevLogIndex: 0, prevLogTerm: 0 },
+    type: 'AppendEntriesRequest',
+    ...{ ...between('s1', dest), prevLogIndex: 0, prevLogTerm: 0 },
     ...{ entries: [{ term: 1, value: 'x' }], leaderCommit },
   }) as const
 const response = {
-  ...{ type: 'AppendEntriesResponse', ...between('s2', 's1'), success: true, matchIndex: 1 },
+  type: 'AppendEntriesResponse',
+  ...{ ...between('s2', 's1'), success: true, matchIndex: 1 },
 } as const
 
 test('a leader may commit, send, and compact an entry in one line', async (t) => {

@@ -84,15 +84,18 @@ test('acknowledging an entry that is not durable yet is an unexplained deviation
 
 test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {
   const asks = {
-    ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+    type: 'RequestVoteRequest',
+    ...{ source: 's1', dest: 's2', term: 1 },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   } as const
   const vote = {
-    ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true },
+    type: 'RequestVoteResponse',
+    ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
   } as const
   const entries = ['a', 'b'].map((value) => ({ term: 1, value }))
   const append = (count: number): ObservedMessage => ({
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's2', term: 1 },
     ...{ prevLogIndex: 0, prevLogTerm: 0, entries: entries.slice(0, count), leaderCommit: 0 },
   })
   const leads: readonly TraceLine[] = [

@@ -1,12 +1,7 @@
 import test from 'ava'
 import { annotationOf, summaryOf } from '../../src/report/GitHub.ts'
 import { junitOf } from '../../src/report/Junit.ts'
-import {
-  junitCaseOf,
-  outcomeOf,
-  unusable,
-  type TraceOutcome,
-} from '../../src/report/TraceOutcome.ts'
+import { outcomeOf, unusable, type TraceOutcome } from '../../src/report/TraceOutcome.ts'
 import { RUNS, traceOf } from '../cli/check/runCheck.ts'
 import { checkedRun } from './checkedRun.ts'
 
@@ -37,7 +32,7 @@ test('an outcome has the location, the headline, and the full report', (t) => {
 })
 
 test('in JUnit XML, a failed trace is a failure and an inconclusive or unusable trace is an error', (t) => {
-  const xml = junitOf('raft-conformance', [passed, failed, inconclusive, broken].map(junitCaseOf))
+  const xml = junitOf('raft-conformance', [passed, failed, inconclusive, broken])
   const shape = xml.replace(/>[^<\n][^<]*<\//g, '>...</').split('\n')
   t.deepEqual(shape, [
     '<?xml version="1.0" encoding="UTF-8"?>',

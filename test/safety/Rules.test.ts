@@ -294,7 +294,8 @@ test('a repeated vote counts only for the candidates that received it', (t) => {
 
 test('a follower violates a rule if it accepts a request whose previous entry it lacks', (t) => {
   const message = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', term: 2 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', term: 2 },
     ...{ prevLogIndex: 2, prevLogTerm: 2 },
   } as const
   const sent = [{ type: 'AppendEntriesResponse', dest: 's1', term: 2, success: true }] as const
@@ -366,7 +367,8 @@ test('entries with the same command differ if they are from different requests',
 
 test("a request's whole leaderCommit counts if no server logs its commitIndex", (t) => {
   const message = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', term: 1, leaderCommit: 2 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', term: 1, leaderCommit: 2 },
     ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }] },
   } as const
   const lines = [

@@ -55,7 +55,8 @@ test('a commit is not checked against a configuration that the leader adopted la
 // The leader has the entries [1, 2, 3], but its request says that entry 2 is from term 1.
 const sender = leader('s1', 3, [1, 2, 3])
 const misstated = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 3 },
+  type: 'AppendEntriesRequest',
+  ...{ source: 's1', dest: 's2', term: 3 },
   ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [{ term: 3, value: 'x' }] },
 } as const
 const responds = (success: boolean) =>
@@ -177,7 +178,8 @@ test('an interrupted step has no state, but may change it even if all changes ar
 
 test("a deposed leader's request does not commit its successor's entries in the old term", (t) => {
   const request = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's3', term: 1 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's3', term: 1 },
     ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }], leaderCommit: 2 },
   } as const
   const sender = [

@@ -2,23 +2,22 @@
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
-  perform,
+  abortRun,
+  assume,
+  deliver,
   deliveryOf,
   type GalleryCluster,
-  deliver,
-  requireInput,
-  messageField,
-  tryInput,
-  abortRun,
-  mustDeliver,
-  hasType,
+  intercept,
+  isLeader,
   lastIndexOf,
   lastTermOf,
-  isLeader,
+  messageField,
+  mustDeliver,
+  mustProcess,
+  perform,
+  requireInput,
   stateField,
-  assume,
   termOf,
-  intercept,
 } from './GalleryCluster.ts'
 import {
   appends,
@@ -60,9 +59,8 @@ export const startRivalElections = async (c: GalleryCluster): Promise<AdapterEnv
 export const timeoutNowRequest = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
   await perform(c, 's1', 'TransferLeadership', { j: 's2' })
   if (!c.does.includes('TimeoutNow')) await perform(c, 's1', 'TimeoutNow')
-  return exchangeUntil(c, ['s1', 's2'], 'TimeoutNowRequest', (envelope) =>
-    hasType('TimeoutNowRequest', envelope),
-  )
+  const type = 'TimeoutNowRequest'
+  return exchangeUntil(c, ['s1', 's2'], type, ({ message }) => message.type === type)
 }
 
 /** Elects s2 without telling the old leader s1. Returns a delayed request from s1 to s3. */
@@ -100,21 +98,12 @@ export const electionBugs: readonly GalleryBug[] = [
     symptom: 'a leader does not step down after a response with a higher term',
     run: async (c) => {
       const responses = await deliver(c, await deposeLeader(c))
-      const later = responses.find((envelope) => messageField(envelope, 'term') > termOf(c, 's1'))
-      const reply = await tryInput(
-        c,
-        deliveryOf(
-          c,
-          later ??
-            abortRun(
-              'the test needs a response with a higher term, but s3 sent none to the stale leader',
-            ),
-        ),
-      )
-      assume(
-        !('lost' in reply),
-        'the test needs s1 to process the response with a higher term, but s1 dropped it',
-      )
+      const later =
+        responses.find((envelope) => messageField(envelope, 'term') > termOf(c, 's1')) ??
+        abortRun(
+          'the test needs a response with a higher term, but s3 sent none to the stale leader',
+        )
+      await mustProcess(c, later, 'the response with a higher term')
       return isLeader(c, 's1')
     },
   },
@@ -269,12 +258,8 @@ export const electionBugs: readonly GalleryBug[] = [
       await campaign(c, 's1', 's2')
       await campaign(c, 's1', 's2')
       await timeOut(c, 's3')
-      const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's3', 's1')))
-      assume(
-        !('lost' in reply),
-        'the test needs s1 to process the pre-vote request, but s1 dropped it',
-      )
-      return !('sent' in reply) || reply.sent.length === 0
+      const request = await voteRequest(c, 's3', 's1')
+      return (await mustProcess(c, request, 'the pre-vote request')).length === 0
     },
   },
   {

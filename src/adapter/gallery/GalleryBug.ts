@@ -115,7 +115,6 @@ const startCluster = async (
         does.includes(action),
         `the test needs the implementation to take ${action} automatically, but the adapter does not list it in "does"`,
       )
-    const network = createNetwork()
     return {
       voters,
       options,
@@ -123,7 +122,7 @@ const startCluster = async (
       can,
       isOrdered: ready.network === 'ordered',
       ask,
-      network,
+      network: createNetwork(),
       inputs: [],
       latest: new Map(),
       slow: new Set(),

@@ -3,6 +3,7 @@
  * the adapter does not report a field that the run needs, the run is aborted and the bug is
  * reported as 'not tested'.
  */
+import { observedLastIndex } from '../../check/observed/Observation.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Index, ServerId, Term, OptionName } from '../../raft/Server.ts'
 import type {
@@ -12,10 +13,9 @@ import type {
   ReadyResponse,
   StepResponse,
 } from '../../trace/Adapter.ts'
-import type { ObservedConfiguration, ObservedState, UntypedMessage } from '../../trace/Observed.ts'
+import type { ObservedConfiguration, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { ObservedArguments } from '../../trace/RaftTrace.ts'
-import type { MessageType } from '../../trace/Variables.ts'
-import type { AdapterNetwork } from '../Schedule.ts'
+import { type AdapterNetwork, handlerOf } from '../Schedule.ts'
 
 export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can'> {
   readonly voters: readonly ServerId[]
@@ -64,11 +64,11 @@ export const stateField = <K extends keyof ObservedState>(
 ) => required(stateOf(c, s)[name], name) as Required<ObservedState>[K]
 
 /** Returns a field of a message. Aborts the run if the field is missing. */
-export const messageField = <K extends keyof UntypedMessage>(
+export const messageField = <K extends keyof ObservedMessage>(
   { message }: AdapterEnvelope,
   name: K,
 ) =>
-  required<unknown>(message[name], `the ${name} field of messages`) as Required<UntypedMessage>[K]
+  required<unknown>(message[name], `the ${name} field of messages`) as Required<ObservedMessage>[K]
 
 export const termOf = (c: GalleryCluster, s: ServerId): Term => stateField(c, s, 'currentTerm')
 export const commitIndexOf = (c: GalleryCluster, s: ServerId): Index =>
@@ -90,12 +90,8 @@ export const logTailOf = (c: GalleryCluster, s: ServerId) =>
   stateOf(c, s).log ?? stateOf(c, s).logTail?.entries ?? []
 
 /** Returns the server's last log index, using whichever fields the adapter reports. */
-export const lastIndexOf = (c: GalleryCluster, s: ServerId): Index => {
-  if (!c.latest.has(s)) return 0
-  const { lastLogIndex, logLength, log, logTail } = stateOf(c, s)
-  const start = log ? snapshotIndexOf(c, s) : logTail && logTail.from - 1
-  return lastLogIndex ?? logLength ?? required(start, 'the last log index') + logTailOf(c, s).length
-}
+export const lastIndexOf = (c: GalleryCluster, s: ServerId): Index =>
+  c.latest.has(s) ? required(observedLastIndex(stateOf(c, s)), 'the last log index') : 0
 
 export const lastTermOf = (c: GalleryCluster, s: ServerId): Term => {
   const { lastLogTerm, snapshot } = stateOf(c, s)
@@ -112,9 +108,6 @@ export const configurationOf = (c: GalleryCluster, s: ServerId): ObservedConfigu
   const before = state.log && state.snapshot?.configuration
   return required(state.configuration ?? inLog ?? before, 'the configuration')
 }
-
-export const hasType = (type: MessageType, { message }: AdapterEnvelope): boolean =>
-  'type' in message && message.type === type
 
 /** Limits each run, so that an implementation that never stops sending cannot hang the gallery. */
 const MAX_INPUTS = 1000
@@ -175,10 +168,8 @@ export const perform = (
 
 /** Removes a message from the network and returns the input that delivers it. */
 export const deliveryOf = (c: GalleryCluster, received: AdapterEnvelope): AdapterInput => {
-  const { message } = received
   c.network.remove(received)
-  const type = required('type' in message ? message.type : undefined, 'the type field of messages')
-  return { server: message.dest, action: `Handle${type}`, received }
+  return handlerOf(received)
 }
 
 /**
@@ -190,6 +181,21 @@ export const deliver = async (
   received: AdapterEnvelope,
 ): Promise<readonly AdapterEnvelope[]> => {
   const reply = await tryInput(c, deliveryOf(c, received))
+  return 'sent' in reply ? reply.sent : []
+}
+
+/** Like `deliver`, but aborts the run if the recipient drops the message, which `description` names. */
+export const mustProcess = async (
+  c: GalleryCluster,
+  received: AdapterEnvelope,
+  description: string,
+): Promise<readonly AdapterEnvelope[]> => {
+  const { dest } = received.message
+  const reply = await tryInput(c, deliveryOf(c, received))
+  assume(
+    !('lost' in reply),
+    `the test needs ${dest} to process ${description}, but ${dest} dropped it`,
+  )
   return 'sent' in reply ? reply.sent : []
 }
 

@@ -4,24 +4,23 @@ import type { AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration } from '../../trace/Observed.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
-  perform,
-  deliveryOf,
-  type GalleryCluster,
+  abortRun,
+  assume,
   commitIndexOf,
   configurationOf,
   deliver,
-  messageField,
-  tryInput,
-  abortRun,
-  mustDeliver,
-  lastIndexOf,
-  isLeader,
-  matchIndexOf,
-  stateField,
-  assume,
-  logTailOf,
-  termOf,
+  type GalleryCluster,
   intercept,
+  isLeader,
+  lastIndexOf,
+  logTailOf,
+  matchIndexOf,
+  messageField,
+  mustDeliver,
+  mustProcess,
+  perform,
+  stateField,
+  termOf,
 } from './GalleryCluster.ts'
 import {
   ackOfEntry,
@@ -388,9 +387,8 @@ export const membershipBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await replicateChange(c, 'AddServer', 's3')
       await campaign(c, 's2', 's1')
-      const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's2', 's3')))
-      assume(!('lost' in reply), 'the test needs s3 to process the vote request, but s3 dropped it')
-      return !('sent' in reply && reply.sent.some(isGrant))
+      const request = await voteRequest(c, 's2', 's3')
+      return !(await mustProcess(c, request, 'the vote request')).some(isGrant)
     },
   },
   {

@@ -13,7 +13,6 @@ import {
   messageField,
   abortRun,
   mustDeliver,
-  hasType,
   lastIndexOf,
   lastTermOf,
   matchIndexOf,
@@ -66,7 +65,7 @@ const compactPastFollower = async (c: GalleryCluster, server = 's1'): Promise<In
   return compact(c, server)
 }
 
-const isChunk = (envelope: AdapterEnvelope): boolean => hasType('InstallSnapshotRequest', envelope)
+const isChunk = ({ message }: AdapterEnvelope): boolean => message.type === 'InstallSnapshotRequest'
 
 const firstChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
   exchangeUntil(
@@ -144,12 +143,8 @@ export const snapshotBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       await compact(c, 's1')
-      return (
-        messageField(
-          await requestWithEntry(c, 's1', 's2', await propose(c, 's1')),
-          'prevLogTerm',
-        ) === 0
-      )
+      const request = await requestWithEntry(c, 's1', 's2', await propose(c, 's1'))
+      return messageField(request, 'prevLogTerm') === 0
     },
   },
   {

@@ -19,7 +19,6 @@ import {
   tryInput,
   abortRun,
   mustDeliver,
-  hasType,
   lastIndexOf,
   lastTermOf,
   isLeader,
@@ -32,8 +31,8 @@ import {
 /** The number of election timeouts or heartbeat rounds after which a helper function gives up. */
 const MAX_ATTEMPTS = 8
 
-export const isAppendEntries = (envelope: AdapterEnvelope): boolean =>
-  hasType('AppendEntriesRequest', envelope)
+export const isAppendEntries = ({ message }: AdapterEnvelope): boolean =>
+  message.type === 'AppendEntriesRequest'
 export const isGrant = ({ message }: AdapterEnvelope): boolean => message.voteGranted === true
 export const isSuccess = ({ message }: AdapterEnvelope): boolean => message.success === true
 export const prevLogIndexOf = (request: AdapterEnvelope): Index =>
@@ -50,10 +49,7 @@ export const interceptLatest = (
 ): AdapterEnvelope =>
   intercept(
     c,
-    (envelope) =>
-      hasType(type, envelope) &&
-      envelope.message.source === source &&
-      envelope.message.dest === dest,
+    ({ message }) => message.type === type && message.source === source && message.dest === dest,
   ).at(-1) ??
   abortRun(`the test needs ${source} to send ${type} to ${dest}, but ${source} sent none`)
 

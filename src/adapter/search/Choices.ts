@@ -185,7 +185,7 @@ const predecessorOf = ({ network }: ScheduleView, received: AdapterEnvelope) =>
 function* giveCounted({ view, counts }: Chooser, input: AdapterInput): Inputs {
   const situation = situationOf(view, input)
   counts.set(situation, (counts.get(situation) ?? 0) + 1)
-  return yield* give(view, input)
+  yield* give(view, input)
 }
 
 /**
@@ -202,7 +202,7 @@ export function* commitTo(chooser: Chooser, chosen: AdapterInput): Inputs {
     if (next !== undefined) yield* giveCounted(chooser, next)
   }
   const earlier = crash !== undefined && received && predecessorOf(view, received)
-  if (!earlier || !mayRequest(view, handlerOf(earlier))) return undefined
+  if (!earlier || !mayRequest(view, handlerOf(earlier))) return
   view.network.remove(earlier)
-  return yield* giveCounted(chooser, handlerOf(earlier))
+  yield* giveCounted(chooser, handlerOf(earlier))
 }

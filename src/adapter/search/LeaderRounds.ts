@@ -15,7 +15,6 @@ import {
   handlerOf,
   type Inputs,
   mayRequest,
-  messageTypeOf,
   reportedState,
   type ScheduleView,
 } from '../Schedule.ts'
@@ -54,20 +53,20 @@ const bareQuorum = (view: ScheduleView, server: ServerId, others: readonly Serve
 function* take(run: Chooser, input: AdapterInput): Inputs {
   const { role } = run.view.statusOf(input.server)
   yield* commitTo(run, input)
-  return yield* finishStep(run.view, input.server, role)
+  yield* finishStep(run.view, input.server, role)
 }
 
 /** Gives the first of the inputs that is enabled. */
 function* offer(run: Chooser, ...choices: readonly AdapterInput[]): Inputs {
   const input = choices.find((each) => mayRequest(run.view, each))
-  return input && (yield* take(run, input))
+  if (input !== undefined) yield* take(run, input)
 }
 
 function* receive(run: Chooser, envelope: AdapterEnvelope): Inputs {
   const handler = handlerOf(envelope)
   run.view.network.remove(envelope)
   yield* offer(run, { ...handler, action: 'UpdateTerm' })
-  return yield* offer(run, handler)
+  yield* offer(run, handler)
 }
 
 /**
@@ -93,7 +92,6 @@ function* exchange(
     left--
     yield* receive(run, maybeShorten(run, envelope))
   }
-  return undefined
 }
 
 /** Returns the earlier messages that can still arrive. */
@@ -109,7 +107,6 @@ function* revisit(run: Chooser, server: ServerId): Inputs {
     if (rarest === undefined || !rng.happens(mix.duplication + 1 / (1 + rarest.seen))) break
     yield* receive(run, rarest.envelope)
   }
-  return undefined
 }
 
 /**
@@ -126,12 +123,12 @@ function* deliverOldRequests(run: Chooser, server: ServerId, peers: readonly Ser
         ({ message }) =>
           message.source === server &&
           message.dest === peer &&
-          messageTypeOf(message) === type &&
+          message.type === type &&
           (message.term ?? currentTerm) < currentTerm,
       )
       if (old !== undefined) yield* receive(run, old)
     }
-  return yield* exchange(run, server, peers, since)
+  yield* exchange(run, server, peers, since)
 }
 
 /** May have a server take a snapshot or restart, and then delivers earlier messages to it. */
@@ -140,7 +137,7 @@ function* disturb(run: Chooser, server: ServerId): Inputs {
   if (rng.happens(mix.weights.snapshot / 6)) yield* offer(run, { server, action: 'TakeSnapshot' })
   if (!isLeader(view, server) && rng.happens(mix.weights.restart / 2))
     yield* offer(run, { server, action: 'Restart' })
-  return yield* revisit(run, server)
+  yield* revisit(run, server)
 }
 
 /** Returns the first of `candidates` that can win an election among `servers`, followed by its voters. */
@@ -177,7 +174,7 @@ const findUsurper = (run: Chooser) => {
 /** Has a server campaign among some voters, all of which have lost contact with their leader. */
 function* campaign(run: Chooser, [server, ...voters]: readonly ServerId[]): Inputs {
   const { view } = run
-  if (server === undefined) return undefined
+  if (server === undefined) return
   const isSticky = view.options.PreVote || view.options.CheckQuorum
   for (const each of [server, ...voters]) {
     if (isLeader(view, each) && (each === server || isSticky))
@@ -197,7 +194,6 @@ function* campaign(run: Chooser, [server, ...voters]: readonly ServerId[]): Inpu
     yield* exchange(run, server, voters, since)
     if (!isBehind) break
   }
-  return undefined
 }
 
 /** Chooses a candidate and its voters. It favors the worst log that can win. */
@@ -230,7 +226,6 @@ function* request(run: Chooser, server: ServerId): Inputs {
     if (input !== undefined) yield* take(run, input)
     if (view.latest(server) !== before) break
   }
-  return undefined
 }
 
 /** Lets `peers` hear from a leader. The links to the other servers may work in one direction. */
@@ -242,8 +237,8 @@ function* replicate(
 ): Inputs {
   const { view, rng, mix } = run
   const isOneWay = rng.happens(mix.asymmetry / 4)
-  if ((peers.length === 0 && !isOneWay) || !isLeader(view, server)) return undefined
-  if (findUsurper(run) !== undefined) return undefined
+  if ((peers.length === 0 && !isOneWay) || !isLeader(view, server)) return
+  if (findUsurper(run) !== undefined) return
   const requests = view.network
     .history()
     .slice(since)
@@ -265,7 +260,7 @@ function* replicate(
     yield* exchange(run, server, peers, start)
   }
   yield* disturb(run, rng.oneOf(peers) ?? server)
-  return yield* disturb(run, server)
+  yield* disturb(run, server)
 }
 
 /** Gives a leader `count` requests, and lets the servers that `reach` returns hear of most of them. */
@@ -281,7 +276,6 @@ function* serve(
     yield* request(run, server)
     if (k === count - 1 || rng.happens(0.6)) yield* replicate(run, server, reach(), start)
   }
-  return undefined
 }
 
 /**
@@ -302,14 +296,13 @@ function* reconnect(run: Chooser, server: ServerId): Inputs {
     yield* campaign(run, findElectable(run, [server], shuffle(rng, view.servers)) ?? [])
     yield* replicate(run, server, peers, since)
   }
-  return isLeader(view, server) ? yield* deliverOldRequests(run, server, peers) : undefined
+  if (isLeader(view, server)) yield* deliverOldRequests(run, server, peers)
 }
 
 /** Asks each leader other than `current` for a read, which would be stale if it were served. */
 function* readAtOtherLeaders(run: Chooser, current: ServerId): Inputs {
   for (const server of run.view.servers.filter((j) => j !== current && isLeader(run.view, j)))
     yield* offer(run, { server, action: 'ServeLeaseRead' }, { server, action: 'BeginReadRound' })
-  return undefined
 }
 
 /** Has the other servers elect a leader and commit a command, unnoticed by `server`, which then gets a read. */
@@ -318,12 +311,12 @@ function* supersede(run: Chooser, server: ServerId): Inputs {
   const rest = shuffle(rng, view.servers).filter((j) => j !== server)
   const side = findElectable(run, rest, rest) ?? []
   const [successor, ...voters] = side
-  if (successor === undefined) return undefined
+  if (successor === undefined) return
   yield* campaign(run, side)
   const since = view.network.history().length
   yield* offer(run, { server: successor, action: 'ClientRequest', args: { v: run.nextCommand() } })
   yield* replicate(run, successor, voters, since)
-  return yield* readAtOtherLeaders(run, successor)
+  yield* readAtOtherLeaders(run, successor)
 }
 
 /** Plays a leader's term. It may first reach a quorum, and then it may reach only a minority. */
@@ -351,8 +344,8 @@ function* lead(run: Chooser, [server = '', ...voters]: readonly ServerId[], sinc
     if (view.options.ReadIndex && isLeader(view, server) && rng.happens(mix.weights.read))
       return yield* supersede(run, server)
   }
-  if (isConnected && rng.happens(0.6)) return undefined
-  return yield* serve(run, server, rng.oneOf([0, 1, 1, 1, 2, 3]) ?? 0, () => reach(true))
+  if (isConnected && rng.happens(0.6)) return
+  yield* serve(run, server, rng.oneOf([0, 1, 1, 1, 2, 3]) ?? 0, () => reach(true))
 }
 
 function* playRound(run: Chooser): Inputs {
@@ -370,7 +363,7 @@ function* playRound(run: Chooser): Inputs {
   if (!carriesOn) yield* campaign(run, side)
   for (const server of side) yield* revisit(run, server)
   yield* lead(run, side, since)
-  return yield* disturb(run, rng.oneOf(view.servers) ?? '')
+  yield* disturb(run, rng.oneOf(view.servers) ?? '')
 }
 
 /** Yields the inputs of a fixed number of rounds. */
@@ -378,5 +371,4 @@ export function* leaderRounds(chooser: Chooser): Inputs {
   // Long batches would spend most steps on catching up.
   const run = { ...chooser, mix: { ...chooser.mix, batchSize: Math.min(chooser.mix.batchSize, 3) } }
   for (let k = 0; k < ROUNDS; k++) yield* playRound(run)
-  return undefined
 }

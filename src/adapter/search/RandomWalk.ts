@@ -139,5 +139,4 @@ export function* randomWalk(chooser: Chooser, steps: number): Inputs {
     const input = delivers ? chooseDelivery(walk) : chooseLocalInput(walk)
     if (input !== undefined) yield* commitTo(walk, input)
   }
-  return undefined
 }

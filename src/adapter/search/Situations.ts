@@ -59,7 +59,8 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
   const { role, currentTerm, end, heardFromLeader } = view.statusOf(m.dest)
   const { source = '', lastIncludedIndex } = m
   const acknowledged = m.matchIndex ?? lastIncludedIndex
-  switch ('type' in m ? m.type : undefined) {
+  if (m.type === undefined) return []
+  switch (m.type) {
     case 'RequestVoteRequest':
     case 'PreVoteRequest':
       return [
@@ -92,7 +93,6 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
             compare(state.nextIndex?.[source], (state.matchIndex?.[source] ?? 0) + 1),
           ]
     case 'TimeoutNowRequest':
-    case undefined:
       return []
   }
 }

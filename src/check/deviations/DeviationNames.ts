@@ -11,6 +11,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'
 import { allMessageFields, messageTypes, roleVariables } from '../../trace/Variables.ts'
 import { isSafeDeviation } from '../principles/Deviations.ts'
@@ -28,8 +29,7 @@ const CONDITIONS = [
 ] as const
 
 /** Returns a logged message's type, or "Message" if the type was not logged. */
-export const typeOf = (message: object = {}): string =>
-  'type' in message && typeof message.type === 'string' ? message.type : 'Message'
+export const typeOf = ({ type }: ObservedMessage = {}): string => type ?? 'Message'
 
 /** Returns the action name of an instance such as `Timeout("s1")`. */
 export const actionOf = (instance: string): string => instance.replace(/\(.*/s, '')

@@ -17,7 +17,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { trueMessage } from '../principles/Messages.ts'
 import { fullLogOrPlaceholders, type CheckerState } from '../state/CheckerState.ts'
 import { matchesState } from '../observed/Observation.ts'
-import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, termAt, textOf, typeOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -355,9 +355,7 @@ const withSentEntries = (
 }
 
 const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
-  'type' in observed &&
-  textOf(field(message, 'type')) === observed.type &&
-  textOf(field(message, 'dest')) === observed.dest
+  typeOf(message) === observed.type && textOf(field(message, 'dest')) === observed.dest
 
 /**
  * Returns the server's state after a deviating line.

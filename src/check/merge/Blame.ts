@@ -74,7 +74,7 @@ const findSend = (sender: BlockedServer | undefined, message: ObservedMessage): 
   if (isResponse(message) && term !== undefined && term < sender.term) return 'never'
   // A response carries its sender's term, except that a granted pre-vote carries the requested
   // term.
-  const inTerm = 'type' in message && message.type === 'PreVoteResponse' ? undefined : term
+  const inTerm = message.type === 'PreVoteResponse' ? undefined : term
   const responds = (line: TraceLine): boolean =>
     (dest === undefined || mayRespondTo(line, dest)) &&
     (inTerm === undefined || (line.state?.currentTerm ?? inTerm) === inTerm)
@@ -176,8 +176,7 @@ export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
  */
 const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason[] => {
   const { message } = line
-  if (message?.source === undefined || !('type' in message)) return []
-  if (message.type !== 'AppendEntriesRequest') return []
+  if (message?.source === undefined || message.type !== 'AppendEntriesRequest') return []
   if (checker.views(message.source).some(({ role }) => textOf(role) === 'Leader')) return []
   const elected = checker.lookAhead({ server: message.source, action: 'BecomeLeader' })
   return elected.explained ? [] : elected.reasons()

@@ -40,7 +40,6 @@ const differencesOf = ({ divergence }: CheckedLine): readonly FieldDifference[] 
 
 /** Returns true if a line receives an AppendEntries request without showing which entries it has. */
 const omitsEntries = ({ message = {} }: TraceLine): boolean =>
-  'type' in message &&
   message.type === 'AppendEntriesRequest' &&
   (message.entries === undefined || message.prevLogIndex === undefined)
 

@@ -1,5 +1,5 @@
 /** Extracts the client commands that appear in a trace line, along with their log positions. */
-import type { ObservedEntry, ObservedMessage } from '../../trace/Observed.ts'
+import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 
 /** A command in a trace line, with its entry's term and index if the line determines them. */
@@ -30,13 +30,10 @@ export const observedEntryValues = (
       if (value !== undefined && clientId === undefined)
         observed.push({ term, index: before === undefined ? before : before + 1 + k, value })
     })
-  const takeMessage = (one: ObservedMessage): void => {
-    if ('entries' in one) take(one.entries, one.prevLogIndex)
-  }
   take(state?.log, state?.snapshot?.lastIncludedIndex ?? covered)
   if (state?.logTail !== undefined) take(state.logTail.entries, state.logTail.from - 1)
-  if (message !== undefined) takeMessage(message)
-  sent?.forEach(takeMessage)
+  if (message !== undefined) take(message.entries, message.prevLogIndex)
+  for (const { entries, prevLogIndex } of sent ?? []) take(entries, prevLogIndex)
   return observed
 }
 
@@ -64,7 +61,7 @@ export const observedSessionRequests = ({
   const entries = [
     ...(state?.log ?? []),
     ...(state?.logTail?.entries ?? []),
-    ...(sent ?? []).flatMap((message) => ('entries' in message ? (message.entries ?? []) : [])),
+    ...(sent ?? []).flatMap((message) => message.entries ?? []),
   ]
   const observed = entries.flatMap(({ clientId, sequenceNum, value }) =>
     clientId === undefined || sequenceNum === undefined || typeof value !== 'string'

@@ -1,6 +1,7 @@
 /** Accessors for the specification's messages, log entries and logs. */
 import { at, type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
+import type { MessageType } from '../../trace/Variables.ts'
 
 /** Returns the value of a record's field, or undefined if the record has no such field. */
 export const field = (record: FunctionValue, name: string): Value | undefined => {
@@ -27,6 +28,9 @@ export const numberAt = (record: FunctionValue, name: string): number =>
 /** Returns the contents of a TLA+ string, or undefined for any other value. */
 export const textOf = (value: Value | undefined): string | undefined =>
   typeof value === 'object' && value.kind === 'String' ? value.text : undefined
+
+export const typeOf = (message: FunctionValue): MessageType =>
+  textOf(fieldOf(message, 'type')) as MessageType
 
 /** Returns the term of the entry at `index` in a log that starts at index 1. */
 export const termAt = (log: SequenceValue, index: number): number =>

@@ -51,19 +51,14 @@ export interface Vocabulary {
    */
   readonly observedEntry: (observed: ObservedEntry) => Value
   /**
-   * Converts a logged message to a TLA+ record. Every field must be logged, except for those that
-   * are constant because a Raft option is off.
-   */
-  readonly message: (observed: ObservedMessage) => FunctionValue
-  /**
    * Converts a message, or returns undefined if a field is neither logged nor implied by the
    * options.
    *
    * @param more Inferred values for fields that were not logged.
    */
   readonly completeMessage: (observed: ObservedMessage, more?: Fields) => FunctionValue | undefined
-  /** Converts a response. Its type, source, dest and term must be logged. Other fields default to 0. */
-  readonly response: (observed: ObservedMessage) => FunctionValue
+  /** Converts a message. Its type, source, dest and term must be logged. Other fields default to 0. */
+  readonly withDefaults: (observed: ObservedMessage) => FunctionValue
   /** Builds a request from a logged type, source, dest and term, and the values of all other fields. */
   readonly request: (
     observed: ObservedMessage,
@@ -236,9 +231,8 @@ export const createVocabulary = (
       const listed = configuration && { ...observed, configuration: withAllLists(configuration) }
       return kinds.entry.alpha((listed ?? observed) as Entry)
     },
-    message: (observed) => completeMessage(observed) as FunctionValue,
     completeMessage,
-    response: (observed) => completeMessage(observed, DEFAULT_FIELDS) as FunctionValue,
+    withDefaults: (observed) => completeMessage(observed, DEFAULT_FIELDS) as FunctionValue,
     request: (observed, fields) => {
       const { type, source, dest, term } = observed as Message
       return interner.record([

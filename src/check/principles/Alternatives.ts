@@ -2,7 +2,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { typeOf } from '../observed/Records.ts'
 import { changeOtherwise, promoteOnResponse, requestOtherwise, startTerm } from './Entries.ts'
 import { handleOtherwise } from './Handlers.ts'
 import {
@@ -72,7 +72,7 @@ type Alternative = (attempt: Attempt) => Steps
 const handle: Alternative = ({ before, action, args, expected }) => {
   const m = args[0] as FunctionValue
   // A line can name a handler for a message of another type.
-  if (action !== `Handle${textOf(fieldOf(m, 'type')) ?? ''}`) return []
+  if (action !== `Handle${typeOf(m)}`) return []
   const handled = withAnyOf(
     [expected, ...handleOtherwise(before, m, expected)],
     [(step) => repairLog(step, before.view), (step) => installCommitted(step, m), learnCommit],

@@ -5,7 +5,7 @@
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { acknowledgedBy } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
@@ -18,8 +18,6 @@ interface Handling {
   readonly before: PartialStep
   readonly expected: PartialStep | undefined
 }
-
-const typeOf = (m: FunctionValue): string => textOf(fieldOf(m, 'type')) ?? ''
 
 /** Returns the index at which a request begins to matter, or undefined if it carries no log. */
 export const positionOf = (m: FunctionValue) =>

@@ -3,7 +3,7 @@ import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import {
   lastIncluded,
   lastIndex,
@@ -90,7 +90,7 @@ export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialSte
   const type = 'AppendEntriesResponse'
   const { source = '', success, matchIndex: shown } = line.message ?? {}
   const matchIndex = line.state?.matchIndex?.[source] ?? 0
-  if (textOf(fieldOf(m, 'type')) !== type || field(m, 'term') !== view.currentTerm) return undefined
+  if (typeOf(m) !== type || field(m, 'term') !== view.currentTerm) return undefined
   if (!hasRole(step, 'Leader') || (success !== false && shown !== undefined)) return undefined
   const server = fieldOf(m, 'source')
   const state = followerState(context, server, view.currentTerm)
@@ -127,8 +127,7 @@ export const commitOtherwise = (step: PartialStep, n: number): PartialStep | und
 const commitShownBy = (step: PartialStep, m: FunctionValue): number => {
   const { context, server, view } = step
   // raft-rs puts its commitIndex in vote messages, where the trace format has no field for it.
-  if (textOf(fieldOf(m, 'type'))?.includes('Vote'))
-    return context.terms.highestCommit(fieldOf(m, 'source'))
+  if (typeOf(m).includes('Vote')) return context.terms.highestCommit(fieldOf(m, 'source'))
   if (field(m, 'term') !== view.currentTerm) return 0
   if (hasSnapshotEnd(step, m)) return numberAt(m, 'lastIncludedIndex')
   const acknowledged = context.terms.get(server, view.currentTerm)?.acknowledged ?? 0

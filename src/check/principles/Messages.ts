@@ -7,7 +7,7 @@ import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, termAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, termAt, textOf, typeOf } from '../observed/Records.ts'
 import {
   durableIndex,
   lastIncluded,
@@ -110,7 +110,7 @@ const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
 const trueResponse = ({ context, state, view }: PartialStep, m: Addressed) => {
   const { vocabulary } = context
   const { success = true, matchIndex = success ? durableIndex(view) : 0 } = m
-  const response = vocabulary.response({ ...m, success, matchIndex })
+  const response = vocabulary.withDefaults({ ...m, success, matchIndex })
   const leader = pastLeader(context, vocabulary.server(m.dest), m.term)
   return (
     context.run('Respond', [response], state) ??
@@ -126,7 +126,7 @@ const trueElectionMessage = (step: PartialStep, m: Addressed) => {
     !(hasRole(step, 'Candidate') && step.view.currentTerm === m.term)
   const state = (isLate ? context.terms.get(server, m.term)?.asCandidate : undefined) ?? step.state
   const view = context.viewOf(state, server)
-  const message = context.vocabulary.response({
+  const message = context.vocabulary.withDefaults({
     lastLogIndex: lastIndex(view),
     lastLogTerm: termOfEntry(view, lastIndex(view)),
     leadershipTransfer: view.leadershipTransfer,
@@ -156,7 +156,7 @@ export const trueMessage = (
   step: PartialStep,
   logged: ObservedMessage,
 ): FunctionValue | undefined => {
-  const isPreVote = 'type' in logged && logged.type === 'PreVoteRequest'
+  const isPreVote = logged.type === 'PreVoteRequest'
   const term = step.view.currentTerm + (isPreVote ? 1 : 0)
   const m = { source: step.line.server, term, ...logged }
   return isAddressed(m) && m.source === step.line.server
@@ -174,7 +174,7 @@ export const sending = (step: PartialStep, message: FunctionValue): PartialStep 
  */
 const isOwnVoteRequest = (step: PartialStep, request: FunctionValue): boolean => {
   const { view } = step
-  if (textOf(fieldOf(request, 'type')) === 'RequestVoteRequest') {
+  if (typeOf(request) === 'RequestVoteRequest') {
     if (!hasRole(step, 'Candidate')) return true
     // The step that starts an election has no reason to ask about an earlier one.
     if (field(request, 'term') !== view.currentTerm)
@@ -192,7 +192,7 @@ const isOwnVoteRequest = (step: PartialStep, request: FunctionValue): boolean =>
 /** Returns the benign name of a message that responds to nothing on its line, if it has one. */
 const usualNameOf = (step: PartialStep, message: FunctionValue): SafeDeviation | false => {
   const { context, view } = step
-  const type = textOf(fieldOf(message, 'type'))
+  const type = typeOf(message)
   if (type === 'AppendEntriesRequest') return 'entries-sent-freely'
   if (type === 'InstallSnapshotRequest') return 'snapshot-sent-freely'
   if (type === 'PreVoteRequest' || type === 'RequestVoteRequest')
@@ -254,10 +254,6 @@ export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
   const outcome = leader && trueSnapshot(step, m, leader)
   return outcome && named(after(step, outcome), 'snapshot-sent-freely')
 }
-
-/** Names an unlogged request by a leader that has kept the entries that its snapshot covers. */
-export const sendCompactedEntries = (step: PartialStep): PartialStep | undefined =>
-  named(step, 'entries-sent-freely')
 
 /** Returns the benign name of a response that was not logged as sent, if it has one. */
 const usualNameOfResponse = (

@@ -2,7 +2,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
-import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { positionOf } from './Handlers.ts'
@@ -31,7 +31,7 @@ const hasReasonToResign = (step: PartialStep, term: number): boolean => {
     )
   }
   if (field(received, 'term') !== term) return false
-  const isPreVote = textOf(fieldOf(received, 'type')) === 'PreVoteResponse'
+  const isPreVote = typeOf(received) === 'PreVoteResponse'
   return term > view.currentTerm
     ? isPreVote && context.terms.get(fieldOf(received, 'source'), term) !== undefined
     : field(received, 'voteGranted') === false &&
@@ -120,7 +120,7 @@ export const adoptLoggedVote: Extension = (step) => {
 export const grantToLeader = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
   const { context, line, server, view } = step
   const isHidden =
-    textOf(fieldOf(m, 'type')) === 'RequestVoteRequest' &&
+    typeOf(m) === 'RequestVoteRequest' &&
     line.state?.votedFor === undefined &&
     context.terms.get(server, view.currentTerm)?.hasResponded === true
   const voted = isHidden ? voteForSender(step, m) : undefined
@@ -152,7 +152,7 @@ const hasStaleQuorum = ({ context, line, server, state, view }: PartialStep): bo
   const arrived = [preVoterOf(line, view), ...(terms.get(server, term)?.preVoters ?? [])]
   const stale = vocabulary.peersOf(server).filter((j) => {
     const source = textOf(j) ?? ''
-    return arrived.includes(source) || sent.has(vocabulary.response({ ...grant, source }))
+    return arrived.includes(source) || sent.has(vocabulary.withDefaults({ ...grant, source }))
   })
   const votes = vocabulary.interner.set([...view.votesGranted.items, ...stale])
   return evaluate('IsQuorum', [votes, evaluate('ConfigurationOf', [server], state)]) === true
@@ -175,6 +175,6 @@ export const preCampaign: Extension = (step) =>
 
 /** Obeys a TimeoutNow request that Raft ignores, or whose term Raft adopts first. */
 export const campaignWhenTold = (step: PartialStep, m: FunctionValue): PartialStep | undefined =>
-  textOf(fieldOf(m, 'type')) === 'TimeoutNowRequest'
+  typeOf(m) === 'TimeoutNowRequest'
     ? campaign(step, 'campaigned-without-cause', !step.context.options.LeaseRead)
     : undefined

@@ -199,7 +199,7 @@ const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void 
 
 /** Returns the response to a replication request that a line receives, if there is one. */
 export const responseOn = (line: TraceLine): ResponseOutline | undefined => {
-  const m: LoggedMessage = line.message ?? {}
+  const m = line.message ?? {}
   const type = receivedType(line)
   if (type === 'AppendEntriesResponse' || m.success !== undefined)
     return { type: 'AppendEntriesResponse', success: m.success, matchIndex: m.matchIndex }
@@ -335,7 +335,7 @@ const recordRead = (
   if (read === undefined) return
   read.until = at
   read.lines += 1
-  const sent: readonly LoggedMessage[] = line.sent ?? []
+  const sent = line.sent ?? []
   for (const { dest, entries } of sent)
     if (dest !== undefined && leader.followers.has(dest))
       addTo(read.asked, dest, entries?.length === 0 ? 1 : 0)

@@ -53,7 +53,7 @@ const ignores = ({ state = {}, sent }: TraceLine, term: Term): boolean => {
 }
 
 const recordLeaderRequest = (self: Participant, line: TraceLine, term: Term, at: TraceLocation) => {
-  const { offset = 0 }: LoggedMessage = line.message ?? {}
+  const { offset = 0 } = line.message ?? {}
   const before = self.ignored?.term === term ? self.ignored : undefined
   if (!ignores(line, term)) self.ignored = undefined
   // A follower may respond only to the last chunk of a snapshot.
@@ -79,7 +79,7 @@ interface Standing {
 const candidacyOn = (line: TraceLine): Candidacy | undefined => {
   const { role, currentTerm } = line.state ?? {}
   const names = namesOf(line)
-  const sent: readonly LoggedMessage[] = line.sent ?? []
+  const sent = line.sent ?? []
   const asksForPreVote = sent.some(({ type }) => type === 'PreVoteRequest')
   if (role === 'PreCandidate' || asksForPreVote || names.includes('BecomePreCandidate'))
     return { isPreVote: true, term: currentTerm }
@@ -98,7 +98,7 @@ const startsElection = (self: Participant, line: TraceLine, now: Candidacy): boo
   if (before.isPreVote !== now.isPreVote) return now.isPreVote
   if (!now.isPreVote) return (now.term ?? 0) > (before.term ?? Infinity)
   // A pre-vote keeps the term, so a new one shows only by asking a server that has responded.
-  const sent: readonly LoggedMessage[] = line.sent ?? []
+  const sent = line.sent ?? []
   return sent.some(({ type, dest = '' }) => type === 'PreVoteRequest' && responders?.has(dest))
 }
 

@@ -1,13 +1,11 @@
 /** Identifies the message that a line receives. */
-import { handledTypes, type LoggedMessage } from '../../safety/MonitoredStep.ts'
+import { handledTypes } from '../../safety/MonitoredStep.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 
 /** Returns the type of the received message, which the line may show only by its action. */
-export const receivedType = (line: TraceLine): MessageType | undefined => {
-  const m: LoggedMessage = line.message ?? {}
-  return m.type ?? handledTypes(namesOf(line))[0]
-}
+export const receivedType = (line: TraceLine): MessageType | undefined =>
+  line.message?.type ?? handledTypes(namesOf(line))[0]
 
 export const isLeaderRequest = (type: MessageType | undefined): boolean =>
   type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'

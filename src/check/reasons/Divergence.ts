@@ -11,7 +11,7 @@ import {
   type FieldDifference,
 } from '../observed/Observation.ts'
 import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
-import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
 
@@ -125,7 +125,7 @@ const closestDifferences = (
   message: FunctionValue,
   observed: readonly ObservedMessage[],
 ): readonly FieldDifference[] => {
-  const type = textOf(field(message, 'type'))
+  const type = typeOf(message)
   const compared = observed
     .filter((candidate) => !('type' in candidate) || candidate.type === type)
     .map((candidate) => messageDifferences(message, candidate))

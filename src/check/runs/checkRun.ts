@@ -5,13 +5,14 @@ import type { TraceLocation } from '../../safety/Findings.ts'
 import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'
 import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
-import type { CompiledSpec } from '../../tla/Tla.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
 import type { ProgressResult } from '../progress/ProgressResult.ts'
 import { createProgressTracker } from '../progress/ProgressTracker.ts'
+import { createSpecCache } from '../RaftModel.ts'
+import { raftSpecification } from '../raftSpecification.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import {
   missingLines,
@@ -66,9 +67,6 @@ export interface CheckedRun extends Partial<SearchDetails> {
   /** The unknown events of etcd logs. */
   readonly skipped: readonly SkippedLine[]
 }
-
-/** Returns the compiled specification for a header. */
-export type SpecForHeader = (header: TraceHeader) => Promise<CompiledSpec>
 
 /** Returns the header with the options that it and its lines imply, and with the caller's names added. */
 const resolveHeader = async (
@@ -223,8 +221,6 @@ const findSetupProblem = (
   { header, files }: RunFiles,
   options: RunOptions,
 ): InputProblem | undefined => {
-  const policyError = findPolicyError({ require: options.require ?? [] })
-  if (policyError !== undefined) return { message: policyError }
   const message =
     findPolicyError(header) ?? checkInitialStates(header) ?? findHeaderContradiction(header)
   if (message !== undefined) return { file: files[0].source.file, line: 1, message }
@@ -258,7 +254,6 @@ const resultOfSearch = async (
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
 export const checkRun = async (
   given: RunFiles,
-  specFor: SpecForHeader,
   options: RunOptions,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
   const header = await resolveHeader(given, options)
@@ -274,7 +269,7 @@ export const checkRun = async (
     const last = violation()?.witness.at(-1)
     return last?.line === at.line && last.file === locate(run, at).file
   }
-  const spec = options.safetyOnly ? undefined : await specFor(header)
+  const spec = options.safetyOnly ? undefined : createSpecCache(await raftSpecification())(header)
   const ordered: TraceHeader = run.files.length > 1 ? { ...header, order: 'per-server' } : header
   const newSearch = spec && (() => createRunSearch(spec, ordered, options, isViolationAt))
   const search = newSearch?.()

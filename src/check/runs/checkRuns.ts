@@ -4,10 +4,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { createSpecCache } from '../RaftModel.ts'
-import { raftSpecification } from '../raftSpecification.ts'
 import { findPolicyError } from '../Verdict.ts'
-import { type CheckedRun, checkRun, type RunOptions, type SpecForHeader } from './checkRun.ts'
+import { type CheckedRun, checkRun, type RunOptions } from './checkRun.ts'
 import { groupIntoRuns, type GroupingOptions, type NamedRun } from './grouping.ts'
 import { splitIntoGroups } from './groups.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
@@ -20,9 +18,6 @@ export interface PendingRun {
   /** Resolves to the run's result, or to a problem if its input is invalid. */
   readonly check: () => Promise<E.Either<InputProblem, CheckedRun>>
 }
-
-/** Loads the specification on first use, because the safety monitor does not need it. */
-const specFor: SpecForHeader = async (header) => createSpecCache(await raftSpecification())(header)
 
 /**
  * Groups sources into runs: a single file, one file per server, or one Raft group of either. The
@@ -42,7 +37,7 @@ export const checkRuns = async (
   return E.right(
     runs.map(({ name, run }) => ({
       name,
-      check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, specFor, options)),
+      check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, options)),
     })),
   )
 }

@@ -4,6 +4,8 @@
  * reported line numbers match the original file.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { isObject } from '../../trace/Codec.ts'
+import { jsonValue } from '../../trace/Json.ts'
 import { linesOf } from '../../trace/lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { NamedRun } from './grouping.ts'
@@ -30,13 +32,8 @@ async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<string>
  * because the checker reports that error later.
  */
 const groupIn = (line: string): string | undefined => {
-  if (!line.includes('"group"')) return undefined
-  try {
-    const { group } = JSON.parse(line) as { readonly group?: unknown }
-    return typeof group === 'string' ? group : undefined
-  } catch {
-    return undefined
-  }
+  const value = line.includes('"group"') ? jsonValue(line) : undefined
+  return isObject(value) && typeof value['group'] === 'string' ? value['group'] : undefined
 }
 
 /**

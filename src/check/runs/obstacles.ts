@@ -20,7 +20,7 @@ export type Obstacle = Pick<SearchStop, 'line' | 'reason' | 'remedy'>
 const SAFETY_ONLY = 'pass --safety-only to check the safety rules alone'
 
 const isFetch = (message: ObservedMessage = {}): boolean =>
-  'type' in message && message.type === 'AppendEntriesResponse' && 'lastLogIndex' in message
+  message.type === 'AppendEntriesResponse' && 'lastLogIndex' in message
 
 const fetches = (line: TraceLine): boolean =>
   [line.message, ...(line.sent ?? [])].some(isFetch) ||

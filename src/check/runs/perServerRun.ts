@@ -88,16 +88,14 @@ const sharedFields = (header: TraceHeader) => ({
 })
 
 const findHeaderConflict = (first: TracePreview, other: TracePreview): InputProblem | undefined => {
-  const given = Object.entries(sharedFields(other.header))
+  const given: Readonly<Record<string, unknown>> = sharedFields(other.header)
   for (const [field, expected] of Object.entries(sharedFields(first.header))) {
-    const [a, b] = [expected, given.find(([name]) => name === field)?.[1]].map((value) =>
-      JSON.stringify(value),
-    )
+    const [a, b] = [JSON.stringify(expected), JSON.stringify(given[field])]
     if (a !== b)
       return {
         file: other.file,
         line: 1,
-        message: `${field} is ${b ?? ''} here but ${a ?? ''} in ${first.file}, expected the same value in all files of a run; correct the header, ${SEPARATE_RUNS_HINT}`,
+        message: `${field} is ${b} here but ${a} in ${first.file}, expected the same value in all files of a run; correct the header, ${SEPARATE_RUNS_HINT}`,
       }
   }
   return undefined

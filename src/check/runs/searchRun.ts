@@ -2,12 +2,7 @@
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/read.ts'
-import {
-  type CheckedLine,
-  type Checker,
-  createChecker,
-  type MessageStatistics,
-} from '../Checker.ts'
+import { type CheckedLine, createChecker, type MessageStatistics } from '../Checker.ts'
 import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
 import { createLeadershipTracker, type Leadership } from '../Leadership.ts'
 import { explainLine, type LineExplanation } from '../LineExplanation.ts'
@@ -43,7 +38,6 @@ export interface SearchDetails {
 }
 
 export interface RunSearch {
-  readonly checker: Checker
   readonly tally: ConformanceTally
   /** Checks the next line of a trace that is in causal order. Does nothing after a stop. */
   readonly add: (line: NumberedLine) => void
@@ -71,7 +65,7 @@ export const createRunSearch = (
   spec: CompiledSpec,
   header: TraceHeader,
   options: RunSearchOptions,
-  isViolationAt: (at: LineLocation) => boolean = () => false,
+  isViolationAt: (at: LineLocation) => boolean,
 ): RunSearch => {
   const { collect = [], explain, upTo = Infinity } = options
   const checker = createChecker(spec, header, limitsOf(options))
@@ -99,7 +93,6 @@ export const createRunSearch = (
     if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
   }
   return {
-    checker,
     tally,
     add: (line) => {
       if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(line))

@@ -5,11 +5,12 @@ import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { typeOf } from '../observed/Records.ts'
 import { takeNamedAction } from './Inputs.ts'
 import { chain, commitEachIndex } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { SearchNode } from './Path.ts'
-import { candidateMessages, handlerOf, typeOf } from './Received.ts'
+import { candidateMessages, handlerOf } from './Received.ts'
 import {
   createLineSearch,
   observable,

@@ -24,7 +24,7 @@ const renewersAfter = (context: CheckContext, line: TraceLine, term: number) => 
   const received: ObservedMessage | undefined =
     receivedBy(line) ?? (mayOmitMessage(context, line) ? {} : undefined)
   if (known === undefined || received === undefined) return known
-  const { type, source, voteGranted } = { type: undefined, ...received }
+  const { type, source, voteGranted } = received
   if (!RENEWING.includes(type) || voteGranted !== undefined || (received.term ?? term) !== term)
     return known
   return source === undefined ? undefined : [...new Set([...known, source])]

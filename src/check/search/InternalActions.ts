@@ -18,8 +18,7 @@ import {
 import type { SearchNode } from './Path.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { attempt } from './Take.ts'
-import { typeOf } from './Received.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { durableIndex, lastIndex } from '../observed/ServerView.ts'
 
 type Message = FunctionValue | undefined
@@ -129,7 +128,7 @@ const hasProspectiveTerm = (m: FunctionValue): boolean => {
 
 /** Returns true if `m` has a higher term, which the receiver adopts unless it disregards `m`. */
 export const hasHigherTerm = (m: FunctionValue, { view }: Pick<SearchNode, 'view'>): boolean =>
-  (fieldOf(m, 'term') as number) > view.currentTerm && !hasProspectiveTerm(m)
+  numberAt(m, 'term') > view.currentTerm && !hasProspectiveTerm(m)
 
 const roleEndingActions: ReadonlySet<string> = new Set([
   'Timeout',

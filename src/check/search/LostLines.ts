@@ -11,8 +11,7 @@ import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { isLeader } from './Moves.ts'
 import { type SearchNode, withDeviations } from './Path.ts'
-import { typeOf } from './Received.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import type { CheckContext } from './CheckContext.ts'
 import { searchLine, type LineSearchResult, type LineSearchOptions } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
@@ -64,7 +63,7 @@ const isAhead = ({ options }: CheckContext, view: ServerView, logged: ObservedSt
 /** Returns true if an AppendEntries request can change the receiver's log. */
 const canChangeLog = (view: ServerView, m: FunctionValue): boolean => {
   const entries = fieldOf(m, 'entries') as SequenceValue
-  const end = (fieldOf(m, 'prevLogIndex') as number) + entries.length
+  const end = numberAt(m, 'prevLogIndex') + entries.length
   if (entries.length === 0 || end <= lastIncluded(view)) return false
   return end > lastIndex(view) || at(view.log, end - lastIncluded(view)) !== entries.last
 }
@@ -82,10 +81,9 @@ const affectsRecovery = (
   m: FunctionValue,
 ): boolean => {
   if (hasHigherTerm(m, { view })) return true
-  if ((fieldOf(m, 'term') as number) < view.currentTerm) return false
+  if (numberAt(m, 'term') < view.currentTerm) return false
   const type = typeOf(m)
-  const isStale =
-    type === 'AppendEntriesResponse' && (fieldOf(m, 'matchIndex') as number) <= view.commitIndex
+  const isStale = type === 'AppendEntriesResponse' && numberAt(m, 'matchIndex') <= view.commitIndex
   if (isStale && !options.CatchUp) return false
   if (options.Compaction || options.ConfigurationAppliedLate) return true
   if (type === 'AppendEntriesRequest') return canChangeLog(view, m)
@@ -107,18 +105,12 @@ const expandLostStep = (
     if (affectsRecovery(context, view, m)) messages.push(m)
     return --left > 0
   })
+  const unlogged = { messages: messages.map((message) => ({ message })), commandSource: restart }
   return searchLine(
     context,
     [state],
     { server: restart.server },
-    {
-      limit: left,
-      tolerates,
-      unlogged: {
-        messages: messages.map((message) => ({ message, unchecked: false })),
-        commandSource: restart,
-      },
-    },
+    { limit: left, tolerates, unlogged },
   )
 }
 

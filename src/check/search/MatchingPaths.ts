@@ -1,4 +1,5 @@
 /** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
+import { typeOf } from '../observed/Records.ts'
 import { beforeLine, endLine } from '../principles/Alternatives.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
@@ -16,10 +17,10 @@ import {
   isPreCandidate,
   sendsOf,
 } from './Moves.ts'
-import { withNextIndex } from './NextIndex.ts'
+import { withObservedNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
 import { mergeEquivalent, type Mismatch, type SearchNode, withMismatch } from './Path.ts'
-import { handlerOf, typeOf } from './Received.ts'
+import { handlerOf } from './Received.ts'
 import { type LineSearch, observable, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, receive, sendDeviating } from './Take.ts'
 import type { MessageType } from '../../trace/Variables.ts'
@@ -34,7 +35,7 @@ import {
 type Message = FunctionValue | undefined
 
 const hasUnmatchedSend = ({ unmatchedSends = [] }: SearchNode, type: MessageType): boolean =>
-  unmatchedSends.some((m) => 'type' in m && m.type === type)
+  unmatchedSends.some((m) => m.type === type)
 
 /**
  * Takes BecomeLeader if the line logs the role Leader, or if the line logs no role but sends an
@@ -62,9 +63,7 @@ const inferRoleChanges = (search: LineSearch, node: SearchNode): SearchNode => {
 const inferCommit = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
   if (!isLeader(node)) return [node]
   const { commitIndex, lastApplied = 0 } = search.line.state ?? {}
-  const sentCommits = (node.unmatchedSends ?? []).map((m) =>
-    'leaderCommit' in m ? (m.leaderCommit ?? 0) : 0,
-  )
+  const sentCommits = (node.unmatchedSends ?? []).map((m) => m.leaderCommit ?? 0)
   const goal = commitIndex ?? Math.max(0, ...sentCommits)
   if (goal > node.view.commitIndex) {
     const [committed] = attempt(search, node, 'AdvanceCommitIndex', goal)
@@ -128,9 +127,8 @@ const matchNextSend = (
   node: SearchNode,
   next: ObservedMessage,
 ): readonly SearchNode[] => {
-  const type = 'type' in next ? next.type : undefined
   const before = search.budget.mismatches.length
-  const reached = sendsOf(search, node, type)
+  const reached = sendsOf(search, node, next.type)
   if (reached.length > 0) return reached
   if (search.budget.mismatches.length === before) recordUnmatchedSends(search, node)
   return matchExtraSend(search, node, next)
@@ -159,8 +157,7 @@ const matchSends = (
 
 /** Returns true if the line's sends have different leaderCommit values. */
 const committedBetweenSends = ({ line }: LineSearch): boolean =>
-  new Set((line.sent ?? []).flatMap((m) => ('leaderCommit' in m ? (m.leaderCommit ?? []) : [])))
-    .size > 1
+  new Set((line.sent ?? []).flatMap((m) => m.leaderCommit ?? [])).size > 1
 
 /** Matches the logged sends while allowing internal actions between them. */
 const matchInterleavedSends = (search: LineSearch, start: SearchNode): readonly SearchNode[] => {
@@ -170,17 +167,6 @@ const matchInterleavedSends = (search: LineSearch, start: SearchNode): readonly 
   const settled = chain(sent, (node) => inferInternalActions(search, node))
   mismatches.splice(mismatchCount)
   return settled
-}
-
-/** Returns the node with the logged nextIndex values, if leaders may change nextIndex freely. */
-const withObservedNextIndex = (search: LineSearch, node: SearchNode): SearchNode => {
-  if (search.line.state?.nextIndex === undefined) return node
-  const logged = Object.entries(search.line.state.nextIndex)
-  return withNextIndex(
-    search,
-    node,
-    logged.map(([j, N]) => [search.context.vocabulary.server(j), N]),
-  )
 }
 
 /** Returns the node if it matches the line's sends and state. Otherwise, records a mismatch. */

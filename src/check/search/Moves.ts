@@ -14,9 +14,9 @@ import {
   sentBy,
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/readValue.ts'
+import { named } from '../principles/Step.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
-import { sendCompactedEntries } from '../principles/Messages.ts'
 import type { SearchNode } from './Path.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, sendDeviating } from './Take.ts'
@@ -39,9 +39,6 @@ export const isLeader = ({ view }: SearchNode): boolean => textOf(view.role) ===
 export const isCandidate = ({ view }: SearchNode): boolean => textOf(view.role) === 'Candidate'
 export const isPreCandidate = ({ view }: SearchNode): boolean =>
   textOf(view.role) === 'PreCandidate'
-
-const commit = (search: LineSearch, node: SearchNode, N: number): readonly SearchNode[] =>
-  attempt(search, node, 'AdvanceCommitIndex', N)
 
 /** Returns true if the line names its actions and none is Restart, which can lower commitIndex. */
 const excludesRestart = ({ line }: LineSearch): boolean => {
@@ -67,7 +64,7 @@ export const commitFurthest = (
   const below = (bound: number): number =>
     replicated.reduce((highest, N) => (N < bound && N > highest ? N : highest), 0)
   for (let N = maxIndex; N > commitIndex; N = below(N)) {
-    const committed = commit(search, node, N)
+    const committed = attempt(search, node, 'AdvanceCommitIndex', N)
     if (committed.length > 0) return committed
   }
   return []
@@ -86,7 +83,7 @@ export const commitEachIndex: SearchMove = (search, node) => {
     { length: furthest.view.commitIndex - commitIndex - 1 },
     (_, k) => furthest.view.commitIndex - 1 - k,
   )
-  return [furthest, ...chain(before, (N) => commit(search, node, N))]
+  return [furthest, ...chain(before, (N) => attempt(search, node, 'AdvanceCommitIndex', N))]
 }
 
 /**
@@ -102,7 +99,7 @@ export const advanceCommitIndex: SearchMove = (search, node) => {
   const given = args?.N ?? state?.commitIndex
   return given === undefined || isListedTwice(search, 'AdvanceCommitIndex')
     ? commitEachIndex(search, node)
-    : commit(search, node, given)
+    : attempt(search, node, 'AdvanceCommitIndex', given)
 }
 
 export const applyOne: SearchMove = (search, node) =>
@@ -195,9 +192,6 @@ export const takeSnapshot: SearchMove = (search, start) =>
     })
   })
 
-const typeIn = (message: ObservedMessage): MessageType | undefined =>
-  'type' in message ? message.type : undefined
-
 /**
  * Returns the first unmatched send that can have the given type, or undefined if there is none. If
  * the line does not log its sends, returns a pattern that matches any message of that type.
@@ -208,7 +202,7 @@ const nextSendOfType = (
 ): ObservedMessage | undefined =>
   unmatchedSends === undefined
     ? { type }
-    : unmatchedSends.find((m) => typeIn(m) === undefined || typeIn(m) === type)
+    : unmatchedSends.find((m) => m.type === undefined || m.type === type)
 
 /** Returns the destination from the line's arguments or the logged send, or else every peer. */
 const destinations = ({ context, line, i }: LineSearch, { dest }: ObservedMessage) => {
@@ -286,7 +280,7 @@ const sendMatching = (
   if (node.unmatchedSends === undefined) {
     // A leader can always send entries if it has kept the ones that its snapshot covers.
     const mayKeepEntries = name === 'AppendEntries' && isLeader(node) && lastIncluded(node.view) > 0
-    const step = mayKeepEntries ? sendCompactedEntries(stepFrom(search, node)) : undefined
+    const step = mayKeepEntries ? named(stepFrom(search, node), 'entries-sent-freely') : undefined
     return step === undefined ? [] : [deviate(node, step)]
   }
   const safe = sendDeviating(search, node, to)

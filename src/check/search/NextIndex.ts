@@ -72,7 +72,7 @@ export const beforeEntries = (
   if (!canMoveNextIndex(search, node, j)) return [node]
   // After a deviation has lowered nextIndex to matchIndex or below, a move could not be undone.
   if (peerIndex(node.view.nextIndex, j) <= peerIndex(node.view.matchIndex, j)) return [node]
-  const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
+  const before = to.prevLogIndex
   if (before !== undefined) {
     const there = moveNextIndex(search, node, j, before + 1)
     // If nextIndex cannot be set to the logged prevLogIndex + 1, leave it unchanged so that the
@@ -98,12 +98,13 @@ export const beforeSnapshot = (
   return [lowered]
 }
 
-/** Returns the node with each logged (peer, nextIndex) pair applied, skipping disallowed values. */
-export const withNextIndex = (
-  search: LineSearch,
-  start: SearchNode,
-  observed: readonly (readonly [Value, number])[],
-): SearchNode =>
-  canMoveNextIndex(search, start)
-    ? observed.reduce((node, [j, N]) => moveNextIndex(search, node, j, N)[0] ?? node, start)
-    : start
+/** Returns the node with the logged nextIndex values, as far as its leader may choose them. */
+export const withObservedNextIndex = (search: LineSearch, start: SearchNode): SearchNode => {
+  const logged = search.line.state?.nextIndex
+  if (logged === undefined || !canMoveNextIndex(search, start)) return start
+  const { server } = search.context.vocabulary
+  return Object.entries(logged).reduce(
+    (node, [j, N]) => moveNextIndex(search, node, server(j), N)[0] ?? node,
+    start,
+  )
+}

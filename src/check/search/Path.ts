@@ -138,18 +138,10 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
 }
 
 export const createRunAction = (spec: CompiledSpec): RunAction => {
-  const compiled = new Map<string, Action>()
   const messages = spec.specification.variables.findIndex(({ name }) => name === 'messages')
-  const actionOf = (name: string): Action => {
-    const known = compiled.get(name)
-    if (known !== undefined) return known
-    const action = spec.action(name)
-    compiled.set(name, action)
-    return action
-  }
   return (name, args, state) => {
     // The successor is the action's own copy, so it is safe to mutate.
-    const next = successor(actionOf(name), args, state) as Value[] | undefined
+    const next = successor(spec.action(name), args, state) as Value[] | undefined
     if (next === undefined) return undefined
     const sends = (next[messages] as SetValue).items as readonly FunctionValue[]
     next[messages] = spec.interner.emptySet

@@ -36,7 +36,7 @@ export const readinessOf = (
   if (observed.dest !== line.server) return 'Ready'
   const { sent, vocabulary, links } = context
   const arrives = (message: FunctionValue): boolean => links?.overtaken(message) === undefined
-  if ('type' in observed && observed.type === 'InstallSnapshotRequest') {
+  if (observed.type === 'InstallSnapshotRequest') {
     const parts = sent.snapshotsTo(vocabulary.server(line.server))
     if (!isComplete({ ...observed, data: [] })) return 'Open'
     return parts.some((part) => matchesMessage(part, observed) && arrives(part)) ? 'Ready' : 'Waits'

@@ -13,7 +13,7 @@ import {
   type FieldDifference,
 } from '../observed/Observation.ts'
 import type { Mismatch } from './Path.ts'
-import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, typeOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import {
   acknowledgesLostEntries,
@@ -40,7 +40,7 @@ export const handlerOf = (type: MessageType): ActionName => handlers.get(type) a
 /** A message that a line may have received. `unchecked` is true if no send of it is known. */
 export interface CandidateMessage {
   readonly message: FunctionValue
-  readonly unchecked: boolean
+  readonly unchecked?: boolean
   /** The safe deviations by which the sender can have sent the message, if it needs any. */
   readonly deviations?: readonly SafeDeviation[]
   /** Set if the message cannot have been sent, but the search tolerates that. */
@@ -73,8 +73,8 @@ export const mayContinueSnapshot = (
   line: TraceLine,
 ): boolean => {
   const observed = receivedBy(line)
-  if (!inFlightUnknown || observed === undefined || !('type' in observed)) return false
-  if (observed.type !== 'InstallSnapshotRequest' || observed.offset === 0) return false
+  if (!inFlightUnknown || observed?.type !== 'InstallSnapshotRequest' || observed.offset === 0)
+    return false
   const { lastIncludedIndex } = observed
   return !sent
     .snapshotsTo(vocabulary.server(line.server))
@@ -103,9 +103,6 @@ export const receivedBy = (line: TraceLine): ObservedMessage | undefined => {
  */
 export const mayOmitMessage = ({ logsMessages }: CheckContext, line: TraceLine): boolean =>
   line.message === undefined && namesOf(line).length === 0 && !logsMessages.has(line.server)
-
-export const typeOf = (message: FunctionValue): MessageType =>
-  textOf(fieldOf(message, 'type')) as MessageType
 
 /**
  * Returns true if the line names no action, or names one that can receive the given message type.
@@ -140,7 +137,7 @@ const nearestSent = (
   { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
 ): Nearest | undefined => {
-  const { type, source, dest } = { type: undefined, ...observed }
+  const { type, source, dest } = observed
   const kind = { ...(type && { type }), ...(source && { source }) } as ObservedMessage
   let nearest: Nearest | undefined
   let left = maxCompared
@@ -173,7 +170,7 @@ const matchingSnapshotRequests = (
   sent
     .snapshotsTo(dest)
     .filter((message) => matchesMessage(message, observed))
-    .map((message) => ({ message, unchecked: false }))
+    .map((message) => ({ message }))
 
 /**
  * Looks up a sent AppendEntries request by its scalar fields and number of entries, for a line that
@@ -202,18 +199,18 @@ const lookUpMessage = (
   const inferred = inferAcknowledgment(observed, line, () => views)
   const message = vocabulary.completeMessage(observed, inferred)
   if (message !== undefined) {
-    if (sent.has(message)) return [{ message, unchecked: false }]
+    if (sent.has(message)) return [{ message }]
     if (inferred === undefined && mayPredateTrace(message)) return [{ message, unchecked: true }]
     // With ClientSessions, a seemingly complete entry may have omitted its session fields.
     if (inferred === undefined && !options.ClientSessions) return []
   }
   const byIndexes = requestWithIndexes(context, observed)
   if (byIndexes !== undefined && matchesMessage(byIndexes, observed))
-    return [{ message: byIndexes, unchecked: false }]
+    return [{ message: byIndexes }]
   // `matchingResponses` keeps only one of the responses that have the same effect. Skip it on an
   // ordered network, where their positions in the send order also matter.
   const responses = links === undefined ? matchingResponses(context, observed, views) : undefined
-  return responses?.map((message) => ({ message, unchecked: false }))
+  return responses?.map((message) => ({ message }))
 }
 
 /**
@@ -239,7 +236,7 @@ export const shortenedRequests = (
   sent.forEachTo(i, shorten, otherFields)
   return [...found]
     .filter((message) => matchesMessage(message, observed))
-    .map((message) => ({ message, unchecked: false }))
+    .map((message) => ({ message }))
 }
 
 /** Returns the messages that match the logged fields, ignoring the network's delivery order. */
@@ -250,32 +247,24 @@ const matchingMessages = (
 ): readonly CandidateMessage[] => {
   const { context, line, i, budget } = search
   const { vocabulary, sent, mayPredateTrace, options, links } = context
-  const wrong = envelopeMismatch(line, observed)
-  if (wrong !== undefined) {
-    budget.mismatches.push(wrong)
-    return []
-  }
-  if ('type' in observed && observed.type === 'InstallSnapshotRequest') {
+  if (observed.type === 'InstallSnapshotRequest') {
     const requests = matchingSnapshotRequests(sent, i, observed)
     const message = vocabulary.completeMessage(observed)
     if (requests.length === 0 && message !== undefined && mayPredateTrace(message))
       return [{ message, unchecked: true }]
-    if (requests.length === 0) budget.mismatches.push(neverSent(context, observed))
     return requests
   }
   const certain =
     line.shortened === true
       ? shortenedRequests(context, i, observed, budget)
       : lookUpMessage(search, observed, views)
-  if (certain?.length === 0) budget.mismatches.push(neverSent(context, observed))
   if (certain !== undefined) return certain
   const known = withImpliedFields(options, observed)
   const found: CandidateMessage[] = []
   const tried = (message: FunctionValue): boolean => {
     if (budget.left <= 0) return false
     budget.left--
-    if (matchesMessage(message, known) && canHandle(line, typeOf(message)))
-      found.push({ message, unchecked: false })
+    if (matchesMessage(message, known) && canHandle(line, typeOf(message))) found.push({ message })
     return true
   }
   sent.forEachTo(
@@ -285,7 +274,6 @@ const matchingMessages = (
     links === undefined ? staleAckThreshold(observed, views) : undefined,
   )
   if (!('type' in observed)) found.push(...matchingSnapshotRequests(sent, i, observed))
-  if (found.length === 0) budget.mismatches.push(neverSent(context, observed))
   return found
 }
 
@@ -303,7 +291,9 @@ const deliverableMessages = (
 ): readonly CandidateMessage[] => {
   const { context } = search
   const { links, options } = context
-  const matching = matchingMessages(search, observed, views)
+  const wrong = envelopeMismatch(search.line, observed)
+  const matching = wrong === undefined ? matchingMessages(search, observed, views) : []
+  if (matching.length === 0) search.budget.mismatches.push(wrong ?? neverSent(context, observed))
   const isGuessed = options.AsynchronousStorage && observed.matchIndex === undefined
   const kept = isGuessed
     ? matching.filter(({ message }) => !acknowledgesLostEntries(context, message))
@@ -346,12 +336,7 @@ export const candidateMessages: typeof deliverableMessages = (search, observed, 
   const mismatch = budget.mismatches.at(-1)
   const maySuspect = tolerates === 'suspicious'
   const earlier = mismatch?._tag === 'NeverSent' && sendEarlier({ context, maySuspect }, observed)
-  if (earlier)
-    return earlier.sends.map((message) => ({
-      message,
-      deviations: earlier.deviations,
-      unchecked: false,
-    }))
+  if (earlier) return earlier.sends.map((message) => ({ message, deviations: earlier.deviations }))
   const message = tolerates === 'anything' ? reconstructMessage(context, observed) : undefined
-  return message && mismatch ? [{ message, unchecked: false, mismatch }] : []
+  return message && mismatch ? [{ message, mismatch }] : []
 }

@@ -6,7 +6,7 @@
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { CheckContext } from './CheckContext.ts'
 
@@ -29,7 +29,7 @@ export const staleAckThreshold = (
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): number | undefined => {
-  if (!('type' in observed) || observed.type !== 'AppendEntriesResponse') return undefined
+  if (observed.type !== 'AppendEntriesResponse') return undefined
   const { source, term, success, matchIndex } = observed
   if (source === undefined || term === undefined) return undefined
   if (success === false || matchIndex !== undefined) return undefined
@@ -90,7 +90,7 @@ export const acknowledgesLostEntries = (
   { terms }: CheckContext,
   message: FunctionValue,
 ): boolean => {
-  const record = terms.get(fieldOf(message, 'source'), fieldOf(message, 'term') as number)
+  const record = terms.get(fieldOf(message, 'source'), numberAt(message, 'term'))
   return ((field(message, 'matchIndex') ?? 0) as number) > (record?.lastIndex ?? Infinity)
 }
 

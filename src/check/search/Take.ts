@@ -7,14 +7,13 @@ import { alternativesTo } from '../principles/Alternatives.ts'
 import { sendFreely } from '../principles/Messages.ts'
 import type { ActionOutcome, PartialStep } from '../principles/Step.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { field, textOf } from '../observed/Records.ts'
+import { field, textOf, typeOf } from '../observed/Records.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { type Mismatch, type PathStep, type SearchNode, withDeviations } from './Path.ts'
 
 /** Returns the position of the logged send that `message` most likely corresponds to, or -1. */
 const counterpartOf = (observed: readonly ObservedMessage[], message: FunctionValue): number => {
-  const hasType = (m: ObservedMessage) =>
-    !('type' in m) || m.type === textOf(field(message, 'type'))
+  const hasType = (m: ObservedMessage) => !('type' in m) || m.type === typeOf(message)
   const at = observed.findIndex((m) => hasType(m) && m.dest === textOf(field(message, 'dest')))
   return at < 0 ? observed.findIndex(hasType) : at
 }

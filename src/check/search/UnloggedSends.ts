@@ -16,7 +16,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { createLineSearch, type LineSearch, type CheckContext } from './CheckContext.ts'
 import { attempt } from './Take.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { textOf, typeOf } from '../observed/Records.ts'
 import { lastIndex, peerIndex } from '../observed/ServerView.ts'
 
 /**
@@ -50,13 +50,13 @@ export const sendsWithHigherCommit = (
 ): readonly FunctionValue[] => {
   if (!isLeader(node) || line.state?.commitIndex !== undefined) return noMessages
   const omitsLeaderCommit = line.sent?.some(
-    (one) => 'type' in one && one.type === 'AppendEntriesRequest' && one.leaderCommit === undefined,
+    (one) => one.type === 'AppendEntriesRequest' && one.leaderCommit === undefined,
   )
   if (omitsLeaderCommit !== true) return noMessages
   const search = createLineSearch(context, line, limit)
   return furtherCommitted(search, node).flatMap(({ view: { commitIndex: leaderCommit } }) =>
     node.sent
-      .filter((message) => textOf(fieldOf(message, 'type')) === 'AppendEntriesRequest')
+      .filter((message) => typeOf(message) === 'AppendEntriesRequest')
       .flatMap((message) => context.vocabulary.withObservedFields(message, { leaderCommit }) ?? [])
       .filter((message) => line.sent?.some((one) => matchesMessage(message, one))),
   )

@@ -11,7 +11,7 @@ import {
   messageTypes,
   type MessageType,
 } from '../../trace/Variables.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { textOf, typeOf } from '../observed/Records.ts'
 
 /** For each message type, the fields that follow the term in a row. */
 const ownFields: ReadonlyMap<string | undefined, readonly string[]> = new Map(
@@ -61,7 +61,7 @@ export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(
 /** Returns the positions in a TLA+ record of type, source, dest, term and the type's own fields. */
 const createLayout = (message: FunctionValue): readonly number[] => {
   const names = message.domain.items.map(textOf)
-  const own = mustGet(ownFields, textOf(fieldOf(message, 'type')))
+  const own = mustGet(ownFields, typeOf(message))
   return ['type', 'source', 'dest', 'term', ...own].map((name) => names.indexOf(name))
 }
 
@@ -70,7 +70,7 @@ const createLayout = (message: FunctionValue): readonly number[] => {
  * message. The caller must select rows of the right type, source and destination.
  */
 export const rowFilter = (observed: ObservedMessage): ((row: Int32Array) => boolean) => {
-  const type = 'type' in observed ? observed.type : undefined
+  const { type } = observed
   const own = type === undefined ? [] : mustGet(ownFields, type)
   const given: Readonly<Record<string, unknown>> = { ...observed }
   const numbers = ['term', ...own].flatMap((name, k) => {
@@ -171,7 +171,7 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
    * to `dest` matching the logged type and source.
    */
   const kindsOf = (dest: Value, observed: ObservedMessage): readonly number[] => {
-    const type = 'type' in observed ? observed.type : undefined
+    const { type } = observed
     const sources = servers.filter(
       (server) => observed.source === undefined || textOf(server) === observed.source,
     )

@@ -30,7 +30,7 @@ import {
   width,
   type MessageCodec,
 } from './MessageRows.ts'
-import { field, fieldOf, numberAt, textOf, termAt } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, termAt, typeOf } from '../observed/Records.ts'
 import { createRows, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
@@ -91,9 +91,8 @@ export interface SentMessages {
   readonly roots: () => readonly Value[]
 }
 
-const termOf = (message: FunctionValue): number => fieldOf(message, 'term') as number
-const prevLogIndexOf = (message: FunctionValue): number =>
-  fieldOf(message, 'prevLogIndex') as number
+const termOf = (message: FunctionValue): number => numberAt(message, 'term')
+const prevLogIndexOf = (message: FunctionValue): number => numberAt(message, 'prevLogIndex')
 
 /**
  * Creates a store of each leader's log per term. The entries of AppendEntries requests are
@@ -152,11 +151,9 @@ type LeaderLogs = ReturnType<typeof createLeaderLogs>
 /** The first number assigned to messages that are stored verbatim rather than as rows. */
 const firstVerbatimNumber = 1 << 30
 
-const isAppend = (message: FunctionValue): boolean =>
-  textOf(fieldOf(message, 'type')) === 'AppendEntriesRequest'
+const isAppend = (message: FunctionValue): boolean => typeOf(message) === 'AppendEntriesRequest'
 
-const isSnapshot = (message: FunctionValue): boolean =>
-  textOf(fieldOf(message, 'type')) === 'InstallSnapshotRequest'
+const isSnapshot = (message: FunctionValue): boolean => typeOf(message) === 'InstallSnapshotRequest'
 
 /**
  * Returns the last index that a leader's log can have had while its commitIndex was `leaderCommit`,

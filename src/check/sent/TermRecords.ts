@@ -74,7 +74,6 @@ export const acknowledgedBy = (message: FunctionValue): number => {
 
 /** Returns the sender of the granted pre-vote that a line receives, unless it is for a later round. */
 export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): string | undefined =>
-  'type' in message &&
   message.type === 'PreVoteResponse' &&
   message.voteGranted === true &&
   (message.term ?? 0) <= view.currentTerm + 1

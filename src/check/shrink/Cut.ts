@@ -3,6 +3,7 @@
  * server's state at the cut, and allows messages sent before the cut to arrive after it.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { toJson } from '../../mapping/toJson.ts'
 import { type FunctionValue, items } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { startOf } from '../../trace/initial.ts'
@@ -16,27 +17,6 @@ import { mappingOf } from '../../mapping/readValue.ts'
 
 /** The maximum number of log entries in a generated header, summed over all servers. */
 const MAX_ENTRIES = 10_000
-
-/** Converts a TLA+ value to its JSON form in a trace. */
-const toJson = (value: Value): unknown => {
-  if (typeof value !== 'object') return value
-  switch (value.kind) {
-    case 'String':
-      return value.text
-    case 'ModelValue':
-      return null
-    case 'Set':
-      return value.items.map(toJson)
-    case 'Sequence':
-      return items(value).map(toJson)
-    case 'Function':
-      return Object.fromEntries(
-        value.domain.items.map((key, k) => [String(toJson(key)), toJson(value.values[k] as Value)]),
-      )
-    default:
-      return undefined
-  }
-}
 
 /** Converts a log entry to JSON, omitting the command if it is an unknown-command placeholder. */
 const entryToJson = (entry: Value): unknown => {

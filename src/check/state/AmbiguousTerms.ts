@@ -12,7 +12,7 @@ import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { createLineSearch, rootNode } from '../search/CheckContext.ts'
-import { statesOf, fullLogOrPlaceholders, type CheckerState } from './CheckerState.ts'
+import { type CheckerState, fullLogOrPlaceholders, statesOf, viewsOf } from './CheckerState.ts'
 
 /** Marks a leader's term as ambiguous if its possible logs conflict, and unmarks it otherwise. */
 export const updateAmbiguousTerms = (
@@ -45,11 +45,9 @@ export const mayDependOnGuessedLog = (
   checkerState: CheckerState,
   { message, server, state }: TraceLine,
 ): boolean => {
-  const { guessedTerms, context } = checkerState
+  const { guessedTerms } = checkerState
   if (guessedTerms.size === 0) return false
-  const views = statesOf(checkerState, server).map((one) =>
-    context.viewOf(one, context.vocabulary.server(server)),
-  )
+  const views = viewsOf(checkerState, server)
   if (views.every(({ currentTerm }) => currentTerm > (state?.currentTerm ?? Infinity))) return false
   // A message whose term is not logged may raise the server's term to any value.
   const newTerm = message?.term ?? state?.currentTerm ?? (message === undefined ? 0 : Infinity)

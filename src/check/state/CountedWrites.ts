@@ -36,10 +36,9 @@ export const completeCountedWrites = (checkerState: CheckerState, line: TraceLin
     const next = isBehind ? context.run('CompleteWrite', [i], state) : undefined
     return next === undefined ? state : complete(next.state)
   }
-  const after = new Map(
-    statesOf(checkerState, line.server).map((state) => [state, complete(state)]),
-  )
-  if ([...after].every(([state, completed]) => state === completed)) return
-  context.undo.set(states, i, [...after.values()])
+  const before = statesOf(checkerState, line.server)
+  const after = before.map(complete)
+  if (after.every((state, k) => state === before[k])) return
+  context.undo.set(states, i, after)
   checkerState.lookaheadCache.clear()
 }

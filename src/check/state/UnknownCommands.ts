@@ -12,7 +12,7 @@ import {
 } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { field, fieldOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt } from '../observed/Records.ts'
 import type { UndoLog } from '../UndoLog.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import {
@@ -80,7 +80,7 @@ export const createUnknownCommands = (
       const request = field(log.last as FunctionValue, 'value') === undefined ? log.parent : log
       const last = request.last as FunctionValue
       if (!isUnknownCommand(fieldOf(last, 'value'))) return
-      const key = keyOf(fieldOf(last, 'term') as number, before + request.length)
+      const key = keyOf(numberAt(last, 'term'), before + request.length)
       undo.set(unknown, key, last)
       if (mayBeNoOp) undo.add(possibleNoOps, key)
     },

@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import type { ReportedRun } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
-import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
+import { outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -71,12 +71,11 @@ export const writeReports = async (
   results: readonly TraceFileResult<ReportedRun>[],
 ): Promise<readonly Problem[]> => {
   const outcomes = results.map((result) => outcomeOfResult(result, verbose))
-  const cases = outcomes.map(junitCaseOf)
   return RA.lefts([
     await reportToGitHub(io, outcomes),
     junit === undefined
       ? E.right(undefined)
-      : await io.writeText(junit, junitOf('raft-conformance', cases)),
+      : await io.writeText(junit, junitOf('raft-conformance', outcomes)),
     html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, results),
   ])
 }

@@ -1,8 +1,9 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { SpecJson } from '../../mapping/toJson.ts'
 import { explain } from '../../trace/explain.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../trace/RaftTrace.ts'
-import type { SpecJson, JsonObject, JsonRun, JsonRunState, JsonRunStep } from './SpecRun.ts'
+import type { JsonObject, JsonRun, JsonRunState, JsonRunStep } from './SpecRun.ts'
 
 /** Actions that produce no trace line, because no server can log a lost or duplicated message. */
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])

@@ -4,11 +4,8 @@
  * becomes a list of messages with copy counts.
  */
 import { serverVariables } from '../../mapping/Projection.ts'
-import { items } from '../../tla/Embedding.ts'
+import { type SpecJson, toJson } from '../../mapping/toJson.ts'
 import type { ActionLabel, Specification, State, Value } from '../../tla/Tla.ts'
-
-export type SpecJson =
-  string | number | boolean | null | readonly SpecJson[] | { readonly [key: string]: SpecJson }
 
 export type JsonObject = { readonly [key: string]: SpecJson }
 
@@ -49,32 +46,6 @@ const isObject = (json: SpecJson): json is JsonObject =>
 
 /** Returns an empty object for anything but a record, so that validating the trace reports it. */
 const object = (json: SpecJson): JsonObject => (isObject(json) ? json : {})
-
-/**
- * Converts an element of a TLA+ function's domain, such as a server or an index, to an object key.
- */
-const nameOf = (key: SpecJson): string => (typeof key === 'string' ? key : JSON.stringify(key))
-
-const toJson = (value: Value): SpecJson => {
-  if (typeof value !== 'object') return value
-  switch (value.kind) {
-    case 'String':
-      return value.text
-    case 'ModelValue':
-      return value.name === 'Nil' ? null : value.name
-    case 'Sequence':
-      return items(value).map(toJson)
-    case 'Set':
-      return value.items.map(toJson)
-    case 'Function':
-      return Object.fromEntries(
-        value.domain.items.map((key, k) => [nameOf(toJson(key)), toJson(value.values[k] as Value)]),
-      )
-    case 'LazySet':
-    case 'LazyFunction':
-      throw new Error('unexpected lazy value in a state')
-  }
-}
 
 const bagToJson = (network: Value): JsonRunState['messages'] =>
   typeof network === 'object' && network.kind === 'Function'

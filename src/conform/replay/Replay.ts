@@ -84,7 +84,7 @@ const received = ({ message }: TraceLine): Message | undefined =>
   message !== undefined && isComplete(message) ? (message as Message) : undefined
 
 const sendsOf = (line: TraceLine, type: Message['type']): readonly ObservedMessage[] =>
-  (line.sent ?? []).filter((message) => 'type' in message && message.type === type)
+  (line.sent ?? []).filter((message) => message.type === type)
 
 const voteRequestLabels = (
   line: TraceLine,

@@ -47,7 +47,8 @@ test('a reordered message is reported with line numbers from the logs of both se
   const { header } = membershipRun(0, 'ordered')
   const request = (term: number) =>
     ({
-      ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term },
+      type: 'RequestVoteRequest',
+      ...{ source: 's1', dest: 's2', term },
       ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
     }) as const
   const stands = (term: number): TraceLine => ({
@@ -289,7 +290,8 @@ test('a wait-for cycle reports why the sender of an AppendEntries request cannot
 test('a safety violation identifies the server log that contains the earlier conflicting line', async (t) => {
   const leads = { role: 'Leader', currentTerm: 1 } as const
   const vote = {
-    ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
+    type: 'RequestVoteResponse',
+    ...{ source: 's2', dest: 's1', term: 1 },
     voteGranted: true,
   } as const
   const lines: readonly TraceLine[] = [

@@ -111,12 +111,13 @@ test('an empty log has lastLogTerm 0', (t) => {
 })
 
 const append: ObservedMessage = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 2 },
+  type: 'AppendEntriesRequest',
+  ...{ source: 's1', dest: 's2', term: 2 },
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 1, readRound: 0 },
 }
 
 test('a message matches any subset of its fields', (t) => {
-  const message = vocabulary.message(append)
+  const message = vocabulary.withDefaults(append)
   t.true(matchesMessage(message, append))
   for (const part of [{}, { dest: 's2' }, { entries: [{}, {}, {}] }, { leaderCommit: 1 }])
     t.true(matchesMessage(message, part), JSON.stringify(part))
@@ -125,10 +126,13 @@ test('a message matches any subset of its fields', (t) => {
 })
 
 test('message differences include expected and observed values, even for a nonexistent field', (t) => {
-  t.deepEqual(messageDifferences(vocabulary.message(append), { dest: 's3', voteGranted: true }), [
-    { field: 'dest', expected: '"s2"', observed: '"s3"', direction: 'different' },
-    { field: 'voteGranted', expected: 'no such field', observed: 'true', direction: 'set' },
-  ])
+  t.deepEqual(
+    messageDifferences(vocabulary.withDefaults(append), { dest: 's3', voteGranted: true }),
+    [
+      { field: 'dest', expected: '"s2"', observed: '"s3"', direction: 'different' },
+      { field: 'voteGranted', expected: 'no such field', observed: 'true', direction: 'set' },
+    ],
+  )
 })
 
 test('a message is complete only if all of its fields and the fields of its entries are logged', (t) => {
@@ -150,7 +154,8 @@ test('a message is complete only if all of its fields and the fields of its entr
 test('a snapshot chunk is complete only if every field of each session is logged', (t) => {
   const session = { clientId: 1, sequenceNum: 1, response: null, lastIndex: 2 }
   const withData = (...data: readonly ObservedChunk[]): ObservedMessage => ({
-    ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration, data },
+    type: 'InstallSnapshotRequest',
+    ...{ source: 's1', dest: 's2', term: 2, configuration, data },
     ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
   })
   t.true(isComplete(withData({ sessions: [session] }, { state: null })))
@@ -171,10 +176,11 @@ test('snapshot comparison covers the term, session fields and state machine stat
   t.false(matchesState(of, { snapshot: { lastIncludedTerm: 2 } }))
   const session = { clientId: 1, sequenceNum: 1, response: 'x', lastIndex: 2 }
   const request = {
-    ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration },
+    type: 'InstallSnapshotRequest',
+    ...{ source: 's1', dest: 's2', term: 2, configuration },
     ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
   } as const
-  const message = vocabulary.message({
+  const message = vocabulary.withDefaults({
     ...request,
     data: [{ sessions: [session] }, { state: 'x' }],
   })

@@ -108,7 +108,7 @@ export const act = (
   sent: readonly Message[] = [],
 ): TraceLine => ({ server, action, state, sent })
 
-export const send = (message: Message & { readonly entries: unknown }): TraceLine =>
+export const send = (message: Message & Required<Pick<Message, 'entries'>>): TraceLine =>
   act(message.source, 'AppendEntries', {}, [message])
 
 export const receive = (

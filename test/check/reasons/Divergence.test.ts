@@ -19,7 +19,8 @@ const reasonsOf = async (...lines: readonly TraceLine[]): Promise<readonly Reaso
   (await divergenceOf(...lines)).reasons
 
 const request = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'RequestVoteRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 

@@ -15,7 +15,8 @@ const noFailure = { violations: [], unexplained: [], stop: undefined }
 
 const request = (prevLogIndex: number, ...values: readonly string[]) =>
   ({
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's2', term: 1 },
     ...{ prevLogIndex, prevLogTerm: Math.min(prevLogIndex, 1), leaderCommit: 0 },
     entries: values.map((value) => ({ term: 1, value })),
   }) as const

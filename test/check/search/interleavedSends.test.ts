@@ -26,7 +26,8 @@ const header: TraceHeader = {
 
 const heartbeat = (leaderCommit: number) =>
   ({
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's3', term: 1 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's3', term: 1 },
     ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit, readRound: 0 },
   }) as const
 
@@ -37,7 +38,8 @@ const heartbeat = (leaderCommit: number) =>
 const commits = (...sent: readonly number[]): TraceLine => ({
   ...{ server: 's1', action: 'HandleAppendEntriesResponse', sent: sent.map(heartbeat) },
   message: {
-    ...{ type: 'AppendEntriesResponse', source: 's2', dest: 's1', term: 1, success: true },
+    type: 'AppendEntriesResponse',
+    ...{ source: 's2', dest: 's1', term: 1, success: true },
     ...{ matchIndex: 2, conflictTerm: 0, conflictIndex: 0, readRound: 0 },
   },
   state: { commitIndex: 2 },

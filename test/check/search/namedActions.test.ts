@@ -11,7 +11,8 @@ const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 
 
 const campaigns: TraceLine = { server: 's1', action: 'Timeout', state: { role: 'Candidate' } }
 const request = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'RequestVoteRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 

@@ -9,7 +9,8 @@ import { createTraceChecker, unexplainedLine } from '../testTraces.ts'
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 const request = (term: number) =>
   ({
-    ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term },
+    type: 'RequestVoteRequest',
+    ...{ source: 's1', dest: 's2', term },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   }) as const
 const campaigns = (term: number): TraceLine => ({

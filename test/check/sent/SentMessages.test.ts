@@ -54,9 +54,9 @@ const append = (from: number, count: number, leaderCommit = 0): ObservedMessage 
 
 test('the set contains a message only after that exact message was added', (t) => {
   const { vocabulary, sent, log } = setUp()
-  t.false(sent.has(vocabulary.message(vote)))
-  sent.add(vocabulary.message(vote), log())
-  t.true(sent.has(vocabulary.message(vote)))
+  t.false(sent.has(vocabulary.withDefaults(vote)))
+  sent.add(vocabulary.withDefaults(vote), log())
+  t.true(sent.has(vocabulary.withDefaults(vote)))
   for (const other of [
     { term: 4 },
     { lastLogIndex: 3 },
@@ -64,14 +64,14 @@ test('the set contains a message only after that exact message was added', (t) =
     { leadershipTransfer: true },
     { source: 's3' },
   ])
-    t.false(sent.has(vocabulary.message({ ...vote, ...other })), JSON.stringify(other))
+    t.false(sent.has(vocabulary.withDefaults({ ...vote, ...other })), JSON.stringify(other))
 })
 
 test('messages with identical fields but different types are distinct', (t) => {
   const { vocabulary, sent, log } = setUp()
   const fields = { source: 's2', dest: 's3', term: 3, voteGranted: true } as const
-  const preVote = vocabulary.message({ type: 'PreVoteResponse', ...fields })
-  const granted = vocabulary.message({ type: 'RequestVoteResponse', ...fields })
+  const preVote = vocabulary.withDefaults({ type: 'PreVoteResponse', ...fields })
+  const granted = vocabulary.withDefaults({ type: 'RequestVoteResponse', ...fields })
   sent.add(preVote, log())
   t.true(sent.has(preVote))
   t.false(sent.has(granted))
@@ -83,9 +83,9 @@ test('messages with identical fields but different types are distinct', (t) => {
 
 test('the entries of an AppendEntries request are compared although only their range is stored', (t) => {
   const { vocabulary, sent, log } = setUp()
-  sent.add(vocabulary.message(append(1, 2)), log(2, 2, 2))
-  t.true(sent.has(vocabulary.message(append(1, 2))))
-  t.false(sent.has(vocabulary.message(append(1, 1))))
+  sent.add(vocabulary.withDefaults(append(1, 2)), log(2, 2, 2))
+  t.true(sent.has(vocabulary.withDefaults(append(1, 2))))
+  t.false(sent.has(vocabulary.withDefaults(append(1, 1))))
   const forged = {
     ...append(1, 2),
     entries: [
@@ -93,34 +93,34 @@ test('the entries of an AppendEntries request are compared although only their r
       { term: 2, value: 'w' },
     ],
   }
-  t.false(sent.has(vocabulary.message(forged)))
+  t.false(sent.has(vocabulary.withDefaults(forged)))
 })
 
 test('a request stays in the set after the leader appends more entries', (t) => {
   const { vocabulary, sent, log } = setUp()
-  sent.add(vocabulary.message(append(0, 1)), log(2))
-  sent.add(vocabulary.message(append(1, 2)), log(2, 2, 2))
-  t.true(sent.has(vocabulary.message(append(0, 1))))
+  sent.add(vocabulary.withDefaults(append(0, 1)), log(2))
+  sent.add(vocabulary.withDefaults(append(1, 2)), log(2, 2, 2))
+  t.true(sent.has(vocabulary.withDefaults(append(0, 1))))
 })
 
 test('a possible heartbeat represents the same request with any number of entries', (t) => {
   const { vocabulary, sent, log } = setUp()
-  sent.addPossible(vocabulary.message(append(1, 0, 1)), log(2, 2, 2), false)
-  t.true(sent.has(vocabulary.message(append(1, 0, 1))))
-  t.true(sent.has(vocabulary.message(append(1, 2, 1))))
-  t.false(sent.has(vocabulary.message(append(1, 2, 0))))
-  t.false(sent.has(vocabulary.message(append(0, 2, 1))))
+  sent.addPossible(vocabulary.withDefaults(append(1, 0, 1)), log(2, 2, 2), false)
+  t.true(sent.has(vocabulary.withDefaults(append(1, 0, 1))))
+  t.true(sent.has(vocabulary.withDefaults(append(1, 2, 1))))
+  t.false(sent.has(vocabulary.withDefaults(append(1, 2, 0))))
+  t.false(sent.has(vocabulary.withDefaults(append(0, 2, 1))))
 })
 
 test('a possible heartbeat can also represent requests with any higher prevLogIndex', (t) => {
   const { vocabulary, sent, log } = setUp()
   const of = (from: number, count: number, commit = 1) =>
-    vocabulary.message(append(from, count, commit))
+    vocabulary.withDefaults(append(from, count, commit))
   sent.addPossible(of(2, 0), log(2, 2, 2), true)
   t.true(sent.has(of(3, 0)))
   t.false(sent.has(of(1, 1)))
   t.false(sent.has(of(3, 0, 0)))
-  t.false(sent.has(vocabulary.message({ ...append(3, 0, 1), prevLogTerm: 1 })))
+  t.false(sent.has(vocabulary.withDefaults({ ...append(3, 0, 1), prevLogTerm: 1 })))
   sent.addPossible(of(1, 0), log(2, 2, 2), true)
   const all = [of(1, 0), of(1, 1), of(1, 2), of(2, 0), of(2, 1), of(3, 0)]
   t.deepEqual(
@@ -135,8 +135,8 @@ test('a possible heartbeat can also represent requests with any higher prevLogIn
 
 test('messages to a server are decoded unchanged and visited newest first', (t) => {
   const { vocabulary, sent, log } = setUp()
-  const first = vocabulary.message(append(0, 2, 1))
-  const second = vocabulary.message({
+  const first = vocabulary.withDefaults(append(0, 2, 1))
+  const second = vocabulary.withDefaults({
     type: 'RequestVoteResponse',
     source: 's2',
     dest: 's3',
@@ -144,7 +144,7 @@ test('messages to a server are decoded unchanged and visited newest first', (t) 
     voteGranted: true,
   })
   sent.add(first, log(2, 2))
-  sent.add(vocabulary.message(vote), log())
+  sent.add(vocabulary.withDefaults(vote), log())
   sent.add(second, log())
   const found: FunctionValue[] = []
   sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) < 10)
@@ -155,11 +155,11 @@ test('a partially logged message filters the visited messages by type, source an
   const { vocabulary, sent, log } = setUp()
   const granted = { type: 'RequestVoteResponse', dest: 's3', voteGranted: true } as const
   const [first, other, later] = [
-    vocabulary.message({ ...granted, source: 's1', term: 3 }),
-    vocabulary.message({ ...granted, source: 's2', term: 3 }),
-    vocabulary.message({ ...granted, source: 's1', term: 4 }),
+    vocabulary.withDefaults({ ...granted, source: 's1', term: 3 }),
+    vocabulary.withDefaults({ ...granted, source: 's2', term: 3 }),
+    vocabulary.withDefaults({ ...granted, source: 's1', term: 4 }),
   ]
-  const entries = vocabulary.message({ ...append(0, 2), term: 3 })
+  const entries = vocabulary.withDefaults({ ...append(0, 2), term: 3 })
   for (const message of [first, other, later, entries]) sent.add(message, log(2, 2))
   const visited = (observed: ObservedMessage): readonly FunctionValue[] => {
     const found: FunctionValue[] = []
@@ -188,7 +188,7 @@ test('messages are deduplicated and take at most 64 bytes each on average', (t) 
     fc.property(fc.array(responses, { minLength: 16, maxLength: 3000 }), (fields) => {
       const { vocabulary, sent, log } = setUp()
       const messages = fields.map((rest) =>
-        vocabulary.message({ type: 'AppendEntriesResponse', ...rest }),
+        vocabulary.withDefaults({ type: 'AppendEntriesResponse', ...rest }),
       )
       for (const message of messages) sent.add(message, log())
       t.true(messages.every(sent.has))

@@ -24,7 +24,8 @@ const header: TraceHeader = {
 
 const request = (term: number, dest = 's2') =>
   ({
-    ...{ type: 'RequestVoteRequest', source: 's1', dest, term },
+    type: 'RequestVoteRequest',
+    ...{ source: 's1', dest, term },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   }) as const
 

@@ -80,7 +80,8 @@ test('servers may start with a snapshot, which their vote requests must reflect'
 
 test('a server whose initial votedFor is set cannot vote for another candidate in that term', async (t) => {
   const request = {
-    ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 2 },
+    type: 'RequestVoteRequest',
+    ...{ source: 's1', dest: 's2', term: 2 },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   } as const
   const follower = { currentTerm: 2, role: 'Follower', log: [] } as const

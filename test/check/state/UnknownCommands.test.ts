@@ -8,7 +8,8 @@ import { createTraceChecker, validTrace } from '../testTraces.ts'
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 const vote = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'RequestVoteRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 
@@ -24,7 +25,8 @@ const unloggedRequests: readonly TraceLine[] = [
 const entries = (...values: readonly string[]) => values.map((value) => ({ term: 1, value }))
 
 const append = (...values: readonly string[]): ObservedMessage => ({
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'AppendEntriesRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{
     prevLogIndex: 0,
     prevLogTerm: 0,
@@ -101,7 +103,8 @@ test('an unlogged client command cannot turn out to be a no-op', async (t) => {
 
 test('a command logged without its index makes the trace inconclusive', async (t) => {
   const { prevLogIndex: _index, ...message } = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1, prevLogIndex: 0 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's2', term: 1, prevLogIndex: 0 },
     ...{ entries: entries('x') },
   } as const
   t.is(

@@ -7,11 +7,13 @@ import { specIo } from '../specIo.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 const request = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
+  type: 'RequestVoteRequest',
+  ...{ source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 const vote = {
-  ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
+  type: 'RequestVoteResponse',
+  ...{ source: 's2', dest: 's1', term: 1 },
   voteGranted: true,
 } as const
 const s1Lines: readonly TraceLine[] = [
@@ -46,11 +48,13 @@ test('per-server files that exchange messages are merged into one run', async (t
 
 test('a shortened request waits for the longer one, even if an equal request was sent', async (t) => {
   const heartbeat = {
-    ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+    type: 'AppendEntriesRequest',
+    ...{ source: 's1', dest: 's2', term: 1 },
     ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
   } as const
   const response = {
-    ...{ type: 'AppendEntriesResponse', source: 's2', dest: 's1', term: 1 },
+    type: 'AppendEntriesResponse',
+    ...{ source: 's2', dest: 's1', term: 1 },
     ...{ success: true, matchIndex: 0 },
   } as const
   const receipt = {

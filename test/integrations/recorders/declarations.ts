@@ -7,7 +7,7 @@
 import { createReadStream } from 'node:fs'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { etcdHeaderCompletion } from '../../../src/trace/EtcdHeader.ts'
-import type { ObservedState, UntypedMessage } from '../../../src/trace/Observed.ts'
+import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { openTrace } from '../../../src/trace/read.ts'
 
@@ -16,7 +16,7 @@ export interface LocatedLine extends TraceLine {
   readonly at: string
 }
 
-type Payload = UntypedMessage & { readonly type?: string }
+type Payload = Omit<ObservedMessage, 'type'> & { readonly type?: string }
 type Audit = (lines: readonly LocatedLine[], header: TraceHeader) => Iterable<string>
 
 /** Returns the index that a response acknowledges, or 0 if it is no acknowledgment. */
