@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import { goldenTraces } from '../../src/conform/generate/golden.ts'
 import { compileSpecification, loadSpecification } from '../../src/tla/Embedding.ts'
+import { goldenTraces } from './GoldenTraces.ts'
 
 /** Returns a module's source, or undefined for a standard module built into the model checker. */
 const readModule = (name: string) => {

@@ -10,7 +10,7 @@ import type { Exploration, Loop, CompiledSpec, State } from '../../tla/Tla.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { itfText } from './Itf.ts'
 import { raftSteps, type LabeledState } from './RaftSteps.ts'
-import { tryTraceOfRun, type RunTrace } from './RunTrace.ts'
+import { traceOfRun, type RunTrace } from './RunTrace.ts'
 import { runToJson, type SpecRun } from './SpecRun.ts'
 
 const labeled = (machine: CompiledSpec, states: readonly State[]): readonly LabeledState[] =>
@@ -56,7 +56,7 @@ const raftTraceOf = (
   return pipe(
     raftSteps(machine, labeled(machine, states)),
     E.flatMap(specRunOf),
-    E.flatMap((run) => tryTraceOfRun(runToJson(specification, run))),
+    E.flatMap((run) => traceOfRun(runToJson(specification, run))),
   )
 }
 

@@ -85,7 +85,7 @@ export interface RunTrace {
  * messages that it sent. Returns an error message if the trace format cannot represent the run,
  * which can happen with a modified specification.
  */
-export const tryTraceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
+export const traceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
   const header = TraceHeader.decode({
     format: FORMAT,
     version: VERSION,
@@ -107,15 +107,4 @@ export const tryTraceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
     lines.push(line.right)
   }
   return E.right({ header: header.right, lines })
-}
-
-/**
- * Converts a run that this project generated to a raft-trace.
- *
- * @throws Error if the trace format cannot represent the run
- */
-export const traceOfRun = (run: JsonRun): RunTrace => {
-  const trace = tryTraceOfRun(run)
-  if (E.isLeft(trace)) throw new Error(trace.left)
-  return trace.right
 }

@@ -3,16 +3,17 @@
  * implementations can test against. They consist of random walks, the shortest run to each action,
  * and the shortest run to each pair of consecutive basic Raft actions that a bounded search finds.
  */
-import type { ActionName } from '../../raft/Actions.ts'
-import { optionsNamed } from '../../raft/Server.ts'
-import type { CompiledSpec } from '../../tla/Tla.ts'
-import { draw, seeded } from '../../sim/Random.ts'
-import { ACTIONS } from '../../trace/RaftTrace.ts'
-import { headerText, lineText } from '../../trace/write.ts'
-import { isPossible } from '../../mapping/Correspondence.ts'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { ActionName } from '../../src/raft/Actions.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
+import type { CompiledSpec } from '../../src/tla/Tla.ts'
+import { draw, seeded } from '../../src/sim/Random.ts'
+import { ACTIONS } from '../../src/trace/RaftTrace.ts'
+import { headerText, lineText } from '../../src/trace/write.ts'
+import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
-import { traceOfRun } from './RunTrace.ts'
-import { runToJson, type JsonRun } from './SpecRun.ts'
+import { traceOfRun } from '../../src/conform/generate/RunTrace.ts'
+import { runToJson, type JsonRun } from '../../src/conform/generate/SpecRun.ts'
 
 /** The cluster, options, and bounds for one configuration of `spec/models/MCRaft.tla`. */
 interface ModelSettings {
@@ -145,7 +146,9 @@ const rare: ReadonlySet<string> = new Set([
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
 const ndjson = (run: JsonRun): string => {
-  const { header, lines } = traceOfRun(run)
+  const trace = traceOfRun(run)
+  if (isLeft(trace)) throw new Error(trace.left)
+  const { header, lines } = trace.right
   return `${[headerText(header), ...lines.map(lineText)].join('\n')}\n`
 }
 

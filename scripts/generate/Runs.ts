@@ -2,9 +2,9 @@
  * Generates runs of the specification: random walks, and the shortest run to each of a set of
  * goals.
  */
-import { sameState } from '../../tla/Embedding.ts'
-import type { ActionLabel, CompiledSpec, State } from '../../tla/Tla.ts'
-import type { SpecRun, SpecStep } from './SpecRun.ts'
+import { sameState } from '../../src/tla/Embedding.ts'
+import type { ActionLabel, CompiledSpec, State } from '../../src/tla/Tla.ts'
+import type { SpecRun, SpecStep } from '../../src/conform/generate/SpecRun.ts'
 
 const withinBounds = (machine: CompiledSpec): ((state: State) => boolean) => {
   const constraints = machine.specification.constraints.map(machine.predicate)
