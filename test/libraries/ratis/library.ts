@@ -69,7 +69,7 @@ export const ratis: Library = {
       latestRelease: 'unknown',
       isPublic: false,
       details:
-        'With `raft.server.read.option=LINEARIZABLE`, which is not the default, and no lease, later reads at that index send no heartbeats. Until it steps down, a deposed leader serves reads that miss acknowledged writes (observed with a long election timeout).',
+        'With `raft.server.read.option=LINEARIZABLE`, which is not the default, and no lease, later reads at that index send no heartbeats. Until it steps down, a deposed leader serves reads that miss acknowledged writes. A plain partition is enough (observed over gRPC).',
       code: 'ReadIndexHeartbeats.java:136, 176-178',
       status: NO_REPORT,
       pattern: /^(ServeRead\.disabled|ReadFreshness)$/,
@@ -84,7 +84,7 @@ export const ratis: Library = {
       latestRelease: 'unknown',
       isPublic: false,
       details:
-        'The first entry of a term has only the new peers, so it commits without the old ones. If a majority of the old peers is disjoint from a majority of the new ones, it can elect a second leader, and both leaders acknowledge writes (observed).',
+        'The first entry of a term has only the new peers, so it commits without the old ones. If a majority of the old peers is disjoint from a majority of the new ones, it can elect a second leader, and both leaders acknowledge writes (observed, also over gRPC).',
       code: 'LeaderStateImpl.java:298-301',
       status: NO_REPORT,
       pattern: /^AppendNewConfiguration\.disabled-by-commitIndex$/,
