@@ -7,6 +7,7 @@ import {
   acknowledgesOwnEnd,
   acknowledgesUnwrittenSnapshot,
   campaignedDuringWrite,
+  changesAgainAfterRestart,
   changesBeforeOwnCommit,
   commitsEarlierTerm,
   hidesLaterTerm,
@@ -30,6 +31,12 @@ const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: repro
 /** The first symptoms of a server that uses another configuration than the latest one in its log. */
 const WRONG_CONFIGURATION =
   /^(omitted-Become(Candidate|Leader)|campaigned-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.configuration-different|Handle(PreVote|RequestVote)Response\.(currentTerm-higher|role-(Candidate|Leader)))$/
+
+/** The symptoms of a membership change that begins before the previous one is committed. */
+const SECOND_CHANGE = /^(OneChangeAtATime|(Add|Remove)(Server|Learner)\.disabled-by-commitIndex)$/
+
+const anyOf = (...patterns: readonly RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join('|'))
 
 export const bugs: readonly LibraryBug[] = [
   {
@@ -165,8 +172,9 @@ export const bugs: readonly LibraryBug[] = [
       'It keeps the configuration when a leader replaces that entry. We found this by reading the code, and observed the loss of an acknowledged write.',
     code: 'src/start.c:31',
     status: ROLLBACK_FIXED,
-    pattern: WRONG_CONFIGURATION,
-    condition: lostEntryAfterRestart,
+    // A completed write also raises commitIndex, and the failure is named after that difference.
+    pattern: anyOf(WRONG_CONFIGURATION, SECOND_CHANGE, /^CompleteWrite\.commitIndex-higher$/),
+    condition: (run) => lostEntryAfterRestart(run) || changesAgainAfterRestart(run),
     reproduce: reproducer('restart-configuration'),
   },
   {

@@ -192,12 +192,40 @@ const replacesEntry = ({ line, before }: ServerStep, index: number): boolean => 
   })
 }
 
-/** The failing server restarted with a configuration entry that a leader has since replaced. */
+/** The failing server may still use a configuration from its restart that a leader has replaced. */
 export const lostEntryAfterRestart = (run: RunResult): boolean => {
   const steps = sinceRestart(run)
   const change = lastChangeOf(steps[0]?.after ?? {})
-  return change !== undefined && steps.some((step) => replacesEntry(step, change.index))
+  if (change === undefined) return false
+  const { configuration = change.configuration } = steps.at(-1)?.after ?? {}
+  return (
+    isDeepStrictEqual(configuration, change.configuration) &&
+    steps.some((step) => replacesEntry(step, change.index))
+  )
 }
+
+/** A leader changes the membership while the last change from before its restart is uncommitted. */
+export const changesAgainAfterRestart = inFailedStep(({ line, before }, run) => {
+  const [restart] = sinceRestart(run).filter((step) => namesOf(step.line).includes('Restart'))
+  const change = lastChangeOf(before)
+  return (
+    /^(Add|Remove)/.test(line.action ?? '') &&
+    (change?.index ?? 0) > (before.commitIndex ?? 0) &&
+    isDeepStrictEqual(lastChangeOf(restart?.after ?? {}), change)
+  )
+})
+
+/** A follower raises commitIndex past the end of a request, because the search has shortened it. */
+export const commitsPastShortenedRequest = inFailedStep(({ line, before, after }, run) => {
+  const { prevLogIndex = 0, entries = [], leaderCommit = 0 } = line.message ?? {}
+  const { commitIndex = 0 } = after
+  return (
+    run.failure?.kind === 'checked' &&
+    line.shortened === true &&
+    commitIndex > Math.max(prevLogIndex + entries.length, before.commitIndex ?? 0) &&
+    commitIndex <= leaderCommit
+  )
+})
 
 /** A leader replaces a follower's only configuration entry after its snapshot. */
 export const rollsBackIntoSnapshot = inFailedStep((step) => {

@@ -2,6 +2,7 @@ import { because, type Library } from '../runner/Library.ts'
 import { bugs } from './bugs.ts'
 import { buildAdapter, REPOSITORY, VERSION } from './build.ts'
 import {
+  commitsPastShortenedRequest,
   deniesPreVoteOrKeepsFlag,
   ignoresTimeoutNowOrRejection,
   retriesWithFlag,
@@ -61,6 +62,7 @@ export const dqlite: Library = {
     'A leader’s `nextIndex` and `matchIndex` are not compared for a server that joins with `raft_add` or leaves with `raft_remove`.',
     'A promotion that is still catching up times out before the next membership change is requested, because the library would reject that change.',
     'A snapshot is saved within one step, after any pending writes, and keeps one trailing entry.',
+    'The search can shorten a request so that it ends before its leaderCommit, which the library never does (`src/replication.c:83`). A run that fails because a follower commits past the end of such a request does not count as a bug.',
     'The libuv backend does not run, because it uses real files, sockets and timers. Disk operations never fail.',
   ],
   accepted,
@@ -69,6 +71,7 @@ export const dqlite: Library = {
     'message-ignored': ignoresTimeoutNowOrRejection,
     'campaigned-without-cause': retriesWithFlag,
   },
+  isCausedByHarness: commitsPastShortenedRequest,
   bugs,
   build: async () => ({ adapter: await buildAdapter(), hasRecorder: true }),
 }

@@ -110,6 +110,11 @@ export interface Library {
    * at every occurrence. For a threaded library, only the first one is tested, and a name can be a safety rule.
    */
   readonly acceptedIf?: Readonly<Record<string, (lines: readonly TraceLine[]) => boolean>>
+  /**
+   * Returns true if a run of an adapter failed because of an input that the library cannot get in
+   * practice. `restrictions` must give the evidence.
+   */
+  readonly isCausedByHarness?: (run: RunResult) => boolean
   readonly bugs: readonly LibraryBug[]
   /** Installs the library and builds the harness. Throws if a tool fails. */
   readonly build: () => Promise<SteppedHarness | ThreadedHarness>

@@ -149,3 +149,46 @@ test('a missing entry counts as a bug of dqlite only if its acknowledgment was f
     `other-cause-of-${name}`,
   )
 })
+
+/** Returns the name for a run of dqlite in which one server takes these steps, and then fails. */
+const dqliteName = (name: string, ...steps: readonly Omit<TraceLine, 'server'>[]) => {
+  const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
+  const lines = steps.map((step) => ({ server: 's1', ...step }))
+  const run = uncheckedRun(header, lines, { kind: 'checked', names: [name] })
+  return attributedFailure(dqlite, run, specFor(header))
+}
+
+const request = { type: 'AppendEntriesRequest', prevLogIndex: 0, leaderCommit: 1 } as const
+const configuration = { voters: ['s1', 's2'] }
+const changing = { commitIndex: 0, log: [{ term: 1, configuration }] }
+
+test('a wrong commit of dqlite is blamed on the harness only if shortening caused it', (t) => {
+  const name = 'StateMachineSafety'
+  const nameIf = (shortened: boolean, commitIndex: number, ...entries: { term: number }[]) =>
+    dqliteName(name, { message: { ...request, entries }, shortened, state: { commitIndex } })
+  t.is(nameIf(true, 1), `harmless-${name}`)
+  t.is(nameIf(false, 1), name)
+  t.is(nameIf(true, 1, { term: 1 }), name)
+  t.is(nameIf(true, 2), name)
+})
+
+test('two uncommitted changes count as a bug of dqlite only if a restart separates them', (t) => {
+  const name = 'RemoveServer.disabled-by-commitIndex'
+  const nameAfter = (action: 'Restart' | 'AddServer') =>
+    dqliteName(name, { action, state: changing }, { action: 'RemoveServer' })
+  t.is(nameAfter('Restart'), name)
+  t.is(nameAfter('AddServer'), `other-cause-of-${name}`)
+})
+
+test('a completed write counts as a bug of dqlite only if a replaced configuration remains', (t) => {
+  const name = 'CompleteWrite.commitIndex-higher'
+  const nameWith = (voters: readonly string[]) =>
+    dqliteName(
+      name,
+      { action: 'Restart', state: changing },
+      { message: { ...request, entries: [{ term: 2 }] } },
+      { action: 'CompleteWrite', state: { configuration: { voters } } },
+    )
+  t.is(nameWith(configuration.voters), name)
+  t.is(nameWith(['s1']), `other-cause-of-${name}`)
+})

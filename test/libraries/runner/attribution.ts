@@ -48,6 +48,7 @@ export const attributedFailure = (
     run: whole,
   }
   if (name === undefined) return undefined
+  if (library.isCausedByHarness?.(run) === true) return HARMLESS + name
   const bugs = bugsMatching(library, name)
   return bugs.length === 0 || bugs.some(({ condition }) => condition?.(run) ?? true)
     ? name
