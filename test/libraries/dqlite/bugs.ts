@@ -50,7 +50,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/membership.c:13-33',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-commitIndex)$/,
+      /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-(commitIndex|currentTerm))$/,
     condition: changesBeforeOwnCommit,
     galleryTests: ['ChangeBeforeItsTermIsCommitted'],
     ...reported('change-too-early'),
