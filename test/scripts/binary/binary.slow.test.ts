@@ -4,6 +4,8 @@ import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import { undisclosedDetailsIn } from '../../libraries/runner/disclosure.ts'
+import { LIBRARIES } from '../../libraries/runner/libraries.ts'
+import { forgetsVote, toy } from '../../libraries/runner/toyLibrary.ts'
 import { TEST_TIMEOUT_MS } from '../../timeout.ts'
 
 /**
@@ -26,7 +28,12 @@ test.before(async (t) => {
 })
 
 test('the standalone executable has no details of an undisclosed bug', (t) => {
-  t.deepEqual(undisclosedDetailsIn('build/binary'), [])
+  // As a positive control, a made-up bug has a message of the program as its title.
+  const title = 'is not embedded in the executable'
+  const control = { ...toy, bugs: [{ ...forgetsVote, title }] }
+  t.deepEqual(undisclosedDetailsIn('build/binary', [...LIBRARIES, control]), [
+    `build/binary/raft-conformance: ${title}`,
+  ])
 })
 
 test('the standalone executable gives the same results as the npm package', async (t) => {
