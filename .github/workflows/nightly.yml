@@ -22,8 +22,7 @@ jobs:
           - npm start -- --up-to all
           - npm run verify -- mutants
           - npm run verify -- gallery
-          - npm run verify -- fuzz planted
-          - npm run verify -- fuzz correct
+          - npm run verify -- fuzz correct --seeds 1 --runs 100
           - npm run demo -- break --update && git diff --exit-code
           - npm run verify -- oracles models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser

@@ -1,4 +1,4 @@
-# Checks that can fail although nothing has changed, because they try new seeds or depend on timing.
+# Checks that can fail although nothing has changed: they search further, or depend on timing.
 name: on demand
 on:
   workflow_dispatch:
@@ -12,6 +12,8 @@ on:
           - npm run verify -- recorders --seeds 100 --steps 1000
           - npm run verify -- faults --seconds 3600 --rate 15 --seed "$SEED"
           - npm run verify -- faults --bugs
+          - npm run verify -- fuzz planted
+          - npm run verify -- fuzz correct
       seed:
         description: The value of $SEED
         default: '1'
