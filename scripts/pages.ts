@@ -6,7 +6,8 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { delimiter, join, resolve } from 'node:path'
 import { expandPage, runBlockCommands } from './pages/Page.ts'
 import type { ShellResult, PageSources } from './pages/Page.ts'
-import { specificationWith } from './generate/basic.ts'
+import { COLUMNS, optionSetsOf, pairsIn } from './pages/Pair.ts'
+import { type RaftVersion, raftWith } from './generate/basic.ts'
 import { run } from './running/Process.ts'
 
 /** Returns the paths of the Markdown files in the repository root and in docs, except docs/site. */
@@ -54,6 +55,18 @@ const runCommand = async (command: string): Promise<ShellResult> => {
   return { exit: status ?? -1, output: stdout }
 }
 
+/** Returns the versions of Raft that the pages' `pair` blocks quote, keyed by their options. */
+const loadVersions = async (
+  wanted: readonly string[],
+): Promise<ReadonlyMap<string, RaftVersion>> => {
+  const versions = new Map<string, RaftVersion>()
+  const pairs = wanted.flatMap((page) => pairsIn(readFileSync(page, 'utf8')))
+  for (const options of pairs.flatMap(optionSetsOf))
+    if (!versions.has(options.join()))
+      versions.set(options.join(), await raftWith(options, COLUMNS))
+  return versions
+}
+
 const CONCURRENCY = 2
 
 /**
@@ -73,12 +86,12 @@ export const loadSources = async (wanted: readonly string[]): Promise<PageSource
         results.set(command, await runCommand(command))
       }
   }
-  const [option] = await Promise.all([
-    specificationWith(),
+  const [versions] = await Promise.all([
+    loadVersions(wanted),
     ...Array.from({ length: CONCURRENCY }, work),
   ])
   return {
-    option,
+    version: (options) => versions.get(options.join()),
     read: (file) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined),
     run: (command) => results.get(command) ?? { exit: -1, output: 'the command was not run' },
   }

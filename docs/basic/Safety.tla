@@ -61,7 +61,7 @@ LeaderAppendOnly ==
 LogMatching ==
   \A i, j \in Server :
     \A k \in 1..Min(Len(log[i]), Len(log[j])) :
-      TermAt(i, k) = TermAt(j, k) => EntriesOf(i, 1, k) = EntriesOf(j, 1, k)
+      TermAt(i, k) = TermAt(j, k) => SubSeq(log[i], 1, k) = SubSeq(log[j], 1, k)
 
 \* If an entry is committed in a given term, then it is present in the logs of the leaders
 \* of all higher terms (§5.4).

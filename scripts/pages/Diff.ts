@@ -1,4 +1,4 @@
-/** A line-based diff of two TLA+ definitions, for display in a Markdown `diff` block. */
+/** A line-based diff of two definitions, for display in a Markdown `diff` block. */
 
 /** Normalizes a line so that alignment, closing brackets and trailing commas are ignored. */
 const normalize = (line: string): string => line.replace(/\s+/g, ' ').replace(/[\]),]+$/, '')

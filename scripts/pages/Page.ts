@@ -3,7 +3,7 @@
  * reads the same on GitHub as on the site. Each block is delimited by HTML comments:
  *
  *   <!-- region spec/LeaderElection.tla Timeout BecomeLeader -->   ...   <!-- /region -->
- *   <!-- adds PreVote: TermComesFirst BecomePreCandidate -->       ...   <!-- /adds -->
+ *   <!-- pair with PreVote: TermComesFirst; IsOfNoTerm -->         ...   <!-- /pair -->
  *   <!-- api src/raft/Raft.ts -->                                  ...   <!-- /api -->
  *   <!-- deviations PRINCIPLE -->                                  ...   <!-- /deviations -->
  *   <!-- bounds safety -->                                         ...   <!-- /bounds -->
@@ -11,32 +11,25 @@
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
  *   <!-- run unseen: grep commits traces/x.scenario -->            ...   <!-- /run -->
  *
- * `region` quotes source code, `adds` shows how an option changes the specification, and `api`
- * inserts an API reference. `deviations` lists those of one principle, and `bounds` the bounds of the
- * models in a directory. `run` shows a command and its output, and `run unseen` only the output.
+ * `region` quotes source code, `pair` shows definitions in both TLA+ and TypeScript (see Pair.ts),
+ * and `api` inserts an API reference. `deviations` lists those of one principle, and `bounds` the
+ * bounds of the models in a directory. `run` shows a command and its output, and `run unseen` only
+ * the output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import {
   type DeviationDescription,
   SAFE_DEVIATIONS,
 } from '../../src/check/principles/Deviations.ts'
 import { apiOf } from './Api.ts'
 import { boundsTable } from './Bounds.ts'
-import { diffLines } from './Diff.ts'
-import { extractRegion } from './Region.ts'
+import { type Pair, type PairSources, pairText, parsePair } from './Pair.ts'
+import { extractRegion, fenced } from './Region.ts'
 
 export type ShellResult = { readonly exit: number; readonly output: string }
 
-export type OptionDiff = { readonly before: string; readonly after: string }
-
-export type PageSources = {
-  /**
-   * Returns a file's text, given its path from the repository root, or undefined if it is missing.
-   */
-  readonly read: (file: string) => string | undefined
-  /** Returns the specification without and with an option, or undefined for an unknown option. */
-  readonly option: (name: string) => OptionDiff | undefined
+export type PageSources = PairSources & {
   /** Returns the result of running a shell command in the repository root. */
   readonly run: (command: string) => ShellResult
 }
@@ -49,7 +42,7 @@ export type ExpandedPage = {
 
 type Block =
   | { readonly _tag: 'Region'; readonly file: string; readonly names: readonly string[] }
-  | { readonly _tag: 'Adds'; readonly option: string; readonly names: readonly string[] }
+  | { readonly _tag: 'Pair'; readonly pair: Pair }
   | { readonly _tag: 'Api'; readonly file: string }
   | { readonly _tag: 'Deviations'; readonly principle: number }
   | { readonly _tag: 'Bounds'; readonly directory: string }
@@ -61,13 +54,12 @@ type Block =
     }
 
 const REGION = /^<!-- region (\S+) (.+?) -->$/
-const ADDS = /^<!-- adds (\w+): (.+?) -->$/
 const API = /^<!-- api (\S+) -->$/
 const BOUNDS = /^<!-- bounds (conformance|safety|random) -->$/
 const RUN = /^<!-- run(?: exit=(\d+))?( unseen)?: (.+?) -->$/
 const CLOSE = {
   Region: '<!-- /region -->',
-  Adds: '<!-- /adds -->',
+  Pair: '<!-- /pair -->',
   Api: '<!-- /api -->',
   Deviations: '<!-- /deviations -->',
   Bounds: '<!-- /bounds -->',
@@ -90,9 +82,8 @@ const blockOf = (line: string): Block | undefined => {
   const region = REGION.exec(line)
   if (region !== null)
     return { _tag: 'Region', file: region[1] ?? '', names: (region[2] ?? '').split(' ') }
-  const adds = ADDS.exec(line)
-  if (adds !== null)
-    return { _tag: 'Adds', option: adds[1] ?? '', names: (adds[2] ?? '').split(' ') }
+  const pair = parsePair(line)
+  if (pair !== undefined) return { _tag: 'Pair', pair }
   const api = API.exec(line)
   if (api !== null) return { _tag: 'Api', file: api[1] ?? '' }
   const [, directory] = BOUNDS.exec(line) ?? []
@@ -103,13 +94,6 @@ const blockOf = (line: string): Block | undefined => {
     return { _tag: 'Run', command, exit: Number(exit), unseen: unseen !== undefined }
   }
   return undefined
-}
-
-/** Returns a code block whose fence is longer than any run of backticks in the text. */
-const fenced = (language: string, text: string): string => {
-  const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map((ticks) => ticks.length))
-  const fence = '`'.repeat(longest + 1)
-  return `${fence}${language}\n${text}\n${fence}`
 }
 
 const regionText = (
@@ -128,30 +112,6 @@ const regionText = (
   return right(fenced(LANGUAGES[file.replace(/.*\./, '')] ?? '', parts.join('\n\n')))
 }
 
-/** Returns code blocks with an option's new definitions in full and its changed ones as diffs. */
-const addsText = (
-  option: string,
-  names: readonly string[],
-  sources: PageSources,
-): Either<string, string> => {
-  const texts = sources.option(option)
-  if (texts === undefined) return left(`unknown option ${option}`)
-  const blocks: { readonly language: string; readonly text: string }[] = []
-  for (const name of names) {
-    const [before, after] = [texts.before, texts.after].map((text) =>
-      getOrElse(() => '')(extractRegion('Raft.tla', text, name)),
-    )
-    const text = before === '' ? after : diffLines(before ?? '', after ?? '')
-    if (text === undefined || !/^[^ ]/m.test(text))
-      return left(`option ${option} does not add or change the definition ${name}`)
-    const language = before === '' ? 'tla' : 'diff'
-    const last = blocks.at(-1)
-    if (last?.language !== language) blocks.push({ language, text })
-    else blocks.splice(-1, 1, { language, text: `${last.text}\n\n${text}` })
-  }
-  return right(blocks.map(({ language, text }) => fenced(language, text)).join('\n'))
-}
-
 const deviationsText = (wanted: number): string =>
   [
     '',
@@ -165,6 +125,20 @@ const deviationsText = (wanted: number): string =>
     '',
   ].join('\n')
 
+/**
+ * Returns a command's output as a code block. The states of a counterexample to a mutant are
+ * collapsed, because the page summarizes them.
+ */
+const consoleText = (command: string, output: string): string => {
+  const [, summary, count = '', states = ''] =
+    /^(Bug: [^]*)\nThe shortest counterexample has (\d+) states.*\n+([^]*)/.exec(output) ?? []
+  const visible = fenced('console', `$ ${command}\n${summary ?? output}`)
+  if (summary === undefined) return visible
+  const title = `The shortest counterexample (${count} states, changed values only)`
+  const hidden = fenced('text', states)
+  return `${visible}\n<details><summary>${title}</summary>\n\n${hidden}\n\n</details>\n`
+}
+
 const runText = (
   { command, exit, unseen }: Extract<Block, { readonly _tag: 'Run' }>,
   sources: PageSources,
@@ -173,7 +147,7 @@ const runText = (
   if (result.exit !== exit)
     return left(`"${command}" exited with code ${result.exit}, expected ${exit}:\n${result.output}`)
   const output = result.output.trimEnd()
-  return right(unseen ? fenced('text', output) : fenced('console', `$ ${command}\n${output}`))
+  return right(unseen ? fenced('text', output) : consoleText(command, output))
 }
 
 /** Masks times, memory sizes and rates, which vary from run to run. */
@@ -198,8 +172,8 @@ const expandBlock = (block: Block, sources: PageSources): Either<string, string>
   switch (block._tag) {
     case 'Region':
       return regionText(block.file, block.names, sources)
-    case 'Adds':
-      return addsText(block.option, block.names, sources)
+    case 'Pair':
+      return pairText(block.pair, sources)
     case 'Api':
       return apiOf(block.file, sources.read)
     case 'Deviations':
@@ -236,11 +210,15 @@ export const expandPage = (page: string, sources: PageSources): ExpandedPage => 
   return { text: out.join('\n'), problems }
 }
 
-/** Returns the file and name of each definition that a page shows in a `region` or `adds` block. */
+/** Returns the file and name of each definition that a page shows in a `region` or `pair` block. */
 export const shownRegions = (page: string): readonly { file: string; name: string }[] =>
   page.split('\n').flatMap((line) => {
     const block = blockOf(line)
-    if (block?._tag === 'Adds') return block.names.map((name) => ({ file: 'Raft.tla', name }))
+    if (block?._tag === 'Pair')
+      return block.pair.rows.flatMap(({ tla, ts }) => [
+        ...tla.map((name) => ({ file: 'Raft.tla', name })),
+        ...ts.map((name) => ({ file: 'Raft.ts', name })),
+      ])
     return block?._tag === 'Region' ? block.names.map((name) => ({ file: block.file, name })) : []
   })
 

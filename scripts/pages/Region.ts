@@ -60,8 +60,15 @@ export const namesOf = (statement: Statement): readonly string[] => {
   return []
 }
 
-export const parseTypeScript = (text: string): SourceFile =>
-  ts.createSourceFile('page.ts', text, ts.ScriptTarget.ES2023, true)
+const parsed = new Map<string, SourceFile>()
+
+/** Parses a file only once, because the pages quote many declarations from the same few files. */
+export const parseTypeScript = (text: string): SourceFile => {
+  const source =
+    parsed.get(text) ?? ts.createSourceFile('page.ts', text, ts.ScriptTarget.ES2023, true)
+  parsed.set(text, source)
+  return source
+}
 
 export const statementOf = (source: SourceFile, name: string): Statement | undefined =>
   source.statements.find((statement) => namesOf(statement).includes(name))
@@ -89,4 +96,11 @@ export const extractRegion = (file: string, text: string, name: string): Either<
       ? tsDeclaration(text, name)
       : undefined
   return definition === undefined ? marked : right(definition)
+}
+
+/** Returns a code block whose fence is longer than any run of backticks in the text. */
+export const fenced = (language: string, text: string): string => {
+  const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map((ticks) => ticks.length))
+  const fence = '`'.repeat(longest + 1)
+  return `${fence}${language}\n${text}\n${fence}`
 }

@@ -114,3 +114,15 @@ export const highlightDiff = (code: string): string => {
   })
   return block(marked.join('\n'))
 }
+
+/**
+ * Returns a diff in another language as a highlighted HTML block.
+ *
+ * @param highlight VitePress's highlighter, which wraps each line in an element of class `line`
+ */
+export const markDiff = (code: string, highlight: (source: string) => string): string => {
+  const changes = code.split('\n').map((line) => DIFF_CLASSES[line.charAt(0)] ?? '')
+  return highlight(code.replace(/^./gm, '')).replace(/(?<=class="line)(?=")/g, () =>
+    ` ${changes.shift() ?? ''}`.trimEnd(),
+  )
+}

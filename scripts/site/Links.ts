@@ -23,8 +23,9 @@ export const hrefOf = (
 ): string | undefined => {
   if (/^([a-z]+:|#|\/)/i.test(link)) return link
   const path = normalize(join('docs', dirname(page), link))
-  const [, scenario] = /^traces\/(.+)\.scenario$/.exec(path) ?? []
-  if (scenario !== undefined) return `/learn/playground#${scenario}`
+  const [, scenario, step = ''] =
+    /^traces\/(.+)\.scenario(?:\?step=(\d+:\w+)#L\d+)?$/.exec(path) ?? []
+  if (scenario !== undefined) return `/learn/playground#${scenario}${step && `@${step}`}`
   const [, mutant] = /^docs\/site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
   if (mutant !== undefined) return `/learn/playground#break/${mutant}`
   if (/^docs\/(?!(site|adr|basic)(\/|$))/.test(path)) return link.replace('README.md', 'index.md')

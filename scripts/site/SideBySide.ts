@@ -1,42 +1,64 @@
-/** Lays out basic Raft for the site, with the TLA+ specification next to the TypeScript code. */
-import { rights } from 'fp-ts/lib/ReadonlyArray.js'
-import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { extractRegion } from '../pages/Region.ts'
+/** Lays out the `pair` blocks of a page for the site. On GitHub, their parts follow one another. */
+import { actionOf, optionSetsOf, type Pair, parsePair } from '../pages/Pair.ts'
+import { fenced } from '../pages/Region.ts'
 
-const FENCE = '```'
+/** Matches the paper's rule if there is one, and a block's opening line and contents. */
+const BLOCK = /^((?:> .*\n)+\n)?(<!-- pair\b.*)\n([^]*?)^<!-- \/pair -->$/gm
+const CODE = /^```[^]*?^```$/gm
 
-const pair = (heading: string, tla: string, ts: string): string =>
-  [
-    `## ${heading}`,
-    '<div class="side-by-side">',
-    `${FENCE}tla\n${tla.trimEnd()}\n${FENCE}`,
-    `${FENCE}ts\n${ts.trimEnd()}\n${FENCE}`,
-    '</div>',
-  ].join('\n\n')
+const TITLES = { tla: 'TLA+', ts: 'TypeScript' }
 
-/**
- * Returns Markdown that pairs each TLA+ action with its TypeScript rule, in the order of the
- * specification, followed by both complete files.
- */
-export const sideBySide = (tla: string, ts: string): string => {
-  const place = (name: string): number => tla.indexOf(`\n${name}(`)
-  const pairs = ACTIONS.toSorted((a, b) => place(a) - place(b)).flatMap((name) => {
-    const [action, rule] = rights([
-      extractRegion('Raft.tla', tla, name),
-      extractRegion('Raft.ts', ts, name),
-    ])
-    return action === undefined || rule === undefined ? [] : [pair(name, action, rule)]
-  })
-  return [...pairs, pair('Complete files', tla, ts)].join('\n\n')
+const element = (name: string, ...children: readonly string[]): string =>
+  [`<div class="${name}">`, ...children, '</div>'].join('\n\n')
+
+const layOut = (pair: Pair, rule: string, contents: string): string => {
+  const languages = (['tla', 'ts'] as const).filter((language) =>
+    pair.rows.some((row) => row[language].length > 0),
+  )
+  const version = optionSetsOf(pair).at(-1)?.join(' + ') ?? ''
+  const codeBlocks = [...(contents.match(CODE) ?? [])]
+  const rows = pair.rows.map((row) =>
+    languages.map((language) => (row[language].length > 0 && codeBlocks.shift()) || '<div></div>'),
+  )
+  const columns = languages.map((language, k) =>
+    element(
+      'pair-column',
+      `<p class="pair-title"><b>${TITLES[language]}</b> ${version || 'basic Raft'}</p>`,
+      ...rows.flatMap((cells) => cells[k] ?? []),
+    ),
+  )
+  const link = contents.replace(CODE, '').trim()
+  return element('pair', rule, element('pair-code', ...columns), link)
 }
 
-/** Returns a pattern for a `region` block that quotes a file with the given extension. */
-const excerpt = (extension: string): string =>
-  String.raw`<!-- region \S+\.${extension} .*\n(?:(?!<!-- /region).*\n)*<!-- /region -->\n+`
+/** Returns a page in which each block is one element, with its rule, its columns and its link. */
+export const layOutPairs = (page: string): string =>
+  page.replace(BLOCK, (block, rule: string | undefined, marker: string, contents: string) => {
+    const pair = parsePair(marker)
+    return pair === undefined ? block : layOut(pair, rule ?? '', contents)
+  })
 
-/** Wraps each TLA+ excerpt and the TypeScript excerpt directly after it in one element. */
-export const pairExcerpts = (page: string): string =>
-  page.replace(
-    new RegExp(excerpt('tla') + excerpt('ts'), 'g'),
-    (both) => `<div class="excerpts">\n\n${both}\n</div>\n\n`,
-  )
+/** Returns the Markdown of each action's block in a page, including its rule. */
+export const actionBlocks = (page: string): readonly { action: string; text: string }[] =>
+  [...page.matchAll(BLOCK)].flatMap(([text, , marker = '']) => {
+    const pair = parsePair(marker)
+    const action = pair && actionOf(pair)
+    return action === undefined ? [] : [{ action, text }]
+  })
+
+/**
+ * Returns Markdown with the lessons' block for each action of basic Raft, in the order of `Next`,
+ * followed by both complete files.
+ */
+export const sideBySide = (lessons: readonly string[], tla: string, ts: string): string =>
+  [
+    ...lessons
+      .flatMap(actionBlocks)
+      .toSorted((a, b) => tla.lastIndexOf(`: ${a.action}(`) - tla.lastIndexOf(`: ${b.action}(`))
+      .map(({ action, text }) => `## ${action}\n\n${text}`),
+    '## Complete files',
+    '::: code-group',
+    fenced('tla [Raft.tla]', tla.trimEnd()),
+    fenced('ts [Raft.ts]', ts.trimEnd()),
+    ':::',
+  ].join('\n\n')

@@ -1,8 +1,14 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { rights } from 'fp-ts/lib/ReadonlyArray.js'
+import { narrowTla } from '../../scripts/pages/Narrow.ts'
 import { commandsNotRun, expandPage, shownRegions } from '../../scripts/pages/Page.ts'
+import { actionOf, COLUMNS, optionSetsOf, pairsIn } from '../../scripts/pages/Pair.ts'
+import { extractRegion } from '../../scripts/pages/Region.ts'
+import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { pages, loadSources } from '../../scripts/pages.ts'
+import { stepsOfBoth, syntaxOf } from './excerpts.ts'
 
 const sources = await loadSources(pages())
 
@@ -35,3 +41,27 @@ test('the documentation shows every action in both TLA+ and TypeScript', (t) => 
   t.true(ACTIONS.length > 0)
   t.deepEqual(notShown, [])
 })
+
+const pairs = pages().flatMap((page) => pairsIn(readFileSync(page, 'utf8')))
+
+test('breaking the lines of TLA+ definitions preserves their syntax trees', async (t) => {
+  const grammar = await readGrammar()
+  for (const pair of pairs)
+    for (const options of optionSetsOf(pair)) {
+      const module = sources.version(options)?.tla ?? ''
+      const names = pair.rows.flatMap(({ tla }) => tla)
+      for (const text of rights(names.map((name) => extractRegion('Raft.tla', module, name))))
+        t.deepEqual(syntaxOf(grammar, narrowTla(text, COLUMNS)), syntaxOf(grammar, text))
+    }
+})
+
+for (const pair of pairs) {
+  const [name, options = []] = [actionOf(pair), optionSetsOf(pair).at(-1)]
+  if (name === undefined || options.length === 0) continue
+  test(`the lesson's version of ${name} agrees with the full core in its scenario`, (t) => {
+    const steps = stepsOfBoth(sources.version(options)?.ts ?? '', options, pair.scenario ?? '')
+    // The full core also has the fields of the other options.
+    for (const { action, specialized, full } of steps)
+      if (action === name) t.like(full, specialized)
+  })
+}

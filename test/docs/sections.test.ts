@@ -42,7 +42,14 @@ const constantsOf = (file: string): readonly string[] =>
     .map(({ name }) => name.getText())
 
 /** Definitions that the pages need not show, because the excerpts inline or replace them. */
-const UNFOLDED = ['safetyVars', 'SafetySpec', 'TracksLeaderContact', 'IsNoOp', 'OnStableStorage']
+const UNFOLDED = [
+  'safetyVars',
+  'SafetySpec',
+  'TracksLeaderContact',
+  'tracksLeaderContact',
+  'IsNoOp',
+  'OnStableStorage',
+]
 
 /** The actions that are disjuncts of `Next`. */
 const actions = ((): readonly string[] => {
@@ -78,7 +85,7 @@ for (const section of MODULES) {
   if (!existsSync(rules)) continue
   test(`the documentation shows every rule and helper in ${rules}`, (t) => {
     t.deepEqual(
-      constantsOf(rules).filter((name) => !shown.has(`.ts ${name}`)),
+      constantsOf(rules).filter((name) => !shown.has(`.ts ${name}`) && !UNFOLDED.includes(name)),
       [],
     )
   })
@@ -94,9 +101,9 @@ for (const page of new Set(Object.values(LESSONS)))
     t.true(parts.length > LESSON_PARTS.length)
   })
 
-/** Returns the source excerpts that a page shows between `<!-- region -->` markers. */
+/** Returns the source excerpts that a page shows in `region` and `pair` blocks. */
 const blocksOf = (page: string): readonly string[] =>
-  [...page.matchAll(/^<!-- region .* -->\n([^]*?)^<!-- \/region -->$/gm)].map(
+  [...page.matchAll(/^<!-- (?:region|pair)\b.* -->\n([^]*?)^<!-- \/\w+ -->$/gm)].map(
     ([, text = '']) => text,
   )
 
@@ -118,7 +125,7 @@ test('excerpts on the Learn Raft pages mention no option and no option-specific 
 })
 
 const isValidLink = (page: string, link: string): boolean => {
-  const [path = '', anchor] = link.split('#')
+  const [path = '', anchor] = link.replace(/\?step=.*/, '').split('#')
   const file = path === '' ? page : join(dirname(page), path)
   if (!existsSync(file)) return false
   return (

@@ -13,7 +13,6 @@ const FRONTMATTER = {
   'index.md': { aside: false, sidebar: false, next: false, pageClass: 'home' },
   'check/in-the-browser.md': { aside: false, pageClass: 'wide' },
   'learn/playground.md': { layout: 'page', sidebar: false },
-  'reference/basic-raft.md': { aside: false, sidebar: false, pageClass: 'wide' },
 }
 
 const repository = repositoryUrl(process.env)

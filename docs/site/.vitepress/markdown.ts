@@ -1,9 +1,9 @@
 /** Markdown plugins that adapt the pages in `docs`, which are written for GitHub, to the site. */
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import type { MarkdownOptions } from 'vitepress'
 import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
-import { pairExcerpts, sideBySide } from '../../../scripts/site/SideBySide.ts'
-import { highlightDiff, highlightTla } from '../../../scripts/site/Highlight.ts'
+import { layOutPairs, sideBySide } from '../../../scripts/site/SideBySide.ts'
+import { highlightDiff, highlightTla, markDiff } from '../../../scripts/site/Highlight.ts'
 
 type Markdown = Parameters<NonNullable<MarkdownOptions['config']>>[0]
 
@@ -27,6 +27,7 @@ const showComponents = ({ renderer }: Markdown): void => {
 
 const basicRaft = (): string =>
   sideBySide(
+    readdirSync('docs/learn').map((name) => readFileSync(`docs/learn/${name}`, 'utf8')),
     readFileSync('docs/basic/Raft.tla', 'utf8'),
     readFileSync('docs/basic/Raft.ts', 'utf8'),
   )
@@ -34,8 +35,7 @@ const basicRaft = (): string =>
 /** Puts code blocks side by side or in tabs. On GitHub, they simply follow one another. */
 const arrangeCodeBlocks = ({ core }: Markdown): void => {
   core.ruler.before('normalize', 'arrange-code-blocks', (state) => {
-    state.src = pairExcerpts(state.src)
-      .replace('<!-- side by side -->', basicRaft)
+    state.src = layOutPairs(state.src.replace('<!-- side by side -->', basicRaft))
       .replaceAll('<!-- tabs -->', '::: code-group')
       .replaceAll('<!-- /tabs -->', ':::')
   })
@@ -102,7 +102,8 @@ export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => (
     const { highlight } = md.options
     md.options.highlight = (code, language, attributes) => {
       if (language === 'tla') return highlightTla(code)
-      // All diff blocks in the pages contain TLA+.
+      if (language === 'diff' && attributes === 'ts')
+        return markDiff(code, (source) => highlight?.(source, 'ts', '') ?? '')
       if (language === 'diff') return highlightDiff(code)
       return highlight?.(code, language, attributes) ?? ''
     }

@@ -1,11 +1,12 @@
 /**
- * Partially evaluates the TypeScript core with all options disabled, producing a single module.
+ * Partially evaluates the TypeScript core for a set of options, producing a single module.
  * Known values replace expressions, and the compiler's diagnostics identify the code that becomes
  * unused.
  */
 import ts from 'typescript'
 import { type CommentFilter, wrapText } from './Comments.ts'
 import {
+  isFieldName,
   unparenthesized,
   type CoreFacts,
   type CoreAssumptions,
@@ -18,9 +19,11 @@ const WIDTH = 97
 
 const nodesIn = (node: ts.Node): readonly ts.Node[] => {
   const nodes: ts.Node[] = []
-  ts.forEachChild(node, (child) => {
-    nodes.push(child, ...nodesIn(child))
-  })
+  const visit = (child: ts.Node): void => {
+    nodes.push(child)
+    ts.forEachChild(child, visit)
+  }
+  ts.forEachChild(node, visit)
   return nodes
 }
 
@@ -57,7 +60,7 @@ const deriveFacts = (
   assumptions: CoreAssumptions,
   filterComment: CommentFilter,
 ): CoreFacts => {
-  const never = new Set<string>()
+  const never = new Set(assumptions.tags)
   const isRemoved = (node: ts.Node): boolean => {
     const docComment = docCommentOf(node)
     const isOfNever = ts.isPropertySignature(node) && never.has(node.type?.getText() ?? '')
@@ -101,7 +104,7 @@ const functionsIn = (source: ts.SourceFile): ReadonlyMap<string, ts.ArrowFunctio
 /** A function is inlined if folding reduces its body to at most this many tokens. */
 const MAX_INLINE_TOKENS = 4
 
-/** Returns a function's body, or '' for a block or object literal, which is never inlined. */
+/** Returns a function's body, or '' for a block or object literal, which is not short. */
 const bodyOf = ({ body }: ts.ArrowFunction): string => {
   const text = ts.isBlock(body) ? '{' : unparenthesized(body)
   return text.startsWith('{') ? '' : text
@@ -109,15 +112,32 @@ const bodyOf = ({ body }: ts.ArrowFunction): string => {
 
 /** Returns a function's body with the call's arguments substituted for its parameters. */
 const inlineCall = (value: ts.ArrowFunction, args: readonly string[]): string => {
-  const names = value.parameters.map(({ name }) => name.getText())
-  return `(${bodyOf(value).replace(/(?<![.\w])\w+/g, (word) => args[names.indexOf(word)] ?? word)})`
+  const { body, parameters } = value
+  const values = new Map(
+    parameters.flatMap(({ name }, k): readonly (readonly [string, string | undefined])[] =>
+      ts.isObjectBindingPattern(name)
+        ? name.elements.map((one) => [
+            one.name.getText(),
+            `${args[k] ?? ''}.${(one.propertyName ?? one.name).getText()}`,
+          ])
+        : [[name.getText(), args[k]]],
+    ),
+  )
+  const edits = [body, ...nodesIn(body)].filter(ts.isIdentifier).flatMap((node) => {
+    const { parent, text: name } = node
+    const argument = values.get(name) ?? name
+    if (isFieldName(node) || argument === name) return []
+    const text = ts.isShorthandPropertyAssignment(parent) ? `${name}: ${argument}` : argument
+    return [{ start: node.getStart() - body.getStart(), end: node.end - body.getStart(), text }]
+  })
+  return `(${applyEdits(body.getText(), edits)})`
 }
 
 /** Returns call replacements for functions to inline and for type guards that are always false. */
 const callsOf = (
   before: ReadonlyMap<string, string>,
   source: ts.SourceFile,
-  { never }: CoreFacts,
+  { never, isInSpecification }: CoreFacts,
 ): CoreFacts['calls'] => {
   const calls = [...functionsIn(source)].map(([name, value]) => {
     const { type } = value
@@ -125,7 +145,7 @@ const callsOf = (
       return [name, () => 'false'] as const
     const body = bodyOf(value)
     const length = body.match(/\w+|[^\w\s.,;()]+/g)?.length ?? Infinity
-    return length <= MAX_INLINE_TOKENS && body !== before.get(name)
+    return length <= MAX_INLINE_TOKENS && body !== before.get(name) && !isInSpecification(name)
       ? ([name, (args: readonly string[]) => inlineCall(value, args)] as const)
       : undefined
   })
@@ -205,8 +225,11 @@ const withoutMembers = (text: string, { fields, never, isRemoved }: CoreFacts): 
  */
 const withoutParameter = (node: ts.ParameterDeclaration): readonly TextEdit[] => {
   const declaration = node.parent.parent
-  if (!ts.isVariableDeclaration(declaration) || declaration.type !== undefined)
-    return [{ start: node.name.getStart(), end: node.name.getStart(), text: '_' }]
+  if (!ts.isVariableDeclaration(declaration) || declaration.type !== undefined) {
+    // The only parameter that a rule destructures and may then not need is its first.
+    const text = ts.isIdentifier(node.name) ? `_${node.name.text}` : '_constants'
+    return [{ start: node.name.getStart(), end: node.name.end, text }]
+  }
   const name = declaration.name.getText()
   const k = node.parent.parameters.indexOf(node)
   const args = nodesIn(node.getSourceFile()).flatMap((one) =>
@@ -229,11 +252,46 @@ const withoutUnused = (text: string): string => {
     (at) => removable.findLast((node) => node.getStart() <= at && at < node.getEnd()) ?? [],
   )
   const empty = removable.filter(
-    (node) => ts.isParameter(node) && /^\{\s*\}$/.test(node.name.getText()),
+    (node) =>
+      (ts.isParameter(node) || ts.isVariableStatement(node)) &&
+      /^(const )?\{\s*\}/.test(node.getText()),
   )
   const edits = [...new Set([...unread, ...empty])].flatMap((node) =>
     ts.isParameter(node) ? withoutParameter(node) : [deleteNode(node)],
   )
+  return applyEdits(text, edits)
+}
+
+/** Replaces each call to one of the named functions with that function's body. */
+const inlineWrappers = (text: string, names: readonly string[]): string => {
+  const { source } = analyzeSource(text)
+  const functions = functionsIn(source)
+  const edits = nodesIn(source)
+    .filter(ts.isCallExpression)
+    .flatMap((call) => {
+      const name = call.expression.getText()
+      const wrapper = names.includes(name) ? functions.get(name) : undefined
+      if (wrapper === undefined) return []
+      const args = call.arguments.map((one) => one.getText())
+      return [{ start: call.getStart(), end: call.end, text: inlineCall(wrapper, args) }]
+    })
+  return applyEdits(text, edits)
+}
+
+/** Inlines each local array or object literal whose only use is a spread. */
+const inlineSpreads = (text: string): string => {
+  const declarations = nodesIn(analyzeSource(text).source).filter(ts.isVariableDeclaration)
+  const edits = declarations.flatMap(({ name, initializer: value, parent }) => {
+    const scope = parent.parent.parent
+    if (value === undefined || !ts.isBlock(scope)) return []
+    if (!ts.isArrayLiteralExpression(value) && !ts.isObjectLiteralExpression(value)) return []
+    const [use, ...others] = nodesIn(scope).filter(
+      (node) => node !== name && ts.isIdentifier(node) && node.text === name.getText(),
+    )
+    return others.length === 0 && use?.parent.getText().startsWith('...') === true
+      ? [{ start: use.getStart(), end: use.end, text: value.getText() }]
+      : []
+  })
   return applyEdits(text, edits)
 }
 
@@ -276,5 +334,8 @@ export const specializeCore = (
   const evaluate = (one: string): string =>
     untilFixedPoint(one, (each) => foldExpressions(each, before, known))
   const members = untilFixedPoint(original, evaluate, (one) => withoutMembers(one, known))
-  return filterComments(untilFixedPoint(members, withoutUnused, evaluate), filterComment)
+  const prune = (one: string): string =>
+    untilFixedPoint(one, (each) => untilFixedPoint(each, withoutUnused), evaluate)
+  const inlined = untilFixedPoint(prune(members), (one) => inlineWrappers(one, known.wrappers))
+  return filterComments(prune(inlineSpreads(inlined)), filterComment)
 }

@@ -81,10 +81,12 @@ const define = (name: string, scope: Scope): FoldedDefinition | undefined => {
     body.children[1]?.type === 'cup' ||
     /^\w+ \( \w+ , \w+ \[/.test(body.tokens)
   const maxTokens = neverInline ? 0 : body.type === 'tuple_literal' ? 3 : MAX_INLINE_TOKENS
+  // Without snapshots, a slice of the log is SubSeq under another name.
+  const isAlias = /^SubSeq \( log \[ i \] , \w+ , \w+ \)$/.test(body.tokens)
   const folded = {
     body,
     parameters: parameters.filter((one) => mentions(body, one) || !mentions(before, one)),
-    isInlined: body.tokens !== before.tokens && lengthOf(body) <= maxTokens,
+    isInlined: body.tokens !== before.tokens && (isAlias || lengthOf(body) <= maxTokens),
   }
   done.set(name, folded)
   return folded

@@ -21,8 +21,13 @@ const OPTIONS: ts.CompilerOptions = {
   noUnusedParameters: true,
 }
 
-export const analyzeSource = (text: string) => {
-  const source = ts.createSourceFile(FILE, text, ts.ScriptTarget.ES2023, true)
+const analyze = (text: string) => {
+  const source = ts.createSourceFile(
+    FILE,
+    text,
+    { languageVersion: ts.ScriptTarget.ES2023, jsDocParsingMode: ts.JSDocParsingMode.ParseNone },
+    true,
+  )
   const program = ts.createProgram([FILE], OPTIONS, {
     ...ts.createCompilerHost(OPTIONS),
     getSourceFile: (name) => (name === FILE ? source : undefined),
@@ -37,6 +42,12 @@ export const analyzeSource = (text: string) => {
         .flatMap(({ code, start = 0 }) => (UNUSED.has(code) ? [start] : [])),
   }
 }
+
+let latest: ReturnType<typeof analyze> | undefined
+
+/** Parses and binds a file. Reuses the latest result, because many passes change nothing. */
+export const analyzeSource = (text: string) =>
+  (latest = latest?.source.text === text ? latest : analyze(text))
 
 /** Returns the text with the edits applied. An edit that starts inside another edit is skipped. */
 export const applyEdits = (text: string, edits: readonly TextEdit[]): string => {

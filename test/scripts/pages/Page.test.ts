@@ -9,8 +9,10 @@ import type { ShellResult, PageSources } from '../../../scripts/pages/Page.ts'
 
 const sourcesWith = (result: ShellResult): PageSources => ({
   read: (file) => (file === 'M.tla' ? 'A == 1\nB == 2\n' : undefined),
-  option: (name) =>
-    name === 'Fast' ? { before: 'A == 1\nB == 2\n', after: 'A == 1\nB == 3\nC == 4\n' } : undefined,
+  version: (options) =>
+    options.length === 0
+      ? { tla: 'A == 1\nB == 2\n', ts: 'const a = 1\nconst b = 2\n' }
+      : { tla: 'A == 1\nB == 3\nC == 4\n', ts: 'const a = 1\nconst b = 3\nconst four = 4\n' },
   run: () => result,
 })
 
@@ -28,19 +30,34 @@ test('a region block replaces its previous content, and expanding it again chang
   t.deepEqual(expandPage(expected.text, sources), expected)
 })
 
-const adds = (body: string, mark = 'Fast: C B'): string =>
-  page(`<!-- adds ${mark} -->`, body, '<!-- /adds -->')
+const pair = (mark: string, body = 'old'): string =>
+  page(`<!-- pair${mark} -->`, body, '<!-- /pair -->')
 
-test('an adds block shows new definitions in full and changed definitions as diffs', (t) => {
-  const expected = adds('```tla\nC == 4\n```\n```diff\n-B == 2\n+B == 3\n```')
-  t.deepEqual(expandPage(adds('old'), sources), { text: expected, problems: [] })
+test('a pair block shows an option’s new definitions in full and its changes as diffs', (t) => {
+  const mark = ' with PreVote: C | four; B'
+  const cells = [
+    '```tla\nC == 4\n```',
+    '```ts\nconst four = 4\n```',
+    '```diff tla\n-B == 2\n+B == 3\n```',
+    '```diff ts\n-const b = 2\n+const b = 3\n```',
+  ]
+  t.deepEqual(expandPage(pair(mark), sources), { text: pair(mark, cells.join('\n')), problems: [] })
 })
 
-test('an adds block reports an unchanged definition, a missing definition or an unknown option', (t) => {
-  const problemOf = (mark: string) => expandPage(adds('old', mark), sources).problems
-  t.deepEqual(problemOf('Fast: A'), ['3: option Fast does not add or change the definition A'])
-  t.deepEqual(problemOf('Fast: D'), ['3: option Fast does not add or change the definition D'])
-  t.deepEqual(problemOf('Slow: A'), ['3: unknown option Slow'])
+test('a pair block reports a missing definition, option or scenario', (t) => {
+  const problemOf = (mark: string) => expandPage(pair(mark), sources).problems
+  t.deepEqual(problemOf(': A | four'), ['3: with these options, Raft.ts does not define four'])
+  t.deepEqual(problemOf(' with Slow: A'), ['3: unknown option Slow'])
+  t.deepEqual(problemOf(' in No/Run: A'), ['3: traces/No/Run.scenario: no such file'])
+})
+
+test('a run block collapses the states of a counterexample, but not the bug', (t) => {
+  const output = 'Bug: b\nThe shortest counterexample has 2 states. Changes:\n\nState 1\nState 2\n'
+  const { text } = expandPage(run(''), sourcesWith({ exit: 0, output }))
+  t.regex(
+    text,
+    /Bug: b\n```\n<details>.*2 states.*\n\n```text\nState 1\nState 2\n```\n\n<\/details>/,
+  )
 })
 
 test('a run block shows the command and its output', (t) => {

@@ -1,21 +1,22 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { pairExcerpts, sideBySide } from '../../../scripts/site/SideBySide.ts'
+import { layOutPairs, sideBySide } from '../../../scripts/site/SideBySide.ts'
 
-test('each of the 13 server actions in basic Raft is paired with its TypeScript rule', (t) => {
-  const page = sideBySide(
-    readFileSync('docs/basic/Raft.tla', 'utf8'),
-    readFileSync('docs/basic/Raft.ts', 'utf8'),
-  )
-  const pairs = page.split(/^## /m).slice(1, -1)
-  t.is(pairs.length, 13)
-  for (const pair of pairs) t.regex(pair, /^(\w+)\n[^]*\n\1\([^]*```ts[^]*const \1\b/)
+const textOf = (file: string): string => readFileSync(file, 'utf8')
+
+test('the page on basic Raft has the rule and the code of all 15 actions', (t) => {
+  const lessons = readdirSync('docs/learn').map((name) => textOf(`docs/learn/${name}`))
+  const page = sideBySide(lessons, textOf('docs/basic/Raft.tla'), textOf('docs/basic/Raft.ts'))
+  const sections = page.split(/^## /m).slice(1, -1)
+  t.is(sections.length, 15)
+  for (const section of sections) t.regex(section, /^(\w+)\n\n> [^]*```tla\n\1\(/)
 })
 
-test('a TLA+ excerpt is paired only with a TypeScript excerpt that directly follows it', (t) => {
-  const [tla, ts] = ['Raft.tla', 'Raft.ts'].map(
-    (file) => `<!-- region ${file} Timeout -->\ncode\n<!-- /region -->\n`,
+test('a block is laid out by column, and an empty cell keeps the rows aligned', (t) => {
+  const code = ['A1', 'A2', 'B2'].map((text) => `\`\`\`\n${text}\n\`\`\`\n`).join('')
+  const html = layOutPairs(`> RULE\n\n<!-- pair: X |; Y -->\n${code}LINK\n<!-- /pair -->`)
+  t.is(
+    html.match(/RULE|TLA\+|TypeScript|[AB]\d|<div><\/div>|LINK/g)?.join(' '),
+    'RULE TLA+ A1 A2 TypeScript <div></div> B2 LINK',
   )
-  t.is(pairExcerpts(`${tla}${tla}${ts}`), `${tla}<div class="excerpts">\n\n${tla}${ts}\n</div>\n\n`)
-  for (const page of [`${ts}${tla}`, `${tla}text\n${ts}`]) t.is(pairExcerpts(page), page)
 })

@@ -2,6 +2,7 @@ import { defineAsyncComponent } from 'vue'
 import DefaultTheme from 'vitepress/theme-without-fonts'
 import { installSymbolTooltips } from '../../symbols/symbolTooltips.ts'
 import './style.css'
+import './pair.css'
 
 /**
  * Returns an async component loader that defers `load(pageName)` until the component is visible.

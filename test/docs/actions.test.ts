@@ -1,0 +1,76 @@
+/** Checks the block that the lessons show for each action. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { linkedStepOf, runAt } from '../../docs/site/playground/Address.ts'
+import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
+import { COLUMNS, pairsIn } from '../../scripts/pages/Pair.ts'
+import { hrefOf } from '../../scripts/site/Links.ts'
+import { actionBlocks } from '../../scripts/site/SideBySide.ts'
+import { runRule } from '../../src/raft/Actions.ts'
+import type { RunMoment } from '../../src/sim/scenario/Run.ts'
+import { ACTIONS } from '../../src/trace/RaftTrace.ts'
+import { LESSONS } from './sections.ts'
+
+const lessons = [...new Set(Object.values(LESSONS))].map((page) => readFileSync(page, 'utf8'))
+const blocks = lessons.flatMap(actionBlocks)
+
+test('every action has exactly one block', (t) => {
+  t.deepEqual(
+    blocks.map(({ action }) => action).toSorted(),
+    [...ACTIONS, 'DropMessage', 'DuplicateMessage'].toSorted(),
+  )
+})
+
+const running = ({ cluster }: RunMoment): number =>
+  Object.values(cluster.nodes).filter(({ up }) => up).length
+
+/** Returns the actions of a step, found from its states rather than the trace that links use. */
+const actionsTaken = (before: RunMoment, after: RunMoment): readonly string[] => {
+  if (running(after) > running(before)) return ['Restart']
+  const attempts = actionsBetween(before, after)
+  const added = after.cluster.inFlight.length - before.cluster.inFlight.length
+  if (attempts.length === 0 && added !== 0) return [added > 0 ? 'DuplicateMessage' : 'DropMessage']
+  return attempts.flatMap(({ action, cluster }) => {
+    const server = cluster.servers['m' in action ? action.m.dest : action.i]
+    return server && runRule(before.cluster.constants, server, action)._tag === 'Some'
+      ? [action.action]
+      : []
+  })
+}
+
+const loadScenario = (name: string) =>
+  Promise.resolve(readFileSync(`traces/${name}.scenario`, 'utf8'))
+
+for (const { action, text } of blocks)
+  test(`the block for ${action} cites its rule and links to a step that takes it`, async (t) => {
+    t.regex(text, /^> \*\*[^*]*§\d[^*]*\*\* \w/)
+    const [, link = ''] = /in a run\]\((.*?)\)/.exec(text) ?? []
+    const [, fragment = ''] = hrefOf(undefined, 'learn/terms.md', link)?.split('#') ?? []
+    const [run, step] = [await runAt(fragment, loadScenario), linkedStepOf(fragment)]
+    const [before, after] = run?._tag === 'Right' && step ? run.right.slice(step.index - 1) : []
+    if (before === undefined || after === undefined) throw new Error(`${link} opens no step`)
+    t.is(step?.action, action)
+    t.true(actionsTaken(before, after).includes(action))
+    const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)
+    if (pairsIn(text)[0]?.option === undefined) t.deepEqual(enabled, [])
+  })
+
+test('only pair blocks put excerpts side by side, and no excerpt tests an option', (t) => {
+  for (const lesson of lessons) {
+    t.notRegex(lesson, /<!-- \/(region|pair) -->\s*<!-- (region|pair)/)
+    for (const code of lesson.match(/^```(diff )?(ts|tla)\n[^]*?^```$/gm) ?? [])
+      t.notRegex(code, /\boptions\.|\\in Options/)
+  }
+})
+
+test('the code in every pair block fits its column', (t) => {
+  const pairs = lessons.join('').match(/^<!-- pair[^]*?^<!-- \/pair/gm) ?? []
+  const lines = [...pairs.join('\n').matchAll(/^```(diff)?.*\n([^]*?)^```$/gm)].flatMap(
+    ([, diff, code = '']) => code.split('\n').map((line) => line.slice(diff === undefined ? 0 : 1)),
+  )
+  t.true(lines.length > 0)
+  t.deepEqual(
+    lines.filter((line) => line.length > COLUMNS),
+    [],
+  )
+})
