@@ -49,7 +49,7 @@ test('the HTML report opens at the divergent line and highlights the false conju
   const size = { width: 1180, height: 560 }
   const example = await open('traces/examples/old-term-committed.ndjson', size)
   const { page, requests, errors, panel } = example
-  t.regex(await panel(), /^Line 25: s1, AdvanceCommitIndex\n/)
+  t.regex(await panel(), /^Line 25: s1, AdvanceCommitIndex\n+TermAt.* is false\n/)
   t.is(await page.locator('.panel:visible .false').innerText(), 'TermAt(i, N) = currentTerm[i]')
   t.true(await page.locator('label', { hasText: 'violates CommitOwnTerm' }).isVisible())
   t.is(requests.length, 1, 'the report must not load any other resource')

@@ -1,7 +1,5 @@
 /** Renders the explanation of a failed or inconclusive run for the HTML report. */
-import type { Divergence, RenderedConjunct, Reason } from '../../check/reasons/Divergence.ts'
-import { sectionOf } from '../../mapping/sections.ts'
-import { showSpan } from '../../tla/Embedding.ts'
+import type { Divergence } from '../../check/reasons/Divergence.ts'
 import { failsRun } from '../../check/ConformanceResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
@@ -11,44 +9,32 @@ import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
 import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
+import { type FalseCondition, falseConditionsOf } from './FalseCondition.ts'
 
-const conjunct = ({ text, span, values, error }: RenderedConjunct): readonly Markup[] => [
-  element('p', {}, element('code', { class: 'false' }, text), ` ${showConjunctResult(error)}`),
+const condition = ({ text, place, values, error }: FalseCondition): Markup =>
   element(
-    'table',
-    { class: 'values' },
-    ...values.map((value) =>
-      element(
-        'tr',
-        {},
-        element('th', { scope: 'row' }, value.text),
-        element('td', {}, value.shown),
-      ),
-    ),
-  ),
-  element('p', { class: 'place' }, `${showSpan(span)}${sectionOf(span.file)}`),
-]
-
-const reason = (mismatch: Reason): readonly Markup[] => {
-  if (mismatch._tag === 'NotEnabled')
-    return [
-      element('h3', {}, `${mismatch.action} is not enabled`),
-      ...mismatch.conjuncts.flatMap(conjunct),
-    ]
-  const [first = '', ...rest] = showReason(mismatch)
-  return [
-    element('h3', {}, first.trim().replace(/:$/, '')),
-    element('pre', { class: 'reason' }, textOf(rest.map((line) => line.replace(/^ {6}/, '')))),
-  ]
-}
+    'div',
+    { class: 'condition' },
+    element('p', {}, element('code', { class: 'false' }, text), ` ${showConjunctResult(error)}`),
+    ...values.map((value) => element('code', { class: 'value' }, `${value.text} = ${value.shown}`)),
+    ...(place === undefined ? [] : [element('p', { class: 'place' }, place)]),
+  )
 
 const sentence = (text: string): Markup => element('p', { class: 'property' }, text)
 
-const showDeviation = ({ server, unexplained, reasons }: Divergence): readonly Markup[] => [
+const details = (lines: readonly string[]): Markup =>
+  element(
+    'details',
+    {},
+    element('summary', {}, 'Details'),
+    element('pre', { class: 'reason' }, textOf(lines)),
+  )
+
+const showDeviation = ({ server, unexplained, reasons }: Divergence, assessment: string) => [
   ...(unexplained.length > 0 ? unexplained.map((each) => each.reason) : reasons)
     .flatMap((each) => [describeDeviation(server, each), ...showFigure2Rule(each)])
     .map(sentence),
-  ...reasons.flatMap(reason),
+  details([assessment, ...reasons.flatMap(showReason)]),
 ]
 
 /** The most serious finding of a run. */
@@ -74,12 +60,13 @@ export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
     .flatMap(({ headline, body: [summary = '', ...rest] }) => [
       element('h3', {}, headline),
       ...(headline.startsWith('conformance') && failing?.divergence !== undefined
-        ? [...showDeviation(failing.divergence), sentence(showAssessment(failing))]
-        : [sentence(summary), element('pre', { class: 'reason' }, textOf(rest))]),
+        ? showDeviation(failing.divergence, showAssessment(failing))
+        : [sentence(summary), ...(rest.length === 0 ? [] : [details(rest)])]),
     ])
+  const conditions = falseConditionsOf(checked).map(condition)
   return {
     at: first.at,
     summary: first.headline,
-    explanation: element('div', { class: 'explanation' }, ...parts),
+    explanation: element('div', { class: 'explanation' }, ...conditions, ...parts),
   }
 }

@@ -69,13 +69,14 @@ input:focus-visible + label { outline: 2px solid var(--accent); outline-offset: 
 const PANEL = `
 .panel { display: none; position: fixed; right: 0; top: 0; bottom: 0; width: 41vw; overflow: auto; padding: 16px 20px; background: var(--raised); border-left: 1px solid var(--border) }
 input:checked ~ .panel { display: block }
-.explanation { background: var(--error-background); border-left: 4px solid var(--error); padding: 2px 12px 10px }
-.explanation h3 { color: var(--text); margin-top: 10px }
+.explanation { padding-bottom: 12px; border-bottom: 1px solid var(--border); overflow-wrap: anywhere }
+.condition { background: var(--error-background); border-left: 4px solid var(--error); padding: 6px 12px }
+.explanation h3 { color: var(--text) }
 .explanation p { margin: 4px 0 }
 .explanation pre { margin: 4px 0 }
-.false { font-size: 14px; font-weight: 700; color: var(--error) }
-.property { font-weight: 600 }
-.place { color: var(--muted) }
+.false { font-size: 17px; font-weight: 700; color: var(--error) }
+.value { display: inline-block; margin: 2px 6px 2px 0; padding: 1px 6px; border-radius: 4px; background: var(--background); font-size: 13px }
+.place { font-size: 12px; color: var(--muted) }
 .changed td, .changed th { background: var(--changed) }
 small { display: block; color: var(--muted) }
 .acts th { color: var(--accent) }

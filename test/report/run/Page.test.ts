@@ -163,6 +163,40 @@ for (const [name, lines, summary, sentence] of FAILURES)
     t.regex(textsOf(page, 'property')[0] ?? '', sentence)
   })
 
+const example = (name: string): string => readFileSync(`traces/examples/${name}.ndjson`, 'utf8')
+
+const SECOND_VOTE = [
+  { server: 's1', action: 'Timeout' },
+  { server: 's2', action: 'Timeout' },
+  {
+    server: 's2',
+    message: { type: 'RequestVoteRequest', source: 's1', term: 1 },
+    sent: [{ type: 'RequestVoteResponse', dest: 's1', term: 1, voteGranted: true }],
+  },
+] as const
+
+for (const [name, trace, condition, value] of [
+  [
+    'a disabled action',
+    example('old-term-committed'),
+    'TermAt(i, N) = currentTerm[i]',
+    'currentTerm[i] = 3',
+  ],
+  [
+    'a second vote',
+    traceOf(SECOND_VOTE),
+    'votedFor[i] \\in {Nil, m.source}',
+    'votedFor[i] = &quot;s2&quot;',
+  ],
+  ['a wrong value', traceOf(RUNS.suspicious), 'currentTerm = 1', 'currentTerm = 7'],
+] as const)
+  test(`the explanation of ${name} starts with the false condition and its values`, async (t) => {
+    const page = await pageOfTrace(trace)
+    t.regex(page, /<div class="explanation"><div class="condition">/)
+    t.is(textsOf(page, 'false')[0], condition)
+    t.true(textsOf(page, 'value').includes(value))
+  })
+
 test('the detail panel shows the number of possible states if there are several', (t) => {
   const page = pageOf(conforming)
   t.is(page.match(/after this line \(one of 3 possible states\)/g)?.length, 1)
@@ -197,7 +231,8 @@ test('a violation in the header is shown above the list of steps', async (t) => 
   })
   const initial = { s1: holding('x'), s2: holding('y') }
   const page = await pageOfTrace(traceOf([{ server: 's3', action: 'Timeout' }], { initial }))
-  t.regex(page, /<div class="explanation"><h3>safety: violates LogMatching.*<main>/s)
+  t.regex(page, /<div class="explanation">.*<h3>safety: violates LogMatching.*<main>/s)
+  t.deepEqual(textsOf(page, 'false'), ['LogMatching'])
   t.notRegex(page, /<em>|not shown/)
 })
 
