@@ -25,9 +25,14 @@ for (const name of [WASM, 'LICENSE']) copyFileSync(join(PACKAGE, name), join('bu
 const NOT_PREPARSED = ['SafetyRules.tla', 'Safety.tla', 'TraceRaft.tla']
 
 const grammar = await readGrammar()
+const parse = (file: string) => {
+  const source = { file, text: readFileSync(file, 'utf8') }
+  return { ...source, syntax: parseModule(grammar, source) }
+}
 const modules = readdirSync('spec')
   .filter((name) => name.endsWith('.tla') && !NOT_PREPARSED.includes(name))
-  .map((name) => ({ file: `spec/${name}`, text: readFileSync(join('spec', name), 'utf8') }))
-  .map((source) => ({ ...source, syntax: parseModule(grammar, source) }))
+  .map((name) => parse(`spec/${name}`))
 mkdirSync('build/spec', { recursive: true })
 writeFileSync('build/spec/syntax.json', JSON.stringify(modules))
+// Only the playground evaluates basic Raft, so the package does not include this file.
+writeFileSync('build/basicSyntax.json', JSON.stringify(parse('docs/basic/Raft.tla')))

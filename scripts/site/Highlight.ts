@@ -91,6 +91,10 @@ const highlighted = (code: string): string => {
   return tokens.map(({ text, kind }, at) => show(text, kind, at === first)).join('')
 }
 
+/** Returns the HTML of each line of TLA+ source. No comment may span several lines. */
+export const highlightTlaLines = (lines: readonly string[]): readonly string[] =>
+  highlighted(lines.join('\n')).split('\n')
+
 const block = (html: string): string => `<pre class="tla" v-pre><code>${html}</code></pre>`
 
 /**

@@ -6,14 +6,7 @@ import { actions, type ActionName } from '../raft/Actions.ts'
 import type { Entry } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import { optionsNamed, type Options, type ServerId, type Term } from '../raft/Server.ts'
-import {
-  commonLength,
-  type FunctionValue,
-  items,
-  createReinterner,
-  type TriedConjunct,
-  tryConjuncts,
-} from '../tla/Embedding.ts'
+import { commonLength, type FunctionValue, items, createReinterner } from '../tla/Embedding.ts'
 import type { CompiledSpec, Value } from '../tla/Tla.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { isSend, namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
@@ -97,10 +90,10 @@ export interface RecentHistory {
   readonly now: Readonly<Record<string, ServerSummary>>
 }
 
-/** The recent history, plus a way to evaluate the conjuncts of each action that was tried. */
+/** The recent history, plus the inputs needed to evaluate each action that was tried. */
 export interface ExplainedHistory extends RecentHistory {
-  /** Returns the conjuncts of the action `steps[step].tried[tried]` and whether each one holds. */
-  readonly conjuncts: (step: number, tried: number) => readonly TriedConjunct[]
+  /** Returns the action `steps[step].tried[tried]`, with its arguments and its state. */
+  readonly attempt: (step: number, tried: number) => ActionAttempt & { readonly spec: CompiledSpec }
 }
 
 interface RecordedStep {
@@ -284,13 +277,13 @@ const buildHistory = (
     steps: recorded.map((step) => showStep(decoders, step)),
     messages: [...received, ...inFlightMessages(decoders, recorded, received)],
     now: Object.fromEntries(now.map(([id, views]) => [id, summarizeServer(decoders, views)])),
-    conjuncts: (step, tried) => {
+    attempt: (step, tried) => {
       const attempt = recorded[step]?.tried[tried]
       if (attempt === undefined)
         throw new Error(`step ${step} has no attempted action at index ${tried}`)
       const { action, args, state } = attempt
       const renew = createReinterner(spec.interner)
-      return tryConjuncts(spec, action, args.map(renew), state.map(renew))
+      return { spec, action, args: args.map(renew), state: state.map(renew) }
     },
   }
 }

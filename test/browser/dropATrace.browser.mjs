@@ -39,7 +39,7 @@ for (const window of [WIDE, NARROW]) {
     const verdict = page.locator('.finding.failed').first()
     t.regex(
       await verdict.innerText(),
-      /^✕ Safety: violates CommitOwnTerm\s+old-term-committed\.ndjson:25/,
+      /^✕ Safety: violates CommitOwnTerm\s+old-term-committed\.ndjson:25\s+TermAt.* is false/,
     )
     t.regex(await verdict.getByRole('list').innerText(), /^line 13: s2 .*\nline 25: s1 /)
     t.is(await page.locator('.finding.failed').count(), 2)
@@ -49,9 +49,9 @@ for (const window of [WIDE, NARROW]) {
     const now = ['s1 leader term 3 1 x', 's2 leader term 2 2 y', 's3 follower term 3 1 x']
     t.deepEqual(await servers(page), now)
     t.regex(await page.locator('.narration > p').innerText(), /^Line 25, s1: no action of the spec/)
-    const failed = page.locator('.fails')
-    t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+TermAt\(i, N\): 1/)
-    t.is(await page.locator('.holds').count(), 6)
+    const failed = page.locator('.fails:visible')
+    t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+1 = 3/)
+    t.is(await page.locator('.holds:visible').count(), 4)
     t.is(await overflow(page), 0, 'the page must not overflow horizontally')
     t.deepEqual(await violations(page), [])
     t.true((await page.locator('.chart .arrow').count()) > 0)

@@ -61,6 +61,21 @@ for (const window of [WIDE, NARROW]) {
   })
 }
 
+test('a split vote is credited during playback, which then stops', async (t) => {
+  const { errors, goal } = await openGoal('learn/leader-election')
+  await act(goal, 's1, follower', 'Time out')
+  await act(goal, 's4, follower', 'Time out')
+  await act(goal, 's4 → s3: RequestVote', 'Deliver')
+  await goal.getByRole('button', { name: 's3 → s4: vote granted' }).waitFor()
+  t.is(await goal.locator('.reached').count(), 0)
+  const play = goal.getByRole('button', { name: 'play', exact: true })
+  await play.click()
+  t.regex(await goal.locator('.reached').innerText(), /^✓ The vote is split/)
+  t.true(await play.isVisible())
+  t.is(await goal.locator('.message').count(), 6)
+  t.deepEqual(errors, [])
+})
+
 test('disabling a different rule in the Safety exercise shows the resulting violation', async (t) => {
   const { errors, goal } = await openGoal('learn/safety')
   await goal.getByRole('combobox').selectOption('LogMatches')

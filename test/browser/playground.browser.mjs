@@ -115,7 +115,7 @@ test('a link to a counterexample pauses at the bug and shows the false conjunct'
     /bug: commitIndex = 1\s+in Raft: not enabled/,
   )
   await page.getByRole('button', { name: 'AdvanceCommitIndex', exact: true }).click()
-  t.regex(await page.locator('.fails').innerText(), /TermAt\(i, N\) = currentTerm\[i\]/)
+  t.regex(await page.locator('.deciding > .fails').innerText(), /TermAt\(i, N\) = currentTerm\[i\]/)
   t.deepEqual(await violations(page), [])
   await page.getByRole('slider').press('End')
   t.regex(await page.locator('.properties .violated').innerText(), /Leader Completeness/)
@@ -189,7 +189,10 @@ test('a rejected command shows the reason and the false conjunct', async (t) => 
     'Not available: s2 is not the leader.',
   )
   await page.getByRole('button', { name: 'ClientRequest' }).click()
-  t.regex(await page.locator('.fails').innerText(), /role\[i\] = "Leader"\s+role\[i\]: "Follower"/)
+  t.regex(
+    await page.locator('.deciding > .fails').innerText(),
+    /role\[i\] = "Leader"\s+"Follower" = "Leader"/,
+  )
   await page.keyboard.press('Escape')
   t.is(await page.getByRole('dialog').count(), 0)
   t.deepEqual(errors, [])

@@ -1,4 +1,5 @@
 import test from 'ava'
+import { explainAction } from '../../docs/site/worker/ActionExplanation.ts'
 import { createChecker } from '../../src/check/Checker.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { createRecentHistory, type ExplainedHistory } from '../../src/check/RecentHistory.ts'
@@ -126,9 +127,8 @@ test('the history of a failed run ends at its first unexplained deviation', asyn
 const triedAt = (recent: ExplainedHistory, step: number) =>
   recent.steps[step]?.tried.map(({ action }, k) => [
     action,
-    ...recent
-      .conjuncts(step, k)
-      .filter(({ holds }) => !holds)
+    ...explainAction(recent.attempt(step, k))
+      .guards.filter(({ holds }) => holds === false)
       .map(({ text }) => text),
   ])
 

@@ -1,5 +1,6 @@
 /** A drop zone that checks trace files in the browser and displays the results. */
 import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
+import type { FalseCondition } from '../../../src/report/run/FalseCondition.ts'
 import { check, type SerializedRun, type TextFile } from '../worker/client.ts'
 import { type TraceFinding, findingsOf, type Paragraph } from './Findings.ts'
 import { RunView } from './RunView.ts'
@@ -28,7 +29,16 @@ const renderParagraph = ({ text, items }: Paragraph): readonly (VNode | null)[] 
       ),
 ]
 
-const renderFinding = ({ verdict, location, headline, paragraphs }: TraceFinding): VNode =>
+const renderCondition = ({ text, values, error }: FalseCondition): VNode =>
+  h('div', { class: 'false-condition' }, [
+    h('div', [h('b', text), error === undefined ? ' is false' : ` cannot be evaluated: ${error}`]),
+    ...values.map((value) => h('span', `${value.text} = ${value.shown}`)),
+  ])
+
+const renderFinding = (
+  { verdict, location, headline, paragraphs }: TraceFinding,
+  conditions: readonly FalseCondition[],
+): VNode =>
   h('div', { class: ['finding', verdict] }, [
     h('header', [
       h('h2', [
@@ -37,12 +47,16 @@ const renderFinding = ({ verdict, location, headline, paragraphs }: TraceFinding
       ]),
       h('span', { class: 'location' }, location),
     ]),
+    ...conditions.map(renderCondition),
     ...paragraphs.flatMap(renderParagraph),
   ])
 
-const renderRun = ({ file, sections, notes, recent, report }: SerializedRun, run: number): VNode =>
+const renderRun = (
+  { file, sections, conditions = [], notes, recent, report }: SerializedRun,
+  run: number,
+): VNode =>
   h('section', { key: file }, [
-    ...findingsOf(sections).map(renderFinding),
+    ...findingsOf(sections).map((finding, k) => renderFinding(finding, k === 0 ? conditions : [])),
     ...notes.map((note) => h('p', note)),
     recent && recent.steps.length > 0 ? h(RunView, { recent, run }) : null,
     report === undefined

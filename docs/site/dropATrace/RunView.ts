@@ -3,7 +3,7 @@ import { computed, defineComponent, h, type PropType, ref, shallowRef, type VNod
 import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/RecentHistory.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
-import { conjunctsAt } from '../worker/client.ts'
+import { explainAt } from '../worker/client.ts'
 import { chartView } from '../playground/view/ChartView.ts'
 import { renderFrame } from '../playground/view/Cluster.ts'
 import { legend } from '../playground/view/Legend.ts'
@@ -70,7 +70,7 @@ export const RunView = defineComponent({
       const step = index.value
       return (recent.steps[step]?.tried ?? []).map((rule, tried) => ({
         ...rule,
-        conjuncts: () => conjunctsAt({ run, step, tried }),
+        explain: () => explainAt({ run, step, tried }),
       }))
     })
     /**
@@ -116,8 +116,12 @@ export const RunView = defineComponent({
       return h('div', { class: 'playground' }, [
         slider({ index: index.value, last, description: stepLabel(step), go }),
         h('div', { class: 'inspector' }, [
-          h('div', { class: 'panel narration', 'aria-live': 'polite' }, [
-            h('p', { class: { error: isUnmatched } }, `${stepLabel(step)}${caveatOf(step)}`),
+          h('div', { class: 'panel narration' }, [
+            h(
+              'p',
+              { class: { error: isUnmatched }, 'aria-live': 'polite' },
+              `${stepLabel(step)}${caveatOf(step)}`,
+            ),
             rules.value.length > 1 && actionButtons(),
             rule.value && h(RuleView, { rule: rule.value }),
             h('details', [
@@ -128,17 +132,19 @@ export const RunView = defineComponent({
           h('div', [
             h('h3', 'Steps and messages'),
             chartView(traceChart(recent), { unit: 'line', index: index.value, last, go }),
+            h('h3', `State ${isUnmatched ? 'before' : 'after'} line ${step.line}`),
+            renderFrame({
+              frame: frame.value,
+              ...{ selected: selected.value, select },
+              overlay: (id) => (id === step.server ? activeMarker(step) : null),
+              popover:
+                selected.value === null
+                  ? null
+                  : popover(recent, index.value, selected.value, close),
+            }),
+            legend({ hasGlobalView: false }),
           ]),
         ]),
-        h('h3', `State ${isUnmatched ? 'before' : 'after'} line ${step.line}`),
-        renderFrame({
-          frame: frame.value,
-          ...{ selected: selected.value, select },
-          overlay: (id) => (id === step.server ? activeMarker(step) : null),
-          popover:
-            selected.value === null ? null : popover(recent, index.value, selected.value, close),
-        }),
-        legend({ hasGlobalView: false }),
       ])
     }
   },

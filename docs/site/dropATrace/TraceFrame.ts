@@ -8,12 +8,13 @@ import type {
 } from '../../../src/check/RecentHistory.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
 import type { ChartStep, LabeledChart } from '../playground/Chart.ts'
-import { waitPosition } from '../playground/Timeline.ts'
-import { type DisplayRole, showRole } from '../playground/Display.ts'
+import { WAIT_PROGRESS } from '../playground/Timeline.ts'
+import { type DisplayRole, rpcOf, showRole } from '../playground/Display.ts'
 import {
   type ServerFrame,
   type MessageLabel,
   labelOf,
+  MAX_LANES,
   type MessageSprite,
   type ClusterFrame,
   type VariableRow,
@@ -42,7 +43,8 @@ export const traceMessageLabel = ({ message, type, from, to }: RecentMessage): M
   message === undefined
     ? {
         ...{ source: from, dest: to, term: null },
-        icon: { shape: type.includes('Vote') ? 'vote' : 'entry', text: '?' },
+        caption: rpcOf(type),
+        isResponse: type.endsWith('Response'),
         description: `${from} → ${to}: ${type} (some fields are unknown)`,
       }
     : labelOf(message)
@@ -51,18 +53,11 @@ export const traceMessageLabel = ({ message, type, from, to }: RecentMessage): M
  * Returns a message's position between its sender (0) and its recipient (1). The message advances
  * with each trace line until it is received. A message that is never received stays in one place.
  */
-const progressAt = (
-  step: number,
-  queued: number,
-  { sentAt, receivedAt }: RecentMessage,
-): number => {
-  if (receivedAt === undefined) return waitPosition(queued)
+const progressAt = (step: number, { sentAt, receivedAt }: RecentMessage): number => {
+  if (receivedAt === undefined) return WAIT_PROGRESS
   const from = sentAt ?? receivedAt - 1
   return 0.3 + (0.65 * (step - from)) / (receivedAt - from)
 }
-
-/** Above this many visible messages, all except the message being received are drawn as dots. */
-const MAX_LABELED_MESSAGES = 8
 
 const spritesAt = (
   { messages }: RecentHistory,
@@ -72,22 +67,11 @@ const spritesAt = (
     ({ sentAt = Infinity, receivedAt = Infinity }) =>
       receivedAt === step || (sentAt <= step && receivedAt > step),
   )
-  return visible.map((message, k) => {
-    const { from, to, receivedAt } = message
-    const queued = visible
-      .slice(0, k)
-      .filter((other) => other.from === from && other.to === to).length
-    const { icon, ...rest } = traceMessageLabel(message)
-    const isDot = visible.length > MAX_LABELED_MESSAGES && receivedAt !== step
-    return {
-      ...rest,
-      icon: isDot ? { ...icon, text: '' } : icon,
-      handle: message,
-      progress: progressAt(step, queued, message),
-      opacity: 1,
-      isInFlight: true,
-    }
-  })
+  // Lost messages pile up in a long trace. They come last, and the chart shows all of them.
+  return visible.slice(0, MAX_LANES).map((message, lane) => ({
+    ...traceMessageLabel(message),
+    ...{ handle: message, lane, progress: progressAt(step, message), opacity: 1, isInFlight: true },
+  }))
 }
 
 const serverFramesAt = (recent: RecentHistory, step: number): ReadonlyMap<string, ServerFrame> =>

@@ -1,12 +1,12 @@
 /** Finds the actions that a scenario command attempts, along with the state before each action. */
-import { hasRule } from '../../../src/mapping/Correspondence.ts'
+import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
 import { actions, type Label, runRule } from '../../../src/raft/Actions.ts'
 import type { Event } from '../../../src/raft/Event.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import { type Constants, peersOf, type Server, type ServerId } from '../../../src/raft/Server.ts'
 import { defaultPolicy } from '../../../src/raft/Policy.ts'
 import { eventActions, step } from '../../../src/raft/step.ts'
-import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import { parseCommand, type ScenarioCommand } from '../../../src/sim/scenario/Command.ts'
 import { crosses } from '../../../src/sim/scenario/Partition.ts'
 import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 import { triggerOf, rulesOf, select, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
@@ -18,7 +18,7 @@ interface Copies {
 }
 
 export interface AttemptedAction {
-  readonly action: Label
+  readonly action: BoundAction
   /** Omits the state machine, because functions cannot be copied to the worker. */
   readonly constants: Omit<Constants, 'machine'>
   readonly cluster: {
@@ -38,18 +38,25 @@ interface ServerEvent {
   readonly event: Event
 }
 
-const eventOf = (cluster: Cluster, text: string): ServerEvent | undefined => {
-  const parsed = parseCommand(text)
-  if (parsed._tag === 'Left') return undefined
-  const command = parsed.right
+const eventOf = (cluster: Cluster, command: ScenarioCommand): ServerEvent | undefined => {
   if (command._tag === 'Deliver') {
     const [message] = select(cluster, command.selector)
-    if (message === undefined || crosses(cluster.partition, message)) return undefined
+    if (message === undefined) return undefined
     return { id: message.dest, event: { _tag: 'Receive', message } }
   }
   return 'id' in command && 'crash' in command
     ? { id: command.id, event: triggerOf(cluster, command).event }
     : undefined
+}
+
+/** Returns the action of a command that restarts a server, or loses or duplicates a message. */
+const faultOf = (cluster: Cluster, command: ScenarioCommand): BoundAction | undefined => {
+  if (command._tag === 'Restart') return { action: 'Restart', i: command.id }
+  const [m] = 'selector' in command ? select(cluster, command.selector) : []
+  if (m === undefined) return undefined
+  if (command._tag === 'Duplicate') return { action: 'DuplicateMessage', m }
+  const isLost = command._tag === 'Drop' || crosses(cluster.partition, m)
+  return isLost ? { action: 'DropMessage', m } : undefined
 }
 
 /** Returns the actions that could handle an event under the cluster's options. */
@@ -63,7 +70,12 @@ const candidateActions = (constants: Constants, { id, event }: ServerEvent): rea
   })
 }
 
-const attemptIn = (cluster: Cluster, action: Label, changed?: Server): AttemptedAction => {
+/** Pairs an action with a cluster's state, in which `changed` replaces the server with its ID. */
+export const attemptIn = (
+  cluster: Cluster,
+  action: BoundAction,
+  changed?: Server,
+): AttemptedAction => {
   const { machine: _, ...constants } = cluster.constants
   const servers = Object.fromEntries(
     Object.entries(cluster.nodes).map(([id, node]) => [
@@ -74,8 +86,10 @@ const attemptIn = (cluster: Cluster, action: Label, changed?: Server): Attempted
   return { action, constants, cluster: { servers, network: networkOf(cluster) } }
 }
 
-const findAttempts = (cluster: Cluster, command: string): readonly AttemptedAction[] => {
+const findAttempts = (cluster: Cluster, command: ScenarioCommand): readonly AttemptedAction[] => {
   const { constants, nodes } = cluster
+  const fault = faultOf(cluster, command)
+  if (fault !== undefined) return [attemptIn(cluster, fault)]
   const rules = rulesOf(cluster)
   const serverEvent = eventOf(cluster, command)
   const node = serverEvent && nodes[serverEvent.id]
@@ -96,8 +110,9 @@ const findAttempts = (cluster: Cluster, command: string): readonly AttemptedActi
  * safety rule has been disabled.
  */
 export const attemptedActions = (cluster: Cluster, command: string): readonly AttemptedAction[] => {
+  const parsed = parseCommand(command)
   try {
-    return findAttempts(cluster, command)
+    return parsed._tag === 'Left' ? [] : findAttempts(cluster, parsed.right)
   } catch {
     return []
   }
@@ -107,7 +122,7 @@ export const attemptedActions = (cluster: Cluster, command: string): readonly At
 export const actionsBetween = (
   { cluster }: RunMoment,
   moment: RunMoment,
-): readonly AttemptedAction[] => {
-  if (!isActionMoment(moment)) return attemptedActions(cluster, moment.command)
-  return hasRule(moment.action) ? [attemptIn(cluster, moment.action)] : []
-}
+): readonly AttemptedAction[] =>
+  isActionMoment(moment)
+    ? [attemptIn(cluster, moment.action)]
+    : attemptedActions(cluster, moment.command)

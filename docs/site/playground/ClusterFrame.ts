@@ -16,8 +16,7 @@ import {
   runningServers,
   showRole,
   type DisplayRole,
-  type MessageIcon,
-  iconOf,
+  captionOf,
 } from './Display.ts'
 import { momentOf, type Player } from './Player.ts'
 
@@ -40,13 +39,19 @@ export interface MessageLabel {
   readonly source: ServerId
   readonly dest: ServerId
   readonly term: Term | null
-  readonly icon: MessageIcon
+  readonly caption: string
+  readonly isResponse: boolean
   readonly description: string
 }
+
+/** Any further messages share lanes, so that the servers stay on the screen. */
+export const MAX_LANES = 12
 
 export interface MessageSprite<Handle> extends MessageLabel {
   /** Identifies the message when the user selects it. */
   readonly handle: Handle
+  /** The row in which the message travels, counted from 0. */
+  readonly lane: number
   /** The position between the sender (0) and the recipient (1). */
   readonly progress: number
   /** Falls from 1 to 0 after the message is lost. */
@@ -70,7 +75,8 @@ export interface ClusterFrame<Handle> {
 }
 
 export const labelOf = (m: Message): MessageLabel => ({
-  ...{ source: m.source, dest: m.dest, term: m.term, icon: iconOf(m) },
+  ...{ source: m.source, dest: m.dest, term: m.term, caption: captionOf(m) },
+  isResponse: m.type.endsWith('Response'),
   description: `${m.source} → ${m.dest}: ${showMessage(m)}`,
 })
 
@@ -135,7 +141,8 @@ export const frameOf = (player: Player): ClusterFrame<Flight> => ({
   messages: visibleMessagesAt(player.timeline, player.timeMs).map(
     ({ flight, progress, opacity }) => ({
       ...labelOf(flight.message),
-      ...{ handle: flight, progress, opacity, isInFlight: flight.endsAtMs === null },
+      ...{ handle: flight, lane: flight.lane, progress, opacity },
+      isInFlight: flight.endsAtMs === null,
     }),
   ),
   variables: variablesOf(momentOf(player).cluster),

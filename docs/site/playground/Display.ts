@@ -107,31 +107,13 @@ export const majoritiesIn = (cluster: Cluster): readonly Majority[] => {
     .map((set) => ({ voters: set, caughtUp: set.filter(hasAll) }))
 }
 
-export interface MessageIcon {
-  /** Election messages are drawn as circles, and replication messages as boxes. */
-  readonly shape: 'vote' | 'entry'
-  readonly text: string
-}
+/** Returns the name of the RPC that a message type belongs to, such as "RequestVote". */
+export const rpcOf = (type: string): string => type.replace(/(Request|Response)$/, '')
 
-export const iconOf = (m: Message): MessageIcon => {
-  switch (m.type) {
-    case 'RequestVoteRequest':
-    case 'PreVoteRequest':
-      return { shape: 'vote', text: '?' }
-    case 'RequestVoteResponse':
-    case 'PreVoteResponse':
-      return { shape: 'vote', text: m.voteGranted ? '✓' : '✕' }
-    case 'TimeoutNowRequest':
-      return { shape: 'vote', text: '!' }
-    case 'AppendEntriesRequest': {
-      const last = m.entries.at(-1)
-      return { shape: 'entry', text: last === undefined ? '' : entryLabel(last) }
-    }
-    case 'AppendEntriesResponse':
-      return { shape: 'entry', text: m.success ? '✓' : '✕' }
-    case 'InstallSnapshotRequest':
-      return { shape: 'entry', text: '≡' }
-    case 'InstallSnapshotResponse':
-      return { shape: 'entry', text: '✓' }
-  }
+/** Returns the text on a message: its RPC, followed by its number of entries or its result. */
+export const captionOf = (m: Message): string => {
+  const rpc = rpcOf(m.type)
+  if ('voteGranted' in m) return `${rpc} ${m.voteGranted ? '✓' : '✕'}`
+  if ('success' in m) return `${rpc} ${m.success ? '✓' : '✕'}`
+  return 'entries' in m && m.entries.length > 0 ? `${rpc} +${m.entries.length}` : rpc
 }

@@ -30,6 +30,8 @@ export interface Flight {
   readonly receivedIndex: number | null
   /** The position, from 0 to 1, at which the message waits for delivery. */
   readonly waitProgress: number
+  /** The row in which the message travels. No two visible messages share a lane. */
+  readonly lane: number
 }
 
 /** One period of a server's election timer, starting at a reset. */
@@ -46,8 +48,10 @@ export interface Timeline {
   readonly timers: Readonly<Record<ServerId, readonly Timer[]>>
 }
 
-/** The duration of the animation in which a lost message falls and fades out. */
+/** The duration of the animation in which a lost message fades out. */
 const FADE_MS = 500
+/** The opacity at which the fade starts, so that a loss also shows while playback is paused. */
+const LOST_OPACITY = 0.9
 
 /** Returns the playback time at which the last animation has finished. */
 export const endTimeMs = ({ timesMs }: Timeline): number => (timesMs.at(-1) ?? 0) + FADE_MS
@@ -59,14 +63,8 @@ export const momentIndexAt = ({ timesMs }: Timeline, timeMs: number): number =>
     timesMs.findLastIndex((at) => at <= timeMs),
   )
 
-/**
- * Waiting positions on a link. They avoid 0.5, where messages in opposite directions would meet.
- */
-const WAIT_POSITIONS = [0.43, 0.3, 0.64, 0.2, 0.76]
-
-/** Returns the waiting position for a message, given the number already waiting on its link. */
-export const waitPosition = (queued: number): number =>
-  WAIT_POSITIONS[queued % WAIT_POSITIONS.length] ?? 0.5
+/** The position between its sender (0) and its recipient (1) at which a message waits. */
+export const WAIT_PROGRESS = 0.5
 
 /**
  * Returns the position on a message's link at which it meets the partition, or null if it does not
@@ -88,7 +86,17 @@ interface FlightState {
   readonly open: readonly number[]
 }
 
-const isSameLink = (a: Message, b: Message): boolean => a.source === b.source && a.dest === b.dest
+/** Returns true if a message is in flight or fading out. One that never moved does not fade. */
+const isVisibleAt = ({ sentAtMs, endsAtMs, isLost }: Flight, timeMs: number): boolean =>
+  timeMs >= sentAtMs &&
+  (endsAtMs === null || timeMs < endsAtMs + (isLost && endsAtMs > sentAtMs ? FADE_MS : 0))
+
+const freeLane = (flights: readonly Flight[], timeMs: number): number => {
+  const used = new Set(flights.filter((each) => isVisibleAt(each, timeMs)).map(({ lane }) => lane))
+  let lane = 0
+  while (used.has(lane)) lane += 1
+  return lane
+}
 
 /**
  * Advances the flights to the given moment. Ends the flights of messages that have left the
@@ -110,10 +118,6 @@ const advanceFlights = (
     else all[at] = { ...flight, endsAtMs: timeMs, isLost, receivedIndex: isLost ? null : index }
   }
   for (const message of cluster.inFlight.slice(remaining.length)) {
-    const queued = remaining.filter((at) => {
-      const other = all[at]?.message
-      return other !== undefined && isSameLink(other, message)
-    }).length
     const barrier = partitionPosition(cluster, message)
     remaining.push(all.length)
     const unfinished = { endsAtMs: null, receivedIndex: null, isLost: false }
@@ -122,7 +126,8 @@ const advanceFlights = (
       sentAtMs: timeMs,
       sentIndex: index,
       ...unfinished,
-      waitProgress: barrier === null ? waitPosition(queued) : barrier * (0.8 - 0.25 * (queued % 3)),
+      waitProgress: barrier === null ? WAIT_PROGRESS : barrier * 0.8,
+      lane: freeLane(all, timeMs),
     })
   }
   return { flights: all, open: remaining }
@@ -224,9 +229,11 @@ export const visibleMessagesAt = (
   timeMs: number,
 ): readonly VisibleMessage[] =>
   flights.flatMap((flight) => {
-    const { sentAtMs, endsAtMs, isLost } = flight
-    const fading = isLost ? FADE_MS : 0
-    if (timeMs < sentAtMs || (endsAtMs !== null && timeMs >= endsAtMs + fading)) return []
-    const opacity = endsAtMs === null || timeMs < endsAtMs ? 1 : 1 - (timeMs - endsAtMs) / FADE_MS
+    if (!isVisibleAt(flight, timeMs)) return []
+    const { endsAtMs } = flight
+    const opacity =
+      endsAtMs === null || timeMs < endsAtMs
+        ? 1
+        : LOST_OPACITY * (1 - (timeMs - endsAtMs) / FADE_MS)
     return [{ flight, progress: progressAt(flight, timeMs), opacity }]
   })

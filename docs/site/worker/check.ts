@@ -6,6 +6,7 @@ import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import type { Verdict } from '../../../src/check/Verdict.ts'
 import { showProblem, type Problem } from '../../../src/cli/Problem.ts'
 import { locationOf, sectionsOf, showCheckedRun, showNotes } from '../../../src/report/Check.ts'
+import { type FalseCondition, falseConditionsOf } from '../../../src/report/run/FalseCondition.ts'
 import { sanitizeLine, sanitizeLines } from '../../../src/report/Sanitize.ts'
 
 export interface TextFile {
@@ -28,6 +29,8 @@ export interface DisplayedRun {
   readonly file: string
   readonly verdict: Verdict | 'unusable'
   readonly sections: readonly DisplayedSection[]
+  /** The conditions that are false at the most serious finding. */
+  readonly conditions?: readonly FalseCondition[]
   /** The ways in which the checker adjusted the input. */
   readonly notes: readonly string[]
   /** The report of `check --verbose`. */
@@ -62,6 +65,7 @@ const runOf = (file: string, trace: CheckedRun, isDrawn: boolean): DisplayedRun 
       headline: sanitizeLine(section.headline),
       body: section.body.map(sanitizeLine),
     })),
+    conditions: falseConditionsOf(trace),
     notes: showNotes(trace).map(sanitizeLine),
     report: sanitizeLines(showCheckedRun(trace, true)),
     ...(recent && isDrawn && { recent }),

@@ -3,16 +3,11 @@
  * Worker, which starts on the first request and uses the same code as the command line.
  */
 import type { RecentHistory } from '../../../src/check/RecentHistory.ts'
+import type { AttemptedAction } from '../playground/AttemptedAction.ts'
+import type { ActionExplanation } from './ActionExplanation.ts'
 import type { DisplayedRun, TextFile } from './check.ts'
-import type { ActionQuery, EvaluatedConjunct } from './conjuncts.ts'
 
 export type { TextFile } from './check.ts'
-export type {
-  ActionQuery,
-  EvaluatedConjunct,
-  SerializedExpression,
-  SerializedValue,
-} from './conjuncts.ts'
 
 /** A checked run without its functions, which cannot be copied out of the worker. */
 export interface SerializedRun extends Omit<DisplayedRun, 'recent'> {
@@ -28,8 +23,8 @@ export interface AttemptLocation {
 
 export type WorkerRequest = { readonly id: number } & (
   | { readonly method: 'check'; readonly payload: readonly TextFile[] }
-  | { readonly method: 'conjuncts'; readonly payload: ActionQuery }
-  | { readonly method: 'conjunctsAt'; readonly payload: AttemptLocation }
+  | { readonly method: 'explain'; readonly payload: AttemptedAction }
+  | { readonly method: 'explainAt'; readonly payload: AttemptLocation }
 )
 
 export type WorkerResponse = { readonly id: number } & (
@@ -82,14 +77,13 @@ export const check = async (files: readonly TextFile[]): Promise<readonly Serial
   (await callWorker({ method: 'check', payload: files })) as readonly SerializedRun[]
 
 /**
- * Evaluates each conjunct of an action in a given cluster state. Returns each conjunct's text, its
- * truth value, and the values of its subexpressions.
+ * Evaluates the conditions of an action in a given cluster state.
  *
  * Rejects if the cluster state or an argument does not fit the specification's constants.
  */
-export const conjuncts = async (query: ActionQuery): Promise<readonly EvaluatedConjunct[]> =>
-  (await callWorker({ method: 'conjuncts', payload: query })) as readonly EvaluatedConjunct[]
+export const explain = async (query: AttemptedAction): Promise<ActionExplanation> =>
+  (await callWorker({ method: 'explain', payload: query })) as ActionExplanation
 
-/** Returns the evaluated conjuncts of an action that the most recent `check` attempted. */
-export const conjunctsAt = async (tried: AttemptLocation): Promise<readonly EvaluatedConjunct[]> =>
-  (await callWorker({ method: 'conjunctsAt', payload: tried })) as readonly EvaluatedConjunct[]
+/** Evaluates the conditions of an action that the most recent `check` attempted. */
+export const explainAt = async (tried: AttemptLocation): Promise<ActionExplanation> =>
+  (await callWorker({ method: 'explainAt', payload: tried })) as ActionExplanation

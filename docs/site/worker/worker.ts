@@ -1,16 +1,20 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
+import basicSyntax from '../../../build/basicSyntax.json?raw'
+import { explainAction } from './ActionExplanation.ts'
 import { check, type DisplayedRun, type TextFile } from './check.ts'
-import { conjuncts, serializeConjunct } from './conjuncts.ts'
 import type { WorkerResponse, WorkerRequest, SerializedRun } from './client.ts'
+import { createExplainer } from './explainer.ts'
 
-/** The results of the most recent check, kept to serve `conjunctsAt` requests. */
+const explain = createExplainer(basicSyntax)
+
+/** The results of the most recent check, kept to serve `explainAt` requests. */
 let runs: readonly DisplayedRun[] = []
 /** The ID of the most recent `check` request. */
 let latestCheckId = 0
 
 const serializeRun = ({ recent, ...run }: DisplayedRun): SerializedRun => {
   if (recent === undefined) return run
-  const { conjuncts: _, ...data } = recent
+  const { attempt: _, ...data } = recent
   return { ...run, recent: data }
 }
 
@@ -31,11 +35,12 @@ const dispatch = async (request: WorkerRequest): Promise<unknown> => {
   switch (request.method) {
     case 'check':
       return checkFiles(request.id, request.payload)
-    case 'conjuncts':
-      return conjuncts(request.payload)
-    case 'conjunctsAt': {
+    case 'explain':
+      return explain(request.payload)
+    case 'explainAt': {
       const { run, step, tried } = request.payload
-      return runs[run]?.recent?.conjuncts(step, tried).map(serializeConjunct)
+      const attempt = runs[run]?.recent?.attempt(step, tried)
+      return attempt && explainAction(attempt)
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Finds the false conditions that lead the HTML report and the result of a check in the browser. */
+/** Finds the false conditions that lead the HTML report and the in-browser checker's result. */
 import { failsRun } from '../../check/ConformanceResult.ts'
 import type { Reason, RenderedConjunct } from '../../check/reasons/Divergence.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'

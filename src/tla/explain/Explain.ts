@@ -47,7 +47,7 @@ const explainFailure = (
 })
 
 /** Converts failures to explanations, in descending order of `progress` and without duplicates. */
-export const explainFailures = (
+const explainFailures = (
   compiled: CompiledSpec,
   failures: readonly FailedBranch[],
   state: State,

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { traceChart, traceFrameAt } from '../../../docs/site/dropATrace/TraceFrame.ts'
+import { explainAction } from '../../../docs/site/worker/ActionExplanation.ts'
 import { check } from '../../../docs/site/worker/check.ts'
 import type { ClusterFrame } from '../../../docs/site/playground/ClusterFrame.ts'
 import type { ExplainedHistory } from '../../../src/check/RecentHistory.ts'
@@ -55,7 +56,9 @@ test('the trace viewer shows servers and messages up to the divergent line', asy
     isError: true,
   })
   t.deepEqual(
-    recent.conjuncts(last, 0).flatMap(({ holds, text }) => (holds ? [] : [text])),
+    explainAction(recent.attempt(last, 0)).guards.flatMap(({ holds, text }) =>
+      holds === true ? [] : [text],
+    ),
     ['TermAt(i, N) = currentTerm[i]'],
   )
 })

@@ -47,3 +47,25 @@ test('indexes that no server displays share one row', (t) => {
   )
   t.deepEqual(logRowsOf([...servers.values()]), [2, 3])
 })
+
+test('each message has its own lane, and is labeled with its RPC and its result', (t) => {
+  const { messages } = frameOf(
+    atEnd(
+      playerFor(`cluster s1 s2 s3
+timeout s1; deliver; client s1 x; deliver s1 s2; timeout s3; deliver s3 s2`),
+    ),
+  )
+  t.deepEqual(
+    messages.map(({ lane, caption, isResponse }) => [lane, caption, isResponse]),
+    [
+      [1, 'AppendEntries +1', false],
+      [0, 'AppendEntries ✓', true],
+      [2, 'RequestVote', false],
+      [3, 'RequestVote ✕', true],
+    ],
+  )
+})
+
+test('a message that is lost during the setup of a scenario is never drawn', (t) => {
+  t.deepEqual(frameOf(playerFor('cluster s1 s2\nquietly timeout s1; drop * *')).messages, [])
+})

@@ -3,13 +3,9 @@ import { h, type VNode } from 'vue'
 import type { Index, ServerId } from '../../../../src/raft/Server.ts'
 import { crosses } from '../../../../src/sim/scenario/Partition.ts'
 import { type DisplayEntry, termColorClass, entryLabel } from '../Display.ts'
-import {
-  type ServerFrame,
-  type MessageSprite,
-  type ClusterFrame,
-  logRowsOf,
-} from '../ClusterFrame.ts'
+import { type ServerFrame, type ClusterFrame, logRowsOf } from '../ClusterFrame.ts'
 import { Focused } from './Focused.ts'
+import { laneCount, networkView, placementOf } from './Network.ts'
 import './cluster.css'
 
 interface ClusterProps<Handle> {
@@ -23,53 +19,6 @@ interface ClusterProps<Handle> {
 
 interface FrameProps<Handle> extends ClusterProps<Handle> {
   readonly frame: ClusterFrame<Handle>
-}
-
-/** The height of the area above the servers in which messages travel. */
-const NETWORK_HEIGHT_PX = 124
-
-/**
- * Returns a message's CSS position on a parabolic arc. The arc's height depends on the distance and
- * the direction, which keeps different links apart. A lost message sinks as it fades.
- */
-const positionOf = <Handle>(
-  { servers }: ClusterFrame<Handle>,
-  { source, dest, progress, opacity }: MessageSprite<Handle>,
-) => {
-  const ids = [...servers.keys()]
-  const from = ids.indexOf(source)
-  const to = ids.indexOf(dest)
-  const maxDistance = Math.max(1, ids.length - 1)
-  const height =
-    (NETWORK_HEIGHT_PX - 34) * (Math.abs(to - from) / maxDistance) + (to > from ? 16 : 2)
-  return {
-    '--position': ((from + (to - from) * progress + 0.5) / ids.length).toFixed(4),
-    top: `${(NETWORK_HEIGHT_PX - 4 * height * progress * (1 - progress) + (1 - opacity) * 40).toFixed(1)}px`,
-  }
-}
-
-const message = <Handle>(props: FrameProps<Handle>, sprite: MessageSprite<Handle>): VNode => {
-  const { frame, selected, select } = props
-  const { handle, term, icon, description, opacity, isInFlight } = sprite
-  return h(
-    'button',
-    {
-      class: [
-        'message',
-        icon.shape,
-        termColorClass(term),
-        { bare: icon.text === '', selected: selected === handle },
-      ],
-      style: { ...positionOf(frame, sprite), opacity },
-      'aria-label': description,
-      title: description,
-      tabindex: isInFlight ? 0 : -1,
-      onClick: () => {
-        select(selected === handle ? null : handle)
-      },
-    },
-    icon.text,
-  )
 }
 
 const timerRing = (left: number): VNode =>
@@ -197,25 +146,21 @@ const positionedPopover = <Handle>({
   }
   const selectedSprite = frame.messages.find(({ handle }) => handle === selected)
   if (selectedSprite === undefined) return null
-  return h(Focused, { class: 'popover', style: positionOf(frame, selectedSprite) }, () => popover)
+  return h(Focused, { class: 'popover', style: placementOf(frame, selectedSprite) }, () => popover)
 }
 
 export const renderFrame = <Handle>(props: FrameProps<Handle>): VNode => {
   const { frame } = props
-  const { servers, messages, variables } = frame
+  const { servers, variables } = frame
   const rows = logRowsOf([...servers.values()])
   const style = {
     '--servers': servers.size,
     '--log-rows': rows.length,
-    '--network-height': `${NETWORK_HEIGHT_PX}px`,
+    '--lanes': laneCount(frame),
   }
   return h('div', { class: ['cluster', { detailed: variables.length > 0 }], style }, [
     partitionView(frame),
-    h(
-      'div',
-      { class: 'network' },
-      messages.map((sprite) => message(props, sprite)),
-    ),
+    networkView<Handle>(frame, props.selected, props.select),
     h('div', { class: 'servers' }, [
       rowLabels(frame, rows),
       ...[...servers].map((entry) => server(props, entry, rows)),

@@ -13,6 +13,6 @@ export const legend = ({ hasGlobalView }: { readonly hasGlobalView: boolean }): 
   h('ul', { class: 'legend', 'aria-label': 'Legend for log entries' }, [
     item('pending', 'the small number is the entry’s term', h('small', 1), h('b', 'x')),
     item('pending', 'not known to be committed'),
-    hasGlobalView && item('committedElsewhere', 'committed, but the server does not know yet'),
+    hasGlobalView && item('committedElsewhere', 'committed, unknown to the server'),
     item('committed', 'the server knows it is committed'),
   ])

@@ -1,10 +1,15 @@
 /** The playground's text panels: the scenario's comments, and the narration of the current step. */
-import { h, type VNode } from 'vue'
+import { defineAsyncComponent, h, type VNode } from 'vue'
 import { momentOf, momentIndexOf, commentOf, narrationOf } from '../Player.ts'
-import { actionsBetween, type AttemptedAction, attemptedActions } from '../AttemptedAction.ts'
+import { type AttemptedAction, attemptedActions } from '../AttemptedAction.ts'
+import { isActionMoment } from '../Counterexample.ts'
+import { mainActionOf, type StepAction, stepActions } from '../StepActions.ts'
 import { HINT } from './Menu.ts'
-import { type InspectedAction, RuleView } from './RuleView.ts'
+import type { InspectedAction } from './RuleView.ts'
 import type { PlaygroundModel, PlaygroundState } from './usePlayground.ts'
+
+/** The tour has no rule panel, so the page can start without it. */
+const RuleView = defineAsyncComponent(async () => (await import('./RuleView.ts')).RuleView)
 
 const paragraphs = (text: string): readonly VNode[] =>
   text.split(/\n\s*\n/).map((paragraph) => h('p', paragraph))
@@ -12,55 +17,60 @@ const paragraphs = (text: string): readonly VNode[] =>
 export const commentPanel = ({ player }: PlaygroundState): VNode =>
   h('div', { class: 'prose' }, [...paragraphs(commentOf(player) || HINT)])
 
-/**
- * Returns the actions of the current step or rejected command. Keeps one action per name, because a
- * broadcast repeats the same action for each peer.
- */
-const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly AttemptedAction[] => {
+/** Returns the actions of the rejected command, if there is one, or else of the current step. */
+const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepAction[] => {
   const [before, now] = [player.run[momentIndexOf(player) - 1], momentOf(player)]
-  const taken = before ? actionsBetween(before, now) : []
-  const tried = rejectedCommand === null ? taken : attemptedActions(now.cluster, rejectedCommand)
-  const names = tried.map(({ action }) => action.action)
-  return tried.filter(({ action }, k) => names.indexOf(action.action) === k)
+  if (rejectedCommand !== null) return attemptedActions(now.cluster, rejectedCommand)
+  return before ? stepActions(before, now) : []
 }
 
 const inspect = (tried: AttemptedAction): InspectedAction => {
   const { action, ...given } = tried.action
-  const conjuncts = async () => (await import('../../worker/client.ts')).conjuncts(tried)
-  return { action, given, conjuncts }
+  const explain = async () => (await import('../../worker/client.ts')).explain(tried)
+  return { action, given, explain }
 }
 
-export const narrationPanel = ({ state, setOpenAction }: PlaygroundModel): VNode => {
-  const { player, error, openAction } = state.value
+const hint = (text: string): VNode => h('p', { class: 'hint' }, text)
+
+const ruleSection = ({ state, setOpenAction }: PlaygroundModel): readonly (VNode | false)[] => {
+  const { player, openAction } = state.value
+  if (player.isPlaying) return [hint('Pause to see the rule that a server follows in a step.')]
+  const actions = actionsOf(state.value)
+  const shown = actions.find(({ action }) => action.action === openAction) ?? mainActionOf(actions)
+  if (shown === undefined)
+    return [hint('Go to a step in which a server acts to see the rule that it follows.')]
+  const button = ({ action: { action }, isBlocked }: StepAction): VNode => {
+    const onClick = (): void => {
+      setOpenAction(action)
+    }
+    return h('button', { 'aria-expanded': action === shown.action.action, onClick }, [
+      action,
+      isBlocked === true && h('small', ' (not enabled)'),
+    ])
+  }
+  const moment = momentOf(player)
+  const hasBug = isActionMoment(moment) || moment.cluster.disabledRule !== null
+  return [
+    h('div', { class: 'rules' }, actions.map(button)),
+    hasBug && hint('The servers in this run have a bug. The rule below is that of correct Raft.'),
+    h(RuleView, { rule: inspect(shown) }),
+  ]
+}
+
+export const narrationPanel = (model: PlaygroundModel): VNode => {
+  const { player, error } = model.state.value
   const [first = 'Nothing changes in this step.', ...rest] =
     error === null ? narrationOf(momentOf(player)) : [error]
-  const tried = player.isPlaying ? [] : actionsOf(state.value)
-  const shown = tried.find(({ action }) => action.action === openAction)
-  // A running cluster takes steps faster than a screen reader can announce them.
-  const live = player.isFreeRunning ? 'off' : 'polite'
-  return h('section', { class: 'panel narration', 'aria-live': live }, [
-    h('h2', `Step ${momentIndexOf(player)}`),
-    h('p', { class: { error } }, first),
-    h(
-      'ul',
-      rest.map((line) => h('li', line)),
-    ),
-    h(
-      'div',
-      { class: 'rules' },
-      tried.map(({ action: { action } }) =>
-        h(
-          'button',
-          {
-            'aria-expanded': action === openAction,
-            onClick: () => {
-              setOpenAction(action === openAction ? null : action)
-            },
-          },
-          action,
-        ),
+  return h('section', { class: 'panel narration' }, [
+    // A running cluster takes steps faster than a screen reader can announce them.
+    h('div', { 'aria-live': player.isFreeRunning ? 'off' : 'polite' }, [
+      h('h2', `Step ${momentIndexOf(player)}`),
+      h('p', { class: { error } }, first),
+      h(
+        'ul',
+        rest.map((line) => h('li', line)),
       ),
-    ),
-    shown === undefined ? null : h(RuleView, { rule: inspect(shown) }),
+    ]),
+    ...ruleSection(model),
   ])
 }

@@ -76,14 +76,12 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
         cluster(model),
         legend({ hasGlobalView: true }),
       ]),
-      h('div', { class: 'side' }, [
-        clientPanel(model),
-        narrationPanel(model),
-        h('section', { class: 'panel' }, [
-          h('h2', 'Safety'),
-          propertyList(player),
-          ruleControl(model),
-        ]),
+      clientPanel(model),
+      narrationPanel(model),
+      h('section', { class: 'panel' }, [
+        h('h2', 'Safety'),
+        propertyList(player),
+        ruleControl(model),
       ]),
       h('section', { class: 'history' }, [h('h2', 'History'), chart(model)]),
     ]),

@@ -1,107 +1,106 @@
-/**
- * Shows an attempted action's TLA+ conjuncts, marked true or false, and its TypeScript code.
- */
+/** Shows the conditions that decided an action's outcome, above its TLA+ and its TypeScript. */
 import { defineComponent, h, type PropType, shallowRef, type VNode, watch } from 'vue'
-import { highlightTla } from '../../../../scripts/site/Highlight.ts'
-import type { EvaluatedConjunct, SerializedValue } from '../../worker/client.ts'
-import { sourceOf } from './sources.ts'
+import { highlightTlaLines } from '../../../../scripts/site/Highlight.ts'
+import type { ActionExplanation, DefinitionSource } from '../../worker/ActionExplanation.ts'
+import type { Condition } from '../../worker/Condition.ts'
+import { counterpartOf, tokensOf } from '../CoreSource.ts'
+import { decidingConditions } from '../Decision.ts'
+import { conditionTree } from './ConditionTree.ts'
+import './rule.css'
 
 export interface InspectedAction {
   readonly action: string
-  /** The arguments by parameter name. For an object or null, only the name is displayed. */
+  /** The arguments by parameter name. An object or null is not displayed. */
   readonly given: Readonly<Record<string, string | number | object | null>>
-  /** Evaluates the conjuncts. The first call may have to start the worker. */
-  readonly conjuncts: () => Promise<readonly EvaluatedConjunct[]>
+  /** Evaluates the action's conditions. The first call may have to start the worker. */
+  readonly explain: () => Promise<ActionExplanation>
 }
 
-interface LoadedAction {
-  readonly rule: InspectedAction
-  readonly conjuncts: readonly EvaluatedConjunct[]
-  readonly source: string
-}
+/** Lets a line that is too long wrap below its own first character. */
+const indentStyle = (line: string) => ({ '--indent': `${line.search(/\S|$/)}ch` })
 
-const loadAction = async (rule: InspectedAction): Promise<LoadedAction> => {
-  const [conjuncts, source] = await Promise.all([rule.conjuncts(), sourceOf(rule.action)])
-  return { rule, conjuncts, source }
-}
+/** Renders a definition, and marks the lines on which a deciding condition is false. */
+const tlaBlock = (
+  { file, firstLine, lines }: DefinitionSource,
+  marked: readonly Condition[],
+): VNode =>
+  h(
+    'pre',
+    { class: 'tla' },
+    highlightTlaLines(lines).map((innerHTML, k) => {
+      const isFalse = marked.some(({ span }) => span.file === file && span.line === firstLine + k)
+      return h('span', { class: { false: isFalse }, style: indentStyle(lines[k] ?? ''), innerHTML })
+    }),
+  )
 
-const values = (given: readonly SerializedValue[]): VNode | null =>
-  given.length === 0
-    ? null
-    : h(
-        'small',
-        given.map(({ text, shown }) => h('span', `${text}: ${shown}`)),
-      )
-
-/** Renders a false subexpression and its values. Omits the text if it is the entire conjunct. */
-const falseSubexpression = (
-  conjunctText: string,
-  { text, values: known }: EvaluatedConjunct['because'][number],
-): VNode => h('div', { class: 'because' }, [text === conjunctText ? null : text, values(known)])
-
-/**
- * Renders the short, nontrivial values of a true conjunct. Returns null for a conjunct that
- * describes the next state, because the diagram already shows the change.
- */
-const keyValues = ({ text, values: known }: EvaluatedConjunct): VNode | null =>
-  /'|^UNCHANGED/.test(text)
-    ? null
-    : values(
-        known.filter(
-          (value) =>
-            value.text.length > 1 &&
-            value.text !== text &&
-            value.shown.length < 40 &&
-            !text.startsWith(`${value.text} = ${value.shown}`),
+const typeScriptBlock = (code: string): VNode =>
+  h(
+    'pre',
+    code.split('\n').map((line) =>
+      h(
+        'span',
+        { style: indentStyle(line) },
+        tokensOf(line).map(({ text, kind }) =>
+          kind === 'plain' ? text : h('span', { class: `ts-${kind}` }, text),
         ),
-      )
+      ),
+    ),
+  )
 
-const conjunct = (tried: EvaluatedConjunct): VNode => {
-  const { text, holds, because } = tried
-  return h('li', { class: holds ? 'holds' : 'fails' }, [
-    h('i', { role: 'img', 'aria-label': holds ? 'true' : 'false' }, holds ? '✓' : '✕'),
-    h('div', [
-      h('div', { innerHTML: highlightTla(text.replace(/ +/g, ' ')) }),
-      ...because.map((part) => falseSubexpression(text, part)),
-      holds ? keyValues(tried) : null,
+const titled = (title: string, note: string, ...content: readonly VNode[]): VNode =>
+  h('div', [h('h3', [title, ' ', h('small', note)]), ...content])
+
+const showArguments = ({ given }: InspectedAction): string =>
+  Object.entries(given)
+    .flatMap(([name, value]) => (typeof value === 'object' ? [] : [`${name} = ${value}`]))
+    .join(', ')
+
+const renderRule = async (rule: InspectedAction): Promise<VNode> => {
+  const [explanation, { coreFor }] = await Promise.all([rule.explain(), import('./sources.ts')])
+  const { isEnabled, guards, branches, sources } = explanation
+  const deciding = decidingConditions(explanation)
+  // A false IF condition does not make its line false, and a list is marked by its items.
+  const marked = deciding.filter(
+    (each) =>
+      each.holds === false &&
+      !branches.includes(each) &&
+      (each.definition !== undefined || each.connective !== 'and'),
+  )
+  const file = sources[0]?.file ?? ''
+  const core = coreFor(file)
+  const counterparts = sources.flatMap(({ name }) => counterpartOf(core.text, name) ?? [])
+  const guardTitle = isEnabled ? 'Why the action is enabled' : 'Why the action is not enabled'
+  // A new key discards the rows that the user expanded or collapsed for the previous action.
+  return h('div', { class: 'rule', key: Symbol() }, [
+    h('div', { class: 'conditions' }, [
+      branches.length > 0 &&
+        titled('What decided the outcome', '', conditionTree(branches, deciding)),
+      guards.length > 0
+        ? titled(guardTitle, showArguments(rule), conditionTree(guards, deciding))
+        : titled('The action has no preconditions', showArguments(rule)),
+    ]),
+    h('div', { class: 'sources' }, [
+      titled('TLA+', file, ...sources.map((source) => tlaBlock(source, marked))),
+      counterparts.length > 0 &&
+        titled('TypeScript', core.path, ...counterparts.map(typeScriptBlock)),
     ]),
   ])
 }
 
-const parametersOf = ({ given }: InspectedAction): string =>
-  Object.entries(given)
-    .map(([name, value]) => (typeof value === 'object' ? name : `${name} = ${String(value)}`))
-    .join(', ')
-
 export const RuleView = defineComponent({
   props: { rule: { type: Object as PropType<InspectedAction>, required: true } },
   setup: (props) => {
-    const shown = shallowRef<LoadedAction | string>('Loading the specification…')
+    const shown = shallowRef<VNode>(h('p', { class: 'hint' }, 'Loading the specification…'))
     watch(
       () => props.rule,
-      (rule) => {
-        loadAction(rule).then(
-          (next) => {
-            if (props.rule === rule) shown.value = next
-          },
-          (error: unknown) => {
-            if (props.rule === rule) shown.value = String(error)
-          },
+      async (rule) => {
+        const next = await renderRule(rule).catch((error: unknown) =>
+          h('p', { class: 'error' }, String(error)),
         )
+        if (props.rule === rule) shown.value = next
       },
       { immediate: true },
     )
-    return () => {
-      const current = shown.value
-      if (typeof current === 'string') return h('p', { class: 'hint' }, current)
-      return h('div', { class: 'rule' }, [
-        h('h3', `${current.rule.action}(${parametersOf(current.rule)})`),
-        h('ul', current.conjuncts.map(conjunct)),
-        h('details', [
-          h('summary', 'TypeScript implementation'),
-          h('pre', { tabindex: 0 }, current.source),
-        ]),
-      ])
-    }
+    return () => shown.value
   },
 })

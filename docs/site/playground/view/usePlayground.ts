@@ -1,5 +1,5 @@
 /** The playground page's state and handlers, including the guided tour and URL synchronization. */
-import { type ComputedRef, computed, shallowRef } from 'vue'
+import { type ComputedRef, computed, nextTick, shallowRef } from 'vue'
 import { linkedStepOf } from '../Address.ts'
 import { isRewound, playerOf, resume, seek } from '../Player.ts'
 import { healthyCluster, performNextTask, newTour, type Tour } from '../Tour.ts'
@@ -17,11 +17,17 @@ export interface PlaygroundState extends ControlState {
 
 export interface PlaygroundModel extends Controls {
   readonly state: ComputedRef<PlaygroundState>
-  readonly setOpenAction: (openAction: string | null) => void
+  readonly setOpenAction: (openAction: string) => void
   readonly continueTour: (word?: string) => void
   readonly restartTour: () => void
   /** Starts free play with a healthy cluster. */
   readonly reset: () => void
+}
+
+/** Scrolls to the rule panel if it is below the cluster, as it is in a narrow window. */
+const revealRulePanel = (): void => {
+  const panel = document.querySelector('.narration')
+  if (panel !== null && panel.getBoundingClientRect().top > innerHeight / 2) panel.scrollIntoView()
 }
 
 export const usePlayground = (): PlaygroundModel => {
@@ -57,14 +63,15 @@ export const usePlayground = (): PlaygroundModel => {
       return
     }
     tour.value = null
-    source.value = location.hash.slice(1)
-    controls.select(null)
     const linked = linkedStepOf(location.hash)
+    source.value = location.hash.slice(1, linked === null ? undefined : location.hash.indexOf('@'))
+    controls.select(null)
     if (run._tag === 'Left') controls.showError(run.left, null)
     else if (linked === null) controls.setPlayer(resume(playerOf(run.right)))
     else {
       controls.setPlayer(seek(playerOf(run.right), linked.index))
       openAction.value = linked.action
+      void nextTick(revealRulePanel)
     }
   })
 
