@@ -1,5 +1,14 @@
 /** Steps through the last lines of a checked trace, reusing the playground's views. */
-import { computed, defineComponent, h, type PropType, ref, shallowRef, type VNode } from 'vue'
+import {
+  computed,
+  defineComponent,
+  h,
+  type PropType,
+  type Ref,
+  ref,
+  shallowRef,
+  type VNode,
+} from 'vue'
 import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/RecentHistory.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
@@ -54,6 +63,22 @@ const activeMarker = (step: RecentStep): VNode =>
     stepLabel(step),
   )
 
+const actionButtons = (
+  rules: readonly InspectedAction[],
+  shown: InspectedAction | undefined,
+  openAction: Ref<string>,
+): VNode =>
+  h(
+    'div',
+    { class: 'rules' },
+    rules.map(({ action }) => {
+      const onClick = (): void => {
+        openAction.value = action
+      }
+      return h('button', { 'aria-expanded': action === shown?.action, onClick }, action)
+    }),
+  )
+
 export const RunView = defineComponent({
   props: {
     recent: { type: Object as PropType<RecentHistory>, required: true },
@@ -88,23 +113,6 @@ export const RunView = defineComponent({
     const close = (): void => {
       select(null)
     }
-    const actionButtons = (): VNode =>
-      h(
-        'div',
-        { class: 'rules' },
-        rules.value.map(({ action }) =>
-          h(
-            'button',
-            {
-              'aria-expanded': action === rule.value?.action,
-              onClick: () => {
-                openAction.value = action
-              },
-            },
-            action,
-          ),
-        ),
-      )
     return () => {
       const step = recent.steps[index.value]
       if (step === undefined) return null
@@ -122,7 +130,7 @@ export const RunView = defineComponent({
               { class: { error: isUnmatched }, 'aria-live': 'polite' },
               `${stepLabel(step)}${caveatOf(step)}`,
             ),
-            rules.value.length > 1 && actionButtons(),
+            rules.value.length > 1 && actionButtons(rules.value, rule.value, openAction),
             rule.value && h(RuleView, { rule: rule.value }),
             h('details', [
               h('summary', 'Trace line'),
