@@ -6,6 +6,7 @@ import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
 import { COLUMNS, pairsIn } from '../../scripts/pages/Pair.ts'
 import { hrefOf } from '../../scripts/site/Links.ts'
 import { actionBlocks } from '../../scripts/site/SideBySide.ts'
+import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { runRule } from '../../src/raft/Actions.ts'
 import type { RunMoment } from '../../src/sim/scenario/Run.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
@@ -21,22 +22,15 @@ test('every action has exactly one block', (t) => {
   )
 })
 
-const running = ({ cluster }: RunMoment): number =>
-  Object.values(cluster.nodes).filter(({ up }) => up).length
-
 /** Returns the actions of a step, found from its states rather than the trace that links use. */
-const actionsTaken = (before: RunMoment, after: RunMoment): readonly string[] => {
-  if (running(after) > running(before)) return ['Restart']
-  const attempts = actionsBetween(before, after)
-  const added = after.cluster.inFlight.length - before.cluster.inFlight.length
-  if (attempts.length === 0 && added !== 0) return [added > 0 ? 'DuplicateMessage' : 'DropMessage']
-  return attempts.flatMap(({ action, cluster }) => {
+const actionsTaken = (before: RunMoment, after: RunMoment): readonly string[] =>
+  actionsBetween(before, after).flatMap(({ action, cluster }) => {
+    if (!hasRule(action)) return [action.action]
     const server = cluster.servers['m' in action ? action.m.dest : action.i]
     return server && runRule(before.cluster.constants, server, action)._tag === 'Some'
       ? [action.action]
       : []
   })
-}
 
 const loadScenario = (name: string) =>
   Promise.resolve(readFileSync(`traces/${name}.scenario`, 'utf8'))

@@ -5,6 +5,7 @@ import * as O from 'fp-ts/lib/Option.js'
 import ts from 'typescript'
 import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
 import { readUnits, type SyntaxNode } from '../../scripts/generate/fold/Tree.ts'
+import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { type Rules, runRule } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { play } from '../../src/sim/scenario/Run.ts'
@@ -42,6 +43,7 @@ export const stepsOfBoth = (source: string, options: readonly string[], scenario
     .slice(1)
     .flatMap((moment, k) => actionsBetween(run.right[k] ?? moment, moment))
     .flatMap(({ action, cluster }) => {
+      if (!hasRule(action)) return []
       const server = cluster.servers['m' in action ? action.m.dest : action.i]
       if (server === undefined || !Object.hasOwn(rules, action.action)) return []
       return {
