@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readdirSync, rmSync } from 'node:fs'
-import { relative, resolve, sep } from 'node:path'
+import { dirname, relative, resolve, sep } from 'node:path'
 import { printLine } from './running/CommandLine.ts'
 
 const METRICS = ['lines', 'functions', 'branches'] as const
@@ -18,6 +18,12 @@ const POOLED = ['adapter', 'check', 'conform', 'mapping']
 
 const groupOf = (directory: string): string =>
   POOLED.includes(directory) ? `{${POOLED.join()}}` : directory
+
+/** Returns a file's directory in `src`. The site's scenario language counts toward the simulator. */
+const directoryOf = (file: string): string =>
+  relative('docs/site/scenario', dirname(file)) === ''
+    ? 'sim'
+    : (relative('src', file).split(sep)[0] ?? '')
 
 type FileSummary = Record<(typeof METRICS)[number], { total: number; covered: number }>
 
@@ -39,9 +45,7 @@ export const shortfalls = (
 ): readonly string[] =>
   [...new Set(directories.map(groupOf))].flatMap((group) => {
     const threshold = group === 'raft' ? 100 : 90
-    const files = Object.entries(summary).filter(
-      ([file]) => groupOf(relative('src', file).split(sep)[0] ?? '') === group,
-    )
+    const files = Object.entries(summary).filter(([file]) => groupOf(directoryOf(file)) === group)
     return METRICS.flatMap((metric) => {
       const sum = (key: 'total' | 'covered') =>
         files.reduce((count, [, file]) => count + file[metric][key], 0)

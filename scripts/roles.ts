@@ -16,7 +16,7 @@ import {
 } from '../src/raft/Server.ts'
 import { dataOf, initialMachine } from '../src/raft/StateMachine.ts'
 import { step } from '../src/raft/step.ts'
-import { narrate } from '../src/sim/scenario/narrate.ts'
+import { narrate } from '../docs/site/scenario/narrate.ts'
 import { sentIn } from '../src/trace/observe.ts'
 
 const servers = ['s1', 's2', 's3', 's4', 's5']

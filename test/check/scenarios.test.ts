@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
-import { runScenario } from '../../src/sim/Scenario.ts'
-import { lastOf } from '../../src/sim/scenario/Run.ts'
+import { runScenario } from '../../docs/site/scenario/Scenario.ts'
+import { lastOf } from '../../docs/site/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { createTraceChecker } from './testTraces.ts'
 

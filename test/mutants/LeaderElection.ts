@@ -16,7 +16,7 @@ import {
   type Server,
   type ServerId,
 } from '../../src/raft/Server.ts'
-import { strikableRules } from '../../src/sim/scenario/StrikableRule.ts'
+import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
 import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
 import { mapStep, isHalf, mapArgument, onlyIf, withRole } from './patch.ts'

@@ -16,7 +16,7 @@ import {
   type ScenarioProblem,
   scenarioOf,
   upTo,
-} from '../../../src/sim/scenario/Run.ts'
+} from '../scenario/Run.ts'
 import { counterexampleOf, isActionMoment } from './Counterexample.ts'
 
 /** Percent-encoded characters that are legal in a fragment, and are decoded for readability. */

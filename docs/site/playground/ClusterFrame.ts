@@ -5,9 +5,9 @@
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Index, ServerId, Term } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
-import type { Partition } from '../../../src/sim/scenario/Partition.ts'
-import { showMessage } from '../../../src/sim/scenario/show.ts'
+import type { Cluster } from '../scenario/Cluster.ts'
+import type { Partition } from '../scenario/Partition.ts'
+import { showMessage } from '../scenario/show.ts'
 import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Timeline.ts'
 import {
   type DisplayEntry,

@@ -16,17 +16,17 @@ import { appendAll, type Entry, startAfter } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Step } from '../../../src/raft/Rule.ts'
 import { constantsOf, type Server, type ServerId } from '../../../src/raft/Server.ts'
-import { PROPERTIES } from '../../../src/sim/Figure3.ts'
-import { narrate } from '../../../src/sim/scenario/narrate.ts'
+import { PROPERTIES } from '../scenario/Figure3.ts'
+import { narrate } from '../scenario/narrate.ts'
 import {
   firstMoment,
   lastOf,
   type RunMoment,
   momentAfter,
   type ScenarioRun,
-} from '../../../src/sim/scenario/Run.ts'
-import { showMessage } from '../../../src/sim/scenario/show.ts'
-import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+} from '../scenario/Run.ts'
+import { showMessage } from '../scenario/show.ts'
+import type { Cluster } from '../scenario/Cluster.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 
 /** The first line of a counterexample file. `breaks` is the name of the violated property. */

@@ -6,7 +6,7 @@ import { termAt, toEntries } from '../../../src/raft/Log.ts'
 import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { Server, ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import { type RunMoment, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
+import { type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
 import { leaderOf } from './Display.ts'
 import { advance, momentIndexOf, type Player, playerOf, seek } from './Player.ts'
 

@@ -3,8 +3,8 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
 import type { Server } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
-import { crosses } from '../../../src/sim/scenario/Partition.ts'
+import type { Cluster } from '../scenario/Cluster.ts'
+import { crosses } from '../scenario/Partition.ts'
 import { leaderAmong, runningServers } from './Display.ts'
 import {
   endTimeMs,
@@ -14,13 +14,7 @@ import {
   momentIndexAt,
   electionTimeoutMs,
 } from './Timeline.ts'
-import {
-  runCommand,
-  lastOf,
-  type RunMoment,
-  type ScenarioRun,
-  upTo,
-} from '../../../src/sim/scenario/Run.ts'
+import { runCommand, lastOf, type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
 
 export interface Player {
   readonly run: ScenarioRun

@@ -4,7 +4,7 @@
  */
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { executeCommands, seek, type Player, playerOf } from './Player.ts'
-import { upTo } from '../../../src/sim/scenario/Run.ts'
+import { upTo } from '../scenario/Run.ts'
 import { runOf } from './Address.ts'
 
 /** The client commands that the visitor has entered, in order. */

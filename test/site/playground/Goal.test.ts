@@ -17,7 +17,7 @@ import {
   runFreely,
   seek,
 } from '../../../docs/site/playground/Player.ts'
-import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
+import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../docs/site/scenario/Run.ts'
 
 const root = new URL('../../../../', import.meta.url)
 

@@ -18,7 +18,7 @@ import {
   resume,
   commentOf,
 } from '../../../docs/site/playground/Player.ts'
-import { lastOf } from '../../../src/sim/scenario/Run.ts'
+import { lastOf } from '../../../docs/site/scenario/Run.ts'
 import { atEnd, playerFor } from './playerFor.ts'
 
 const after = (player: Player, ...commands: readonly string[]): Player => {

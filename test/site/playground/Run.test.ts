@@ -3,8 +3,8 @@ import test from 'ava'
 import { type Either, isRight } from 'fp-ts/lib/Either.js'
 import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
 import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Timeline.ts'
-import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
-import { runScenario } from '../../../src/sim/Scenario.ts'
+import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
+import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 
 const traces = new URL('../../../../traces/', import.meta.url)
 

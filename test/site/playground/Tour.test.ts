@@ -10,7 +10,7 @@ import {
   type Tour,
   sanitizeWord,
 } from '../../../docs/site/playground/Tour.ts'
-import { showLog } from '../../../src/sim/scenario/show.ts'
+import { showLog } from '../../../docs/site/scenario/show.ts'
 
 const playedToEnd = (tour: Tour): Tour => ({
   ...tour,

@@ -1,6 +1,6 @@
 /** The client: a form that submits a command to a server, and the results of recent commands. */
 import { h, type VNode } from 'vue'
-import { upTo } from '../../../../src/sim/scenario/Run.ts'
+import { upTo } from '../../scenario/Run.ts'
 import { type ClientSubmission, submissionsOf } from '../Client.ts'
 import { leaderOf, runningServers } from '../Display.ts'
 import { momentIndexOf, momentOf } from '../Player.ts'

@@ -1,7 +1,7 @@
 /** Draws a cluster as a row of servers, with messages above them and their state below them. */
 import { h, type VNode } from 'vue'
 import type { Index, ServerId } from '../../../../src/raft/Server.ts'
-import { crosses } from '../../../../src/sim/scenario/Partition.ts'
+import { crosses } from '../../scenario/Partition.ts'
 import { type DisplayEntry, termColorClass, entryLabel } from '../Display.ts'
 import { type ServerFrame, type ClusterFrame, logRowsOf } from '../ClusterFrame.ts'
 import { Focused } from './Focused.ts'

@@ -1,6 +1,6 @@
 /** An interactive exercise embedded in a documentation page. */
 import { computed, defineComponent, h, shallowRef, type VNode } from 'vue'
-import { upTo } from '../../../../src/sim/scenario/Run.ts'
+import { upTo } from '../../scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
 import {
   advanceToGoal,

@@ -1,10 +1,10 @@
 /** The popover menu for the selected server or message. */
 import { h, type VNode } from 'vue'
-import { showMessage } from '../../../../src/sim/scenario/show.ts'
+import { showMessage } from '../../scenario/show.ts'
 import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
 import { roleOf, showRole } from '../Display.ts'
 import { momentOf, momentIndexOf, type Player } from '../Player.ts'
-import { upTo } from '../../../../src/sim/scenario/Run.ts'
+import { upTo } from '../../scenario/Run.ts'
 import type { Controls, Selectable } from './useControls.ts'
 import { wordForm } from './wordForm.ts'
 

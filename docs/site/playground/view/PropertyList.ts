@@ -1,6 +1,6 @@
 /** Shows whether each of the five safety properties in Figure 3 holds. */
 import { h, type VNode } from 'vue'
-import { PROPERTIES } from '../../../../src/sim/Figure3.ts'
+import { PROPERTIES } from '../../scenario/Figure3.ts'
 import { momentOf, type Player } from '../Player.ts'
 
 export const propertyList = (player: Player): VNode => {

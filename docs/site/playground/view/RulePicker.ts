@@ -4,7 +4,7 @@ import {
   isStrikableRuleName,
   type StrikableRuleName,
   strikableRules,
-} from '../../../../src/sim/scenario/StrikableRule.ts'
+} from '../../scenario/StrikableRule.ts'
 
 /** Renders a drop-down list of the rules and calls `disable` with the rule that the user picks. */
 export const rulePicker = (prompt: string, disable: (name: StrikableRuleName) => void): VNode => {

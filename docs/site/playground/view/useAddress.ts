@@ -1,7 +1,7 @@
 /** Keeps the current run in the URL fragment, so that links and the Back button work. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { onBeforeUnmount, onMounted } from 'vue'
-import type { ScenarioRun } from '../../../../src/sim/scenario/Run.ts'
+import type { ScenarioRun } from '../../scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
 import { loadScenario } from './scenarios.ts'
 

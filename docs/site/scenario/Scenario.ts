@@ -4,10 +4,10 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
-import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import { headerWith } from '../trace/observe.ts'
-import { lastOf, play, type ScenarioRun, type ScenarioProblem } from './scenario/Run.ts'
-import { type CommandLine, parseScript, printCommands } from './scenario/Script.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { headerWith } from '../../../src/trace/observe.ts'
+import { lastOf, play, type ScenarioRun, type ScenarioProblem } from './Run.ts'
+import { type CommandLine, parseScript, printCommands } from './Script.ts'
 
 export interface ScenarioResult {
   /** The scenario's text, with fresh narration after each block of commands. */

@@ -4,21 +4,21 @@ import {
   isJoint,
   isVoter,
   sameConfiguration,
-} from '../../raft/Configuration.ts'
-import { type Effect, logChangeOf } from '../../raft/Effect.ts'
-import type { Label } from '../../raft/Actions.ts'
-import { latestConfigurationIndex, type Log, slice, termAt } from '../../raft/Log.ts'
-import type { Message } from '../../raft/Message.ts'
+} from '../../../src/raft/Configuration.ts'
+import { type Effect, logChangeOf } from '../../../src/raft/Effect.ts'
+import type { Label } from '../../../src/raft/Actions.ts'
+import { latestConfigurationIndex, type Log, slice, termAt } from '../../../src/raft/Log.ts'
+import type { Message } from '../../../src/raft/Message.ts'
 import {
   type Constants,
   follower,
   type Leader,
   type Server,
   type ServerId,
-} from '../../raft/Server.ts'
-import { configurationOf } from '../../raft/ServerConfiguration.ts'
-import { durableIndex } from '../../raft/Storage.ts'
-import { sentIn } from '../../trace/observe.ts'
+} from '../../../src/raft/Server.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
+import { durableIndex } from '../../../src/raft/Storage.ts'
+import { sentIn } from '../../../src/trace/observe.ts'
 import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'

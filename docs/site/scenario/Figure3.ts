@@ -3,8 +3,15 @@
  * records: the leader of each term, and the entry committed at each index. It deliberately does not
  * use the TLA+ specification, so that it is an independent oracle.
  */
-import { type Entry, entryAt, isSessionRequest, type Log, sameEntry, slice } from '../raft/Log.ts'
-import type { Server, ServerId, Term } from '../raft/Server.ts'
+import {
+  type Entry,
+  entryAt,
+  isSessionRequest,
+  type Log,
+  sameEntry,
+  slice,
+} from '../../../src/raft/Log.ts'
+import type { Server, ServerId, Term } from '../../../src/raft/Server.ts'
 
 /** The safety properties, under their names in Figure 3. */
 export const PROPERTIES = [

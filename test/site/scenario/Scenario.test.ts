@@ -2,11 +2,11 @@ import { readFileSync, readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { runScenario } from '../../src/sim/Scenario.ts'
-import { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { headerText, lineText } from '../../src/trace/write.ts'
+import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
+import { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { headerText, lineText } from '../../../src/trace/write.ts'
 
-const traces = new URL('../../../traces/', import.meta.url)
+const traces = new URL('../../../../traces/', import.meta.url)
 
 const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'utf8' })
   .map((name) => name.replaceAll('\\', '/'))

@@ -5,11 +5,11 @@ import {
   sameServers,
   serverSet,
   withoutServers,
-} from '../../raft/Configuration.ts'
-import type { Event } from '../../raft/Event.ts'
-import { hasCaughtUp, latestIsCommitted, mayChange } from '../../raft/Membership.ts'
-import type { Constants, Leader, Server, ServerId } from '../../raft/Server.ts'
-import { configurationOf } from '../../raft/ServerConfiguration.ts'
+} from '../../../src/raft/Configuration.ts'
+import type { Event } from '../../../src/raft/Event.ts'
+import { hasCaughtUp, latestIsCommitted, mayChange } from '../../../src/raft/Membership.ts'
+import type { Constants, Leader, Server, ServerId } from '../../../src/raft/Server.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 
 /** Returns the reason that the server cannot start any membership change, or null if it can. */
 const membershipChangeBlocker = (constants: Constants, s: Server): string | null => {

@@ -1,5 +1,5 @@
 /** Explains how a server decided on a request, for the narration of a scenario. */
-import { entryAt, type Log, lastTerm } from '../../raft/Log.ts'
+import { entryAt, type Log, lastTerm } from '../../../src/raft/Log.ts'
 import type {
   AppendEntriesRequest,
   InstallSnapshotRequest,
@@ -7,10 +7,10 @@ import type {
   Message,
   PreVoteRequest,
   RequestVoteRequest,
-} from '../../raft/Message.ts'
-import type { Constants, Server } from '../../raft/Server.ts'
-import { hearsFromLeader } from '../../raft/Terms.ts'
-import { mayCampaign, upToDate } from '../../raft/LeaderElection.ts'
+} from '../../../src/raft/Message.ts'
+import type { Constants, Server } from '../../../src/raft/Server.ts'
+import { hearsFromLeader } from '../../../src/raft/Terms.ts'
+import { mayCampaign, upToDate } from '../../../src/raft/LeaderElection.ts'
 import { showLastEntry } from './show.ts'
 
 const moreUpToDate = (log: Log): string =>

@@ -5,10 +5,10 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { Message } from '../../raft/Message.ts'
-import type { Constants } from '../../raft/Server.ts'
-import { OPTIONS } from '../../trace/RaftTrace.ts'
-import { emptyHistory, type SafetyHistory, type SafetyProperty, observeStep } from '../Figure3.ts'
+import type { Message } from '../../../src/raft/Message.ts'
+import type { Constants } from '../../../src/raft/Server.ts'
+import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
+import { emptyHistory, type SafetyHistory, type SafetyProperty, observeStep } from './Figure3.ts'
 import { type ScenarioCommand, parseCommand } from './Command.ts'
 import { parseScript } from './Script.ts'
 import {

@@ -1,8 +1,12 @@
 /** Narrates the effects of a step on client sessions. */
-import type { Index } from '../../raft/Server.ts'
-import type { Json } from '../../raft/StateMachine.ts'
+import type { Index } from '../../../src/raft/Server.ts'
+import type { Json } from '../../../src/raft/StateMachine.ts'
 import type { NarratedStep } from './narrate.ts'
-import { isRegistration, isSessionRequest, type SessionRequestEntry } from '../../raft/Log.ts'
+import {
+  isRegistration,
+  isSessionRequest,
+  type SessionRequestEntry,
+} from '../../../src/raft/Log.ts'
 
 const describeRequest = (
   { clientId, sequenceNum, value }: SessionRequestEntry,
