@@ -255,6 +255,10 @@ export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
   return outcome && named(after(step, outcome), 'snapshot-sent-freely')
 }
 
+/** Names an unlogged request by a leader that has kept the entries that its snapshot covers. */
+export const sendCompactedEntries = (step: PartialStep): PartialStep | undefined =>
+  named(step, 'entries-sent-freely')
+
 /** Returns the benign name of a response that was not logged as sent, if it has one. */
 const usualNameOfResponse = (
   { vocabulary, sent }: PrincipleContext,

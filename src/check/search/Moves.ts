@@ -14,7 +14,7 @@ import {
   sentBy,
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/readValue.ts'
-import { named } from '../principles/Step.ts'
+import { sendCompactedEntries } from '../principles/Messages.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
@@ -280,7 +280,7 @@ const sendMatching = (
   if (node.unmatchedSends === undefined) {
     // A leader can always send entries if it has kept the ones that its snapshot covers.
     const mayKeepEntries = name === 'AppendEntries' && isLeader(node) && lastIncluded(node.view) > 0
-    const step = mayKeepEntries ? named(stepFrom(search, node), 'entries-sent-freely') : undefined
+    const step = mayKeepEntries ? sendCompactedEntries(stepFrom(search, node)) : undefined
     return step === undefined ? [] : [deviate(node, step)]
   }
   const safe = sendDeviating(search, node, to)
