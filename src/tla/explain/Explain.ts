@@ -86,39 +86,3 @@ export const explainDisabled = (
   const [conjunct, ...others] = explainFailures(compiled, failures, state)
   return conjunct && { conjunct, others }
 }
-
-/** A variable whose observed next value differs from the value that the action assigns. */
-export interface VariableMismatch {
-  readonly variable: string
-  readonly expected: Value
-  readonly observed: Value
-}
-
-/**
- * Finds the action's successor that is closest to `observed` and returns the variables in which the
- * two differ. Returns an empty list if `observed` is a successor, and undefined if the action is
- * disabled.
- */
-export const explainMismatch = (
-  compiled: CompiledSpec,
-  action: string,
-  args: readonly Value[],
-  state: State,
-  observed: State,
-): readonly VariableMismatch[] | undefined => {
-  const { variables } = compiled.specification
-  const differences = (expected: State): readonly VariableMismatch[] =>
-    variables.flatMap(({ name }, k) =>
-      expected[k] === observed[k]
-        ? []
-        : [{ variable: name, expected: expected[k] as Value, observed: observed[k] as Value }],
-    )
-  return compiled
-    .action(action)
-    .run(args, state)
-    .map(differences)
-    .reduce<readonly VariableMismatch[] | undefined>(
-      (best, found) => (best === undefined || found.length < best.length ? found : best),
-      undefined,
-    )
-}

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { explainMismatch, explainDisabled } from '../../../src/tla/explain/Explain.ts'
+import { explainDisabled } from '../../../src/tla/explain/Explain.ts'
 import type { ExplainedConjunct } from '../../../src/tla/explain/Explain.ts'
 import { compileSource } from '../compile/compileModel.ts'
 
@@ -58,16 +58,6 @@ test('explainDisabled returns undefined for an enabled action', async (t) => {
     explainDisabled(m, 'Vote', [1, 2], [m.interner.sequence([0, 0]), m.interner.emptySet]),
     undefined,
   )
-})
-
-test('explainMismatch lists the variables that differ from the observed state', async (t) => {
-  const m = await compiled
-  const { interner } = m
-  const state = [interner.sequence([0, 0]), interner.emptySet]
-  const observed = [interner.sequence([2, 2]), interner.set([1])]
-  t.deepEqual(explainMismatch(m, 'Vote', [1, 2], state, observed), [
-    { variable: 'term', expected: interner.sequence([2, 0]), observed: interner.sequence([2, 2]) },
-  ])
 })
 
 /**
