@@ -32,27 +32,6 @@ test('.ci/run runs the same stages as the GitHub workflow', (t) => {
   t.deepEqual([status, last], [0, '22 passed, 0 failed'])
 })
 
-const readWorkflow = (name: string) =>
-  parse(readFileSync(`.github/workflows/${name}.yml`, 'utf8')) as {
-    on: object
-    jobs: Record<string, { needs?: string; uses?: string }>
-  }
-
-test('a release publishes nothing until all tests have passed', (t) => {
-  const { jobs } = readWorkflow('release')
-  const waitsForTests = (name: string): boolean => {
-    const { needs, uses } = jobs[name] ?? {}
-    return needs === undefined ? uses === './.github/workflows/ci.yml' : waitsForTests(needs)
-  }
-  for (const name of Object.keys(jobs)) t.true(waitsForTests(name), name)
-  t.true('workflow_call' in readWorkflow('ci').on)
-})
-
-test('the site deploys only on a release or by hand', (t) => {
-  t.deepEqual(Object.keys(readWorkflow('site').on), ['workflow_call', 'workflow_dispatch'])
-  t.deepEqual(Object.keys(readWorkflow('release').on), ['release'])
-})
-
 test('a failure in a background stage fails the run', (t) => {
   const { status, last } = runCi(t, `${PASSES}; test "$2" != lint`)
   t.deepEqual([status, last], [1, '21 passed, 1 failed'])

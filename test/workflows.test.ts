@@ -1,4 +1,4 @@
-/** Tests the workflows for the long checks, which no pull request runs. */
+/** Tests the workflows for releases and long checks, which no pull request runs. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
@@ -10,6 +10,8 @@ interface Workflow {
 }
 
 interface Job {
+  readonly needs?: string
+  readonly uses?: string
   readonly strategy?: { readonly matrix: { readonly command: readonly string[] } }
   readonly steps: readonly { readonly run?: string; readonly uses?: string }[]
 }
@@ -71,3 +73,18 @@ for (const [name, { jobs }] of Object.entries({ nightly, 'on-demand': onDemand }
     t.like(runTask('soak', 'false'), shown)
   })
 }
+
+test('a release publishes nothing until all tests have passed', (t) => {
+  const { jobs } = read('release.yml')
+  const waitsForTests = (name: string): boolean => {
+    const { needs, uses } = jobs[name] ?? {}
+    return needs === undefined ? uses === './.github/workflows/ci.yml' : waitsForTests(needs)
+  }
+  for (const name of Object.keys(jobs)) t.true(waitsForTests(name), name)
+  t.true('workflow_call' in read('ci.yml').on)
+})
+
+test('the site deploys only on a release or by hand', (t) => {
+  t.deepEqual(Object.keys(read('site.yml').on), ['workflow_call', 'workflow_dispatch'])
+  t.deepEqual(Object.keys(read('release.yml').on), ['release'])
+})
