@@ -35,7 +35,7 @@ const schemas = () =>
 export const generated = {
   golden: {
     directory: 'traces',
-    pattern: /^(?!deviations|examples|libraries|progress|safety).*\.ndjson$/,
+    pattern: /^(?!deviations|examples|libraries|monitor|progress).*\.ndjson$/,
     texts: golden,
   },
   scenarios: { directory: 'traces', pattern: /\.scenario$/, texts: scenarios },

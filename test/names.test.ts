@@ -115,3 +115,13 @@ test('no two exported types have the same name', (t) => {
     [],
   )
 })
+
+test('no two paths differ only in case, which macOS and Windows ignore', (t) => {
+  const args = ['ls-tree', '-r', '-t', '-z', '--name-only', 'HEAD']
+  const paths = execFileSync('git', args, { cwd: root, encoding: 'utf8' }).toLowerCase().split('\0')
+  t.true(paths.includes('src/raft'))
+  t.deepEqual(
+    paths.toSorted().filter((path, k, sorted) => path === sorted[k + 1]),
+    [],
+  )
+})

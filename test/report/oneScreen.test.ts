@@ -10,9 +10,9 @@ const paths = readdirSync('traces', { recursive: true, encoding: 'utf8' })
   .filter((path) => path.endsWith('.ndjson'))
   .map((path) => `traces/${path}`)
 
-/** In traces/safety, a subdirectory is one run with a file per server. */
+/** In traces/monitor, a subdirectory is one run with a file per server. */
 const runOf = (path: string): string =>
-  /^traces\/safety\/\w+\/.*\//.test(path) ? dirname(path) : path
+  /^traces\/monitor\/\w+\/.*\//.test(path) ? dirname(path) : path
 
 test('the default report of every trace fits on one screen and uses the current verdicts', async (t) => {
   const runs = new Set(paths.map(runOf))

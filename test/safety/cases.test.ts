@@ -1,4 +1,4 @@
-/** Checks every run in traces/safety. A directory is one run with a file per server. */
+/** Checks every run in traces/monitor. A directory is one run with a file per server. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import test from 'ava'
@@ -289,7 +289,7 @@ const INCONCLUSIVE: readonly Case[] = [
 ]
 
 const check = async (name: string) => {
-  const path = `traces/safety/${name}`
+  const path = `traces/monitor/${name}`
   const files = existsSync(path)
     ? readdirSync(path).map((file) => `${path}/${file}`)
     : [`${path}.ndjson`]
@@ -368,14 +368,14 @@ test('a run without commitIndex does not count as checking the commit rules', as
     t.regex(result?.rules[rule].status ?? '', /^(partly|not) checked$/, rule)
 })
 
-test('the tables list every run in traces/safety', (t) => {
+test('the tables list every run in traces/monitor', (t) => {
   for (const [directory, cases] of Object.entries({
     unsafe: UNSAFE,
     safe: SAFE,
     inconclusive: INCONCLUSIVE,
   }))
     t.deepEqual(
-      readdirSync(`traces/safety/${directory}`)
+      readdirSync(`traces/monitor/${directory}`)
         .map((file) => basename(file, '.ndjson'))
         .sort(),
       cases.map(([name]) => name).sort(),
