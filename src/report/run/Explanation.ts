@@ -1,6 +1,6 @@
 /** Renders the explanation of a failed or inconclusive run for the HTML report. */
-import type { Divergence } from '../../check/reasons/Divergence.ts'
-import { failsRun } from '../../check/ConformanceResult.ts'
+import type { Reason } from '../../check/reasons/Divergence.ts'
+import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { sectionsOf } from '../Check.ts'
@@ -9,7 +9,7 @@ import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
 import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
-import { type FalseCondition, falseConditionsOf } from './FalseCondition.ts'
+import { type FalseCondition, falseConditionsOf, reasonFor } from './FalseCondition.ts'
 
 const condition = ({ text, place, values, error }: FalseCondition): Markup =>
   element(
@@ -30,11 +30,12 @@ const details = (lines: readonly string[]): Markup =>
     element('pre', { class: 'reason' }, textOf(lines)),
   )
 
-const showDeviation = ({ server, unexplained, reasons }: Divergence, assessment: string) => [
-  ...(unexplained.length > 0 ? unexplained.map((each) => each.reason) : reasons)
-    .flatMap((each) => [describeDeviation(server, each), ...showFigure2Rule(each)])
-    .map(sentence),
-  details([assessment, ...reasons.flatMap(showReason)]),
+const showDeviation = (deviation: DeviationGroup, reason: Reason) => [
+  ...[describeDeviation(deviation.first.server, reason), ...showFigure2Rule(reason)].map(sentence),
+  details([
+    showAssessment(deviation),
+    ...(deviation.divergence?.reasons ?? []).flatMap(showReason),
+  ]),
 ]
 
 /** The most serious finding of a run. */
@@ -55,12 +56,13 @@ export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
   if (first === undefined) return undefined
   const { deviations = [] } = checked.conformance ?? {}
   const failing = deviations.find((each) => failsRun(each, checked.policy.strict))
+  const reason = failing && reasonFor(failing)
   const parts = sections
     .filter(({ at }) => at?.line === first.at?.line && at?.file === first.at?.file)
     .flatMap(({ headline, body: [summary = '', ...rest] }) => [
       element('h3', {}, headline),
-      ...(headline.startsWith('conformance') && failing?.divergence !== undefined
-        ? showDeviation(failing.divergence, showAssessment(failing))
+      ...(headline.startsWith('conformance') && failing && reason
+        ? showDeviation(failing, reason)
         : [sentence(summary), ...(rest.length === 0 ? [] : [details(rest)])]),
     ])
   const conditions = falseConditionsOf(checked).map(condition)

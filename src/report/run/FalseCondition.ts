@@ -1,5 +1,7 @@
 /** Finds the false conditions that lead the HTML report and the in-browser checker's result. */
-import { failsRun } from '../../check/ConformanceResult.ts'
+import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
+import { deviationNamesOf } from '../../check/deviations/DeviationNames.ts'
+import type { FieldDifference } from '../../check/observed/Observation.ts'
 import type { Reason, RenderedConjunct } from '../../check/reasons/Divergence.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/perServerRun.ts'
@@ -17,11 +19,24 @@ const conjunctsOf = (reason: Reason): readonly FalseCondition[] =>
     ({ span, ...rest }) => ({ ...rest, place: `${showSpan(span)}${sectionOf(span.file)}` }),
   )
 
-const equationsOf = (reason: Reason): readonly FalseCondition[] =>
-  ('differences' in reason ? reason.differences : []).map(({ field, expected, observed }) => ({
-    text: `${field} = ${expected}`,
-    values: [{ text: field, shown: observed }],
-  }))
+/** Matches an expectation in words, such as "at least 1". No TLA+ value starts with two words. */
+const IN_WORDS = /^[a-z]+ [a-z]/
+
+const equationOf = ({ field, expected, observed }: FieldDifference): FalseCondition => ({
+  text: IN_WORDS.test(expected) ? `${field}: ${expected}` : `${field} = ${expected}`,
+  values: [{ text: field, shown: observed }],
+})
+
+/** Returns the reason for one deviation, without the fields that belong to others on its line. */
+export const reasonFor = ({ name, divergence }: DeviationGroup): Reason | undefined => {
+  const { reason } = divergence?.unexplained.find((each) => each.name === name) ?? {}
+  if (reason === undefined) return divergence?.reasons[0]
+  if (!('differences' in reason)) return reason
+  const differences = reason.differences.filter((each) =>
+    deviationNamesOf({ ...reason, differences: [each] }).includes(name),
+  )
+  return { ...reason, differences }
+}
 
 /**
  * Returns the most specific conditions that are false at a run's most serious finding: conjuncts of
@@ -31,13 +46,13 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const { safety, conformance, policy, run } = checked
   const violation = safety.violations.find((each) => !isWaived(each, policy))
   const at = violation?.witness.at(-1)
-  const divergence = conformance?.deviations
-    .flatMap((each) => (failsRun(each, policy.strict) ? [each.divergence] : []))
-    .find((each) => !at || (each?.line === at.line && locate(run, each).file === at.file))
-  const { unexplained = [], reasons = [] } = divergence ?? {}
-  const closest =
-    unexplained.length > 0 ? unexplained.map((each) => each.reason) : reasons.slice(0, 1)
+  const failing = conformance?.deviations.filter((each) => failsRun(each, policy.strict)) ?? []
+  const causes = at
+    ? failing.filter(({ first }) => first.line === at.line && locate(run, first).file === at.file)
+    : failing.slice(0, 1)
+  const reasons = [...new Set(causes.flatMap((each) => reasonFor(each) ?? []))]
+  const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []
-  const candidates = [closest.flatMap(conjunctsOf), closest.flatMap(equationsOf), rule]
+  const candidates = [...reasons.map(conjunctsOf), differences.map(equationOf), rule]
   return candidates.find(({ length }) => length > 0) ?? []
 }

@@ -197,6 +197,25 @@ for (const [name, trace, condition, value] of [
     t.true(textsOf(page, 'value').includes(value))
   })
 
+const TWO_CAUSES = readFileSync('traces/deviations/leader-truncates-log-and-votes.ndjson', 'utf8')
+
+test('the explanation covers only the deviation that its headline names', async (t) => {
+  t.deepEqual(textsOf(await pageOfTrace(TWO_CAUSES), 'false'), ['votedFor = Nil'])
+  const page = await pageOfTrace(TWO_CAUSES, { accept: ['HandleRequestVoteRequest.votedFor-set'] })
+  t.deepEqual(textsOf(page, 'false'), ['lastLogIndex = 2'])
+  t.regex(textsOf(page, 'property').join('\n'), /^s1 has lastLogIndex = 1 .*\n.* only appends .*$/)
+})
+
+test('a violation leads with the field that caused it, and not with its consequences', async (t) => {
+  const trace = readFileSync('traces/monitor/unsafe/nats-removed-voter.ndjson', 'utf8')
+  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['role = &quot;Candidate&quot;'])
+})
+
+test('an expectation in words is not shown as an equation', async (t) => {
+  const trace = traceOf([{ server: 's1', action: 'Timeout', state: { commitIndex: -1 } }])
+  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['commitIndex: at least 0'])
+})
+
 test('the detail panel shows the number of possible states if there are several', (t) => {
   const page = pageOf(conforming)
   t.is(page.match(/after this line \(one of 3 possible states\)/g)?.length, 1)
