@@ -258,7 +258,8 @@ export const runSimulate = async (options: SimulateOptions, io: Io): Promise<Exi
   const config = configOf(options)
   const noClients = options.history !== undefined && options.clients === 0 ? NO_CLIENTS : null
   const stdoutConflict = options.json && options.out === undefined ? STDOUT_CONFLICT : null
-  const noFile = options.perServer && options.out === undefined ? NO_FILE : null
+  const hasFileName = /[^/\\]$/.test(options.out ?? '')
+  const noFile = options.perServer && !hasFileName ? NO_FILE : null
   const message = validateConfig(config) ?? noClients ?? noFile ?? stdoutConflict
   if (message !== null) return reportProblem(io, options, { message })
   const progressLine = statusLine(io)

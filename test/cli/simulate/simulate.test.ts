@@ -72,6 +72,12 @@ test('--per-server splits the trace into one file per server', async (t) => {
   t.regex((await runSimulate([...SHORT, '--per-server'])).stderr, /add --out FILE/)
 })
 
+test('--per-server rejects a directory in place of a file name', async (t) => {
+  const { code, stderr, files } = await runSimulate([...SHORT, '--per-server', '--out', 'v1.0/'])
+  t.deepEqual([code, files.size], [2, 0])
+  t.regex(stderr, /requires a file name/)
+})
+
 test('if one per-server file cannot be created, the others are discarded', async (t) => {
   const memory = memoryIo()
   const counted = { discarded: 0 }
