@@ -64,7 +64,8 @@ jobs:
           cache: npm
       - run: npm test -- test/platform.slow.test.ts
       - run: npm start
-      - run: npm test
+      # The tests of the GitHub action use **, which the Bash 3 of macOS does not support.
+      - run: brew install bash && npm test
         if: runner.os == 'macOS'
 
   # Tests the GitHub action as its users get it: built from source with the runner's default Node.

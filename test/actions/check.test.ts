@@ -40,7 +40,7 @@ const expandInputs = (
   })
 
 /** Runs the action's steps in a temporary workspace, stopping at the first step that fails. */
-const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>) => {
+const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prelude = '') => {
   const workspace = mkdtempSync(join(tmpdir(), 'raft workspace '))
   t.teardown(() => {
     rmSync(workspace, { recursive: true })
@@ -70,7 +70,7 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>) => {
     t.is(shell, 'bash')
     t.notRegex(script, /\$\{\{/, 'interpolating an input into a script allows shell injection')
     const file = join(workspace, `step${k}.sh`)
-    writeFileSync(file, script)
+    writeFileSync(file, prelude + script)
     const given = Object.fromEntries(
       Object.entries(env).map(([name, text]) => [name, expandInputs(t, text, inputs)]),
     )
@@ -116,4 +116,12 @@ test('the GitHub action fails if a glob matches no trace', (t) => {
   const { results } = run(t, { traces: 'none/*.ndjson; touch broken' })
   t.is(results[1]?.status, 2)
   t.regex(results[1]?.stderr ?? '', /^none\/\*\.ndjson; touch broken: no such file or directory/m)
+})
+
+test('with the Bash of macOS, the GitHub action rejects only recursive globs', (t) => {
+  const withoutGlobstar = 'shopt() { return 1; }\n'
+  t.is(run(t, { traces: 'traces/*.ndjson' }, withoutGlobstar).results[1]?.status, 0)
+  const { results } = run(t, { traces: 'traces/**/*.ndjson' }, withoutGlobstar)
+  t.is(results[1]?.status, 2)
+  t.regex(results[1]?.stderr ?? '', /^The pattern \*\* needs Bash 4/)
 })
