@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { detailFinder } from './disclosure.ts'
 import { LIBRARIES } from './libraries.ts'
@@ -38,4 +38,28 @@ test('the report of every undisclosed bug is recognized by its text', (t) => {
   for (const { isPublic, report } of LIBRARIES.flatMap(({ bugs }) => bugs))
     if (!isPublic && report !== undefined)
       t.notDeepEqual(find(readFileSync(`disclosure/${report}.md`, 'utf8')), [], report)
+})
+
+test('a report is recognized without its heading, even if no bug names it', (t) => {
+  for (const file of readdirSync('disclosure').filter((name) => name !== 'README.md')) {
+    const excerpt = readFileSync(`disclosure/${file}`, 'utf8').slice(400, 900)
+    t.notDeepEqual(findPublic(excerpt), [], file)
+  }
+})
+
+test('a copy of a patch or a reproducer is recognized', (t) => {
+  const directory = 'test/libraries/etcd/reproducers/removed-leader-read'
+  for (const file of readdirSync(directory))
+    t.notDeepEqual(findPublic(readFileSync(`${directory}/${file}`, 'utf8')), [], file)
+})
+
+test('a library is recognized by its short name', (t) => {
+  const find = detailFinder([{ ...toy, name: 'toy-io/raft', bugs: [forgetsVote] }])
+  t.deepEqual(find('Toy violates VoteRetention.'), ['VoteRetention near toy-io/raft'])
+  t.deepEqual(find('See toy-io/raft#12 for VoteRetention.'), [])
+})
+
+test('every public bug links to its upstream report', (t) => {
+  for (const { isPublic, status, title } of LIBRARIES.flatMap(({ bugs }) => bugs))
+    if (isPublic) t.regex(status, /^(?!.*no report).*https:/i, title)
 })

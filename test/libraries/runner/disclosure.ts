@@ -1,6 +1,6 @@
 /**
  * Searches published files for the details of bugs that are not public upstream. It finds copies of
- * our descriptions, reports and traces, but it cannot recognize a paraphrase.
+ * our descriptions, reports, reproducers and traces, but it cannot recognize a paraphrase.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -52,10 +52,28 @@ const tracePhrases = (): readonly string[] =>
     })
     .map(wordsOf)
 
+/** Divides each matching file into phrases of `size` words, so any excerpt twice as long has one. */
+const excerptsIn = (directory: string, names: RegExp, size: number): readonly string[] =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((file) => names.test(file))
+    .flatMap((file) => {
+      const words = wordsOf(readFileSync(join(directory, file), 'utf8').replace(/]\(\S+\)/g, ''))
+      return words.match(new RegExp(`( \\w+){${size}}`, 'g')) ?? [words]
+    })
+    .map(wordsOf)
+
+/** Returns phrases from all reports and reproducers. Even a public bug's can say more than upstream. */
+const reportPhrases = (): readonly string[] => [
+  ...excerptsIn('disclosure', /(?<!README)\.md$/, 15),
+  ...LIBRARIES.flatMap(({ id }) =>
+    excerptsIn(`test/libraries/${id}/reproducers`, /\.(patch|c|go|java|py|rs)$/, 40),
+  ),
+]
+
 /** Returns the passages around a library's name, except where the name is part of an issue's. */
-const passagesAbout = ({ name }: Library, text: string): readonly string[] =>
-  [...text.matchAll(new RegExp(`\\b${name.replace(/^Apache | raft$/, '')}\\b(?![#@/])`, 'gi'))].map(
-    ({ index }) => text.slice(Math.max(0, index - NEARBY), index + NEARBY),
+const passagesAbout = ({ id, name }: Library, text: string): readonly string[] =>
+  [...text.matchAll(new RegExp(`\\b(${name}|${id})\\b(?![#@/]|-io/)`, 'gi'))].map(({ index }) =>
+    text.slice(Math.max(0, index - NEARBY), index + NEARBY),
   )
 
 /** Returns true if a word is a gallery test, safety rule or unexplained deviation that shows a bug. */
@@ -68,7 +86,14 @@ export const detailFinder = (libraries: readonly Library[] = LIBRARIES) => {
   const phrasesIf = (isPublic: boolean): readonly string[] =>
     bugs.filter((bug) => bug.isPublic === isPublic).flatMap(phrasesOf)
   const allowed = new Set(phrasesIf(true))
-  const phrases = [...phrasesIf(false).filter((each) => !allowed.has(each)), ...tracePhrases()]
+  const published = wordsOf(
+    bugs.map((bug) => (bug.isPublic ? `${bug.title} ${bug.details} ${bug.status}` : '')).join(),
+  )
+  const phrases = [
+    ...phrasesIf(false).filter((each) => !allowed.has(each)),
+    ...tracePhrases(),
+    ...reportPhrases().filter((each) => !published.includes(each)),
+  ]
   const sought = [...new Set(phrases)].map((phrase) => ({ phrase, parts: phrase.split(' ') }))
   return (text: string): readonly string[] => {
     const words = wordsOf(text)
