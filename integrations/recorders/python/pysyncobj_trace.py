@@ -125,7 +125,6 @@ def message_of(raw, source, dest, server):
         return None
     is_sender = source == server.selfNode.id
     envelope = {"source": source, "dest": dest}
-    # Only the sender of a next_node_idx response records its term.
     if "term" in raw or is_sender:
         envelope["term"] = raw.get("term", private(server, "raftCurrentTerm"))
     if "serialized" in raw:

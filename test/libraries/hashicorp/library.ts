@@ -119,7 +119,7 @@ export const hashicorp: Library = {
   released: '2026-09-16',
   isThreaded: true,
   harness:
-    "Up to five whole servers run with our recorder in virtual time, on the library's `NetworkTransport` with pipelining and the heartbeat fast path. The connections and the disks are simulated, and some runs use a `MonotonicLogStore` or `RestoreCommittedLogs`. The recorder logs a campaign's requests when it begins, omits denied votes that change nothing, logs an installed snapshot both when it is stored and when it is acknowledged, and shows the bootstrap configuration as a no-op.",
+    "Up to five whole servers run with our recorder in virtual time, on the library's `NetworkTransport` with pipelining and the heartbeat fast path. The connections and the disks are simulated, and the storage settings vary between runs. The recorder logs a campaign's requests when it begins, omits denied votes that change nothing, logs an installed snapshot both when it is stored and when it is acknowledged, and shows the bootstrap configuration as a no-op.",
   lacks: {
     JointConsensus: 'Each configuration entry changes one server (`nextConfiguration`).',
     CatchUp: '`AddVoter` adds a voter at once, and the `Staging` suffrage is deprecated.',
@@ -147,12 +147,12 @@ export const hashicorp: Library = {
     {
       title: 'A heartbeat changes the term while the main goroutine acts on the old one',
       impact: 'safety',
-      foundBy: 'tool',
+      foundBy: 'reading',
       latestRelease: 'affected',
       isPublic: true,
       details:
-        'A candidate that receives a heartbeat on the fast path can still count a delayed vote, and become a second leader of the new term. We observed a lost write and diverging state machines, with no crash or slow disk. We also observed a heartbeat that lowered a candidate’s term.',
-      code: 'raft.go:320-385, 1449, 1480-1485',
+        'The transport handles heartbeats concurrently with the main goroutine, so a server can act as the leader of a term that another server won. We observed diverging state machines.',
+      code: 'raft.go:1449, 1480-1485',
       status: issueLink('hashicorp/raft', 695),
       pattern:
         /^(message-unusual|(BecomeLeader|BecomeCandidate|ClientRequest|AdvanceCommitIndex)\.disabled-by-role|AppendEntriesResponse\.term-lower|UpdateTerm\.disabled-by-currentTerm)$/,
@@ -177,14 +177,14 @@ export const hashicorp: Library = {
       reproduce: reproducer('DeposedLeader', 'deposed-leader'),
     },
     {
-      title: 'A crash between the two writes of a vote leaves a vote that was never granted',
+      title: 'A vote is not persisted atomically',
       impact: 'safety',
-      foundBy: 'tool',
+      foundBy: 'reading',
       latestRelease: 'affected',
       isPublic: true,
       details:
-        "The server restarts with a vote for an earlier term's candidate, and repeats it without comparing logs. With PreVote disabled, we observed a lost write. A candidate can also crash before it stores its own vote, which is harmless.",
-      code: 'raft.go:1721-1728, 2153-2161',
+        'The term and the candidate of a vote are stored separately, so a crash can leave them inconsistent. We observed conflicting commits, with a setting that is not the default.',
+      code: 'raft.go:2153-2161',
       status: `${issueLink('hashicorp/raft', 661)} reports the separate writes.`,
       pattern: /^(stepped-down-without-cause|Restart\.votedFor-(set|different|cleared))$/,
       traceCondition: (lines) => lines.slice(-1).flatMap(namesOf).includes('Restart'),

@@ -40,7 +40,7 @@ export const raftRs: Library = {
   version: '0.7.0',
   released: '2023-03-07',
   harness:
-    'An adapter steps `RawNode` through our recorder, with its own `Storage` and `Ready` loop. It adds read rounds to the recorded messages, and shows a heartbeat as an empty AppendEntries request whose response acknowledges no entries. The adapter makes a removed leader step down at a random later time. A server can crash between writing the entries and the hard state of a `Ready`. Some commands reach the leader through a follower. Followers also forward reads, whose messages travel unseen with the next message to the same server, and every served read is checked for freshness.',
+    'An adapter steps `RawNode` through our recorder, with its own `Storage` and `Ready` loop. It adds read rounds to the recorded messages, and shows a heartbeat as an empty AppendEntries request whose response acknowledges no entries. The adapter makes a removed leader step down at a random later time. A server can crash in the middle of a step. Some commands reach the leader through a follower. Followers also forward reads, whose messages travel unseen with the next message to the same server, and every served read is checked for freshness.',
   lacks: {
     ClientSessions: '`propose` takes opaque bytes, and the library does not deduplicate them.',
     chunks: '`MsgSnapshot` carries the whole snapshot.',

@@ -35,16 +35,18 @@ export interface LibraryBug {
    */
   readonly impact: 'safety' | 'other' | 'none'
   /**
-   * `reading` if we found the bug in the source, even if a run showed it later. `tool` needs a record
-   * of a failed run: a gallery test, a failure name in `results.json` that only this bug explains, or
-   * the commit that added the bug. Without one, use `unknown`.
+   * `reading` if we learned of the bug from the source or an upstream report, even if a run showed
+   * it later. `tool` needs a record of a failed run: a gallery test, a saved trace, a failure in
+   * any version of `results.json` that only this bug explains, or the commit that added the bug.
+   * Without one, use `unknown`.
    */
   readonly foundBy: 'tool' | 'reading' | 'unknown'
   /** Whether the latest release has the bug. For a `newerVersion`, `status` gives the evidence. */
   readonly latestRelease: 'affected' | 'fixed' | 'unknown'
   /**
    * True if a public upstream issue, pull request or commit describes both the bug and its impact.
-   * Only then may the site and the package describe it (see `disclosure/README.md`).
+   * Only then may the site and the package describe it (see `disclosure/README.md`). A trigger that
+   * upstream does not know belongs in the report, because `title`, `details` and `code` are published.
    */
   readonly isPublic: boolean
   /** The conditions and the impact. It says whether the impact was observed or inferred. */

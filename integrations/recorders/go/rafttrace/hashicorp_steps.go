@@ -47,8 +47,7 @@ func (w *watcher) onNewTerm(term uint64) {
 	} else if denial, ok := w.denials[term]; ok {
 		w.write(handleLine(denial))
 	} else {
-		// A heartbeat handler has overwritten the term of a campaign. Any vote in that campaign,
-		// even the candidate's own, then looks like a later term to the main goroutine.
+		// The term comes from a vote in the server's own campaign.
 		w.write(Object{"action": "UpdateTerm"})
 	}
 }
@@ -236,7 +235,7 @@ func (w *watcher) recordHeartbeats() {
 		return isReady
 	})
 	w.demoted = w.demoted && len(w.heartbeats) > 0
-	if isIdle && w.storedTerm < w.term { // the handler or the main goroutine has overwritten a later term
+	if isIdle && w.storedTerm < w.term { // the trace follows the stored term
 		w.term = w.storedTerm
 		w.write(Object{"action": "UpdateTerm"})
 	}
