@@ -46,10 +46,13 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const { safety, conformance, policy, run } = checked
   const violation = safety.violations.find((each) => !isWaived(each, policy))
   const at = violation?.witness.at(-1)
-  const failing = conformance?.deviations.filter((each) => failsRun(each, policy.strict)) ?? []
+  const { deviations = [] } = conformance ?? {}
+  // Even an accepted deviation can be the cause of a violation.
   const causes = at
-    ? failing.filter(({ first }) => first.line === at.line && locate(run, first).file === at.file)
-    : failing.slice(0, 1)
+    ? deviations.filter(
+        ({ first }) => first.line === at.line && locate(run, first).file === at.file,
+      )
+    : deviations.filter((each) => failsRun(each, policy.strict)).slice(0, 1)
   const reasons = [...new Set(causes.flatMap((each) => reasonFor(each) ?? []))]
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []

@@ -208,7 +208,10 @@ test('the explanation covers only the deviation that its headline names', async 
 
 test('a violation leads with the field that caused it, and not with its consequences', async (t) => {
   const trace = readFileSync('traces/monitor/unsafe/nats-removed-voter.ndjson', 'utf8')
-  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['role = &quot;Candidate&quot;'])
+  for (const accept of [[], ['HandleRequestVoteResponse.role-Leader']])
+    t.deepEqual(textsOf(await pageOfTrace(trace, { accept }), 'false'), [
+      'role = &quot;Candidate&quot;',
+    ])
 })
 
 test('an expectation in words is not shown as an equation', async (t) => {
