@@ -3,7 +3,15 @@
  * file, run by bash in the user's workspace, with the inputs in environment variables.
  */
 import { spawnSync } from 'node:child_process'
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -41,7 +49,8 @@ const expandInputs = (
 
 /** Runs the action's steps in a temporary workspace, stopping at the first step that fails. */
 const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prelude = '') => {
-  const workspace = mkdtempSync(join(tmpdir(), 'raft workspace '))
+  // On macOS, the temporary directory is behind a symbolic link, unlike a runner's workspace.
+  const workspace = mkdtempSync(join(realpathSync(tmpdir()), 'raft workspace '))
   t.teardown(() => {
     rmSync(workspace, { recursive: true })
   })
