@@ -167,6 +167,8 @@ const showResourceUse = ({ outcome, seconds, peakMemory }: TimedExploration): st
 export const showExploration = (exploration: TimedExploration): readonly string[] => {
   const { outcome } = exploration
   const { generated, distinct, depth, queued, actions = [] } = outcome
+  // TLC does not report the depth after a liveness violation.
+  const depthSuffix = depth === 0 && outcome.engine === 'tlc' ? '' : `, depth ${depth}`
   const queuedSuffix = queued === 0 ? '' : `, ${count(queued)} still queued`
   return [
     `${outcome.module}: ${describeEnding(outcome.ending)}`,
@@ -179,7 +181,7 @@ export const showExploration = (exploration: TimedExploration): readonly string[
     ...showActions(actions),
     ...showWarning(neverOccurring(outcome)),
     '',
-    `${plural(generated, 'state')} generated, ${count(distinct)} distinct, depth ${depth}${queuedSuffix} (${showResourceUse(exploration)})`,
+    `${plural(generated, 'state')} generated, ${count(distinct)} distinct${depthSuffix}${queuedSuffix} (${showResourceUse(exploration)})`,
   ]
 }
 

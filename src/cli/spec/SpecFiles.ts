@@ -58,7 +58,12 @@ export const filesOfModel = (
   { spec, library }: { readonly spec?: string; readonly library?: readonly string[] },
 ): Promise<E.Either<Problem, SpecFiles>> =>
   pipe(
-    () => io.readText(config),
+    config.endsWith('.tla')
+      ? TE.left({
+          file: config,
+          message: 'is a TLA+ module, expected a model configuration; pass the .cfg file instead',
+        })
+      : () => io.readText(config),
     TE.flatMap(() => (spec === undefined ? () => findSpec(io, config) : TE.right(spec))),
     TE.map((root) => ({ config, spec: root, libraries: library ?? [] })),
   )()

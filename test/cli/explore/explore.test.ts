@@ -187,6 +187,12 @@ const invalidInputs: readonly (readonly [string, string, Files, string])[] = [
     'm/No.cfg: no such file or directory; check the path',
   ],
   [
+    'a module instead of a configuration',
+    'm/M.tla',
+    {},
+    'm/M.tla: is a TLA+ module, expected a model configuration; pass the .cfg file instead',
+  ],
+  [
     'a missing specification',
     'm/M.cfg --spec m/No.tla',
     {},
