@@ -8,7 +8,7 @@ const STALE_REJECTION =
   'A delayed rejection can lower `nextIndex` to `matchIndex` or below (`internal/raft/remote.go:193`). The leader only resends entries.'
 
 const reproducer = (name: string) =>
-  goReproducer('dragonboat', 'github.com/lni/dragonboat/v3', name)
+  goReproducer('dragonboat', 'github.com/lni/dragonboat/v3', ['./internal/raft'], name)
 
 export const dragonboat: Library = {
   id: 'dragonboat',

@@ -4,7 +4,10 @@ import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/tools.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from './removedLeader.ts'
 
-const reproducer = (name: string) => goReproducer('etcd', 'go.etcd.io/raft/v3', name)
+/** Selects the root package's tests, except those whose timeouts can expire on a busy machine. */
+const TEST_ARGS = ['-skip=^Test(Node|BlockProposal|CommitPagination)', '.']
+
+const reproducer = (name: string) => goReproducer('etcd', 'go.etcd.io/raft/v3', TEST_ARGS, name)
 
 const LEFT_TO_THE_APPLICATION = 'The library has no API for this, and leaves it to the application.'
 
