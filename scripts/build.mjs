@@ -116,7 +116,6 @@ const inputFingerprint = () => {
     ...filesBelow(join(root, 'integrations', 'adapters', 'typescript')),
     ...filesBelow(join(root, 'integrations', 'runners', 'typescript')),
     ...modules(),
-    join(root, 'docs', 'basic', 'Raft.tla'),
     ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),
   ]
   for (const file of inputs) {

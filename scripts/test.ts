@@ -63,7 +63,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
   })
   const missing = positionals.find((name) => !existsSync(compiled(name).replace(/\*\*$/, '')))
   if (missing !== undefined) return reportError(`${missing}: no such test file or directory`)
-  if (values.browser && buildSite([]) !== 0) return 1
+  if (values.browser && (await buildSite([])) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
   const counts = await runAva(
     positionals.length > 0 ? positionals.map(compiled) : suite(),

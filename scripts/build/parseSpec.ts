@@ -34,5 +34,3 @@ const modules = readdirSync('spec')
   .map((name) => parse(`spec/${name}`))
 mkdirSync('build/spec', { recursive: true })
 writeFileSync('build/spec/syntax.json', JSON.stringify(modules))
-// Only the playground evaluates basic Raft, so the package does not include this file.
-writeFileSync('build/basicSyntax.json', JSON.stringify(parse('docs/basic/Raft.tla')))

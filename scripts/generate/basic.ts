@@ -54,15 +54,17 @@ export interface RaftVersion {
  * Returns Raft with exactly the given options, and with the invariants of the last option's models.
  *
  * @param printWidth the number of columns for the TypeScript code
+ * @param modules the TLA+ files to concatenate
  */
 export const raftWith = async (
   options: readonly string[],
   printWidth: number,
+  modules: readonly string[] = ['Raft.tla', 'Safety.tla'],
 ): Promise<RaftVersion> => {
   const models = modelsWith(options.map((option) => `"${option}"`).at(-1))
   const specification = specializeSpec(await readGrammar(), textOf, models, options)
   return {
-    tla: ['Raft.tla', 'Safety.tla'].map((file) => specification.texts.get(file)).join(''),
+    tla: modules.map((file) => specification.texts.get(file)).join(''),
     ts: await formatCore(coreWith(options, specification), { printWidth }),
   }
 }

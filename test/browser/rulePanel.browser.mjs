@@ -52,6 +52,29 @@ test('a link can open an action other than the main action of its step', async (
   t.regex(await page.locator('.tla').first().innerText(), /^UpdateTerm\(m\) ==/)
 })
 
+test('a link from a lesson on an option shows Raft with only that option', async (t) => {
+  const { page, errors } = await openPage(browser, '/practice/log-compaction')
+  const loaded = []
+  page.context().on('request', (request) => loaded.push(request.url()))
+  await page.getByRole('link', { name: 'See HandleInstallSnapshotRequest in a run' }).click()
+  const code = await page
+    .locator('.rule .sources')
+    .filter({ hasText: 'InstallSnapshot' })
+    .innerText()
+  t.is(code.match(/Raft with Compaction$/gm)?.length, 2)
+  t.regex(code, /const HandleInstallSnapshotRequest/)
+  t.notRegex(code, /Options|options\.|heardFrom|stored/)
+  t.is(loaded.filter((url) => url.includes('/Raft-')).length, 1)
+  t.deepEqual(errors, [])
+})
+
+test('a run with options that no lesson combines shows the full sources', async (t) => {
+  const address = `${PAGE}#cluster+s1+s2+with+Compaction,+ConflictHint;timeout+s1`
+  const { page, errors } = await openPage(browser, address)
+  t.regex(await page.locator('.sources').innerText(), /spec\/LeaderElection\.tla[^]*src\/raft/)
+  t.deepEqual(errors, [])
+})
+
 test('paused messages show their type and direction on a phone, and do not overlap', async (t) => {
   const address = `${PAGE}#cluster+s1+s2+s3+s4;timeout+s1;timeout+s4;deliver+s1+s4`
   const { page } = await openPage(browser, address, {

@@ -32,6 +32,8 @@ export interface ActionExplanation {
   readonly branches: readonly Condition[]
   /** The action, followed by the predicates that its branches and guards use. */
   readonly sources: readonly DefinitionSource[]
+  /** The options and the core's source text, if Raft was specialized to the run's options. */
+  readonly specialized?: { readonly options: readonly string[]; readonly core: string }
 }
 
 const ACTION_LEVEL = 2

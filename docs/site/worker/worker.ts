@@ -1,11 +1,20 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
-import basicSyntax from '../../../build/basicSyntax.json?raw'
 import { explainAction } from './ActionExplanation.ts'
 import { check, type DisplayedRun, type TextFile } from './check.ts'
 import type { WorkerResponse, WorkerRequest, SerializedRun } from './client.ts'
 import { createExplainer } from './explainer.ts'
+import { specializedFileOf, type SpecializedRaft } from './SpecializedRaft.ts'
 
-const explain = createExplainer(basicSyntax)
+/** Lazy loaders for the files that `scripts/site/Specialize.ts` writes, keyed by path. */
+const specializedFiles = import.meta.glob<string>('../../../build/specialized/*.json', {
+  query: '?raw',
+  import: 'default',
+})
+
+const explain = createExplainer(async (options) => {
+  const load = specializedFiles[`../../../build/specialized/${specializedFileOf(options)}`]
+  return load && (JSON.parse(await load()) as SpecializedRaft)
+})
 
 /** The results of the most recent check, kept to serve `explainAt` requests. */
 let runs: readonly DisplayedRun[] = []

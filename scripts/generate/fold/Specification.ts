@@ -53,6 +53,10 @@ const titleOf = (name: string): string => {
 
 const importsOf = (text: string): string => /^EXTENDS .*\n/m.exec(text)?.[0] ?? ''
 
+/** Adds SequencesExt to a merged module that needs it. Basic Raft uses only standard modules. */
+const withCommunityModules = (text: string): string =>
+  text.includes('SelectLastInSeq(') ? text.replace(/^EXTENDS .*/m, '$&, SequencesExt') : text
+
 const isDefinition = ({ node }: Unit): boolean => node.type === 'operator_definition'
 
 const definitionOf = ({ node }: Unit): readonly [string, Definition] => {
@@ -144,7 +148,7 @@ const showModule = ({ name, parts }: Module, context: OutputContext): string => 
       return `${titleOf(name)}${boxComment([NOTICE, ...header])}${importsOf(text)}${body}`
     return header.length === 0 ? body : `\n${LINE}${boxComment(header)}${body}`
   })
-  return rewrapUnchanged(realignColumns(`${shown.join('')}${END}`))
+  return rewrapUnchanged(realignColumns(withCommunityModules(`${shown.join('')}${END}`)))
 }
 
 const declaredIn = (units: readonly Unit[], type: string): ReadonlySet<string> =>

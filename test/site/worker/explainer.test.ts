@@ -5,6 +5,7 @@ import { decidingConditions } from '../../../docs/site/playground/Decision.ts'
 import { mainActionOf, stepActions } from '../../../docs/site/playground/StepActions.ts'
 import { createExplainer } from '../../../docs/site/worker/explainer.ts'
 import { parseTypeScript, statementOf } from '../../../scripts/pages/Region.ts'
+import { specializeRaft } from '../../../scripts/site/Specialize.ts'
 import { hasRule } from '../../../src/mapping/Correspondence.ts'
 import { actions, runRule } from '../../../src/raft/Actions.ts'
 import { namesOf } from '../../../src/trace/RaftTrace.ts'
@@ -12,7 +13,10 @@ import { playerFor } from '../playground/playerFor.ts'
 
 const read = (file: string): string => readFileSync(file, 'utf8')
 
-const explain = createExplainer(read('build/basicSyntax.json'))
+/** Specializes only to no options and to PreVote. `specialized.slow.test.ts` covers the rest. */
+const explain = createExplainer(async (options) =>
+  options.every((name) => name === 'PreVote') ? specializeRaft(options) : undefined,
+)
 
 /** Explains the action that the rule panel opens at the last step of a scenario. */
 const explainLastStep = (commands: string, cluster = 's1 s2 s3') => {
@@ -90,13 +94,14 @@ test('a false universal quantifier shows its counterexample', async (t) => {
   ])
 })
 
-test('a run uses basic Raft unless it has options, and omits the branches of other options', async (t) => {
+test('a run uses specialized Raft if possible, and omits the branches of other options', async (t) => {
   const summary = async (cluster: string) => {
     const { sources, branches } = await explainLastStep('timeout s1; deliver s1 s2', cluster)
     t.regex(sources[0]?.lines.join('\n') ?? '', /^HandleRequestVoteRequest\(m\) ==[^]*Vars>>$/)
     return [sources[0]?.file, ...branches.map(({ text }) => text)]
   }
-  t.deepEqual(await summary('s1 s2'), ['docs/basic/Raft.tla', 'grant'])
+  t.deepEqual(await summary('s1 s2'), ['Raft.tla', 'grant'])
+  t.deepEqual(await summary('s1 s2 joining s3'), ['spec/LeaderElection.tla', 'grant'])
   t.deepEqual(await summary('s1 s2 with Compaction'), ['spec/LeaderElection.tla', 'grant'])
 })
 

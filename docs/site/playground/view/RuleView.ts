@@ -55,9 +55,12 @@ const showArguments = ({ given }: InspectedAction): string =>
     .flatMap(([name, value]) => (typeof value === 'object' ? [] : [`${name} = ${value}`]))
     .join(', ')
 
+const versionTitle = (options: readonly string[]): string =>
+  options.length === 0 ? 'basic Raft' : `Raft with ${options.join(', ')}`
+
 const renderRule = async (rule: InspectedAction): Promise<VNode> => {
-  const [explanation, { coreFor }] = await Promise.all([rule.explain(), import('./sources.ts')])
-  const { isEnabled, guards, branches, sources } = explanation
+  const explanation = await rule.explain()
+  const { isEnabled, guards, branches, sources, specialized } = explanation
   const deciding = decidingConditions(explanation)
   // A false IF condition does not make its line false, and a list is marked by its items.
   const marked = deciding.filter(
@@ -66,9 +69,9 @@ const renderRule = async (rule: InspectedAction): Promise<VNode> => {
       !branches.includes(each) &&
       (each.definition !== undefined || each.connective !== 'and'),
   )
-  const file = sources[0]?.file ?? ''
-  const core = coreFor(file)
-  const counterparts = sources.flatMap(({ name }) => counterpartOf(core.text, name) ?? [])
+  const version = specialized && versionTitle(specialized.options)
+  const core = specialized?.core ?? (await import('./sources.ts')).fullCore
+  const counterparts = sources.flatMap(({ name }) => counterpartOf(core, name) ?? [])
   const guardTitle = isEnabled ? 'Why the action is enabled' : 'Why the action is not enabled'
   // A new key discards the rows that the user expanded or collapsed for the previous action.
   return h('div', { class: 'rule', key: Symbol() }, [
@@ -80,9 +83,13 @@ const renderRule = async (rule: InspectedAction): Promise<VNode> => {
         : titled('The action has no preconditions', showArguments(rule)),
     ]),
     h('div', { class: 'sources' }, [
-      titled('TLA+', file, ...sources.map((source) => tlaBlock(source, marked))),
+      titled(
+        'TLA+',
+        version ?? sources[0]?.file ?? '',
+        ...sources.map((source) => tlaBlock(source, marked)),
+      ),
       counterparts.length > 0 &&
-        titled('TypeScript', core.path, ...counterparts.map(typeScriptBlock)),
+        titled('TypeScript', version ?? 'src/raft', ...counterparts.map(typeScriptBlock)),
     ]),
   ])
 }
