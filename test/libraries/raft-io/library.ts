@@ -144,6 +144,8 @@ export const raftIo: Library = {
       pattern: /^(SnapshotConfiguration|TakeSnapshot\.snapshot-different)$/,
       condition: snapshotsItself,
       reproduce: reproducer('joiner_snapshot'),
+      // A server cannot tell that it is joining, so a fix must change the API or the initial log.
+      lacksFix: true,
     },
     {
       title: 'A follower’s commit index decreases',

@@ -73,6 +73,8 @@ export interface LibraryBug {
    * fix. The program exits with 1 and prints `REPRODUCED` if the bug occurs, and otherwise with 0.
    */
   readonly reproduce: (isFixed: boolean) => Promise<ProcessResult>
+  /** True if we offer no fix. Only a finding whose `impact` is `none` may lack one. */
+  readonly lacksFix?: true
 }
 
 /**

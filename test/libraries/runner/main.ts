@@ -99,13 +99,16 @@ const testLibrary = async (library: Library, budget: SearchBudget, publish: bool
 
 const testReproducers = async ({ id, bugs }: Library): Promise<readonly boolean[]> => {
   const outcomes: boolean[] = []
-  for (const { title, reproduce } of bugs) {
-    const [released, fixed] = [await reproduce(false), await reproduce(true)]
+  for (const { title, reproduce, lacksFix } of bugs) {
+    const released = await reproduce(false)
+    const fixed = lacksFix === true ? undefined : await reproduce(true)
     const isReproduced = released.status === 1 && released.output.includes('REPRODUCED')
     outcomes.push(
-      report(`${id}: ${title}`, [
+      report(`${id}: ${title}${fixed === undefined ? ' (no fix offered)' : ''}`, [
         ...(isReproduced ? [] : [`the bug did not occur:\n${released.output.slice(-2000)}`]),
-        ...(fixed.status === 0 ? [] : [`the fix did not help:\n${fixed.output.slice(-2000)}`]),
+        ...(fixed === undefined || fixed.status === 0
+          ? []
+          : [`the fix did not help:\n${fixed.output.slice(-2000)}`]),
       ]),
     )
   }

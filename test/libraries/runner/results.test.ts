@@ -154,3 +154,8 @@ test('the bugs link to exactly the reports in disclosure', (t) => {
     readdirSync('disclosure').toSorted(),
   )
 })
+
+test('only a finding without observed harm lacks a fix', (t) => {
+  const harmful = LIBRARIES.flatMap(({ bugs }) => bugs).filter(({ impact }) => impact !== 'none')
+  for (const { title, lacksFix } of harmful) t.is(lacksFix, undefined, title)
+})
