@@ -73,6 +73,8 @@ test('a split vote is credited during playback, which then stops', async (t) => 
   t.regex(await goal.locator('.reached').innerText(), /^✓ The vote is split/)
   t.true(await play.isVisible())
   t.is(await goal.locator('.message').count(), 6)
+  await goal.getByRole('button', { name: 'Start over' }).click()
+  t.is(await goal.locator('.reached, .message').count(), 0)
   t.deepEqual(errors, [])
 })
 

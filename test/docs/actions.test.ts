@@ -3,6 +3,12 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { linkedStepOf, runAt } from '../../docs/site/playground/Address.ts'
 import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
+import {
+  displayedCommentOf,
+  momentIndexOf,
+  playerOf,
+  seek,
+} from '../../docs/site/playground/Player.ts'
 import { COLUMNS, pairsIn } from '../../scripts/pages/Pair.ts'
 import { hrefOf } from '../../scripts/site/Links.ts'
 import { actionBlocks } from '../../scripts/site/SideBySide.ts'
@@ -41,9 +47,13 @@ for (const { action, text } of blocks)
     const [, link = ''] = /in a run\]\((.*?)\)/.exec(text) ?? []
     const [, fragment = ''] = hrefOf(undefined, 'learn/terms.md', link)?.split('#') ?? []
     const [run, step] = [await runAt(fragment, loadScenario), linkedStepOf(fragment)]
-    const [before, after] = run?._tag === 'Right' && step ? run.right.slice(step.index - 1) : []
+    if (run?._tag !== 'Right' || step === null) throw new Error(`${link} opens no run`)
+    const [before, after] = run.right.slice(step.index - 1)
     if (before === undefined || after === undefined) throw new Error(`${link} opens no step`)
-    t.is(step?.action, action)
+    t.is(step.action, action)
+    const player = seek(playerOf(run.right), step.index)
+    t.is(momentIndexOf(player), step.index)
+    t.is(displayedCommentOf(player), after.prose)
     t.true(actionsTaken(before, after).includes(action))
     const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)
     if (pairsIn(text)[0]?.option === undefined) t.deepEqual(enabled, [])

@@ -72,6 +72,13 @@ const nextPauseMs = ({ run, timeline, resumeIndex }: Player): number => {
 export const commentOf = (player: Player): string =>
   (player.run[momentIndexOf(player) + 1] ?? momentOf(player)).prose
 
+/** Returns the comment of the step to which the user has jumped, or else that of the next step. */
+export const displayedCommentOf = (player: Player): string => {
+  const { isPlaying, timeMs, timeline } = player
+  const isOnStep = !isPlaying && timeMs > 0 && timeline.timesMs.includes(timeMs)
+  return isOnStep ? momentOf(player).prose : commentOf(player)
+}
+
 /**
  * Returns the next timer that fires among servers that can reach one another. A leader sends
  * heartbeats. Without a leader, the server with the shortest election timeout starts an election.

@@ -133,13 +133,17 @@ const advanceFlights = (
   return { flights: all, open: remaining }
 }
 
+const QUIET_GAP_MS = 20
+
 /** Returns a moment's playback time, given the time of the previous moment. */
 const momentTimeMs = (
   { command, quiet }: RunMoment,
   before: number,
   { flights, open }: FlightState,
 ): number => {
-  if (quiet) return before
+  // The initial setup takes no time. A later quiet step needs its own time, or it would hide the
+  // step before it from the slider and from links.
+  if (quiet) return before === 0 ? 0 : before + QUIET_GAP_MS
   const [verb, which, source, dest] = command.split(' ')
   if (verb === 'timeout') return before + TIMEOUT_PAUSE_MS
   if (verb !== 'deliver') return before + COMMAND_PAUSE_MS

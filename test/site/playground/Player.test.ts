@@ -123,6 +123,11 @@ test('quiet commands have already taken effect when playback starts', (t) => {
   t.deepEqual(leaders(player), ['s1'])
 })
 
+test('the slider reaches every step around quiet commands in the middle of a run', (t) => {
+  const player = playerFor('cluster s1 s2\ntimeout s1\nquietly deliver\ncrash s1')
+  for (const k of player.run.keys()) t.is(momentIndexOf(seek(player, k)), k)
+})
+
 const disabledReasons = (items: readonly { name: string; disabledReason: string | null }[]) =>
   Object.fromEntries(items.map(({ name, disabledReason }) => [name, disabledReason]))
 

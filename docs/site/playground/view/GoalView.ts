@@ -93,10 +93,14 @@ export const goalView = async (name: string) => {
     const run = computed(() => controls.current.value.player.run)
     const index = computed(() => momentIndexOf(controls.current.value.player))
     const outcome = computed(() => outcomeOf(goal, upTo(run.value, index.value)))
+    const startOver = (): void => {
+      controls.select(null)
+      controls.setPlayer(seek(playerOf(exercise.value.run), 0))
+    }
     const picker = rulePicker('Disable a different rule', (rule) => {
       void loadExercise({ ...goal, scenario: `Safety/Without${rule}` }).then((next) => {
         exercise.value = next
-        controls.setPlayer(seek(playerOf(next.run), 0))
+        startOver()
       })
     })
     const onKeydown = ({ key }: KeyboardEvent): void => {
@@ -118,6 +122,7 @@ export const goalView = async (name: string) => {
         h('footer', [
           disabledRule === null ? null : ruleSentence(disabledRule, true),
           name === 'learn/safety' ? picker : null,
+          h('button', { class: 'secondary', onClick: startOver }, 'Start over'),
           h(
             'a',
             { href: `${pageUrl('learn/playground')}#${fragmentOf([start, ...others])}` },

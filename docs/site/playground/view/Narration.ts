@@ -1,6 +1,6 @@
 /** The playground's text panels: the scenario's comments, and the narration of the current step. */
 import { defineAsyncComponent, h, type VNode } from 'vue'
-import { momentOf, momentIndexOf, commentOf, narrationOf } from '../Player.ts'
+import { momentOf, momentIndexOf, displayedCommentOf, narrationOf } from '../Player.ts'
 import { type AttemptedAction, attemptedActions } from '../AttemptedAction.ts'
 import { isActionMoment } from '../Counterexample.ts'
 import { mainActionOf, type StepAction, stepActions } from '../StepActions.ts'
@@ -15,7 +15,7 @@ const paragraphs = (text: string): readonly VNode[] =>
   text.split(/\n\s*\n/).map((paragraph) => h('p', paragraph))
 
 export const commentPanel = ({ player }: PlaygroundState): VNode =>
-  h('div', { class: 'prose' }, [...paragraphs(commentOf(player) || HINT)])
+  h('div', { class: 'prose' }, [...paragraphs(displayedCommentOf(player) || HINT)])
 
 /** Returns the actions of the rejected command, if there is one, or else of the current step. */
 const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepAction[] => {

@@ -13,6 +13,8 @@ import {
 interface SliderProps {
   /** The zero-based index of the displayed step. */
   readonly index: number
+  /** The first step that can be displayed, which is 0 by default. */
+  readonly first?: number
   readonly last: number
   /** Describes the displayed step for screen readers. */
   readonly description: string
@@ -21,7 +23,14 @@ interface SliderProps {
   readonly playButton?: VNode
 }
 
-export const slider = ({ index, last, description, go, playButton }: SliderProps): VNode => {
+export const slider = ({
+  index,
+  first = 0,
+  last,
+  description,
+  go,
+  playButton,
+}: SliderProps): VNode => {
   const step = (name: string, icon: string, to: number, disabled: boolean): VNode =>
     h(
       'button',
@@ -36,12 +45,12 @@ export const slider = ({ index, last, description, go, playButton }: SliderProps
       icon,
     )
   return h('div', { class: 'time' }, [
-    step('previous step', '‹', index - 1, index === 0),
+    step('previous step', '‹', index - 1, index === first),
     playButton,
     step('next step', '›', index + 1, index === last),
     h('input', {
       type: 'range',
-      min: 0,
+      min: first,
       max: last,
       value: index,
       'aria-label': 'time',
@@ -81,6 +90,7 @@ export const timeBar = (player: Player, replays: boolean, set: (player: Player) 
   }
   return slider({
     index,
+    first: momentIndexOf(seek(player, 0)),
     last,
     description: narrationOf(moment)[0] ?? moment.command,
     go,
