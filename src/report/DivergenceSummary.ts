@@ -46,7 +46,7 @@ const VARIABLE_RULES: Sentences<string> = {
   role: 'a server becomes a candidate on an election timeout, a leader on a majority of votes, and a follower on seeing a higher term or the current leader',
   ...{ log, logTail: log, logLength: log, lastLogIndex: log, lastLogTerm: log },
   commitIndex:
-    'commitIndex never decreases; a leader advances it to an entry stored by a majority, and a follower to min(leaderCommit, index of last new entry)',
+    'commitIndex never decreases; a leader advances it to an entry from its current term that a majority stores, and a follower to min(leaderCommit, index of last new entry)',
   lastApplied: 'a server applies entries in log order, and only up to commitIndex',
   votesGranted:
     'a candidate counts only the votes granted in its current term, and counts each server once; in any other role, votesGranted is empty',

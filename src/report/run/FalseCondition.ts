@@ -8,16 +8,12 @@ import { locate } from '../../check/runs/perServerRun.ts'
 import { isWaived } from '../../check/Verdict.ts'
 import { sectionOf } from '../../mapping/sections.ts'
 import { showSpan } from '../../tla/Embedding.ts'
+import { falseConjunctOf } from '../Divergence.ts'
 
 export interface FalseCondition extends Omit<RenderedConjunct, 'span'> {
   /** The condition's location in the specification, if it is a formula there. */
   readonly place?: string
 }
-
-const conjunctsOf = (reason: Reason): readonly FalseCondition[] =>
-  ('conjuncts' in reason ? reason.conjuncts : 'because' in reason ? reason.because : []).map(
-    ({ span, ...rest }) => ({ ...rest, place: `${showSpan(span)}${sectionOf(span.file)}` }),
-  )
 
 /** Matches an expectation in words, such as "at least 1". No TLA+ value starts with two words. */
 const IN_WORDS = /^[a-z]+ [a-z]/
@@ -38,6 +34,20 @@ export const reasonFor = ({ name, divergence }: DeviationGroup): Reason | undefi
   return { ...reason, differences }
 }
 
+const conjunctsOf = (deviation: DeviationGroup): readonly RenderedConjunct[] => {
+  const reason = reasonFor(deviation)
+  if (reason === undefined || deviation.divergence === undefined) return []
+  if ('conjuncts' in reason) return reason.conjuncts
+  if ('because' in reason) return reason.because
+  const conjunct = falseConjunctOf(deviation.divergence, reason)
+  return conjunct === undefined ? [] : [conjunct]
+}
+
+const withPlace = ({ span, ...rest }: RenderedConjunct): FalseCondition => ({
+  ...rest,
+  place: `${showSpan(span)}${sectionOf(span.file)}`,
+})
+
 /**
  * Returns the most specific conditions that are false at a run's most serious finding: conjuncts of
  * the specification, or else the expected values of fields, or else the violated safety rule.
@@ -56,6 +66,7 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const reasons = [...new Set(causes.flatMap((each) => reasonFor(each) ?? []))]
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []
-  const candidates = [...reasons.map(conjunctsOf), differences.map(equationOf), rule]
+  const conjuncts = causes.map((each) => conjunctsOf(each).map(withPlace))
+  const candidates = [...conjuncts, differences.map(equationOf), rule]
   return candidates.find(({ length }) => length > 0) ?? []
 }

@@ -183,6 +183,12 @@ for (const [name, trace, condition, value] of [
     'currentTerm[i] = 3',
   ],
   [
+    'a disabled action that the line does not name',
+    example('old-term-committed').replace(/0\}\}\n.*"AdvanceCommitIndex".*/, '1}}'),
+    'TermAt(i, N) = currentTerm[i]',
+    'currentTerm[i] = 3',
+  ],
+  [
     'a second vote',
     traceOf(SECOND_VOTE),
     'votedFor[i] \\in {Nil, m.source}',
@@ -206,11 +212,11 @@ test('the explanation covers only the deviation that its headline names', async 
   t.regex(textsOf(page, 'property').join('\n'), /^s1 has lastLogIndex = 1 .*\n.* only appends .*$/)
 })
 
-test('a violation leads with the field that caused it, and not with its consequences', async (t) => {
+test('a violation leads with the condition that caused it, and not with its consequences', async (t) => {
   const trace = readFileSync('traces/monitor/unsafe/nats-removed-voter.ndjson', 'utf8')
   for (const accept of [[], ['HandleRequestVoteResponse.role-Leader']])
     t.deepEqual(textsOf(await pageOfTrace(trace, { accept }), 'false'), [
-      'role = &quot;Candidate&quot;',
+      'Cardinality(servers \\cap voters) * 2 &gt; Cardinality(voters)',
     ])
 })
 
