@@ -49,7 +49,7 @@ const expandInputs = (
 
 /** Runs the action's steps in a temporary workspace, stopping at the first step that fails. */
 const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prelude = '') => {
-  // On macOS, the temporary directory is behind a symbolic link, unlike a runner's workspace.
+  // On macOS, the temporary directory's path has a symbolic link, unlike a runner's workspace.
   const workspace = mkdtempSync(join(realpathSync(tmpdir()), 'raft workspace '))
   t.teardown(() => {
     rmSync(workspace, { recursive: true })
