@@ -34,7 +34,7 @@ export const checkerMutants: readonly SourceMutant[] = [
   },
   {
     name: 'DiskStoredUnchecked',
-    file: 'conform/transitions/CoreRules',
+    file: 'conform/transitions/ServerStates',
     passage: 'stored: disk.stored.map(contentOf)',
     replacement: 'stored: []',
     test: [

@@ -1,0 +1,10 @@
+/** CI runs only a sample of the mutants, so a refactoring could leave the others stale unnoticed. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkerMutants } from './checkerMutants.ts'
+import { helperMutants } from './helperMutants.ts'
+
+test('the passage of every source mutant occurs exactly once in its compiled module', (t) => {
+  for (const { name, file, passage } of [...checkerMutants, ...helperMutants])
+    t.is(readFileSync(`build/src/${file}.js`, 'utf8').split(passage).length - 1, 1, name)
+})
