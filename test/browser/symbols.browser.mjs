@@ -14,6 +14,8 @@ test.after.always(() => browser?.close())
 test('a TLA+ symbol shows its meaning on hover and on keyboard focus', async (t) => {
   const { page, errors } = await openPage(browser, '/learn/terms')
   const meaning = page.locator('.symbol-tooltip')
+  // The tooltips respond only after Vue has mounted the prerendered page.
+  await page.waitForFunction(() => '__vue_app__' in globalThis.document.querySelector('#app'))
   await page.locator('.tla-symbol', { hasText: 'EXCEPT' }).first().hover()
   t.is(await meaning.innerText(), 'a copy of the function or record with the following changes')
   // Move the pointer away. Otherwise, closing a tooltip under the pointer would count as hovering
