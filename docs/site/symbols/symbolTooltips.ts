@@ -6,9 +6,13 @@ const SYMBOL_SELECTOR = '.tla-symbol'
 const symbolAt = (target: EventTarget | null): HTMLElement | null =>
   target instanceof Element ? target.closest<HTMLElement>(SYMBOL_SELECTOR) : null
 
-/** Positions the tooltip below the symbol, or above it if there is no room below. */
+/**
+ * Positions the tooltip below the symbol, or above it if there is no room below. Hides it while the
+ * symbol is outside the viewport.
+ */
 const positionTooltip = (tooltip: HTMLElement, symbol: HTMLElement): void => {
-  const { left, top, bottom } = symbol.getBoundingClientRect()
+  const { left, right, top, bottom } = symbol.getBoundingClientRect()
+  tooltip.hidden = bottom <= 0 || top >= innerHeight || right <= 0 || left >= innerWidth
   const { width, height } = tooltip.getBoundingClientRect()
   const gap = 6
   const isAbove = bottom + gap + height > innerHeight
@@ -31,7 +35,9 @@ export const installSymbolTooltips = (): void => {
   tooltip.className = 'symbol-tooltip'
   tooltip.setAttribute('role', 'status')
   document.body.append(tooltip)
+  let current: HTMLElement | null = null
   const explain = (symbol: HTMLElement | null): void => {
+    current = symbol
     tooltip.textContent = symbol?.dataset['meaning'] ?? ''
     if (symbol !== null) positionTooltip(tooltip, symbol)
   }
@@ -41,10 +47,11 @@ export const installSymbolTooltips = (): void => {
   document.addEventListener('focusin', ({ target }) => {
     explain(symbolAt(target))
   })
+  // Scrolling must not close the tooltip, because focusing a symbol can itself scroll the page.
   document.addEventListener(
     'scroll',
     () => {
-      explain(null)
+      if (current !== null) positionTooltip(tooltip, current)
     },
     { capture: true, passive: true },
   )
