@@ -17,10 +17,12 @@ export const useClock = (read: () => Player, advanceBy: (ms: number) => void): (
     frame = 0
     const player = read()
     if (!player.isPlaying) return
-    // A free-running cluster has no end to jump to. The 100 ms cap prevents a jump when the page
-    // returns from the background.
+    // The 100 ms cap prevents a jump when the page returns from the background. The first frame's
+    // timestamp can precede the call that requested it.
+    const elapsedMs = Math.max(0, Math.min(100, now - lastFrameMs))
+    // A free-running cluster has no end to jump to.
     const shouldJump = prefersReducedMotion && !player.isFreeRunning
-    advanceBy(shouldJump ? endTimeMs(player.timeline) : Math.min(100, now - lastFrameMs))
+    advanceBy(shouldJump ? endTimeMs(player.timeline) : elapsedMs)
     lastFrameMs = now
     frame = requestAnimationFrame(tick)
   }
