@@ -87,7 +87,8 @@ ${Array.from({ length: 8 }, (_, k) => `.t${k} { background: var(--t${k}) }`).joi
 @media (max-width: 900px) {
   header, footer, main { max-width: none; width: auto }
   .panel { top: auto; left: 0; width: auto; height: 45vh; border-left: 0; border-top: 1px solid var(--border) }
-  body { padding-bottom: 45vh }
+  /* Autofocus can scroll before the footer is parsed, so the padding alone must clear the panel. */
+  body { padding-bottom: calc(50vh + ${ROW}px) }
   html { scroll-padding-bottom: 50vh }
 }`
 
