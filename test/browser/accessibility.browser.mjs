@@ -1,17 +1,8 @@
 /**
  * Runs axe-core on a sample of pages, or on every page if `EVERY_PAGE=1`, as in the nightly job.
  */
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { builtPages, openPage, violations } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 const SAMPLE = [
   '/',
@@ -25,13 +16,12 @@ const SAMPLE = [
 ]
 
 for (const path of process.env.EVERY_PAGE ? builtPages() : SAMPLE)
-  test.serial(`${path} passes the accessibility checks in light and dark mode`, async (t) => {
-    const { page } = await openPage(browser, path, { colorScheme: 'light' })
+  test(`${path} passes the accessibility checks in light and dark mode`, async (t) => {
+    const { page } = await openPage(t, path, { colorScheme: 'light' })
     // The playground renders its heading only after its script has loaded.
     await page.locator('h1').first().waitFor({ state: 'attached' })
     t.deepEqual(await violations(page), [])
     await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' })
     await page.locator('html.dark').waitFor()
     t.deepEqual(await violations(page, { runOnly: ['color-contrast'] }), [])
-    await page.context().close()
   })

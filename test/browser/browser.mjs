@@ -1,6 +1,7 @@
-/** Finds and launches a locally installed Chromium. */
+/** Opens pages in a locally installed Chromium, which the tests of one file share. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import ava from 'ava'
 import { chromium } from 'playwright-core'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
@@ -20,11 +21,29 @@ const findBrowser = () => {
   return found
 }
 
-/** Launches a browser, which the caller must close. Rejects if Chromium is not installed. */
-export const openBrowser = async () =>
-  chromium.launch({
+/** Declares a test. Tests run one at a time, because concurrent pages starve one another of CPU. */
+export const test = ava.serial
+
+let browser
+
+test.after.always(() => browser?.close())
+
+/**
+ * Opens a blank page in its own context, and closes it when the test ends. Rejects if Chromium is
+ * not installed.
+ *
+ * @param options Playwright context options, such as the viewport and the color scheme
+ */
+export const newPage = async (t, options) => {
+  browser ??= await chromium.launch({
     executablePath: findBrowser(),
     // The sandbox does not work as root, which is common in containers. Only local pages are
     // opened.
     args: ['--no-sandbox', '--disable-background-networking'],
   })
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, ...options })
+  t.teardown(() => page.close())
+  // Allow for a heavily loaded machine.
+  page.setDefaultTimeout(180_000)
+  return page
+}

@@ -3,12 +3,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import test from 'ava'
 import { waitFor } from '../../build/examples/store/cluster/Client.js'
 import { reservePorts } from '../../build/examples/store/cluster/Cluster.js'
-import { TEST_TIMEOUT_MS } from '../../build/test/timeout.js'
 import { temporaryDirectory } from '../../build/test/store/temporaryDirectory.js'
-import { openBrowser } from './browser.mjs'
+import { newPage, test } from './browser.mjs'
 
 test('a write survives a rolling restart, and the dashboard tracks the servers and the verdict', async (t) => {
   const [directory, port] = [temporaryDirectory(t), await reservePorts()]
@@ -32,13 +30,10 @@ test('a write survives a rolling restart, and the dashboard tracks the servers a
   t.regex(await retry('get x'), /^"red"/)
   await retry('set y 7')
 
-  const browser = await openBrowser()
-  t.teardown(() => browser.close())
-  const page = await browser.newPage({
+  const page = await newPage(t, {
     viewport: { width: 900, height: 480 },
     reducedMotion: 'reduce',
   })
-  page.setDefaultTimeout(TEST_TIMEOUT_MS)
   await page.goto(`http://127.0.0.1:${port}`)
   for (const selector of [
     '.node.Leader',

@@ -1,16 +1,7 @@
 /** Browser tests for the in-browser trace checker. */
 import { readFileSync } from 'node:fs'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { openPage, overflow, violations } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 const PAGE = '/check/in-the-browser'
 const TRACE = 'traces/examples/old-term-committed.ndjson'
@@ -34,7 +25,7 @@ const servers = async (page) => {
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
   test(`an uploaded trace is checked in the browser and can be stepped through (${width} px wide)`, async (t) => {
-    const { page, errors } = await openPage(browser, PAGE, window)
+    const { page, errors } = await openPage(t, PAGE, window)
     await page.locator('input[type=file]').setInputFiles(TRACE)
     const verdict = page.locator('.finding.failed').first()
     t.regex(
@@ -70,7 +61,7 @@ for (const window of [WIDE, NARROW]) {
 }
 
 test('per-server trace files that are dropped together are checked as one run', async (t) => {
-  const { page } = await openPage(browser, PAGE)
+  const { page } = await openPage(t, PAGE)
   const lines = readFileSync(TRACE, 'utf8').trim().split('\n')
   const [header = '', ...steps] = lines
   const logs = ['s1', 's2', 's3'].map((server) => ({
@@ -91,8 +82,12 @@ test('per-server trace files that are dropped together are checked as one run', 
 })
 
 test('a file that is not a trace is rejected with a description of the expected format', async (t) => {
-  const { page } = await openPage(browser, PAGE)
-  const file = { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('<b>hello</b>\n') }
+  const { page } = await openPage(t, PAGE)
+  const file = {
+    name: 'notes.txt',
+    mimeType: 'text/plain',
+    buffer: Buffer.from('<b>hello</b>\n'),
+  }
   await page.locator('input[type=file]').setInputFiles(file)
   t.regex(await page.locator('.finding p').first().innerText(), /^notes\.txt:1: .*expected/)
 })

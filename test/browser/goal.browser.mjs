@@ -1,24 +1,15 @@
 /** Browser tests for the exercises and the timing demo embedded in the documentation pages. */
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
-import { openPage, overflow } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
+import { test } from './browser.mjs'
+import { openPage, overflow, violations } from './site.mjs'
 
 const WIDE = { viewport: { width: 1280, height: 800 } }
 const NARROW = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }
 
 /** Opens a page, scrolls to its exercise, and waits for the exercise to load. */
-const openGoal = async (name, options) => {
-  const opened = await openPage(browser, `/${name}`, { reducedMotion: 'reduce', ...options })
+const openGoal = async (t, name, options) => {
+  const opened = await openPage(t, `/${name}`, { reducedMotion: 'reduce', ...options })
   await opened.page.locator('.component.Goal').scrollIntoViewIfNeeded()
   const goal = opened.page.locator('.goal')
   await goal.locator('.node').first().waitFor()
@@ -31,18 +22,10 @@ const act = async (goal, target, item) => {
   await goal.getByRole('dialog').getByRole('button', { name: item, exact: true }).click()
 }
 
-const violations = async (page, part = '.goal') => {
-  await page.addScriptTag({ path: 'docs/site/node_modules/axe-core/axe.min.js' })
-  return page.evaluate(async (where) => {
-    const found = await globalThis.axe.run(where)
-    return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
-  }, part)
-}
-
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
   test(`a crash before a vote is persisted allows two leaders in one term (${width} px wide)`, async (t) => {
-    const { page, errors, goal } = await openGoal('learn/crashes-and-partitions', window)
+    const { page, errors, goal } = await openGoal(t, 'learn/crashes-and-partitions', window)
     for (const [target, item] of [
       ['s1, follower', 'Time out'],
       ['s1 → s2: RequestVote', 'Deliver, then crash'],
@@ -55,14 +38,14 @@ for (const window of [WIDE, NARROW]) {
     t.is(await goal.locator('.reached').count(), 0)
     await act(goal, 's2 → s3: vote granted', 'Deliver')
     t.regex(await goal.locator('.reached').innerText(), /^✓ Two leaders in one term/)
-    t.deepEqual(await violations(page), [])
+    t.deepEqual(await violations(page, { within: '.goal' }), [])
     t.is(await overflow(page), 0, 'the page must not overflow horizontally')
     t.deepEqual(errors, [])
   })
 }
 
 test('a split vote is credited during playback, which then stops', async (t) => {
-  const { errors, goal } = await openGoal('learn/leader-election')
+  const { errors, goal } = await openGoal(t, 'learn/leader-election')
   await act(goal, 's1, follower', 'Time out')
   await act(goal, 's4, follower', 'Time out')
   await act(goal, 's4 → s3: RequestVote', 'Deliver')
@@ -79,7 +62,7 @@ test('a split vote is credited during playback, which then stops', async (t) => 
 })
 
 test('disabling a different rule in the Safety exercise shows the resulting violation', async (t) => {
-  const { errors, goal } = await openGoal('learn/safety')
+  const { errors, goal } = await openGoal(t, 'learn/safety')
   await goal.getByRole('combobox').selectOption('LogMatches')
   await goal.locator('s', { hasText: 'the preceding entry has the same term' }).waitFor()
   await goal.getByRole('slider').press('End')
@@ -88,7 +71,7 @@ test('disabling a different rule in the Safety exercise shows the resulting viol
 })
 
 test('the link below an exercise opens the same run in the playground', async (t) => {
-  const { page, errors, goal } = await openGoal('learn/terms')
+  const { page, errors, goal } = await openGoal(t, 'learn/terms')
   await act(goal, 's2, leader', 'Heartbeat')
   await act(goal, 's2 → s1: AppendEntries', 'Deliver')
   t.regex(await goal.locator('.reached').innerText(), /s1 saw a higher term/)
@@ -101,13 +84,13 @@ test('the link below an exercise opens the same run in the playground', async (t
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
   test(`election timeouts without randomization cause repeated split votes (${width} px wide)`, async (t) => {
-    const { page, errors } = await openPage(browser, '/learn/timeouts', window)
+    const { page, errors } = await openPage(t, '/learn/timeouts', window)
     await page.locator('.component.Timing').scrollIntoViewIfNeeded()
     const result = page.locator('.timing').getByRole('status')
     await result
       .filter({ hasText: /^Median time without a leader over 100 crashes: 1\d\d ms\.$/ })
       .waitFor()
-    t.deepEqual(await violations(page, '.timing'), [])
+    t.deepEqual(await violations(page, { within: '.timing' }), [])
     await page.getByRole('slider', { name: 'random addition' }).fill('0')
     await result.filter({ hasText: 'the vote is split repeatedly' }).waitFor()
     t.deepEqual(errors, [])
@@ -123,7 +106,7 @@ const scriptsOf = (page) =>
   )
 
 test('an exercise loads less than 150 kB of script, and only after it scrolls into view', async (t) => {
-  const { page } = await openPage(browser, '/learn/terms', {
+  const { page } = await openPage(t, '/learn/terms', {
     viewport: { width: 1280, height: 300 },
   })
   await page.locator('.component.Goal').waitFor()
@@ -146,7 +129,7 @@ test('an exercise loads less than 150 kB of script, and only after it scrolls in
 })
 
 test('a page without an exercise does not load the exercise script', async (t) => {
-  const { page } = await openPage(browser, '/reference/glossary')
+  const { page } = await openPage(t, '/reference/glossary')
   await page.waitForLoadState('networkidle')
   t.false((await scriptsOf(page)).some((path) => /Goal/.test(path)))
 })

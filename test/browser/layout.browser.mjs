@@ -1,15 +1,6 @@
 /** Checks that the text of every page fits the window, and loads nothing from other hosts. */
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { builtPages, openPage, overflow } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 /** Returns, for each matching element, whether it scrolls sideways. */
 const scrolling = (page, selector) =>
@@ -19,7 +10,7 @@ const scrolling = (page, selector) =>
 
 test('at 1280 px, no table and at most a tenth of the code blocks scroll sideways', async (t) => {
   // The pages are rendered at build time, so their text has its final layout without scripts.
-  const { page, errors } = await openPage(browser, '/', { javaScriptEnabled: false })
+  const { page, errors } = await openPage(t, '/', { javaScriptEnabled: false })
   const blocks = []
   for (const path of builtPages()) {
     await page.goto(new URL(path, page.url()).href)

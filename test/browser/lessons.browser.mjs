@@ -1,16 +1,7 @@
 /** Checks the layout of the blocks that show TLA+ next to TypeScript, and of the sidebar. */
 import { readFileSync } from 'node:fs'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { builtPages, openPage, overflow } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 /** Measures the cells of each block, by column. Runs in the browser. */
 const measure = (blocks) =>
@@ -35,7 +26,7 @@ const languagesIn = (path) =>
   ).map((block) => new Set(block.match(/(?<=```(?:diff )?)(?:tla|ts)$/gm)).size)
 
 test('blocks have aligned, unclipped columns from 1100 px, and stack on a phone', async (t) => {
-  const { page } = await openPage(browser, '/', { javaScriptEnabled: false })
+  const { page } = await openPage(t, '/', { javaScriptEnabled: false })
   for (const path of builtPages().filter((one) => /^\/(learn|practice|reference)\//.test(one))) {
     const languages = languagesIn(path)
     if (languages.length === 0) continue
@@ -67,7 +58,7 @@ test('blocks have aligned, unclipped columns from 1100 px, and stack on a phone'
 
 test('the sidebar is at least 272 px wide, and its labels fit', async (t) => {
   for (const path of ['/check/quick-start', '/learn/leader-election']) {
-    const { page } = await openPage(browser, path, { javaScriptEnabled: false })
+    const { page } = await openPage(t, path, { javaScriptEnabled: false })
     for (const width of [1280, 1440, 1799, 1800, 1920, 2560]) {
       await page.setViewportSize({ width, height: 900 })
       const sidebar = await page.locator('.VPSidebar').boundingBox()
@@ -83,10 +74,9 @@ test('the sidebar is at least 272 px wide, and its labels fit', async (t) => {
 })
 
 test('at 1100 px, the sidebar of a lesson opens from the menu', async (t) => {
-  const { page } = await openPage(browser, '/learn/terms', {
+  const { page } = await openPage(t, '/learn/terms', {
     viewport: { width: 1100, height: 800 },
   })
-  await page.waitForLoadState('networkidle')
   t.false(await page.locator('.VPSidebar').isVisible())
   await page.locator('.VPLocalNav .menu').click()
   await page.locator('.VPSidebar').getByText('Log replication').click()
@@ -94,7 +84,7 @@ test('at 1100 px, the sidebar of a lesson opens from the menu', async (t) => {
 })
 
 test('the link of a block opens the playground at its step and its action', async (t) => {
-  const { page, errors } = await openPage(browser, '/learn/leader-election')
+  const { page, errors } = await openPage(t, '/learn/leader-election')
   await page.getByRole('link', { name: 'See HandleRequestVoteRequest in a run' }).click()
   await page.locator('.rule', { hasText: 'HandleRequestVoteRequest' }).first().waitFor()
   t.regex(await page.locator('.narration').innerText(), /denies its vote/)

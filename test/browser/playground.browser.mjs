@@ -1,23 +1,16 @@
 /** Browser tests for the playground. */
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { openPage, overflow, violations } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 const PAGE = '/learn/playground'
 
 const HEALTHY = '#cluster+s1+s2+s3+s4+s5;quietly+timeout+s1;quietly+deliver'
 
 const logs = (page) => page.locator('.log').allInnerTexts()
+/** Selects by text, because the panel shows the previous action until the next one is evaluated. */
+const falseCondition = (page, hasText) => page.locator('.deciding > .fails', { hasText })
 const normalize = (texts) => texts.map((text) => text.replace(/\s+/g, ' ').trim())
 
 /**
@@ -60,9 +53,7 @@ const NARROW = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' 
 for (const window of [WIDE, NARROW]) {
   const { width, height } = window.viewport
   test(`the tour loses a committed entry only after a safety rule is disabled (${width} px wide)`, async (t) => {
-    const { page, errors } = await openPage(browser, PAGE, window)
-    // Use a fake clock to fast-forward through the animations.
-    await page.clock.install()
+    const { page, errors } = await openPage(t, PAGE, { ...window, isClockPaused: true })
     for (const { button, caption, logs: expected, violated = [] } of TOUR_STEPS) {
       const next = page.locator('.primary', { hasText: button })
       while (!(await next.isVisible())) await page.clock.runFor(1000)
@@ -92,7 +83,7 @@ for (const window of [WIDE, NARROW]) {
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
   test(`a link to a scenario plays the scenario and shows its comments (${width} px wide)`, async (t) => {
-    const { page, errors } = await openPage(browser, '/learn/committing-entries', window)
+    const { page, errors } = await openPage(t, '/learn/committing-entries', window)
     await page.locator('a[href$="#Commitment/Figure8e"]').first().click()
     const prose = page.locator('.prose')
     await prose.filter({ hasText: '(a) s1 becomes the leader of term 2' }).waitFor()
@@ -106,7 +97,7 @@ for (const window of [WIDE, NARROW]) {
 }
 
 test('a link to a counterexample pauses at the bug and shows the false conjunct', async (t) => {
-  const { page, errors } = await openPage(browser, '/learn/committing-entries', NARROW)
+  const { page, errors } = await openPage(t, '/learn/committing-entries', NARROW)
   await page.locator('a[href$="#break/CommitsEarlierTerm"]').first().click()
   await page.getByText('The bug takes effect in this step').waitFor()
   await page.getByRole('button', { name: 'next step' }).click()
@@ -115,7 +106,7 @@ test('a link to a counterexample pauses at the bug and shows the false conjunct'
     /bug: commitIndex = 1\s+in Raft: not enabled/,
   )
   await page.getByRole('button', { name: 'AdvanceCommitIndex', exact: true }).click()
-  t.regex(await page.locator('.deciding > .fails').innerText(), /TermAt\(i, N\) = currentTerm\[i\]/)
+  await falseCondition(page, 'TermAt(i, N) = currentTerm[i]').waitFor()
   t.deepEqual(await violations(page), [])
   await page.getByRole('slider').press('End')
   t.regex(await page.locator('.properties .violated').innerText(), /Leader Completeness/)
@@ -124,16 +115,16 @@ test('a link to a counterexample pauses at the bug and shows the false conjunct'
 
 test('a command to a partitioned leader waits, and fails after the partition heals', async (t) => {
   const { page, errors } = await openPage(
-    browser,
+    t,
     `${PAGE}#cluster+s1+s2+s3;quietly+timeout+s1;quietly+deliver`,
-    NARROW,
+    { ...NARROW, isClockPaused: true },
   )
-  await page.clock.install()
   const press = (name) => page.getByRole('button', { name, exact: true }).press('Enter')
   const runUntil = async (selector) => {
     while ((await page.locator(selector).count()) === 0) await page.clock.fastForward(100)
   }
-  await page.locator('.free .node.Leader').waitFor()
+  await page.locator('.free').waitFor()
+  await runUntil('.node.Leader')
   await press('Partition')
   await runUntil('.sides .boundary')
   await press('Send')
@@ -166,7 +157,7 @@ test('a command to a partitioned leader waits, and fails after the partition hea
 
 test('the Back button restores the original run after the user rewinds and forks it', async (t) => {
   const address = '#cluster+s1+s2+s3;timeout+s1;deliver'
-  const { page } = await openPage(browser, `${PAGE}${address}`, { reducedMotion: 'reduce' })
+  const { page } = await openPage(t, `${PAGE}${address}`, { reducedMotion: 'reduce' })
   await page.locator('.role', { hasText: 'leader' }).waitFor()
   await page.getByRole('slider').press('Home')
   await page.getByRole('button', { name: 's3, follower' }).click()
@@ -180,7 +171,7 @@ test('the Back button restores the original run after the user rewinds and forks
 
 test('a rejected command shows the reason and the false conjunct', async (t) => {
   const address = `${PAGE}#cluster+s1+s2+s3;timeout+s1;deliver`
-  const { page, errors } = await openPage(browser, address, { reducedMotion: 'reduce' })
+  const { page, errors } = await openPage(t, address, { reducedMotion: 'reduce' })
   await page.locator('.role', { hasText: 'leader' }).waitFor()
   await page.getByRole('button', { name: 's2, follower' }).press('Enter')
   await page.getByRole('button', { name: 'Write' }).click({ force: true })
@@ -190,7 +181,7 @@ test('a rejected command shows the reason and the false conjunct', async (t) => 
   )
   await page.getByRole('button', { name: 'ClientRequest' }).click()
   t.regex(
-    await page.locator('.deciding > .fails').innerText(),
+    await falseCondition(page, 'role[i] = "Leader"').innerText(),
     /role\[i\] = "Leader"\s+"Follower" = "Leader"/,
   )
   await page.keyboard.press('Escape')
@@ -199,7 +190,7 @@ test('a rejected command shows the reason and the false conjunct', async (t) => 
 })
 
 test('the playground draws its servers after loading less than 150 kB of script', async (t) => {
-  const context = await openPage(browser, PAGE)
+  const context = await openPage(t, PAGE)
   await context.page.locator('.node').first().waitFor()
   const scripts = await context.page.evaluate(() =>
     performance

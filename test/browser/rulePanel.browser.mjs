@@ -1,15 +1,6 @@
 /** Browser tests for the playground's rule panel and for the messages in its diagram. */
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { openPage, overflow, violations } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 const PAGE = '/learn/playground'
 const DENIED_VOTE = `${PAGE}#LeaderElection/VotesForAnUpToDateLog@34:HandleRequestVoteRequest`
@@ -24,7 +15,7 @@ for (const [width, colorScheme] of [
 ])
   test(`a link to a denied vote shows that UpToDate is false (${width} px wide)`, async (t) => {
     const viewport = { width, height: 800 }
-    const { page, errors } = await openPage(browser, DENIED_VOTE, { viewport, colorScheme })
+    const { page, errors } = await openPage(t, DENIED_VOTE, { viewport, colorScheme })
     const upToDate = page.locator('.fails', { hasText: 'UpToDate(m, i)' })
     await upToDate.waitFor()
     const [{ top, bottom }] = await boxesOf(upToDate)
@@ -48,12 +39,12 @@ for (const [width, colorScheme] of [
   })
 
 test('a link can open an action other than the main action of its step', async (t) => {
-  const { page } = await openPage(browser, DENIED_VOTE.replace(/\w+$/, 'UpdateTerm'))
+  const { page } = await openPage(t, DENIED_VOTE.replace(/\w+$/, 'UpdateTerm'))
   t.regex(await page.locator('.tla').first().innerText(), /^UpdateTerm\(m\) ==/)
 })
 
 test('a link from a lesson on an option shows Raft with only that option', async (t) => {
-  const { page, errors } = await openPage(browser, '/practice/log-compaction')
+  const { page, errors } = await openPage(t, '/practice/log-compaction')
   const loaded = []
   page.context().on('request', (request) => loaded.push(request.url()))
   await page.getByRole('link', { name: 'See HandleInstallSnapshotRequest in a run' }).click()
@@ -70,14 +61,14 @@ test('a link from a lesson on an option shows Raft with only that option', async
 
 test('a run with options that no lesson combines shows the full sources', async (t) => {
   const address = `${PAGE}#cluster+s1+s2+with+Compaction,+ConflictHint;timeout+s1`
-  const { page, errors } = await openPage(browser, address)
+  const { page, errors } = await openPage(t, address)
   t.regex(await page.locator('.sources').innerText(), /spec\/LeaderElection\.tla[^]*src\/raft/)
   t.deepEqual(errors, [])
 })
 
 test('paused messages show their type and direction on a phone, and do not overlap', async (t) => {
   const address = `${PAGE}#cluster+s1+s2+s3+s4;timeout+s1;timeout+s4;deliver+s1+s4`
-  const { page } = await openPage(browser, address, {
+  const { page } = await openPage(t, address, {
     viewport: { width: 390, height: 844 },
     reducedMotion: 'reduce',
   })

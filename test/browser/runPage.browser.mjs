@@ -3,35 +3,26 @@
  * browser tests are JavaScript so that the project compiles without a browser driver installed.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { newPage, test } from './browser.mjs'
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-page-'))
-let browser
 
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(async () => {
-  await browser?.close()
+test.after.always(() => {
   rmSync(directory, { recursive: true, force: true })
 })
 
 /**
  * Checks a trace and opens its report, recording all requests, console output, errors, and dialogs.
  */
-const open = async (trace, { width = 1280, height = 800, ...context } = {}) => {
+const open = async (t, trace, { width = 1280, height = 800, ...context } = {}) => {
   const html = join(directory, `${Math.random()}.html`)
   const args = ['build/src/cli/bin.js', 'check', trace, '--html', html]
   const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
-  const page = await browser.newPage({ viewport: { width, height }, ...context })
-  // Allow for a heavily loaded machine.
-  page.setDefaultTimeout(120_000)
+  const page = await newPage(t, { viewport: { width, height }, ...context })
   const requests = []
   const errors = []
   page.on('request', (request) => requests.push(request.url()))
@@ -42,12 +33,12 @@ const open = async (trace, { width = 1280, height = 800, ...context } = {}) => {
   // Autofocus happens on the first render, which can come after the load event.
   await page.locator('input:checked:focus').waitFor({ state: 'attached' })
   const visible = page.locator('.panel:visible')
-  return { page, requests, errors, stderr, panel: () => visible.innerText() }
+  return { page, html, requests, errors, stderr, panel: () => visible.innerText() }
 }
 
 test('the HTML report opens at the divergent line and highlights the false conjunct', async (t) => {
   const size = { width: 1180, height: 560 }
-  const example = await open('traces/examples/old-term-committed.ndjson', size)
+  const example = await open(t, 'traces/examples/old-term-committed.ndjson', size)
   const { page, requests, errors, panel } = example
   t.regex(await panel(), /^Line 25: s1, AdvanceCommitIndex\n+TermAt.* is false\n/)
   t.is(await page.locator('.panel:visible .false').innerText(), 'TermAt(i, N) = currentTerm[i]')
@@ -59,7 +50,7 @@ test('the HTML report opens at the divergent line and highlights the false conju
 })
 
 test('the arrow keys step through the HTML report, and Tab moves into the details panel', async (t) => {
-  const { page, panel } = await open('traces/examples/old-term-committed.ndjson')
+  const { page, panel } = await open(t, 'traces/examples/old-term-committed.ndjson')
   await page.keyboard.press('ArrowUp')
   t.regex(await panel(), /^Line 24: s1, HandleAppendEntriesResponse\n/)
   await page.keyboard.press('ArrowUp')
@@ -87,7 +78,7 @@ test('the HTML report escapes markup and scripts that appear in a trace', async 
   ]
   const trace = join(directory, 'evil.ndjson')
   writeFileSync(trace, lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
-  const { page, requests, errors, panel } = await open(trace)
+  const { page, requests, errors, panel } = await open(t, trace)
   t.regex(await panel(), /^Line 5: /)
   t.is(await page.locator('script, img, svg[onload]').count(), 0)
   t.true(await page.locator('strong', { hasText: evil }).first().isVisible())
@@ -103,7 +94,7 @@ test('the HTML report shows the last 200 steps of a long trace in wide and narro
     [1280, 'light', 'rgb(255, 255, 255)'],
     [600, 'dark', 'rgb(13, 17, 23)'],
   ]) {
-    const { page, panel } = await open(trace, { width, colorScheme })
+    const { page, panel } = await open(t, trace, { width, colorScheme })
     t.regex(await panel(), /^Line 601: /)
     t.is(await page.locator('input').count(), 200)
     const last = await page.locator('label').last().boundingBox()
@@ -118,4 +109,14 @@ test('the HTML report shows the last 200 steps of a long trace in wide and narro
     const overflow = await body.evaluate((node) => node.scrollWidth - node.clientWidth)
     t.is(overflow, 0, 'the page must not overflow horizontally')
   }
+})
+
+test('the panel does not cover a step that gets the focus while the report is loading', async (t) => {
+  const { page, html } = await open(t, 'traces/examples/old-term-committed.ndjson', { width: 600 })
+  const panel = await page.locator('.panel:visible').boundingBox()
+  const partial = join(directory, 'partial.html')
+  writeFileSync(partial, /^.*<input[^>]* autofocus[^>]*>/s.exec(readFileSync(html, 'utf8'))[0])
+  await page.goto(pathToFileURL(partial).href)
+  const step = await page.locator('input:focus').boundingBox()
+  t.true(step.y > 0 && step.y + step.height <= panel.y)
 })

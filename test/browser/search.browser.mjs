@@ -1,16 +1,7 @@
 /** Checks that the site's search finds the right page for common questions. */
 import { readFileSync } from 'node:fs'
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { openPage } from './site.mjs'
-
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
 
 /** The pages that answer each query. Most queries paraphrase questions from public forums. */
 const QUERIES = Object.entries(JSON.parse(readFileSync('test/browser/searchQueries.json', 'utf8')))
@@ -28,7 +19,7 @@ const topPages = async (page, query) => {
 }
 
 test('nine out of ten common questions find their page in the first three results', async (t) => {
-  const { page, errors } = await openPage(browser, '/')
+  const { page, errors } = await openPage(t, '/')
   await page.getByRole('button', { name: 'Search' }).click()
   const missed = []
   for (const [query, answers] of QUERIES) {

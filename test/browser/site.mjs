@@ -1,6 +1,7 @@
 /** Serves the output of `npm run site` to the browser, and blocks requests to all other hosts. */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { newPage } from './browser.mjs'
 
 export const BUILT = 'docs/site/build'
 const HOST = 'http://site.test'
@@ -16,40 +17,45 @@ const fileOf = (url) => {
 }
 
 /**
- * Opens a page of the site in a new browser context. Returns the page and a live list of its
- * errors, which include uncaught exceptions, missing files, and requests to other hosts.
+ * Opens a page of the site, and waits until it is interactive. Returns the page and a live list of
+ * its errors, which include uncaught exceptions, missing files, and requests to other hosts.
  *
- * @param options Playwright context options, such as the viewport and the color scheme
+ * @param options Playwright context options, such as the viewport and the color scheme. With
+ *   `isClockPaused`, time passes on the page only when the test advances `page.clock`.
  */
-export const openPage = async (browser, path, options = {}) => {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options })
+export const openPage = async (t, path, { isClockPaused = false, ...options } = {}) => {
+  const page = await newPage(t, options)
   const errors = []
-  await context.route('**', (route) => {
+  await page.context().route('**', (route) => {
     const url = route.request().url()
     const file = url.startsWith(`${HOST}/`) ? fileOf(url) : undefined
     if (file !== undefined) return route.fulfill({ path: file })
     errors.push(`request for a missing or external resource: ${url}`)
     return route.abort()
   })
-  const page = await context.newPage()
-  // Allow for a heavily loaded machine.
-  page.setDefaultTimeout(120_000)
+  if (isClockPaused) await page.clock.pauseAt(0)
   page.on('pageerror', (error) => errors.push(String(error)))
   await page.goto(`${HOST}${path}`)
+  // The prerendered page ignores input until Vue has mounted, which can follow the load event.
+  if (options.javaScriptEnabled !== false)
+    await page.waitForFunction(() => '__vue_app__' in globalThis.document.querySelector('#app'))
   return { page, errors }
 }
 
 /**
  * Returns the accessibility violations that axe-core finds on a page.
  *
- * @param rules axe-core run options; all default rules run if omitted
+ * @param options axe-core run options, and a selector `within` to check only part of the page
  */
-export const violations = async (page, rules = {}) => {
+export const violations = async (page, options = {}) => {
   await page.addScriptTag({ path: 'docs/site/node_modules/axe-core/axe.min.js' })
-  return page.evaluate(async (options) => {
-    const found = await globalThis.axe.run(globalThis.document, options)
+  return page.evaluate(async ({ within = 'html', ...rules }) => {
+    // Text has too little contrast while it fades in.
+    for (const animation of globalThis.document.getAnimations())
+      if (Number.isFinite(animation.effect.getComputedTiming().endTime)) animation.finish()
+    const found = await globalThis.axe.run(within, rules)
     return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
-  }, rules)
+  }, options)
 }
 
 /** Returns the number of pixels by which a page is wider than its viewport. */

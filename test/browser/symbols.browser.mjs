@@ -1,21 +1,10 @@
 /** Browser tests for the tooltips on TLA+ symbols. */
-import test from 'ava'
-import { openBrowser } from './browser.mjs'
+import { test } from './browser.mjs'
 import { openPage } from './site.mjs'
 
-let browser
-
-test.before(async () => {
-  browser = await openBrowser()
-})
-
-test.after.always(() => browser?.close())
-
 test('a TLA+ symbol shows its meaning on hover and on keyboard focus', async (t) => {
-  const { page, errors } = await openPage(browser, '/learn/terms')
+  const { page, errors } = await openPage(t, '/learn/terms')
   const meaning = page.locator('.symbol-tooltip')
-  // The tooltips respond only after Vue has mounted the prerendered page.
-  await page.waitForFunction(() => '__vue_app__' in globalThis.document.querySelector('#app'))
   await page.locator('.tla-symbol', { hasText: 'EXCEPT' }).first().hover()
   t.is(await meaning.innerText(), 'a copy of the function or record with the following changes')
   // Move the pointer away. Otherwise, closing a tooltip under the pointer would count as hovering
@@ -28,4 +17,23 @@ test('a TLA+ symbol shows its meaning on hover and on keyboard focus', async (t)
   await page.keyboard.press('Escape')
   t.is(await meaning.innerText(), '')
   t.deepEqual(errors, [])
+})
+
+test('a tooltip follows its symbol, and hides while the symbol is out of view', async (t) => {
+  const { page } = await openPage(t, '/learn/terms')
+  const tooltip = page.locator('.symbol-tooltip')
+  const scrollBy = (pixels) =>
+    page.evaluate(async (top) => {
+      globalThis.scrollBy({ top })
+      // The browser dispatches scroll events at the start of the next frame.
+      await new Promise(globalThis.requestAnimationFrame)
+    }, pixels)
+  const symbol = page.locator('.tla-symbol', { hasText: 'EXCEPT' }).first()
+  await symbol.focus()
+  await scrollBy(100)
+  t.true(await tooltip.isVisible())
+  const { y, height } = await symbol.boundingBox()
+  t.true(Math.abs((await tooltip.boundingBox()).y - (y + height)) < 10)
+  await scrollBy(-1000)
+  t.false(await tooltip.isVisible())
 })
