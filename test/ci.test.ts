@@ -37,6 +37,12 @@ test('a failure in a background stage fails the run', (t) => {
   t.deepEqual([status, last], [1, '21 passed, 1 failed'])
 })
 
+test('the output of a failed stage is repeated just before the summary', (t) => {
+  const { stdout } = runCi(t, `if [ "$3" = --browser ]; then echo the cause; exit 1; fi; ${PASSES}`)
+  t.deepEqual(stdout.match(/^=== \w+ failed/gm), ['=== browser failed'])
+  t.regex(stdout, /=== browser failed.*\nthe cause\n\nstage /)
+})
+
 test('a test stage fails without its closing line or with a nonzero exit code', (t) => {
   t.like(runCi(t, 'true', 'quick'), { status: 1, last: '0 passed, 1 failed' })
   t.like(runCi(t, `${PASSES}; exit 1`, 'quick'), { status: 1, last: '5 passed, 1 failed' })

@@ -47,6 +47,8 @@ const runAll = async (indices: readonly number[]): Promise<readonly CheckResult[
     maxThreads: WORKERS,
   })
   const running = indices.map((index) => pool.run(index) as Promise<TimedResult>)
+  // Destroying the pool rejects the pending checks. Left unhandled, they would hide the first error.
+  void Promise.allSettled(running)
   const completed: CheckResult[] = []
   try {
     for (const [k, index] of indices.entries()) {
