@@ -24,6 +24,19 @@ test('--junit rejects a path that looks like a trace file', async (t) => {
   t.regex(memory.stderr(), /Expected a path for the report, but this looks like a trace file/)
 })
 
+for (const [args, message] of [
+  ['--html ./run.log', './run.log: --html would overwrite the trace'],
+  ['--cause out --junit out', 'out: --junit would overwrite the output of --cause'],
+  ['--junit out --html a/../out', 'a/../out: --html would overwrite the output of --junit'],
+] as const)
+  test(`check run.log ${args} is rejected before anything is written`, async (t) => {
+    const memory = specIo({ 'run.log': files['bad.ndjson'] })
+    const before = new Map(memory.files)
+    t.is(await main(['check', 'run.log', ...args.split(' ')], memory.io), 2)
+    t.true(memory.stderr().includes(message))
+    t.deepEqual(memory.files, before)
+  })
+
 test('--junit writes one test case per trace, including unusable traces', async (t) => {
   const memory = specIo(files)
   const traces = ['good.ndjson', 'bad.ndjson', 'no.ndjson']
