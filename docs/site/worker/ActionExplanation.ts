@@ -13,6 +13,7 @@ import {
   conditionOf,
   type ConditionScope,
   isFixed,
+  textOf,
   valueOf,
 } from './Condition.ts'
 
@@ -61,6 +62,7 @@ const UTILITIES = new Set([
 const branchesInExcept = (
   { base, clauses }: Expr & { readonly kind: 'Except' },
   scope: ConditionScope,
+  target: string,
 ): readonly Condition[] =>
   clauses.flatMap(({ path, at, value, span }) => {
     const { level } = base
@@ -71,28 +73,34 @@ const branchesInExcept = (
           : { kind: 'FunctionApply', fn: outer, args: [key.index], span, level },
       base,
     )
-    return branchesIn(value, { ...scope, env: withArguments(scope.env, [at], [oldValue]) })
+    return branchesIn(value, { ...scope, env: withArguments(scope.env, [at], [oldValue]) }, target)
   })
 
-const branchesIn = (expr: Expr, scope: ConditionScope): readonly Condition[] => {
+/** Returns the condition of each IF that is evaluated in `expr`, which is a part of `target`. */
+const branchesIn = (expr: Expr, scope: ConditionScope, target: string): readonly Condition[] => {
   // Under a quantifier or in a function constructor, a condition has no single value.
   if ('bounds' in expr || 'bound' in expr) return []
-  if (expr.kind === 'Let') return branchesIn(...bodyOf(expr, scope))
-  if (expr.kind === 'Except') return branchesInExcept(expr, scope)
+  if (expr.kind === 'Let') return branchesIn(...bodyOf(expr, scope), target)
+  if (expr.kind === 'Except') return branchesInExcept(expr, scope, target)
+  if (expr.kind === 'Record')
+    return expr.fields.flatMap(([name, value]) => branchesIn(value, scope, name))
   if (expr.kind === 'If') {
     const test = conditionOf(expr.test, scope)
     if (test.holds === null) return []
-    const rest = branchesIn(test.holds ? expr.then : expr.otherwise, scope)
-    return isFixed(expr.test, scope) ? rest : [test, ...rest]
+    const taken = test.holds ? expr.then : expr.otherwise
+    const text = `${test.holds ? 'THEN' : 'ELSE'} ${textOf(taken, scope)}`
+    const rest = branchesIn(taken, scope, target)
+    return isFixed(expr.test, scope) ? rest : [{ ...test, selects: [{ target, text }] }, ...rest]
   }
   const children: Expr[] = []
   forEachChild(expr, (child) => children.push(child))
+  const childTarget = children[0]?.kind === 'Prime' ? textOf(children[0], scope) : target
   const isRule = expr.kind === 'Apply' && !UTILITIES.has(expr.definition.name)
   return [
     ...children
       .filter(({ level }) => expr.kind !== 'And' || level === ACTION_LEVEL)
-      .flatMap((child) => branchesIn(child, scope)),
-    ...(isRule ? branchesIn(...bodyOf(expr, scope)) : []),
+      .flatMap((child) => branchesIn(child, scope, childTarget)),
+    ...(isRule ? branchesIn(...bodyOf(expr, scope), expr.definition.name) : []),
   ]
 }
 
@@ -102,11 +110,23 @@ const flatten = (conditions: readonly Condition[]): readonly Condition[] =>
 const conjunctsOf = ({ connective, parts }: Condition): readonly Condition[] =>
   connective === 'and' ? parts.flatMap((part) => [part, ...conjunctsOf(part)]) : []
 
-/** Drops each condition that repeats an earlier one or is a conjunct of another. */
+/** Gives a condition and its conjuncts the branches that their occurrences in `tests` select. */
+const withSelections = (condition: Condition, tests: readonly Condition[]): Condition => {
+  const { text, connective, parts } = condition
+  return {
+    ...condition,
+    selects: tests.filter((test) => test.text === text).flatMap(({ selects = [] }) => selects),
+    parts: connective === 'and' ? parts.map((part) => withSelections(part, tests)) : parts,
+  }
+}
+
+/** Merges each condition into an earlier one that it repeats, or into a conjunct of another. */
 const withoutRepeats = (conditions: readonly Condition[]): readonly Condition[] => {
   const texts = conditions.map(({ text }) => text)
   const nested = conditions.flatMap(conjunctsOf).map(({ text }) => text)
-  return conditions.filter(({ text }, k) => texts.indexOf(text) === k && !nested.includes(text))
+  return conditions
+    .filter(({ text }, k) => texts.indexOf(text) === k && !nested.includes(text))
+    .map((condition) => withSelections(condition, conditions))
 }
 
 /** Returns the source of a definition, or nothing for a definition in a LET. */
@@ -138,7 +158,7 @@ export const explainAction = ({ spec, action, args, state }: ActionInState): Act
   const scope = { spec, state, env }
   const guards = guardsIn(body, scope)
   const isEnabled = guards.every(({ holds }) => holds === true)
-  const branches = isEnabled ? withoutRepeats(branchesIn(body, scope)) : []
+  const branches = isEnabled ? withoutRepeats(branchesIn(body, scope, action)) : []
   const used = flatten([...branches, ...guards]).flatMap(({ definition }) => definition ?? [])
   const sources = [...new Set([action, ...used])].flatMap((name) => sourcesOf(spec, name))
   return { isEnabled, guards, branches, sources }

@@ -15,6 +15,14 @@ import {
 } from '../../../src/tla/Embedding.ts'
 import type { CompiledSpec, Span, State, Value } from '../../../src/tla/Tla.ts'
 
+/** The branch that an IF expression takes. */
+export interface TakenBranch {
+  /** The innermost primed variable, record field or definition whose value contains the IF. */
+  readonly target: string
+  /** The source text, on one line, starting with THEN or ELSE. */
+  readonly text: string
+}
+
 export interface Condition {
   /** The source text, on one line. */
   readonly text: string
@@ -28,6 +36,8 @@ export interface Condition {
   /** How `parts` combine. Absent if the condition has the value of its only part. */
   readonly connective?: 'and' | 'or' | 'not' | 'implies'
   readonly parts: readonly Condition[]
+  /** The branches that an action takes because of this condition. */
+  readonly selects?: readonly TakenBranch[]
 }
 
 /** The state in which an expression is evaluated, and the names that are bound around it. */
@@ -65,7 +75,7 @@ export const isFixed = (expr: Expr, scope: ConditionScope): boolean => {
   )
 }
 
-const textOf = ({ span }: Expr, { spec }: ConditionScope): string =>
+export const textOf = ({ span }: Expr, { spec }: ConditionScope): string =>
   sourceText(spec.specification, span).replace(/ +/g, ' ')
 
 /** A longer value, such as a whole message, keeps its name. */

@@ -94,6 +94,20 @@ test('a false universal quantifier shows its counterexample', async (t) => {
   ])
 })
 
+test('each condition lists the updates that it selects, even as a conjunct of another', async (t) => {
+  const firstChunk = `${S3_BEHIND}; snapshot s1; heartbeat s1; deliver s1 s3`
+  const { branches } = await explainLastStep(firstChunk, 's1 s2 s3 with Compaction')
+  const complete = branches.find(({ text }) => text === 'complete')
+  t.deepEqual(
+    complete?.selects?.filter(({ target }) => target === "commitIndex'"),
+    [{ target: "commitIndex'", text: 'ELSE @' }],
+  )
+  t.like(complete?.parts[0], {
+    text: 'fits',
+    selects: [{ target: "incoming'" }, { target: 'offset', text: 'THEN data' }],
+  })
+})
+
 test('a run uses specialized Raft if possible, and omits the branches of other options', async (t) => {
   const summary = async (cluster: string) => {
     const { sources, branches } = await explainLastStep('timeout s1; deliver s1 s2', cluster)

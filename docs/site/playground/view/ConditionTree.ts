@@ -1,6 +1,6 @@
 /** Draws conditions as a tree, with the truth value and the operands' values in each row. */
 import { h, type VNode } from 'vue'
-import type { Condition } from '../../worker/Condition.ts'
+import type { Condition, TakenBranch } from '../../worker/Condition.ts'
 
 const MARKS = {
   true: { icon: '✓', label: 'true', style: 'holds' },
@@ -8,7 +8,16 @@ const MARKS = {
   null: { icon: '–', label: 'undefined', style: 'undefined' },
 } as const
 
-const row = (tag: string, { text, holds, values, connective, definition }: Condition): VNode => {
+/** Renders one line per distinct branch, such as `log', commitIndex': ELSE @`. */
+const branchLines = (branches: readonly TakenBranch[]): readonly VNode[] =>
+  [...new Set(branches.map(({ text }) => text))].map((text) => {
+    const targets = branches.filter((each) => each.text === text).map(({ target }) => target)
+    const label = h('b', [...new Set(targets)].join(', '))
+    return h('span', { class: 'branch', title: text }, ['→ ', label, `: ${text}`])
+  })
+
+const row = (tag: string, condition: Condition): VNode => {
+  const { text, holds, values, connective, definition, selects = [] } = condition
   const { icon, label, style } = MARKS[`${holds}`]
   const isList = connective === 'and' || connective === 'or'
   return h(tag, { class: ['condition', style] }, [
@@ -17,6 +26,7 @@ const row = (tag: string, { text, holds, values, connective, definition }: Condi
       h('span', { class: ['formula', { list: isList && definition === undefined }] }, text),
       isList && h('small', connective === 'and' ? 'all of' : 'any of'),
       values !== undefined && h('span', { class: 'values' }, values),
+      ...branchLines(selects),
     ]),
   ])
 }
