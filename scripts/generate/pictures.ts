@@ -74,8 +74,8 @@ const charts: Readonly<Record<string, ChartSource>> = {
   LeaderStepsDown: {
     scenario: 'CheckQuorum/LeaderStepsDown',
     title: 'A leader steps down after losing contact with a quorum, and a new leader is elected',
-    from: 19,
-    to: 33,
+    from: 15,
+    to: 27,
   },
   RemovedServer: {
     scenario: 'CheckQuorum/RemovedServer',

@@ -8,11 +8,13 @@
  * TypeScript names. Without a bar, the names are the same, except that the core's helpers start in
  * lowercase. Either side of the bar may be empty.
  *
- * `with` enables an option, and shows each definition that the option changes as a diff.
+ * `with` enables options, as in `with JointConsensus + CatchUp`. Each definition that the last
+ * option changes is shown as a diff.
  *
  * `in` makes this the block of the action that is named first, and links to the step at which a
  * scenario takes that action. A quoted phrase after the scenario selects a step by its narration.
- * The paper's rule goes in a block quote just above the block.
+ * The scenario must have the block's options, so that the playground shows the same code. The
+ * paper's rule goes in a block quote just above the block.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
@@ -28,7 +30,7 @@ export const COLUMNS = 62
 type Language = keyof RaftVersion
 
 export interface Pair {
-  readonly option: string | undefined
+  readonly options: readonly string[]
   /** The name of a scenario in `traces`, if this is the block of an action. */
   readonly scenario: string | undefined
   /** Text that the narration of the linked step must contain. */
@@ -43,19 +45,19 @@ export interface PairSources {
   readonly version: (options: readonly string[]) => RaftVersion | undefined
 }
 
-const MARKER = /^<!-- pair(?: with (\w+))?(?: in ([\w/]+)(?: "(.+)")?)?: (.+) -->$/
+const MARKER = /^<!-- pair(?: with (\w+(?: \+ \w+)*))?(?: in ([\w/]+)(?: "(.+)")?)?: (.+) -->$/
 
 const nameInCore = (name: string): string =>
   ACTIONS.some((action) => action === name) ? name : name.charAt(0).toLowerCase() + name.slice(1)
 
 /** Parses the line that opens a `pair` block. Returns undefined for any other line. */
 export const parsePair = (line: string): Pair | undefined => {
-  const [, option, scenario, phrase = '', names] = MARKER.exec(line) ?? []
+  const [, options, scenario, phrase = '', names] = MARKER.exec(line) ?? []
   const rows = names?.split(';').map((row) => {
     const [tla = [], ts] = row.split('|').map((side): readonly string[] => side.match(/\w+/g) ?? [])
     return { tla, ts: ts ?? tla.map(nameInCore) }
   })
-  return rows && { option, scenario, phrase, rows }
+  return rows && { options: options?.split(' + ') ?? [], scenario, phrase, rows }
 }
 
 export const pairsIn = (page: string): readonly Pair[] =>
@@ -65,21 +67,12 @@ export const pairsIn = (page: string): readonly Pair[] =>
 export const actionOf = ({ scenario, rows }: Pair): string | undefined =>
   scenario === undefined ? undefined : rows[0]?.tla[0]
 
-/** The options to enable alongside an option that has little or no effect by itself. */
-const COMPANION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
-  LeadershipTransfer: ['CheckQuorum'],
-  CatchUp: ['JointConsensus'],
-  ProgressReset: ['JointConsensus'],
-  LeaseRead: ['CheckQuorum', 'ReadIndex'],
-  ConfigurationAppliedLate: ['JointConsensus'],
-}
+const unknownOptionOf = ({ options }: Pair): string | undefined =>
+  options.find((option) => !OPTIONS.some((known) => known === option))
 
-/** Returns the enabled options without and with a block's option, or nothing if it is unknown. */
-export const optionSetsOf = ({ option }: Pick<Pair, 'option'>): readonly (readonly string[])[] => {
-  if (option === undefined) return [[], []]
-  const companions = COMPANION_OPTIONS[option] ?? []
-  return OPTIONS.some((known) => known === option) ? [companions, [...companions, option]] : []
-}
+/** Returns a block's options without and with the last one, or nothing if any is unknown. */
+export const optionSetsOf = (pair: Pair): readonly (readonly string[])[] =>
+  unknownOptionOf(pair) === undefined ? [pair.options.slice(0, -1), pair.options] : []
 
 /** Returns a definition that fits in a column, or '' if the version has no such definition. */
 const excerptOf = (version: RaftVersion, language: Language, name: string): string => {
@@ -110,18 +103,20 @@ const cellText = (
   return E.right(fenced(`diff ${language}`, diffs.join('\n\n')))
 }
 
-/** Returns a block's Markdown, or Left if its option, a definition or its step does not exist. */
+/** Returns a block's Markdown, or Left if an option, a definition or its step does not exist. */
 export const pairText = (pair: Pair, sources: PairSources): E.Either<string, string> => {
-  const { option = '', scenario = '', phrase, rows } = pair
+  const { options, scenario = '', phrase, rows } = pair
   const [before, after] = optionSetsOf(pair).map(sources.version)
-  if (before === undefined || after === undefined) return E.left(`unknown option ${option}`)
+  if (before === undefined || after === undefined)
+    return E.left(`unknown option ${unknownOptionOf(pair) ?? options.join(' + ')}`)
   const cells = rows.flatMap((row) =>
     (['tla', 'ts'] as const)
       .filter((language) => row[language].length > 0)
       .map((language) => cellText(before, after, language, row[language])),
   )
   const action = actionOf(pair)
-  const links = action === undefined ? [] : [stepLink(sources.read, scenario, action, phrase)]
+  const links =
+    action === undefined ? [] : [stepLink(sources.read, { scenario, options, action, phrase })]
   return E.map((parts: readonly string[]) => parts.join('\n'))(
     E.sequenceArray([...cells, ...links]),
   )

@@ -1,5 +1,5 @@
 /** Lays out the `pair` blocks of a page for the site. On GitHub, their parts follow one another. */
-import { actionOf, optionSetsOf, type Pair, parsePair } from '../pages/Pair.ts'
+import { actionOf, type Pair, parsePair } from '../pages/Pair.ts'
 import { fenced } from '../pages/Region.ts'
 
 /** Matches the paper's rule if there is one, and a block's opening line and contents. */
@@ -15,7 +15,7 @@ const layOut = (pair: Pair, rule: string, contents: string): string => {
   const languages = (['tla', 'ts'] as const).filter((language) =>
     pair.rows.some((row) => row[language].length > 0),
   )
-  const version = optionSetsOf(pair).at(-1)?.join(' + ') ?? ''
+  const version = pair.options.join(' + ')
   const codeBlocks = [...(contents.match(CODE) ?? [])]
   const rows = pair.rows.map((row) =>
     languages.map((language) => (row[language].length > 0 && codeBlocks.shift()) || '<div></div>'),

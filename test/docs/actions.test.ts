@@ -56,7 +56,7 @@ for (const { action, text } of blocks)
     t.is(displayedCommentOf(player), after.prose)
     t.true(actionsTaken(before, after).includes(action))
     const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)
-    if (pairsIn(text)[0]?.option === undefined) t.deepEqual(enabled, [])
+    t.deepEqual(enabled.map(([name]) => name).toSorted(), pairsIn(text)[0]?.options.toSorted())
   })
 
 test('only pair blocks put excerpts side by side, and no excerpt tests an option', (t) => {

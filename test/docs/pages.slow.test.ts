@@ -56,7 +56,7 @@ test('breaking the lines of TLA+ definitions preserves their syntax trees', asyn
 })
 
 for (const pair of pairs) {
-  const [name, options = []] = [actionOf(pair), optionSetsOf(pair).at(-1)]
+  const [name, options] = [actionOf(pair), pair.options]
   if (name === undefined || options.length === 0) continue
   test(`the lesson's version of ${name} agrees with the full core in its scenario`, (t) => {
     const steps = stepsOfBoth(sources.version(options)?.ts ?? '', options, pair.scenario ?? '')

@@ -19,7 +19,7 @@ import { narrate } from './narrate.ts'
 import { type Node, restartNode, rulesWithout, startNode, stepNode } from './Node.ts'
 import { noEffectReason } from './noEffectReason.ts'
 import { crosses, describePartition, type Partition } from './Partition.ts'
-import { showLog, showMessage } from './show.ts'
+import { showBroadcast, showLog, showMessage } from './show.ts'
 
 /** The state of a scenario's servers and network. */
 export interface Cluster {
@@ -97,9 +97,11 @@ const takeStep = (
   const ending = crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]
   if (step === 'Lost') return done(after, opening, ...ending)
   const message = event._tag === 'Receive' ? event.message : null
+  const isBroadcast = event._tag === 'HeartbeatTimeout' && sent.length > 0
+  const headline = isBroadcast ? `${id} sends ${showBroadcast(sent)}` : opening
   return done(
     { ...after, inFlight: [...inFlight, ...sent], lines: [...lines, lineOf(constants, step)] },
-    ...narrate(opening, message, { constants, ...step, sent }),
+    ...narrate(headline, message, { constants, ...step, sent }),
     ...ending,
   )
 }
@@ -286,7 +288,7 @@ export const triggerOf = (
       return { opening, event: { _tag: 'ElectionTimeout' } }
     }
     case 'Heartbeat':
-      return { opening: `${id} sends heartbeats`, event: { _tag: 'HeartbeatTimeout' } }
+      return { opening: `${id} reaches its heartbeat timeout`, event: { _tag: 'HeartbeatTimeout' } }
     case 'Lapse':
       return contactTimeout(id, nodeOf(cluster, id)?.server.role._tag === 'Leader')
     case 'Abort':

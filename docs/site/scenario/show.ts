@@ -99,3 +99,18 @@ export const showMessage = (m: Message): string => {
         : `InstallSnapshot response, term ${m.term}, lastIncludedIndex ${m.lastIncludedIndex}, ${showChunkCount(m.offset)} received`
   }
 }
+
+const showPayload = (m: Message): string => {
+  if (m.type === 'InstallSnapshotRequest') return 'a snapshot chunk'
+  return 'entries' in m && m.entries.length > 0 ? 'unacknowledged entries' : 'a heartbeat'
+}
+
+/** Summarizes a leader's requests to its peers. Only one without entries is a heartbeat (§5.2). */
+export const showBroadcast = (sent: readonly Message[]): string => {
+  const payloads = [...new Set(sent.map(showPayload))]
+  if (payloads.every((payload) => payload === 'a heartbeat')) return 'heartbeats'
+  const list = new Intl.ListFormat('en-US')
+  const recipientsOf = (payload: string): string =>
+    list.format(sent.filter((m) => showPayload(m) === payload).map(({ dest }) => dest))
+  return list.format(payloads.map((payload) => `${payload} to ${recipientsOf(payload)}`))
+}

@@ -51,6 +51,15 @@ test('a pair block reports a missing definition, option or scenario', (t) => {
   t.deepEqual(problemOf(' in No/Run: A'), ['3: traces/No/Run.scenario: no such file'])
 })
 
+test('a pair block links only to a scenario with the same options, in any order', (t) => {
+  const read = () => 'cluster s1 s2 with LeaderNoOp, ReadIndex\ntimeout s1\n'
+  const version = () => ({ tla: 'Timeout == 1\n', ts: '' })
+  const problemsWith = (options: string) =>
+    expandPage(pair(` with ${options} in Run: Timeout |`), { ...sources, read, version }).problems
+  t.deepEqual(problemsWith('ReadIndex + LeaderNoOp'), [])
+  t.regex(problemsWith('ReadIndex').join(), /LeaderNoOp \+ ReadIndex, but the block has ReadIndex;/)
+})
+
 test('a run block collapses the states of a counterexample, but not the bug', (t) => {
   const output = 'Bug: b\nThe shortest counterexample has 2 states. Changes:\n\nState 1\nState 2\n'
   const { text } = expandPage(run(''), sourcesWith({ exit: 0, output }))

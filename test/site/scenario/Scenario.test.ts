@@ -297,6 +297,24 @@ no messages in flight
   )
 })
 
+test('a heartbeat timeout is narrated by the requests that it sends', (t) => {
+  const result = runScenario(
+    [
+      'cluster s1 s2 s3 with Compaction',
+      'quietly timeout s1; deliver',
+      'quietly client s1 x; exchange s1 s2',
+      'quietly snapshot s1',
+      '',
+    ].join('\nheartbeat s1\n'),
+  )
+  t.deepEqual(result._tag === 'Right' && result.right.text.match(/^s1 .*/gm), [
+    's1 reaches its heartbeat timeout, with no effect: s1 is not the leader',
+    's1 sends heartbeats',
+    's1 sends a heartbeat to s2 and unacknowledged entries to s3',
+    's1 sends a heartbeat to s2 and a snapshot chunk to s3',
+  ])
+})
+
 test('a command that enables no action is narrated but adds no trace line', (t) => {
   const result = runScenario('cluster s1 s2 s3\nclient s1 x\nheartbeat s1\n')
   t.true(result._tag === 'Right')
