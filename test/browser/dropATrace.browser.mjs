@@ -39,7 +39,10 @@ for (const window of [WIDE, NARROW]) {
     t.true((await report.textContent()).includes('TermAt(i, N) = currentTerm[i] is false'))
     const now = ['s1 leader term 3 1 x', 's2 leader term 2 2 y', 's3 follower term 3 1 x']
     t.deepEqual(await servers(page), now)
-    t.regex(await page.locator('.narration > p').innerText(), /^Line 25, s1: no action of the spec/)
+    t.regex(
+      await page.locator('.narration > [aria-live]').innerText(),
+      /^Line 25, s1: no action of the spec/,
+    )
     const failed = page.locator('.fails:visible')
     t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+1 = 3/)
     t.is(await page.locator('.holds:visible').count(), 4)
@@ -51,7 +54,7 @@ for (const window of [WIDE, NARROW]) {
     const time = page.getByRole('slider')
     await time.press('ArrowLeft')
     await time.press('ArrowLeft')
-    await page.locator('.narration > p', { hasText: 'Line 23, s3' }).waitFor()
+    await page.locator('.narration > [aria-live]', { hasText: 'Line 23, s3' }).waitFor()
     await page.getByRole('button', { name: 's1 → s3: AppendEntries, term 3' }).press('Enter')
     t.regex(await page.getByRole('dialog').innerText(), /entry 1 \[1:x\]/)
     await time.press('ArrowLeft')
