@@ -27,7 +27,7 @@ const received = (message: RecentMessage | undefined): readonly Markup[] =>
 const ROW_VARIABLES = new Map<string, (server: ServerSummary) => readonly (string | Markup)[]>([
   ['role', ({ role }) => [role]],
   ['currentTerm', ({ currentTerm }) => [`term ${currentTerm}`]],
-  ['log', (server) => ['log ', logStrip(server, 3)]],
+  ['log', (server) => ['log ', logStrip(server)]],
   ['commitIndex', ({ commitIndex }) => [`commit ${commitIndex}`]],
 ])
 

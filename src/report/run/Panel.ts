@@ -7,27 +7,32 @@ import type { RecentHistory, RecentStep, ServerSummary } from '../../check/Recen
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
+/** Returns the indexes of a log's last entries. */
+const indexesOf = ({ lastEntries, entriesBefore }: ServerSummary): readonly number[] =>
+  lastEntries.map((_, k) => entriesBefore + k + 1)
+
 /**
- * Renders the end of a log as one cell per entry, labeled and colored by term. Committed entries
- * are underlined, and entries that the trace does not determine appear as "?".
- *
- * @param maxEntries the maximum number of entries to show
+ * Renders a log entry, labeled and colored by term, and underlined if it is committed. It appears as
+ * "?" if the trace does not determine it, and as "…" if it precedes the log's last entries.
  */
-export const logStrip = (
-  { lastEntries, entriesBefore, sureUpTo, commitIndex }: ServerSummary,
-  maxEntries = lastEntries.length,
-): Markup => {
-  const omitted = entriesBefore + Math.max(0, lastEntries.length - maxEntries)
+const entryAt = (server: ServerSummary, index: number): Markup | string => {
+  if (index <= server.entriesBefore) return '…'
+  const entry = server.lastEntries[index - server.entriesBefore - 1]
+  if (entry === undefined) return ''
+  if (index > server.sureUpTo) return element('b', { class: 't0' }, '?')
+  const name = `t${entry.term % 8}${index <= server.commitIndex ? ' c' : ''}`
+  return element('b', { class: name }, String(entry.term))
+}
+
+/** Renders the last three entries of a log, after the number of entries that precede them. */
+export const logStrip = (server: ServerSummary): Markup => {
+  const indexes = indexesOf(server).slice(-3)
+  const omitted = server.entriesBefore + server.lastEntries.length - indexes.length
   return element(
     'span',
     { class: 'log' },
     ...(omitted === 0 ? [] : [element('i', {}, `${omitted} …`)]),
-    ...lastEntries.slice(omitted - entriesBefore).map(({ term }, k) => {
-      const isCommitted = omitted + k < commitIndex
-      const isKnown = omitted + k < sureUpTo
-      const name = isKnown ? `t${term % 8}${isCommitted ? ' c' : ''}` : 't0'
-      return element('b', { class: name }, isKnown ? String(term) : '?')
-    }),
+    ...indexes.map((index) => entryAt(server, index)),
   )
 }
 
@@ -89,28 +94,35 @@ export const serversAt = (
   )
 }
 
-const serverRow = (id: string, server: ServerSummary, isActing: boolean): Markup =>
-  element(
-    'tr',
-    { class: isActing ? 'acts' : undefined },
-    element('th', { scope: 'row' }, id),
-    element('td', {}, server.role),
-    element('td', { class: 'number' }, String(server.currentTerm)),
-    element('td', { class: 'number' }, String(server.commitIndex)),
-    element('td', {}, logStrip(server)),
-  )
+/** Returns the log indexes to show: the eight highest, and the last one of each shorter log. */
+const columnsOf = (servers: readonly ServerSummary[]): readonly number[] => {
+  const logs = servers.map(indexesOf)
+  const all = [...new Set(logs.flat())].toSorted((a, b) => a - b)
+  return all.filter((index, k) => k >= all.length - 8 || logs.some((log) => log.at(-1) === index))
+}
 
-const heading = (text: string): Markup => element('th', { scope: 'col' }, text)
-
-const cluster = (recent: RecentHistory, at: number): Markup =>
-  element(
+/** Renders one row per server, with the logs aligned by index. */
+const cluster = (recent: RecentHistory, at: number): Markup => {
+  const servers = serversAt(recent, at)
+  const columns = columnsOf([...servers.values()])
+  const headings = ['server', 'role', 'term', 'commit', ...columns.map(String)]
+  return element(
     'table',
-    { class: 'servers' },
-    element('tr', {}, ...['server', 'role', 'term', 'commit', 'log (entry terms)'].map(heading)),
-    ...[...serversAt(recent, at)].map(([id, server]) =>
-      serverRow(id, server, id === recent.steps[at]?.server),
+    { class: 'servers log' },
+    element('tr', {}, ...headings.map((text) => element('th', { scope: 'col' }, text))),
+    ...[...servers].map(([id, server]) =>
+      element(
+        'tr',
+        { class: id === recent.steps[at]?.server ? 'acts' : undefined },
+        element('th', { scope: 'row' }, id),
+        element('td', {}, server.role),
+        element('td', { class: 'number' }, String(server.currentTerm)),
+        element('td', { class: 'number' }, String(server.commitIndex)),
+        ...columns.map((index) => element('td', {}, entryAt(server, index))),
+      ),
     ),
   )
+}
 
 /**
  * Renders the detail panel for the step at index `at`. Throws if there is no such step.
@@ -138,7 +150,7 @@ export const panel = (
     ...(explanation === undefined ? [] : [explanation]),
     element('h3', {}, `${server} ${when} this line${choice}`),
     ...variables(step),
-    element('h3', {}, `All servers ${when} this line`),
+    element('h3', {}, `All servers ${when} this line, with the term at each log index`),
     cluster(recent, at),
     element('h3', {}, 'Trace line'),
     element('pre', {}, logged),

@@ -37,6 +37,7 @@ th { text-align: left; font-weight: 600; vertical-align: top }
 th, td { padding: 2px 10px 2px 0 }
 td { overflow-wrap: anywhere }
 .servers td, .servers th { white-space: nowrap }
+.servers tr > :nth-child(n + 5) { padding-right: 3px; text-align: center; font-size: 12px }
 summary { cursor: pointer; color: var(--muted); margin-top: 6px }
 main { position: relative; width: 58vw }`
 

@@ -116,6 +116,28 @@ test("a step's row shows its actions, its changed variables, and the end of a ch
   )
 })
 
+test("the table of servers aligns their logs by index, and shows each one's last entry", (t) => {
+  const logOf = (entriesBefore: number, terms: readonly number[]): ServerSummary => ({
+    ...server,
+    entriesBefore,
+    sureUpTo: entriesBefore + terms.length,
+    lastEntries: terms.map((term) => ({ term, value: 'x' })),
+  })
+  const now = { s2: logOf(7, [3, 4, 4, 4, 4, 4, 4, 5]), s3: logOf(0, [1, 2]) }
+  const steps = [step(2, 's1', { after: logOf(8, [4, 4, 4, 4, 4, 4, 5, 6]) })]
+  const page = pageOf(conforming, { ...recent, steps, messages: [], now })
+  const rows = /<table class="servers.*?<\/table>/s.exec(page)?.[0].match(/<tr.*?<\/tr>/gs)
+  t.deepEqual(
+    rows?.map((row) => row.replace(/<\/t[dh]>/g, '|').replace(/<[^>]*>/g, '')),
+    [
+      'server|role|term|commit|2|9|10|11|12|13|14|15|16|',
+      's1|Follower|1|0|…|4|4|4|4|4|4|5|6|',
+      's2|Follower|1|0|…|4|4|4|4|4|4|5||',
+      's3|Follower|1|0|2|||||||||',
+    ],
+  )
+})
+
 test('the sequence diagram marks delivered messages, lost messages, and downtime', (t) => {
   const page = pageOf(conforming)
   t.deepEqual(
