@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import type { Problem } from '../../src/cli/Problem.ts'
@@ -67,6 +68,7 @@ export const memoryIo = (
       )
     },
     isFile: (path) => Promise.resolve(files.has(path)),
+    realPath: (path) => Promise.resolve(posix.resolve('/', path)),
     writeText: (path, text) => Promise.resolve(right(void files.set(path, text))),
     appendText: (path, text) =>
       Promise.resolve(right(void files.set(path, `${files.get(path) ?? ''}${text}`))),

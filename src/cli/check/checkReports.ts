@@ -1,5 +1,5 @@
 /** The optional reports of `check`: JUnit XML, an HTML page, and GitHub Actions annotations. */
-import { InvalidArgumentError, Option } from 'commander'
+import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import type { ReportedRun } from '../../report/Check.ts'
@@ -17,28 +17,37 @@ export interface ReportOptions {
   readonly verbose?: boolean
 }
 
+const isEmptyOrMarkup = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
+  for await (const chunk of chunks) return /^<[?!a-z]/i.test(new TextDecoder().decode(chunk))
+  return true
+}
+
 /**
- * Rejects a report path that looks like a trace file. Otherwise, a command such as `check --junit
- * *.ndjson` would overwrite the first trace.
+ * Returns a problem if a report would replace a file that is neither XML nor HTML. Otherwise, a
+ * command such as `check --junit *.log` would overwrite the first trace.
  */
-const parseReportPath = (file: string): string => {
-  if (/\.(ndjson|jsonl?)$/.test(file))
-    throw new InvalidArgumentError(
-      'Expected a path for the report, but this looks like a trace file.',
-    )
-  return file
+export const validateReportFiles = async (
+  io: Io,
+  { junit, html }: ReportOptions,
+): Promise<Problem | undefined> => {
+  for (const file of [junit, html]) {
+    if (file === undefined || !(await io.isFile(file))) continue
+    const opened = await io.openFile(file)
+    if (E.isLeft(opened)) return opened.left
+    if (!(await isEmptyOrMarkup(opened.right)))
+      return { file, message: 'the file exists and is not a report; give the report another name' }
+  }
+  return undefined
 }
 
 export const junitOption = (): Option =>
-  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace').argParser(
-    parseReportPath,
-  )
+  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace')
 
 export const htmlOption = (): Option =>
   new Option(
     '--html <file>',
     `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
-  ).argParser(parseReportPath)
+  )
 
 const outcomeOfResult = (
   { file, outcome }: TraceFileResult<ReportedRun>,

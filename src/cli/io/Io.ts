@@ -15,6 +15,8 @@ export type Io = {
   /** Opens a file for reading in chunks, for files that may not fit in memory. */
   readonly openFile: (path: string) => Promise<Either<Problem, AsyncIterable<Uint8Array>>>
   readonly isFile: (path: string) => Promise<boolean>
+  /** Returns the absolute path without symbolic links. The file does not have to exist. */
+  readonly realPath: (path: string) => Promise<string>
   /** Writes a file atomically, so that readers never see partial contents. */
   readonly writeText: (path: string, text: string) => Promise<Either<Problem, void>>
   /** Opens a file for incremental writing. Like `writeText`, it replaces the file atomically. */

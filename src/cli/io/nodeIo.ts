@@ -1,6 +1,6 @@
-import { appendFile, open, readFile, readdir, stat } from 'node:fs/promises'
+import { appendFile, open, readFile, readdir, realpath, stat } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
-import { resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { buffer } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
@@ -57,6 +57,11 @@ const isFile = async (path: string): Promise<boolean> => {
   }
 }
 
+const realPath = (path: string): Promise<string> =>
+  realpath(path)
+    .catch(async () => resolve(await realpath(dirname(path)), basename(path)))
+    .catch(() => path)
+
 /**
  * Writes to standard output. Never resolves if the write fails, because `exitOnWriteError` then
  * exits the process.
@@ -100,6 +105,7 @@ const fileOperations = (cwd: string) => {
         E.map((names) => names.toSorted()),
       ),
     isFile: (path: string) => isFile(at(path)),
+    realPath: (path: string) => realPath(at(path)),
     appendText: (path: string, text: string) => attempt(path, () => appendFile(at(path), text)),
     createText: (path: string) => createText(path, at(path)),
     createFiles: (texts: ReadonlyMap<string, string>) => createFiles(cwd, texts),

@@ -15,6 +15,7 @@ import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { bufferedWriter, serverLogPath, withFiles, type Write } from './logFiles.ts'
 import type { Problem } from '../Problem.ts'
+import { findSharedOutput } from '../sharedOutput.ts'
 import { type StatusLine, statusLine } from '../statusLine.ts'
 import { raftOptions } from '../raftOptions.ts'
 import {
@@ -236,12 +237,15 @@ const validateConfig = (config: SimulationConfig): string | null => {
 
 const writeTo = async <A>(
   io: Io,
-  { out, perServer }: SimulateOptions,
+  { out, perServer, history }: SimulateOptions,
   servers: readonly string[],
   run: (write: Write) => Promise<A>,
 ): Promise<E.Either<Problem, A>> => {
   if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
   const paths = perServer ? servers.map((id) => serverLogPath(out, id)) : [out]
+  const traces = paths.map((path) => ['--out', path] as const)
+  const conflict = await findSharedOutput(io, [...traces, ['--history', history]])
+  if (conflict !== undefined) return E.left(conflict)
   return withFiles(io, paths, (sinks) =>
     run(async (text, server) => {
       for (const [k, sink] of sinks.entries())

@@ -18,19 +18,21 @@ const inActions = {
   },
 }
 
-test('--junit rejects a path that looks like a trace file', async (t) => {
-  const memory = specIo(files)
-  t.is(await main(['check', '--junit', 'good.ndjson', 'bad.ndjson'], memory.io), 2)
-  t.regex(memory.stderr(), /Expected a path for the report, but this looks like a trace file/)
+test('a report replaces an empty file or an earlier report', async (t) => {
+  const memory = specIo({ ...files, xml: '' })
+  t.is(await main(['check', 'bad.ndjson', '--junit', 'xml', '--html', 'html'], memory.io), 1)
+  t.is(await main(['check', 'good.ndjson', '--junit', 'xml', '--html', 'html'], memory.io), 0)
+  for (const report of ['xml', 'html']) t.regex(memory.files.get(report) ?? '', /good\.ndjson/)
 })
 
 for (const [args, message] of [
-  ['--html ./run.log', './run.log: --html would overwrite the trace'],
-  ['--cause out --junit out', 'out: --junit would overwrite the output of --cause'],
-  ['--junit out --html a/../out', 'a/../out: --html would overwrite the output of --junit'],
+  ['--html run.log', 'run.log: the file exists and is not a report'],
+  ['--junit good.ndjson', 'good.ndjson: the file exists and is not a report'],
+  ['--cause out --junit out', 'out: --cause and --junit name the same file'],
+  ['--junit out --html a/../out', 'a/../out: --junit and --html name the same file'],
 ] as const)
   test(`check run.log ${args} is rejected before anything is written`, async (t) => {
-    const memory = specIo({ 'run.log': files['bad.ndjson'] })
+    const memory = specIo({ ...files, 'run.log': files['bad.ndjson'] })
     const before = new Map(memory.files)
     t.is(await main(['check', 'run.log', ...args.split(' ')], memory.io), 2)
     t.true(memory.stderr().includes(message))

@@ -114,3 +114,12 @@ test('a counterexample with any other non-Raft step is rejected', async (t) => {
   t.is(code, 2)
   t.regex(stderr(), /no Raft action leads to state 5/)
 })
+
+test('a counterexample is never written over a module or a configuration', async (t) => {
+  const { io, files, stderr } = specIo({})
+  for (const file of ['Door.tla', 'Door.cfg']) {
+    t.is(await main([...DOOR, '--out', file], io), 2)
+    t.true(stderr().includes(`${file}: --out could overwrite a model`))
+    t.false(files.has(file))
+  }
+})

@@ -206,7 +206,7 @@ if (existsSync('/dev/full'))
 
 test('a failed write keeps the old file and leaves no temporary file', (t) => {
   const cwd = directory(t)
-  writeFileSync(join(cwd, 'run.html'), 'old')
+  writeFileSync(join(cwd, 'run.html'), '<html>')
   const example = join(io.packageRoot, 'traces/examples/follower-commits-rightly.ndjson')
   const bin = join(io.packageRoot, 'build/src/cli/bin.js')
   // The limit on the size of files makes the write fail with EFBIG. It would truncate coverage data too.
@@ -217,5 +217,15 @@ test('a failed write keeps the old file and leaves no temporary file', (t) => {
   })
   t.deepEqual([status, stderr], [2, 'run.html: operating system error EFBIG\n'])
   t.deepEqual(readdirSync(cwd), ['run.html'])
-  t.is(readFileSync(join(cwd, 'run.html'), 'utf8'), 'old')
+  t.is(readFileSync(join(cwd, 'run.html'), 'utf8'), '<html>')
+})
+
+test('realPath resolves symbolic links, even to the directory of a new file', async (t) => {
+  const root = await io.realPath(directory(t))
+  writeFileSync(join(root, 'old'), '')
+  symlinkSync('old', join(root, 'file'))
+  symlinkSync('.', join(root, 'directory'))
+  t.is(await io.realPath(join(root, 'file')), join(root, 'old'))
+  t.is(await io.realPath(join(root, 'directory/new')), join(root, 'new'))
+  t.is(await io.realPath(join(root, 'missing/new')), join(root, 'missing/new'))
 })

@@ -294,3 +294,10 @@ test('the safety monitor can check a simulated trace, using the declarations in 
   const { io, stdout } = memoryIo({ 'run.ndjson': simulated.stdout() })
   t.is(await main(['check', '--safety-only', 'run.ndjson'], io), 0, stdout())
 })
+
+test('--history must not overwrite the trace', async (t) => {
+  const { io, files, stderr } = memoryIo({})
+  t.is(await main(['simulate', '--clients', '2', '--out', 'x', '--history', './x'], io), 2)
+  t.regex(stderr(), /--out and --history name the same file/)
+  t.is(files.size, 0)
+})
