@@ -94,7 +94,9 @@ const branchesIn = (expr: Expr, scope: ConditionScope, target: string): readonly
   }
   const children: Expr[] = []
   forEachChild(expr, (child) => children.push(child))
-  const childTarget = children[0]?.kind === 'Prime' ? textOf(children[0], scope) : target
+  // An IF in an operand, as in Len(IF ...), selects only a part of the target's value.
+  const operand = expr.kind === 'And' ? target : target.replace(/^(part of )?/, 'part of ')
+  const childTarget = children[0]?.kind === 'Prime' ? textOf(children[0], scope) : operand
   const isRule = expr.kind === 'Apply' && !UTILITIES.has(expr.definition.name)
   return [
     ...children

@@ -104,7 +104,7 @@ test('each condition lists the updates that it selects, even as a conjunct of an
   )
   t.like(complete?.parts[0], {
     text: 'fits',
-    selects: [{ target: "incoming'" }, { target: 'offset', text: 'THEN data' }],
+    selects: [{ target: "incoming'" }, { target: 'part of offset', text: 'THEN data' }],
   })
 })
 
