@@ -41,24 +41,30 @@ export const installSymbolTooltips = (): void => {
     tooltip.textContent = symbol?.dataset['meaning'] ?? ''
     if (symbol !== null) positionTooltip(tooltip, symbol)
   }
+  let focused: HTMLElement | null = null
+  const setFocused = (symbol: HTMLElement | null): void => {
+    focused = symbol
+    explain(symbol)
+  }
   document.addEventListener('pointerover', ({ target }) => {
-    if (target !== tooltip) explain(symbolAt(target) ?? symbolAt(document.activeElement))
+    if (target !== tooltip) explain(symbolAt(target) ?? (focused?.isConnected ? focused : null))
   })
   document.addEventListener('focusin', ({ target }) => {
-    explain(symbolAt(target))
+    setFocused(symbolAt(target))
+  })
+  document.addEventListener('focusout', () => {
+    setFocused(null)
   })
   // Scrolling must not close the tooltip, because focusing a symbol can itself scroll the page.
-  document.addEventListener(
-    'scroll',
-    () => {
-      if (current !== null) positionTooltip(tooltip, current)
-    },
-    { capture: true, passive: true },
-  )
+  const follow = (): void => {
+    if (current !== null) positionTooltip(tooltip, current)
+  }
+  addEventListener('scroll', follow, { capture: true, passive: true })
+  addEventListener('resize', follow)
   document.addEventListener('keydown', (event) => {
     const symbol = symbolAt(event.target)
     const offset = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
-    if (event.key === 'Escape') explain(null)
+    if (event.key === 'Escape') setFocused(null)
     if (symbol === null || offset === undefined) return
     event.preventDefault()
     moveFocus(symbol, offset)
