@@ -2,7 +2,7 @@
 import {
   compilerOf,
   type Expr,
-  forEachChild,
+  childrenOf,
   instanceOf,
   withArguments,
 } from '../../../src/tla/Embedding.ts'
@@ -92,8 +92,7 @@ const branchesIn = (expr: Expr, scope: ConditionScope, target: string): readonly
     const rest = branchesIn(taken, scope, target)
     return isFixed(expr.test, scope) ? rest : [{ ...test, selects: [{ target, text }] }, ...rest]
   }
-  const children: Expr[] = []
-  forEachChild(expr, (child) => children.push(child))
+  const children = childrenOf(expr)
   // An IF in an operand, as in Len(IF ...), selects only a part of the target's value.
   const operand = expr.kind === 'And' ? target : target.replace(/^(part of )?/, 'part of ')
   const childTarget = children[0]?.kind === 'Prime' ? textOf(children[0], scope) : operand

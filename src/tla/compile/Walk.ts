@@ -1,18 +1,6 @@
 /** Traversals of the expression tree, and the analysis of free and bound names. */
-import type { Argument, Binder, QuantifierBound, OperatorDefinition, Expr } from '../names/Ir.ts'
-
-type Visit = (child: Expr) => void
-
-const visitBounds = (bounds: readonly QuantifierBound[], visit: Visit): void => {
-  for (const bound of bounds) visit(bound.domain)
-}
-
-const visitArguments = (args: readonly Argument[], visit: Visit): void => {
-  for (const arg of args) {
-    if (arg.kind === 'Lambda') visit(arg.body)
-    else if (isExpr(arg)) visit(arg)
-  }
-}
+import type { Argument, Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
+import { memoize } from './memoize.ts'
 
 export const isExpr = (arg: Argument): arg is Expr =>
   arg.kind !== 'Lambda' &&
@@ -20,15 +8,19 @@ export const isExpr = (arg: Argument): arg is Expr =>
   arg.kind !== 'BuiltinRef' &&
   arg.kind !== 'BinderRef'
 
-/** Visits the definitions that `expr` itself applies or passes as operator arguments. */
-const visitDefinitions = (expr: Expr, visit: (definition: OperatorDefinition) => void): void => {
-  if (expr.kind === 'Apply') visit(expr.definition)
-  if (expr.kind !== 'Apply' && expr.kind !== 'ApplyLocal' && expr.kind !== 'Builtin') return
-  for (const arg of expr.args) if (arg.kind === 'DefinitionRef') visit(arg.definition)
-}
+const argumentsOf = (expr: Expr): readonly Argument[] =>
+  expr.kind === 'Apply' || expr.kind === 'ApplyLocal' || expr.kind === 'Builtin' ? expr.args : []
 
-/** Visits the direct subexpressions of `expr`. A LET's definitions are visited before its body. */
-export const forEachChild = (expr: Expr, visit: Visit): void => {
+/** Returns the definitions that `expr` itself applies or passes as operator arguments. */
+const definitionsUsed = (expr: Expr): readonly OperatorDefinition[] => [
+  ...(expr.kind === 'Apply' ? [expr.definition] : []),
+  ...argumentsOf(expr)
+    .filter((arg) => arg.kind === 'DefinitionRef')
+    .map((arg) => arg.definition),
+]
+
+/** Returns the direct subexpressions of `expr`. A LET's definitions come before its body. */
+export const childrenOf = (expr: Expr): readonly Expr[] => {
   switch (expr.kind) {
     case 'Number':
     case 'String':
@@ -36,151 +28,82 @@ export const forEachChild = (expr: Expr, visit: Visit): void => {
     case 'Constant':
     case 'Variable':
     case 'Local':
-      return
+    case 'Unsupported':
+      return []
     case 'Apply':
     case 'ApplyLocal':
     case 'Builtin':
-      visitArguments(expr.args, visit)
-      return
+      return expr.args.map((arg) => (arg.kind === 'Lambda' ? arg.body : arg)).filter(isExpr)
     case 'FunctionApply':
-      visit(expr.fn)
-      expr.args.forEach(visit)
-      return
+      return [expr.fn, ...expr.args]
     case 'Field':
-      visit(expr.record)
-      return
+      return [expr.record]
     case 'Function':
     case 'SetMap':
     case 'Exists':
     case 'Forall':
-      visitBounds(expr.bounds, visit)
-      visit(expr.body)
-      return
+      return [...expr.bounds.map(({ domain }) => domain), expr.body]
     case 'SetFilter':
     case 'Choose':
-      visit(expr.bound.domain)
-      visit(expr.body)
-      return
+      return [expr.bound.domain, expr.body]
     case 'Except':
-      visit(expr.base)
-      for (const clause of expr.clauses) {
-        for (const step of clause.path) if ('index' in step) visit(step.index)
-        visit(clause.value)
-      }
-      return
-    default:
-      forEachPlainChild(expr, visit)
-  }
-}
-
-type Plain = Exclude<Expr['kind'], Bindless>
-type Bindless =
-  | 'Number'
-  | 'String'
-  | 'Boolean'
-  | 'Constant'
-  | 'Variable'
-  | 'Local'
-  | 'Apply'
-  | 'ApplyLocal'
-  | 'Builtin'
-  | 'FunctionApply'
-  | 'Field'
-  | 'Function'
-  | 'SetMap'
-  | 'Exists'
-  | 'Forall'
-  | 'SetFilter'
-  | 'Choose'
-  | 'Except'
-
-const forEachPlainChild = (expr: Extract<Expr, { kind: Plain }>, visit: Visit): void => {
-  switch (expr.kind) {
+      return [
+        expr.base,
+        ...expr.clauses.flatMap(({ path, value }) => [
+          ...path.flatMap((step) => ('index' in step ? step.index : [])),
+          value,
+        ]),
+      ]
     case 'FunctionSet':
-      visit(expr.domain)
-      visit(expr.range)
-      return
+      return [expr.domain, expr.range]
     case 'Record':
     case 'RecordSet':
-      for (const [, value] of expr.fields) visit(value)
-      return
+      return expr.fields.map(([, value]) => value)
     case 'Tuple':
     case 'SetEnum':
     case 'Product':
     case 'And':
     case 'Or':
-      expr.items.forEach(visit)
-      return
+      return expr.items
     case 'If':
-      visit(expr.test)
-      visit(expr.then)
-      visit(expr.otherwise)
-      return
+      return [expr.test, expr.then, expr.otherwise]
     case 'Case':
-      for (const arm of expr.arms) {
-        visit(arm.guard)
-        visit(arm.value)
-      }
-      if (expr.otherwise !== undefined) visit(expr.otherwise)
-      return
+      return expr.arms.flatMap(({ guard, value }) => [guard, value]).concat(expr.otherwise ?? [])
     case 'Let':
-      for (const definition of expr.definitions) visit(definition.body)
-      visit(expr.body)
-      return
+      return [...expr.definitions.map(({ body }) => body), expr.body]
     case 'Prime':
     case 'Unchanged':
     case 'Mapped':
     case 'Enabled':
     case 'Always':
     case 'Eventually':
-      visit(expr.body)
-      return
+      return [expr.body]
     case 'BoxAction':
     case 'AngleAction':
     case 'WeakFairness':
     case 'StrongFairness':
-      visit(expr.action)
-      visit(expr.subscript)
-      return
+      return [expr.action, expr.subscript]
     case 'LeadsTo':
-      visit(expr.left)
-      visit(expr.right)
-      return
-    case 'Unsupported':
+      return [expr.left, expr.right]
   }
 }
 
 /** Returns true if `test` holds for any node of `expr` or of a definition that it uses. */
 export const reaches = (expr: Expr, test: (node: Expr) => boolean): boolean => {
   const visited = new Set<OperatorDefinition>()
-  const search = (node: Expr): boolean => {
-    if (test(node)) return true
-    let found = false
-    const visit = (child: Expr): void => {
-      found ||= search(child)
-    }
-    forEachChild(node, visit)
-    visitDefinitions(node, (definition) => {
-      if (found || visited.has(definition)) return
-      visited.add(definition)
-      visit(definition.body)
-    })
-    return found
+  const inDefinition = (definition: OperatorDefinition): boolean => {
+    if (visited.has(definition)) return false
+    visited.add(definition)
+    return search(definition.body)
   }
+  const search = (node: Expr): boolean =>
+    test(node) || childrenOf(node).some(search) || definitionsUsed(node).some(inDefinition)
   return search(expr)
 }
 
 /** Returns true if `expr` or a definition that it uses refers to `name`. */
 export const uses = (expr: Expr, name: Binder | OperatorDefinition): boolean =>
-  reaches(expr, (node) => {
-    let found = false
-    const visit = (used: Binder | OperatorDefinition): void => {
-      found ||= used === name
-    }
-    bindersUsed(node, visit)
-    visitDefinitions(node, visit)
-    return found
-  })
+  reaches(expr, (node) => [...bindersUsed(node), ...definitionsUsed(node)].includes(name))
 
 /** Returns the names that `expr` binds in at least one of its children. */
 export const boundIn = (expr: Expr): readonly Binder[] => {
@@ -207,29 +130,24 @@ export const boundIn = (expr: Expr): readonly Binder[] => {
   }
 }
 
-const bindersUsed = (expr: Expr, use: (binder: Binder) => void): void => {
-  if (expr.kind === 'Local' || expr.kind === 'ApplyLocal') use(expr.binder)
-  if (expr.kind !== 'Apply' && expr.kind !== 'ApplyLocal' && expr.kind !== 'Builtin') return
-  for (const arg of expr.args) if (arg.kind === 'BinderRef') use(arg.binder)
-}
+const bindersUsed = (expr: Expr): readonly Binder[] => [
+  ...(expr.kind === 'Local' || expr.kind === 'ApplyLocal' ? [expr.binder] : []),
+  ...argumentsOf(expr)
+    .filter((arg) => arg.kind === 'BinderRef')
+    .map((arg) => arg.binder),
+]
 
 const collectFree = (expr: Expr, visited: Set<OperatorDefinition>): Set<Binder> => {
-  const free = new Set<Binder>()
-  const add = (part: Set<Binder>): void => {
-    for (const binder of part) free.add(binder)
-  }
-  bindersUsed(expr, (binder) => free.add(binder))
-  forEachChild(expr, (child) => {
-    add(collectFree(child, visited))
-  })
+  const free = new Set(bindersUsed(expr))
+  for (const child of childrenOf(expr))
+    for (const binder of collectFree(child, visited)) free.add(binder)
   for (const binder of boundIn(expr)) free.delete(binder)
-  visitDefinitions(expr, (definition) => {
-    if (visited.has(definition)) return
+  for (const definition of definitionsUsed(expr)) {
+    if (visited.has(definition)) continue
     visited.add(definition)
-    const inner = collectFree(definition.body, visited)
-    for (const param of definition.params) inner.delete(param)
-    add(inner)
-  })
+    for (const binder of collectFree(definition.body, visited))
+      if (!definition.params.includes(binder)) free.add(binder)
+  }
   return free
 }
 
@@ -239,13 +157,5 @@ const collectFree = (expr: Expr, visited: Set<OperatorDefinition>): Set<Binder> 
  * names from its enclosing scope. Visiting each definition once is enough, since all references to
  * it share that scope.
  */
-export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) => {
-  const known = new Map<Expr, ReadonlySet<Binder>>()
-  return (expr) => {
-    const found = known.get(expr)
-    if (found !== undefined) return found
-    const free = collectFree(expr, new Set())
-    known.set(expr, free)
-    return free
-  }
-}
+export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) =>
+  memoize((expr) => collectFree(expr, new Set()))

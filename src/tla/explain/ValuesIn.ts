@@ -1,7 +1,7 @@
 /** Collects the values of the subexpressions that show why a conjunct is false. */
 import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
-import { forEachChild } from '../compile/Walk.ts'
+import { childrenOf } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
@@ -31,7 +31,7 @@ const visitReportable = (expr: Expr, visit: (found: Expr) => void): void => {
   else if (expr.kind === 'Field') {
     if (expr.record.kind === 'Local') visit(expr.record)
     else visitReportable(expr.record, visit)
-  } else forEachChild(expr, (child) => visitReportable(child, visit))
+  } else for (const child of childrenOf(expr)) visitReportable(child, visit)
 }
 
 /**

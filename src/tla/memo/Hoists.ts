@@ -5,7 +5,7 @@
 import type { CodePlace } from '../compile/Context.ts'
 import { bind, lookup } from '../compile/Scope.ts'
 import type { Scope } from '../compile/Scope.ts'
-import { forEachChild } from '../compile/Walk.ts'
+import { childrenOf } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
 import { mayBeLazy, readSetOf } from './ReadSet.ts'
 import type { ReadSet } from './ReadSet.ts'
@@ -73,11 +73,7 @@ export const hoistsOf = (
     if (node.kind === 'Let')
       for (const definition of node.definitions)
         scope = bind(scope, definition, { kind: 'unknown' })
-    let fits = true
-    forEachChild(node, (child) => {
-      fits &&= search(child, { ...place, scope })
-    })
-    return fits
+    return childrenOf(node).every((child) => search(child, { ...place, scope }))
   }
   return search(expr, outer) ? hoists : undefined
 }

@@ -5,7 +5,7 @@
 import type { CodePlace } from '../compile/Context.ts'
 import { lookup } from '../compile/Scope.ts'
 import { nondeterministic } from '../compile/Standard.ts'
-import { boundIn, forEachChild, isExpr, reaches } from '../compile/Walk.ts'
+import { boundIn, childrenOf, isExpr, reaches } from '../compile/Walk.ts'
 import type { Argument, Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 
 /** The bound names and parameterless LET definitions that an expression takes from its scope. */
@@ -105,9 +105,7 @@ const explore = (expr: Expr, search: Search): void => {
   if (expr.kind === 'Let') for (const d of expr.definitions) search.visited.add(d)
   const { isPrimed } = search
   search.isPrimed ||= expr.kind === 'Prime'
-  forEachChild(expr, (child) => {
-    explore(child, search)
-  })
+  for (const child of childrenOf(expr)) explore(child, search)
   search.isPrimed = isPrimed
 }
 

@@ -1,5 +1,5 @@
 /** Computes the level of an application of a defined operator (Specifying Systems, §17.2). */
-import { forEachChild, uses, isExpr } from '../compile/Walk.ts'
+import { childrenOf, uses, isExpr } from '../compile/Walk.ts'
 import type { Argument, Binder, Expr, Level, OperatorDefinition } from './Ir.ts'
 import { levelOf, maxLevel } from './Levels.ts'
 
@@ -38,11 +38,8 @@ const isOnlyInEnabled = (definition: OperatorDefinition, param: Binder | undefin
           args.some((arg, k) => inArgument(arg) && !isOnlyInEnabled(callee, callee.params[k]))
         )
       }
-      default: {
-        const children: Expr[] = []
-        forEachChild(expr, (child) => children.push(child))
-        return children.some(isOutside)
-      }
+      default:
+        return childrenOf(expr).some(isOutside)
     }
   }
   return !isOutside(definition.body)
