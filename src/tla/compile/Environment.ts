@@ -125,6 +125,3 @@ export const instanceOf = (
   )
   return { body, env }
 }
-
-/** Returns a next state in which no variable is assigned yet. */
-export const unassignedSlots = (state: State): readonly undefined[] => state.map(() => undefined)

@@ -6,8 +6,8 @@ import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
-import { instanceOf, unassignedSlots } from '../compile/Environment.ts'
-import { walk } from './Walk.ts'
+import { instanceOf } from '../compile/Environment.ts'
+import { failedBranches } from './Walk.ts'
 import type { FailedBranch } from './Walk.ts'
 import { sourceText } from './SourceText.ts'
 import { valuesIn } from './ValuesIn.ts'
@@ -31,9 +31,6 @@ export interface Disabled {
   readonly others: readonly ExplainedConjunct[]
 }
 
-/** The search for an explanation stops after this many failed branches. */
-const maxBranches = 200
-
 const explainFailure = (
   compiled: CompiledSpec,
   failure: FailedBranch,
@@ -45,18 +42,6 @@ const explainFailure = (
   progress: failure.progress,
   error: failure.error,
 })
-
-/** Converts failures to explanations, in descending order of `progress` and without duplicates. */
-const explainFailures = (
-  compiled: CompiledSpec,
-  failures: readonly FailedBranch[],
-  state: State,
-): readonly ExplainedConjunct[] =>
-  distinct(
-    failures
-      .toSorted((a, b) => b.progress - a.progress)
-      .map((f) => explainFailure(compiled, f, state)),
-  )
 
 const distinct = (conjuncts: readonly ExplainedConjunct[]): readonly ExplainedConjunct[] => {
   const seen = new Set<string>()
@@ -80,9 +65,10 @@ export const explainDisabled = (
 ): Disabled | undefined => {
   const compiler = compilerOf(compiled)
   const { body, env } = instanceOf(compiler, action, args)
-  const limits = { failures: maxBranches, solutions: 1 }
-  const { failures, solutions } = walk(compiler, body, env, state, unassignedSlots(state), limits)
-  if (solutions.length > 0) return undefined
-  const [conjunct, ...others] = explainFailures(compiled, failures, state)
+  const [conjunct, ...others] = distinct(
+    failedBranches(compiler, body, env, state)
+      .toSorted((a, b) => b.progress - a.progress)
+      .map((failure) => explainFailure(compiled, failure, state)),
+  )
   return conjunct && { conjunct, others }
 }

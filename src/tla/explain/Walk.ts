@@ -42,23 +42,18 @@ interface Walker {
   readonly compiler: Compiler
   readonly state: State
   readonly failures: FailedBranch[]
-  /** The next-state assignments of the branches on which every conjunct held. */
-  readonly solutions: Slots[]
-  readonly limits: WalkLimits
+  /** True once every conjunct has held on some branch. */
+  isEnabled: boolean
 }
 
-/** The interpreter stops as soon as it has found this many failures or this many solutions. */
-export interface WalkLimits {
-  readonly failures: number
-  readonly solutions: number
-}
+/** The interpreter stops after this many failed branches. */
+const maxFailures = 200
 
 const value = (walker: Walker, expr: Expr, point: BranchState): Value =>
   evaluateIn(walker.compiler, expr, point.env, walker.state, point.next)
 
 const failed = (walker: Walker, expr: Expr, point: BranchState, error?: string): void => {
-  if (walker.failures.length < walker.limits.failures)
-    walker.failures.push({ expr, ...point, error })
+  if (walker.failures.length < maxFailures) walker.failures.push({ expr, ...point, error })
 }
 
 const passed = (point: BranchState, then: Continuation, next: Slots = point.next): void => {
@@ -246,8 +241,7 @@ const enter = (walker: Walker, expr: Expr, point: BranchState, then: Continuatio
 }
 
 const visit = (walker: Walker, expr: Expr, point: BranchState, then: Continuation): void => {
-  const { failures, solutions, limits } = walker
-  if (solutions.length >= limits.solutions || failures.length >= limits.failures) return
+  if (walker.isEnabled || walker.failures.length >= maxFailures) return
   try {
     enter(walker, expr, point, then)
   } catch (error) {
@@ -256,23 +250,16 @@ const visit = (walker: Walker, expr: Expr, point: BranchState, then: Continuatio
   }
 }
 
-/**
- * Evaluates the branches of `expr` until it reaches one of `limits`. Returns the first false
- * conjunct of each failed branch and the assignments of each successful branch.
- *
- * @param next the next-state values that earlier conjuncts have assigned
- */
-export const walk = (
+/** Returns the first false conjunct of each branch of an action, or none if it is enabled. */
+export const failedBranches = (
   compiler: Compiler,
   expr: Expr,
   env: EvalEnvironment,
   state: State,
-  next: Slots,
-  limits: WalkLimits,
-): Pick<Walker, 'failures' | 'solutions'> => {
-  const walker: Walker = { compiler, state, failures: [], solutions: [], limits }
-  visit(walker, expr, { env, next, progress: 0 }, (reached) => {
-    walker.solutions.push(reached)
+): readonly FailedBranch[] => {
+  const walker: Walker = { compiler, state, failures: [], isEnabled: false }
+  visit(walker, expr, { env, next: state.map(() => undefined), progress: 0 }, () => {
+    walker.isEnabled = true
   })
-  return walker
+  return walker.isEnabled ? [] : walker.failures
 }

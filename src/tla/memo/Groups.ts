@@ -19,7 +19,7 @@ import type { Value } from '../values/Value.ts'
 import { show } from '../values/Show.ts'
 import { createMemoized } from './Memoized.ts'
 import type { Memoized } from './Memoized.ts'
-import { isNotRecordable } from './Recording.ts'
+import { ifRecordable } from './Recording.ts'
 import { createShape } from './Shape.ts'
 import { nodeAt, createValueTrie } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
@@ -62,11 +62,11 @@ const parameterize = (path: Path, names: readonly string[]): Path => {
 }
 
 const plainSuccessors =
-  (memoCompiler: MemoCompiler, instances: readonly Instance[]) =>
+  (memoCompiler: MemoCompiler, members: readonly Member[]) =>
   (row: Int32Array): readonly Successor[] => {
     const state = memoCompiler.decode(row)
     const found: Successor[] = []
-    for (const instance of instances) {
+    for (const { instance } of members) {
       instance.successors(state, (label, next) => {
         found.push(plainSuccessor(label, next, row, memoCompiler.ids))
       })
@@ -75,10 +75,7 @@ const plainSuccessors =
   }
 
 const plainGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
-  const plain = plainSuccessors(
-    memoCompiler,
-    members.map(({ instance }) => instance),
-  )
+  const plain = plainSuccessors(memoCompiler, members)
   return (row, visit) => visit(plain(row))
 }
 
@@ -116,10 +113,7 @@ const compileMembers = (
 const staticGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
   const runs = compileMembers(memoCompiler, members, (subaction) => subaction.path)
   if (runs === undefined) return plainGroup(memoCompiler, members)
-  const plain = plainSuccessors(
-    memoCompiler,
-    members.map(({ instance }) => instance),
-  )
+  const plain = plainSuccessors(memoCompiler, members)
   const memoized = evaluation(memoCompiler, runs, [], plain)
   return (row, visit) => visit(memoized.at(row))
 }
@@ -198,16 +192,6 @@ const plainRunner = (memoCompiler: MemoCompiler, next: Expr, path: Path) => {
   }
 }
 
-/** Returns the group that `make` builds, or undefined if its code cannot be recorded. */
-const recordable = (make: () => ActionGroup): ActionGroup | undefined => {
-  try {
-    return make()
-  } catch (error) {
-    if (isNotRecordable(error)) return undefined
-    throw error
-  }
-}
-
 const groupBy = <T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] => {
   const groups = new Map<unknown, T[]>()
   for (const item of items) {
@@ -231,7 +215,8 @@ const groupOf = (memoCompiler: MemoCompiler, members: readonly Member[]): Action
   const loop = members[0]?.subaction.loop
   if (loop === undefined) return staticGroup(memoCompiler, members)
   return (
-    recordable(() => dynamicGroup(memoCompiler, members, loop)) ?? plainGroup(memoCompiler, members)
+    ifRecordable(() => dynamicGroup(memoCompiler, members, loop)) ??
+    plainGroup(memoCompiler, members)
   )
 }
 

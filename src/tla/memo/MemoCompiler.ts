@@ -9,7 +9,7 @@ import type { Value } from '../values/Value.ts'
 import type { Ids } from '../explore/ValueIds.ts'
 import type { MemoBudget } from './Budget.ts'
 import type { ReadRecorder } from './Recorder.ts'
-import { isNotRecordable, recordingTarget } from './Recording.ts'
+import { ifRecordable, recordingTarget } from './Recording.ts'
 import type { Sites } from './Sites.ts'
 import type { MakeSuccessor, Successor } from './Successors.ts'
 
@@ -51,7 +51,7 @@ export const compileRecorded = (
     leaf: (status: string, place: Parameters<typeof complete>[3]) =>
       `${complete('n', status, expr, place)}leaf(label,n);`,
   }
-  try {
+  return ifRecordable((): RecordedRun => {
     const run = compileAction(linker, plan, width) as (
       state: State,
       leaf: Leaf,
@@ -63,8 +63,5 @@ export const compileRecorded = (
       }
       run(state, leaf, ...args)
     }
-  } catch (error) {
-    if (isNotRecordable(error)) return undefined
-    throw error
-  }
+  })
 }

@@ -1,12 +1,10 @@
 /** State and action predicates, memoized by the values that they read. */
-import { boolean } from '../compile/Expression.ts'
-import { placeOf } from '../compile/Compiler.ts'
+import { evaluator } from '../compile/Compiler.ts'
 import type { State } from '../compile/CompiledSpec.ts'
-import { arrowBody } from '../compile/Scope.ts'
 import type { Expr } from '../names/Ir.ts'
 import { createMemoized } from './Memoized.ts'
 import type { Memoized } from './Memoized.ts'
-import { isNotRecordable } from './Recording.ts'
+import { ifRecordable } from './Recording.ts'
 import type { MemoCompiler } from './MemoCompiler.ts'
 
 export interface Predicates {
@@ -16,27 +14,15 @@ export interface Predicates {
 
 type Test = (state: State, next: State) => boolean
 
-const compileTest = (memoCompiler: MemoCompiler, expr: Expr): Test | undefined => {
-  try {
-    return memoCompiler.linker.link((context) => {
-      const place = placeOf(context, 'evaluate')
-      return `(s,n)=>${arrowBody(place.block, boolean(expr, place))}`
-    }) as Test
-  } catch (error) {
-    if (isNotRecordable(error)) return undefined
-    throw error
-  }
-}
-
 export const createPredicates = (memoCompiler: MemoCompiler): Predicates => {
-  const { compiled, recorder, budget, decode, ids } = memoCompiler
+  const { compiled, compiler, linker, recorder, budget, decode, ids } = memoCompiler
   const width = ids.length
   const known = new Map<Expr, Memoized<boolean>>()
   const named = (expr: Expr) => ({ name: '', expr })
   const create = (expr: Expr, isStep: boolean): Memoized<boolean> => {
     const found = known.get(expr)
     if (found !== undefined) return found
-    const test = compileTest(memoCompiler, expr)
+    const test = ifRecordable(() => evaluator({ ...compiler, linker }, expr, [], 'boolean') as Test)
     const holds = isStep ? compiled.actionPredicate(named(expr)) : compiled.predicate(named(expr))
     const both = (row: Int32Array): readonly [State, State] => [
       decode(row),

@@ -20,9 +20,15 @@ import type { Sites } from './Sites.ts'
 
 const notRecordable = 'this code cannot be recorded'
 
-/** Returns true if `error` means that the code cannot be recorded and must run unmemoized. */
-export const isNotRecordable = (error: unknown): boolean =>
-  error instanceof Error && error.message === notRecordable
+/** Runs `compile`. Returns undefined if the code cannot be recorded and must run unmemoized. */
+export const ifRecordable = <T>(compile: () => T): T | undefined => {
+  try {
+    return compile()
+  } catch (error) {
+    if (error instanceof Error && error.message === notRecordable) return undefined
+    throw error
+  }
+}
 
 const giveUp = (): never => {
   throw new Error(notRecordable)

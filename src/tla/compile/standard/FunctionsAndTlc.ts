@@ -5,7 +5,7 @@ import type { Value } from '../../values/Value.ts'
 import { createArithmetic } from '../Arithmetic.ts'
 import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
-import type { BinaryOperator, UnaryOperator } from './Sequences.ts'
+import { type BinaryOperator, permutations, type UnaryOperator } from './Sequences.ts'
 
 /** A function or sequence as parallel arrays of its keys and their values. */
 export interface FunctionGraph {
@@ -43,12 +43,6 @@ const pairsOf = (graph: FunctionGraph): readonly (readonly [Value, Value])[] =>
 
 const createTlc = (base: Base) => {
   const { interner } = base
-  const permutations = (list: readonly Value[]): readonly (readonly Value[])[] =>
-    list.length === 0
-      ? [[]]
-      : list.flatMap((item, k) =>
-          permutations(list.filter((_, j) => j !== k)).map((rest) => [item, ...rest]),
-        )
   return {
     ':>': (key: Value, image: Value, at: At): Value =>
       functionOf(base, [[base.normal(key, at), base.normal(image, at)]]),

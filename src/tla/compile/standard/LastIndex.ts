@@ -16,8 +16,6 @@ export type ClosedOperator = OperatorDefinition | Lambda
  */
 export type LastIndices = WeakMap<SequenceValue, number>
 
-export const createLastIndices = (): LastIndices => new WeakMap()
-
 /**
  * Returns the highest index, counted from 1, whose element satisfies `holds`, or 0 if there is
  * none. Scans backward until it finds a match or a cached prefix. It then caches the result for

@@ -4,7 +4,8 @@ import type { SequenceValue, Value } from '../../values/Value.ts'
 import { createArithmetic } from '../Arithmetic.ts'
 import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
-import { createLastIndices, lastIndex } from './LastIndex.ts'
+import { memoize } from '../memoize.ts'
+import { lastIndex } from './LastIndex.ts'
 import type { ClosedOperator, LastIndices } from './LastIndex.ts'
 
 /** A one-argument TLA+ operator that is passed to another operator. */
@@ -89,14 +90,7 @@ const createSelections = (base: Base) => {
       ? k
       : base.fail('argument', `index ${String(k)} is outside the range 1..${String(limit)}`, at)
   }
-  const caches = new WeakMap<ClosedOperator, LastIndices>()
-  const cacheFor = (closed: ClosedOperator): LastIndices => {
-    const found = caches.get(closed)
-    if (found !== undefined) return found
-    const created = createLastIndices()
-    caches.set(closed, created)
-    return created
-  }
+  const cacheFor = memoize<ClosedOperator, LastIndices>(() => new WeakMap())
   return {
     ToSet: (s: Value, at: At): Value => interner.set(all(s, at)),
     Contains: (s: Value, e: Value, at: At): boolean => all(s, at).includes(base.normal(e, at)),
@@ -212,6 +206,13 @@ const createFolds = (base: Base) => {
   }
 }
 
+export const permutations = (list: readonly Value[]): readonly (readonly Value[])[] =>
+  list.length === 0
+    ? [[]]
+    : list.flatMap((item, k) =>
+        permutations(list.filter((_, j) => j !== k)).map((rest) => [item, ...rest]),
+      )
+
 const createSortings = (base: Base) => {
   const { interner } = base
   /** Performs a stable sort. `before(a, b)` is TRUE if `a` must come before `b`. */
@@ -221,12 +222,6 @@ const createSortings = (base: Base) => {
         base.boolean(before(a, b), at) ? -1 : base.boolean(before(b, a), at) ? 1 : 0,
       ),
     )
-  const permutations = (list: readonly Value[]): readonly (readonly Value[])[] =>
-    list.length === 0
-      ? [[]]
-      : list.flatMap((item, k) =>
-          permutations(list.filter((_, j) => j !== k)).map((rest) => [item, ...rest]),
-        )
   const sequencesUpTo = (set: Value, length: Value, at: At): Value => {
     const range = base.set(set, at)
     const sets = Array.from({ length: base.integer(length, at) + 1 }, (_, k) => {
