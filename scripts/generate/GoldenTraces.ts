@@ -12,8 +12,7 @@ import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
-import { traceOfRun } from '../../src/conform/generate/RunTrace.ts'
-import { runToJson, type JsonRun } from '../../src/conform/generate/SpecRun.ts'
+import { type SpecRun, traceOfRun } from '../../src/conform/generate/RunTrace.ts'
 
 /** The cluster, options, and bounds for one configuration of `spec/models/MCRaft.tla`. */
 interface ModelSettings {
@@ -145,21 +144,21 @@ const rare: ReadonlySet<string> = new Set([
 
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
-const ndjson = (run: JsonRun): string => {
-  const trace = traceOfRun(run)
+const ndjson = (machine: CompiledSpec, run: SpecRun): string => {
+  const trace = traceOfRun(machine.specification, run)
   if (isLeft(trace)) throw new Error(trace.left)
   const { header, lines } = trace.right
   return `${[headerText(header), ...lines.map(lineText)].join('\n')}\n`
 }
 
-const walkWith = (machine: CompiledSpec, seed: number): JsonRun => {
+const walkWith = (machine: CompiledSpec, seed: number): SpecRun => {
   let rng = seeded(seed)
   const choose = (bound: number): number => {
     const [n, next] = draw(rng, Math.max(1, bound))
     rng = next
     return n
   }
-  return runToJson(machine.specification, walk(machine, walkLength, choose, rare, rarity))
+  return walk(machine, walkLength, choose, rare, rarity)
 }
 
 /**
@@ -191,7 +190,7 @@ const shortest = (
   return [...shortestRuns(machine, goals, maxVisited, wanted)].map(([goal, run]) => {
     const action = goal.split('-').at(-1) ?? goal
     const section = definitions.get(action)?.module ?? 'Raft'
-    return [`${section}/${goal}.ndjson`, ndjson(runToJson(machine.specification, run))] as const
+    return [`${section}/${goal}.ndjson`, ndjson(machine, run)] as const
   })
 }
 
@@ -199,7 +198,7 @@ const walks = (machine: CompiledSpec, options: readonly string[], first: number)
   Array.from({ length: walksPerOptionSet }, (_, k) => first + k).map((seed) => {
     const run = walkWith(machine, seed)
     const name = `walks/${[...options, `seed${String(seed)}`].join('-')}`
-    return [`${name}.ndjson`, ndjson(run)] as const
+    return [`${name}.ndjson`, ndjson(machine, run)] as const
   })
 
 /**

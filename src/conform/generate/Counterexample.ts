@@ -10,8 +10,7 @@ import type { Exploration, Loop, CompiledSpec, State } from '../../tla/Tla.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { itfText } from './Itf.ts'
 import { raftSteps, type LabeledState } from './RaftSteps.ts'
-import { traceOfRun, type RunTrace } from './RunTrace.ts'
-import { runToJson, type SpecRun } from './SpecRun.ts'
+import { traceOfRun, type RunTrace, type SpecRun } from './RunTrace.ts'
 
 const labeled = (machine: CompiledSpec, states: readonly State[]): readonly LabeledState[] =>
   states.map((state, k) => {
@@ -56,7 +55,7 @@ const raftTraceOf = (
   return pipe(
     raftSteps(machine, labeled(machine, states)),
     E.flatMap(specRunOf),
-    E.flatMap((run) => traceOfRun(runToJson(specification, run))),
+    E.flatMap((run) => traceOfRun(specification, run)),
   )
 }
 

@@ -1,9 +1,37 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { SpecJson } from '../../mapping/toJson.ts'
+import { serverVariables } from '../../mapping/Projection.ts'
+import { type SpecJson, toJson } from '../../mapping/toJson.ts'
+import type { ActionLabel, Specification, State, Value } from '../../tla/Tla.ts'
 import { explain } from '../../trace/explain.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../trace/RaftTrace.ts'
-import type { JsonObject, JsonRun, JsonRunState, JsonRunStep } from './SpecRun.ts'
+
+/** A step in the model checker's own representation. */
+export interface SpecStep {
+  readonly label: ActionLabel
+  readonly state: State
+}
+
+export interface SpecRun {
+  readonly initial: State
+  readonly steps: readonly SpecStep[]
+}
+
+type JsonObject = { readonly [key: string]: SpecJson }
+
+const isObject = (json: SpecJson): json is JsonObject =>
+  typeof json === 'object' && json !== null && !Array.isArray(json)
+
+/** Returns an empty object for anything but a record, so that validating the trace reports it. */
+const object = (json: SpecJson): JsonObject => (isObject(json) ? json : {})
+
+/** Returns the strings in a set-valued constant, or an empty list if the constant is not a set. */
+const stringsOf = ({ constants }: Specification, constant: string): readonly string[] => {
+  const value = constants.find(({ name }) => name === constant)?.value
+  return value?.kind === 'Set'
+    ? value.items.flatMap((item) => (item.kind === 'String' ? [item.value] : []))
+    : []
+}
 
 /** Actions that produce no trace line, because no server can log a lost or duplicated message. */
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
@@ -11,11 +39,28 @@ const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMe
 const same = (a: SpecJson | undefined, b: SpecJson | undefined): boolean =>
   JSON.stringify(a) === JSON.stringify(b)
 
-const copiesIn = ({ messages }: JsonRunState, message: JsonObject): number =>
-  messages.find((known) => same(known.message, message))?.copies ?? 0
+const valueOf = ({ variables }: Specification, state: State, variable: string): Value =>
+  state[variables.findIndex(({ name }) => name === variable)] as Value
+
+/** Returns one server's value of every variable of `spec/RaftState.tla` except `messages`. */
+const variablesOf = ({ variables }: Specification, state: State, server: string): JsonObject =>
+  Object.fromEntries(
+    variables.flatMap(({ name }, k) =>
+      serverVariables.some((variable) => variable === name)
+        ? [[name, object(toJson(state[k] as Value))[server] ?? null]]
+        : [],
+    ),
+  )
+
+/** Returns the number of copies of each message in the network. */
+const networkOf = (specification: Specification, state: State): ReadonlyMap<Value, number> => {
+  const bag = valueOf(specification, state, 'messages')
+  if (typeof bag !== 'object' || bag.kind !== 'Function') return new Map()
+  return new Map(bag.domain.items.map((message, k) => [message, Number(bag.values[k])]))
+}
 
 /** Returns the server that takes a step: parameter `i`, or the destination of message `m`. */
-const serverOf = ({ args }: JsonRunStep): string => {
+const serverOf = (args: JsonObject): string => {
   const { i, m } = args as { readonly i?: string; readonly m?: { readonly dest: string } }
   return i ?? m?.dest ?? ''
 }
@@ -36,7 +81,7 @@ const commonPrefixLength = (log: readonly SpecJson[], other: readonly SpecJson[]
 }
 
 /** Returns a server's variables, plus durableIndex if the AsynchronousStorage option is enabled. */
-const observable = (variables: JsonObject = {}): JsonObject => {
+const observable = (variables: JsonObject): JsonObject => {
   const log = listOf(variables['log'])
   const shared = listOf(variables['stored']).map((written) =>
     commonPrefixLength(log, listOf(written)),
@@ -55,22 +100,31 @@ const loggedValue = (name: string, value: SpecJson): SpecJson => {
   return read
 }
 
-const lineOf = (step: JsonRunStep, before: JsonRunState): unknown => {
-  const server = serverOf(step)
-  const { i: _server, m: message, ...args } = step.args
-  const was = observable(before.servers[server])
-  const changed = Object.entries(observable(step.state.servers[server]))
+const lineOf = (
+  specification: Specification,
+  before: State,
+  { label, state }: SpecStep,
+): unknown => {
+  const params = specification.definitions.get(label.name)?.params ?? []
+  const named = Object.fromEntries(
+    params.map(({ name }, k) => [name, toJson(label.args[k] as Value)]),
+  )
+  const server = serverOf(named)
+  const { i: _server, m: message, ...args } = named
+  const inFlight = networkOf(specification, before)
+  const was = observable(variablesOf(specification, before, server))
+  const changed = Object.entries(observable(variablesOf(specification, state, server)))
     .filter(([name, value]) => !unloggedVariables.has(name) && !same(value, was[name]))
     .map(([name, value]) => [name, loggedValue(name, value)] as const)
   return {
     server,
-    action: step.action,
+    action: label.name,
     ...(Object.keys(args).length === 0 ? {} : { args }),
     ...(message === undefined ? {} : { message }),
     state: Object.fromEntries(changed),
-    sent: step.state.messages
-      .filter((known) => known.copies > copiesIn(before, known.message))
-      .map((known) => known.message),
+    sent: [...networkOf(specification, state)]
+      .filter(([sent, copies]) => copies > (inFlight.get(sent) ?? 0))
+      .map(([sent]) => object(toJson(sent))),
   }
 }
 
@@ -85,25 +139,30 @@ export interface RunTrace {
  * messages that it sent. Returns an error message if the trace format cannot represent the run,
  * which can happen with a modified specification.
  */
-export const traceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
+export const traceOfRun = (
+  specification: Specification,
+  run: SpecRun,
+): E.Either<string, RunTrace> => {
+  const initialVoters = stringsOf(specification, 'InitialVoters')
+  const allVote = stringsOf(specification, 'Server').every((id) => initialVoters.includes(id))
   const header = TraceHeader.decode({
     format: FORMAT,
     version: VERSION,
-    servers: Object.keys(run.initial.servers),
-    ...(run.initialVoters && { initialVoters: run.initialVoters }),
+    servers: Object.keys(object(toJson(valueOf(specification, run.initial, 'currentTerm')))),
+    ...(allVote ? {} : { initialVoters }),
     implementation: { name: 'spec/Raft.tla' },
-    options: run.options,
+    options: stringsOf(specification, 'Options'),
     complete: ['changes'],
   })
   if (E.isLeft(header)) return E.left(explain('the run', header.left))
   const lines: TraceLine[] = []
   let before = run.initial
   for (const [k, step] of run.steps.entries()) {
-    const line = TraceLine.decode(lineOf(step, before))
+    const line = TraceLine.decode(lineOf(specification, before, step))
     before = step.state
-    if (networkActions.has(step.action)) continue
+    if (networkActions.has(step.label.name)) continue
     if (E.isLeft(line))
-      return E.left(`step ${k + 1}, ${step.action}: ${explain('the line', line.left)}`)
+      return E.left(`step ${k + 1}, ${step.label.name}: ${explain('the line', line.left)}`)
     lines.push(line.right)
   }
   return E.right({ header: header.right, lines })
