@@ -7,7 +7,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import type { CompiledSpec } from '../../src/tla/Tla.ts'
-import { draw, seeded } from '../../src/sim/Random.ts'
+import { newRng } from '../../src/sim/Rng.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
@@ -152,12 +152,8 @@ const ndjson = (machine: CompiledSpec, run: SpecRun): string => {
 }
 
 const walkWith = (machine: CompiledSpec, seed: number): SpecRun => {
-  let rng = seeded(seed)
-  const choose = (bound: number): number => {
-    const [n, next] = draw(rng, Math.max(1, bound))
-    rng = next
-    return n
-  }
+  const rng = newRng(seed)
+  const choose = (bound: number): number => rng.below(Math.max(1, bound))
   return walk(machine, walkLength, choose, rare, rarity)
 }
 

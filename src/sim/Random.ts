@@ -1,7 +1,6 @@
 /**
  * A seeded pseudorandom number generator, xoshiro128** (Blackman and Vigna, 2018). It uses only
- * 32-bit integer arithmetic, so a seed produces the same sequence on every platform. The functions
- * are pure: each draw returns a value and the next state.
+ * 32-bit integer arithmetic, so a seed produces the same sequence on every platform.
  */
 
 /** The generator's state: four 32-bit words, which are never all zero. */
@@ -31,26 +30,18 @@ export const seeded = (seed: number): RngState => {
   ]
 }
 
-/** Returns a uniform integer from 0 to 2^32 - 1, and the next state. */
-export const draw32 = ([a, b, c, d]: RngState): readonly [number, RngState] => {
-  const value = Math.imul(rotateLeft(Math.imul(b, 5) >>> 0, 7), 9) >>> 0
-  const c1 = c ^ a
-  const d1 = d ^ b
-  const next: RngState = [(a ^ d1) >>> 0, (b ^ c1) >>> 0, (c1 ^ (b << 9)) >>> 0, rotateLeft(d1, 11)]
-  return [value, next]
-}
-
-/** Returns a uniform integer from 0 to bound - 1 (1 <= bound <= 2^32), and the next state. */
-export const draw = (rng: RngState, bound: number): readonly [number, RngState] => {
-  // Rejection sampling avoids modulo bias: discard values from the last multiple of `bound` up.
-  const limit = 2 ** 32 - (2 ** 32 % bound)
-  let sample = draw32(rng)
-  while (sample[0] >= limit) sample = draw32(sample[1])
-  return [sample[0] % bound, sample[1]]
-}
-
-/** Returns true with the given probability (at a resolution of 2^-32), and the next state. */
-export const chance = (rng: RngState, probability: number): readonly [boolean, RngState] => {
-  const [n, next] = draw32(rng)
-  return [n < probability * 2 ** 32, next]
+/** Returns a generator of uniform integers from 0 to 2^32 - 1 that starts in the given state. */
+export const xoshiro128 = (state: RngState): (() => number) => {
+  let [a, b, c, d] = state
+  return () => {
+    const value = Math.imul(rotateLeft(Math.imul(b, 5), 7), 9) >>> 0
+    const shifted = b << 9
+    c ^= a
+    d ^= b
+    b ^= c
+    a ^= d
+    c ^= shifted
+    d = rotateLeft(d, 11)
+    return value
+  }
 }

@@ -1,6 +1,6 @@
 /** A stateful random number generator, which makes all of a run's random choices from one seed. */
 import type { RangeMs } from '../host/HostSettings.ts'
-import { chance, draw, draw32, type RngState, seeded } from './Random.ts'
+import { seeded, xoshiro128 } from './Random.ts'
 
 export interface Rng {
   /** Returns true with the given probability. */
@@ -20,17 +20,19 @@ export const US_PER_MS = 1000
 
 /** Returns a generator for the given seed, an integer from 0 to 2^53 - 1. */
 export const newRng = (seed: number): Rng => {
-  let state: RngState = seeded(seed)
-  const advance = <A>([value, next]: readonly [A, RngState]): A => {
-    state = next
-    return value
+  const draw = xoshiro128(seeded(seed))
+  const below = (bound: number): number => {
+    // Rejection sampling avoids modulo bias: discard values from the last multiple of `bound` up.
+    const limit = 2 ** 32 - (2 ** 32 % bound)
+    let sample = draw()
+    while (sample >= limit) sample = draw()
+    return sample % bound
   }
-  const below = (bound: number): number => advance(draw(state, bound))
   return {
     // Probability 0 draws no random number, so a disabled fault does not affect the run.
-    happens: (probability) => probability > 0 && advance(chance(state, probability)),
+    happens: (probability) => probability > 0 && draw() < probability * 2 ** 32,
     below,
-    fraction: () => advance(draw32(state)) / 2 ** 32,
+    fraction: () => draw() / 2 ** 32,
     durationUs: ({ least, most }) => least * US_PER_MS + below((most - least) * US_PER_MS + 1),
     oneOf: (choices) => (choices.length === 0 ? undefined : choices[below(choices.length)]),
   }

@@ -1,17 +1,10 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { chance, draw, draw32, type RngState, seeded } from '../../src/sim/Random.ts'
+import { type RngState, seeded, xoshiro128 } from '../../src/sim/Random.ts'
+import { newRng } from '../../src/sim/Rng.ts'
 
-const take = (count: number, from: RngState): readonly number[] => {
-  const numbers: number[] = []
-  let rng = from
-  for (let k = 0; k < count; k += 1) {
-    const [n, next] = draw32(rng)
-    numbers.push(n)
-    rng = next
-  }
-  return numbers
-}
+const take = (length: number, from: RngState): readonly number[] =>
+  Array.from({ length }, xoshiro128(from))
 
 test('the generator matches the xoshiro128** reference vector for the state 1, 2, 3, 4', (t) => {
   t.deepEqual(
@@ -32,23 +25,21 @@ test('a seed produces a fixed sequence of numbers on every Node.js version', (t)
 const SEED_1 = [85111549, 63179416, 4285831301, 1324683359]
 
 testProp(
-  'draw is deterministic and returns an integer below its bound',
+  'below is deterministic and returns an integer below its bound',
   [fc.maxSafeNat(), fc.integer({ min: 1, max: 2 ** 32 })],
   (t, seed, bound) => {
-    const [n, next] = draw(seeded(seed), bound)
+    const n = newRng(seed).below(bound)
     t.true(Number.isInteger(n) && n >= 0 && n < bound)
-    t.deepEqual(draw(seeded(seed), bound), [n, next])
-    t.true(next.every((word) => Number.isInteger(word)))
+    t.is(newRng(seed).below(bound), n)
   },
 )
 
-test('draw returns each value about equally often', (t) => {
+test('below returns each value about equally often', (t) => {
   const counts = [0, 0, 0, 0, 0, 0]
-  let rng = seeded(7)
+  const rng = newRng(7)
   for (let k = 0; k < 6000; k += 1) {
-    const [n, next] = draw(rng, counts.length)
+    const n = rng.below(counts.length)
     counts[n] = (counts[n] ?? 0) + 1
-    rng = next
   }
   t.true(
     counts.every((count) => count > 850 && count < 1150),
@@ -56,15 +47,14 @@ test('draw returns each value about equally often', (t) => {
   )
 })
 
-test('chance is never true for 0, always true for 1, and true about half the time for 0.5', (t) => {
+test('happens is never true for 0, always true for 1, and true about half the time for 0.5', (t) => {
   let happened = 0
-  let rng = seeded(3)
+  const rng = newRng(3)
   for (let k = 0; k < 1000; k += 1) {
-    t.false(chance(rng, 0)[0])
-    t.true(chance(rng, 1)[0])
-    const [yes, next] = chance(rng, 0.5)
+    t.false(rng.happens(0))
+    t.true(rng.happens(1))
+    const yes = rng.happens(0.5)
     happened += yes ? 1 : 0
-    rng = next
   }
   t.true(happened > 430 && happened < 570, `${happened}`)
 })
