@@ -19,7 +19,7 @@ const varies = (node: Expr): boolean => {
 }
 
 /** Returns true if the value of `body` depends only on `params` and constants. */
-export const isClosed = (params: readonly Binder[], body: Expr, context: CodegenContext): boolean =>
+const isClosed = (params: readonly Binder[], body: Expr, context: CodegenContext): boolean =>
   [...context.freeBinders(body)].every((binder) => params.includes(binder)) &&
   !reaches(body, varies)
 

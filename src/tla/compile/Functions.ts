@@ -127,9 +127,6 @@ const createExcept = (base: Base) => {
   return { except }
 }
 
-/** The maximum number of cached results per definition. They are pinned and never freed. */
-const maxCachedResults = 64
-
 const createDefinitions = (base: Base) => {
   const { interner } = base
   const images = (set: SetLike, of: (x: Value) => Value, at: At): Value => {
@@ -155,28 +152,6 @@ const createDefinitions = (base: Base) => {
   }
   return {
     fnOf,
-    /**
-     * Adds a cache to a one-argument definition that depends only on its argument and constants,
-     * such as `F(i) == [j \in Peers(i) |-> 0]`. Only calls with a string or model value are cached.
-     */
-    tabulated: (of: (state: unknown, next: unknown, x: Value) => Value): typeof of => {
-      const known = new Map<Value, Value>()
-      return (state, next, x) => {
-        const found = known.get(x)
-        if (found !== undefined) return found
-        const value = of(state, next, x)
-        if (
-          isName(x) &&
-          typeof value === 'object' &&
-          value.kind === 'Function' &&
-          known.size < maxCachedResults
-        ) {
-          interner.pin(value)
-          known.set(x, value)
-        }
-        return value
-      }
-    },
     /** Builds a function of several arguments, whose domain is the Cartesian product of `sets`. */
     fnOfTuples: (sets: readonly Value[], of: (...choice: Value[]) => Value, at: At): Value => {
       const product: LazySet = {

@@ -8,7 +8,6 @@ import type {
   OperatorArgument,
 } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
-import { isClosed } from './Closed.ts'
 import type { CodegenContext, CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { builtinFunction } from './Operators.ts'
@@ -363,12 +362,6 @@ export const bindDefinitions = (
   return scope
 }
 
-/**
- * Returns true if the definition builds a function from its single parameter and constants only.
- */
-const isTable = ({ params, body, level }: OperatorDefinition, context: CodegenContext): boolean =>
-  body.kind === 'Function' && level === 0 && params.length === 1 && isClosed(params, body, context)
-
 /** Compiles a definition to an arrow function `(state, next, ...params)`. */
 export const definitionFunction = (definition: OperatorDefinition, place: CodePlace): string => {
   const { strictness } = place.context
@@ -385,6 +378,5 @@ export const definitionFunction = (definition: OperatorDefinition, place: CodePl
   const inner: CodePlace = { ...place, scope, block }
   const js = value(definition.body, inner)
   if (isConstant) return `(s,n)=>${place.context.once(`(()=>${arrowBody(block, js)})()`)}`
-  const arrow = `(s,n${names.map((name) => `,${name}`).join('')})=>${arrowBody(block, js)}`
-  return isTable(definition, place.context) ? `tabulated(${arrow})` : arrow
+  return `(s,n${names.map((name) => `,${name}`).join('')})=>${arrowBody(block, js)}`
 }

@@ -25,12 +25,8 @@ interface Flags {
 export interface Formulas {
   /** Returns true if the value with ID `id` violates a conjunct that reads only `variable`. */
   violates: (variable: number, id: number) => boolean
-  /**
-   * Checks the conjuncts that are not limited to one variable, and returns true if all hold.
-   * Assumes that they held in the previous state, and rechecks only those that may read one of the
-   * first `count` variables in `changed`.
-   */
-  othersHold: (row: Int32Array, changed: Int32Array, count: number) => boolean
+  /** Returns true if all conjuncts that are not limited to one variable hold in `row`. */
+  othersHold: (row: Int32Array) => boolean
   /** Returns the index of the first formula that is false in `row`, or -1 if all hold. */
   firstFalse: (row: Int32Array) => number
 }
@@ -55,10 +51,6 @@ const flagsHold = (flags: Flags, variable: number, row: Int32Array): boolean => 
   return holds
 }
 
-const isAffected = (test: Test, changed: Int32Array, count: number): boolean =>
-  test.variables === undefined ||
-  changed.subarray(0, count).some((variable) => test.variables?.includes(variable))
-
 export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Formulas => {
   const conjuncts = splitFormulas(
     formulas,
@@ -76,9 +68,10 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
   })
   const others = tests.filter(({ variables }) => variables?.length !== 1)
   const scratch = new Int32Array(memo.width)
+  const othersHold = (row: Int32Array): boolean => others.every((test) => test.holds.at(row))
   const allHold = (row: Int32Array): boolean =>
     flags.every((flag, variable) => flag === undefined || flagsHold(flag, variable, row)) &&
-    others.every((test) => test.holds.at(row))
+    othersHold(row)
   return {
     violates: (variable, id) => {
       const flag = flags[variable]
@@ -86,9 +79,7 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
       scratch[variable] = id
       return !flagsHold(flag, variable, scratch)
     },
-    othersHold: (row, changed, count) =>
-      others.length === 0 ||
-      others.every((test) => !isAffected(test, changed, count) || test.holds.at(row)),
+    othersHold,
     firstFalse: (row) => {
       if (allHold(row)) return -1
       return tests.find((test) => !test.holds.at(row))?.formula ?? -1

@@ -79,9 +79,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
     return modelFormulas.actionConstraints.firstFalse(pair) < 0
   }
   const isInModel = (): boolean =>
-    !applied.violatesConstraint &&
-    modelFormulas.constraints.othersHold(row, applied.changed, applied.count) &&
-    isAllowedStep()
+    !applied.violatesConstraint && modelFormulas.constraints.othersHold(row) && isAllowedStep()
   const actionOf = (successor: Successor): number => {
     if (successor.action < 0) successor.action = indexOf.get(successor.label?.name ?? '') ?? 0
     return successor.action
