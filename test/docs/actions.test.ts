@@ -54,10 +54,18 @@ for (const { action, text } of blocks)
     const player = seek(playerOf(run.right), step.index)
     t.is(momentIndexOf(player), step.index)
     t.is(displayedCommentOf(player), after.prose)
+    t.not(after.prose, '', 'the step needs a comment in its scenario')
     t.true(actionsTaken(before, after).includes(action))
     const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)
     t.deepEqual(enabled.map(([name]) => name).toSorted(), pairsIn(text)[0]?.options.toSorted())
   })
+
+test('a link to a step may omit the action', async (t) => {
+  const fragment = '#LeaseRead/ServesDuringLease@25'
+  t.like(await runAt(fragment, loadScenario), { _tag: 'Right' })
+  t.deepEqual(linkedStepOf(fragment), { index: 25, action: null })
+  t.is(linkedStepOf('#break/VotesTwice@7'), null)
+})
 
 test('only pair blocks put excerpts side by side, and no excerpt tests an option', (t) => {
   for (const lesson of lessons) {

@@ -3,7 +3,7 @@
  *
  * - A scenario with semicolons instead of newlines: `cluster+s1+s2;timeout+s1`.
  * - The name of a scenario in `traces/`: `Commitment/Figure8e`.
- * - Such a scenario, paused at an action of one step: `LeaderElection/Wins@1:Timeout`.
+ * - Such a scenario, paused at a step: `LeaderElection/Wins@1`, or `@1:Timeout` to open an action.
  * - A mutant's counterexample: `break/MUTANT`.
  * - A counterexample up to some step, followed by commands: `break/MUTANT@7;crash+s1`.
  */
@@ -24,7 +24,7 @@ const SAFE_ESCAPES = /%(?:3B|2C|2A|21|3F|2F|3A|40)/g
 
 const COUNTEREXAMPLE = /^(break\/\w+)(?:@(\d+))?(?:;(.*))?$/
 
-const LINKED_STEP = /@(\d+):(\w+)$/
+const LINKED_STEP = /@(\d+)(?::(\w+))?$/
 
 const serializeRun = (run: ScenarioRun): string => {
   const [first] = run
@@ -60,9 +60,10 @@ const decodeFragment = (fragment: string): string => {
 /** Returns the step and the action at which a fragment pauses its scenario, or null if none. */
 export const linkedStepOf = (
   fragment: string,
-): { readonly index: number; readonly action: string } | null => {
-  const [, index, action] = LINKED_STEP.exec(decodeFragment(fragment)) ?? []
-  return action === undefined ? null : { index: Number(index), action }
+): { readonly index: number; readonly action: string | null } | null => {
+  const text = decodeFragment(fragment)
+  const [, index, action = null] = LINKED_STEP.exec(text) ?? []
+  return index === undefined || COUNTEREXAMPLE.test(text) ? null : { index: Number(index), action }
 }
 
 /**

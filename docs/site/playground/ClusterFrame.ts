@@ -4,7 +4,9 @@
  */
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import type { Index, ServerId, Term } from '../../../src/raft/Server.ts'
+import { isConfirmed } from '../../../src/raft/ReadIndex.ts'
+import type { Constants, Index, Server, ServerId, Term } from '../../../src/raft/Server.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import type { Partition } from '../scenario/Partition.ts'
 import { showMessage } from '../scenario/show.ts'
@@ -12,6 +14,7 @@ import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Timeline.
 import {
   type DisplayEntry,
   boxOf,
+  membershipOf,
   roleOf,
   runningServers,
   showRole,
@@ -120,6 +123,35 @@ const progressRows = (cluster: Cluster): readonly VariableRow[] => {
   return rows.length > 0 ? rows : PROGRESS_VARIABLES.map((name) => ({ name, values: new Map() }))
 }
 
+/** Returns each leader's configuration if membership can change, laid out like `progressRows`. */
+const configurationRows = (cluster: Cluster): readonly VariableRow[] => {
+  const { constants } = cluster
+  if (!constants.options.JointConsensus && !constants.options.SingleServerChanges) return []
+  const rows = runningServers(cluster)
+    .filter(({ role }) => role._tag === 'Leader')
+    .map((leader) => ({
+      name: `${leader.id}’s config`,
+      values: new Map(
+        constants.servers.map((id) => [id, membershipOf(configurationOf(constants, leader), id)]),
+      ),
+    }))
+  return rows.length > 0 ? rows : [{ name: 'config', values: new Map() }]
+}
+
+const leaseOf = (constants: Constants, server: Server): string => {
+  const { role } = server
+  if (role._tag !== 'Leader') return '–'
+  if (role.leaseWindow === 'Open') return isConfirmed(constants, server, role) ? 'held' : 'pending'
+  return role.leaseWindow === 'GivenUp' ? 'given up' : 'none'
+}
+
+const leaseRow = (cluster: Cluster): VariableRow => ({
+  name: 'lease',
+  values: new Map(
+    runningServers(cluster).map((server) => [server.id, leaseOf(cluster.constants, server)]),
+  ),
+})
+
 const variablesOf = (cluster: Cluster): readonly VariableRow[] => [
   {
     name: 'votedFor',
@@ -132,6 +164,8 @@ const variablesOf = (cluster: Cluster): readonly VariableRow[] => [
     values: new Map(runningServers(cluster).map(({ id, commitIndex }) => [id, commitIndex])),
   },
   ...progressRows(cluster),
+  ...configurationRows(cluster),
+  ...(cluster.constants.options.LeaseRead ? [leaseRow(cluster)] : []),
 ]
 
 export const frameOf = (player: Player): ClusterFrame<Flight> => ({

@@ -61,6 +61,8 @@ export interface CounterexampleStep extends Partial<Omit<Arguments, 'm'>> {
 /** A moment produced by a counterexample's action rather than by a scenario command. */
 interface ActionMoment extends RunMoment {
   readonly action: BoundAction
+  /** The property that this step violates, if it is not one of the five in Figure 3. */
+  readonly otherViolation?: string
 }
 
 export const isActionMoment = (moment: RunMoment): moment is ActionMoment => 'action' in moment
@@ -184,6 +186,8 @@ const captionAt = (
   return `The bug: ${bug}.\n\n${detail}`
 }
 
+const specNameOf = (property: string): string => property.replace(/\W/g, '')
+
 /**
  * Marks the header's property as violated in the last moment. The playground cannot always detect
  * the violation itself, because the specification's properties also cover snapshots and sessions.
@@ -192,8 +196,9 @@ const withViolation = ({ breaks }: CounterexampleHeader, last: ActionMoment): Ac
   ...last,
   narration: [...last.narration, `${breaks} is violated`],
   violated: PROPERTIES.filter(
-    (property) => last.violated.includes(property) || property.replace(/\W/g, '') === breaks,
+    (property) => last.violated.includes(property) || specNameOf(property) === breaks,
   ),
+  ...(!PROPERTIES.map(specNameOf).includes(breaks) && { otherViolation: breaks }),
 })
 
 /**

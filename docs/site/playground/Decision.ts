@@ -14,17 +14,21 @@ const withDecidingParts = (condition: Condition): readonly Condition[] => [
   ...decidingParts(condition).flatMap(withDecidingParts),
 ]
 
+const isUnnamedConjunction = ({ connective, definition }: Condition): boolean =>
+  connective === 'and' && definition === undefined
+
 /**
  * Returns the deciding conditions, each followed by the parts that give it its value. They are the
  * action's first branch and any later branch that is true, because a later false branch is a
- * special case that does not apply. Without branches, they are the guards that enable or disable
+ * special case that does not apply. An unnamed conjunction is included even if it is false, because
+ * only its parts say what it tests. Without branches, they are the guards that enable or disable
  * the action.
  */
 export const decidingConditions = (explanation: ActionExplanation): readonly Condition[] => {
   const { isEnabled, guards, branches } = explanation
   const outermost =
     branches.length > 0
-      ? branches.filter(({ holds }, k) => k === 0 || holds === true)
+      ? branches.filter((each, k) => k === 0 || each.holds === true || isUnnamedConjunction(each))
       : guards.filter(({ holds }) => holds === isEnabled)
   return outermost.flatMap(withDecidingParts)
 }

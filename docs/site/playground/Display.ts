@@ -1,7 +1,7 @@
 /**
  * Derives display properties, such as colors and labels, from servers, messages, and log entries.
  */
-import { isJoint } from '../../../src/raft/Configuration.ts'
+import { type Configuration, isJoint } from '../../../src/raft/Configuration.ts'
 import {
   type Entry,
   isConfigurationEntry,
@@ -23,9 +23,22 @@ const TERM_COLORS = 8
 export const termColorClass = (term: Term | null): string =>
   `term${term === null || term === 0 ? 0 : ((term - 1) % TERM_COLORS) + 1}`
 
+/** Lists the voters, followed by any learners in parentheses. Two sets of voters would not fit. */
+const configurationLabel = (configuration: Configuration): string =>
+  isJoint(configuration)
+    ? 'joint'
+    : [...configuration.voters, ...configuration.learners.map((id) => `(${id})`)].join(' ')
+
+/** Returns a server's part in a configuration. In a joint one, names the sets in which it votes. */
+export const membershipOf = (configuration: Configuration, id: ServerId): string => {
+  const { voters, newVoters, learners } = configuration
+  if (newVoters.includes(id)) return voters.includes(id) ? 'both' : 'new'
+  if (voters.includes(id)) return isJoint(configuration) ? 'old' : 'voter'
+  return learners.includes(id) ? 'learner' : '–'
+}
+
 export const entryLabel = (entry: Entry): string => {
-  if (isConfigurationEntry(entry))
-    return isJoint(entry.configuration) ? 'old + new' : entry.configuration.voters.join(' ')
+  if (isConfigurationEntry(entry)) return configurationLabel(entry.configuration)
   if (isRegistration(entry)) return 'session'
   return entry.value ?? 'no-op'
 }

@@ -69,3 +69,24 @@ timeout s1; deliver; client s1 x; deliver s1 s2; timeout s3; deliver s3 s2`),
 test('a message that is lost during the setup of a scenario is never drawn', (t) => {
   t.deepEqual(frameOf(playerFor('cluster s1 s2\nquietly timeout s1; drop * *')).messages, [])
 })
+
+const rowAfter = (name: string, scenario: string): string => {
+  const row = frameOf(atEnd(playerFor(scenario))).variables.find((each) => each.name === name)
+  return [...(row?.values.values() ?? [])].join(' ')
+}
+
+test('the configuration row tells old voters, new voters and learners apart', (t) => {
+  const elected = 'cluster s1 s2 joining s3 with JointConsensus; timeout s1; deliver'
+  t.is(rowAfter('s1’s config', elected), 'voter voter –')
+  t.is(rowAfter('s1’s config', `${elected}; add learner s3 through s1`), 'voter voter learner')
+  t.is(rowAfter('s1’s config', `${elected}; change s1 to s2 s3`), 'old both new')
+})
+
+test('a lease is shown as held only between its confirmation and its expiry', (t) => {
+  const reading =
+    'cluster s1 s2 with ReadIndex, LeaseRead, CheckQuorum, LeaderNoOp; ' +
+    'lapse s1; lapse s2; timeout s1; deliver; read s1'
+  t.is(rowAfter('lease', reading), 'pending –')
+  t.is(rowAfter('lease', `${reading}; deliver`), 'held –')
+  t.is(rowAfter('lease', `${reading}; deliver; expire s1`), 'none –')
+})

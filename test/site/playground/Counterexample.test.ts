@@ -37,6 +37,7 @@ test('each counterexample replays at its recorded depth and ends in its violatio
       (candidate) => candidate.replace(/\W/g, '') === breaks.property,
     )
     if (property) t.true(lastOf(run).violated.includes(property), name)
+    t.like(lastOf(run), { otherViolation: property ? undefined : breaks.property }, name)
   }
 })
 

@@ -108,6 +108,17 @@ test('each condition lists the updates that it selects, even as a conjunct of an
   })
 })
 
+test('the rule panel expands to the reason that a snapshot replaces the whole log', async (t) => {
+  const { run } = playerFor(read('traces/Compaction/ConflictingLogDiscarded.scenario'))
+  const [before, after] = run.slice(21)
+  const main = before && after && mainActionOf(stepActions(before, after))
+  const deciding = main === undefined ? [] : decidingConditions(await explain(main))
+  t.like(
+    deciding.find(({ text }) => text.startsWith('TermAt(i, m.lastIncludedIndex)')),
+    { holds: false },
+  )
+})
+
 test('a run uses specialized Raft if possible, and omits the branches of other options', async (t) => {
   const summary = async (cluster: string) => {
     const { sources, branches } = await explainLastStep('timeout s1; deliver s1 s2', cluster)

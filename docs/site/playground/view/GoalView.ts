@@ -118,7 +118,10 @@ export const goalView = async (name: string) => {
           popover: selected === null ? null : menu(controls, selected),
         }),
         majorities(player),
-        legend({ hasGlobalView: true }),
+        legend({
+          hasGlobalView: true,
+          hasSnapshots: player.run[0].cluster.constants.options.Compaction,
+        }),
         h('footer', [
           disabledRule === null ? null : ruleSentence(disabledRule, true),
           name === 'learn/safety' ? picker : null,

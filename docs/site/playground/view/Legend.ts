@@ -2,17 +2,31 @@
 import { h, type VNode } from 'vue'
 import type { EntryStatus } from '../Display.ts'
 
-const item = (status: EntryStatus, meaning: string, ...content: readonly VNode[]): VNode =>
+const item = (
+  status: EntryStatus | 'snapshot',
+  meaning: string,
+  ...content: readonly VNode[]
+): VNode =>
   h('li', [
-    h('i', { class: ['swatch term1', status], 'aria-hidden': 'true' }, [...content]),
+    h('i', { class: ['swatch', status, { term1: status !== 'snapshot' }], 'aria-hidden': 'true' }, [
+      ...content,
+    ]),
     meaning,
   ])
 
 /** Renders the legend. A view that knows only each server's commitIndex has no global view. */
-export const legend = ({ hasGlobalView }: { readonly hasGlobalView: boolean }): VNode =>
+export const legend = ({
+  hasGlobalView,
+  hasSnapshots = false,
+}: {
+  readonly hasGlobalView: boolean
+  readonly hasSnapshots?: boolean
+}): VNode =>
   h('ul', { class: 'legend', 'aria-label': 'Legend for log entries' }, [
     item('pending', 'the small number is the entry’s term', h('small', 1), h('b', 'x')),
     item('pending', 'not known to be committed'),
     hasGlobalView && item('committedElsewhere', 'committed, unknown to the server'),
     item('committed', 'the server knows it is committed'),
+    hasSnapshots &&
+      item('snapshot', 'a snapshot of the entries at these indexes', h('span', '1–2')),
   ])

@@ -61,10 +61,13 @@ export const narrationPanel = (model: PlaygroundModel): VNode => {
   const { player, error } = model.state.value
   const [first = 'Nothing changes in this step.', ...rest] =
     error === null ? narrationOf(momentOf(player)) : [error]
+  const step = momentIndexOf(player)
+  // The lessons quote the model checker, which calls the initial state "State 1".
+  const state = isActionMoment(momentOf(player)) ? ` (leads to state ${step + 1})` : ''
   return h('section', { class: 'panel narration' }, [
     // A running cluster takes steps faster than a screen reader can announce them.
     h('div', { 'aria-live': player.isFreeRunning ? 'off' : 'polite' }, [
-      h('h2', `Step ${momentIndexOf(player)}`),
+      h('h2', `Step ${step}${state}`),
       h('p', { class: { error } }, first),
       h(
         'ul',

@@ -74,7 +74,10 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
         commentPanel(model.state.value),
         timeBar(player, false, model.setPlayer),
         cluster(model),
-        legend({ hasGlobalView: true }),
+        legend({
+          hasGlobalView: true,
+          hasSnapshots: player.run[0].cluster.constants.options.Compaction,
+        }),
       ]),
       clientPanel(model),
       narrationPanel(model),
