@@ -96,9 +96,9 @@ export const serversAt = (
 
 /** Returns the log indexes to show: the eight highest, and the last one of each shorter log. */
 const columnsOf = (servers: readonly ServerSummary[]): readonly number[] => {
-  const logs = servers.map(indexesOf)
-  const all = [...new Set(logs.flat())].toSorted((a, b) => a - b)
-  return all.filter((index, k) => k >= all.length - 8 || logs.some((log) => log.at(-1) === index))
+  const ends = servers.map(({ entriesBefore, lastEntries }) => entriesBefore + lastEntries.length)
+  const all = [...new Set([...servers.flatMap(indexesOf), ...ends])].toSorted((a, b) => a - b)
+  return all.filter((index, k) => index > 0 && (k >= all.length - 8 || ends.includes(index)))
 }
 
 /** Renders one row per server, with the logs aligned by index. */

@@ -123,17 +123,29 @@ test("the table of servers aligns their logs by index, and shows each one's last
     sureUpTo: entriesBefore + terms.length,
     lastEntries: terms.map((term) => ({ term, value: 'x' })),
   })
-  const now = { s2: logOf(7, [3, 4, 4, 4, 4, 4, 4, 5]), s3: logOf(0, [1, 2]) }
+  const now = {
+    s2: logOf(7, [3, 4, 4, 4, 4, 4, 4, 5]),
+    s3: logOf(0, [1, 2]),
+    s4: logOf(5, []),
+    s5: server,
+  }
   const steps = [step(2, 's1', { after: logOf(8, [4, 4, 4, 4, 4, 4, 5, 6]) })]
-  const page = pageOf(conforming, { ...recent, steps, messages: [], now })
+  const page = pageOf(conforming, {
+    servers: ['s1', ...Object.keys(now)],
+    steps,
+    messages: [],
+    now,
+  })
   const rows = /<table class="servers.*?<\/table>/s.exec(page)?.[0].match(/<tr.*?<\/tr>/gs)
   t.deepEqual(
     rows?.map((row) => row.replace(/<\/t[dh]>/g, '|').replace(/<[^>]*>/g, '')),
     [
-      'server|role|term|commit|2|9|10|11|12|13|14|15|16|',
-      's1|Follower|1|0|…|4|4|4|4|4|4|5|6|',
-      's2|Follower|1|0|…|4|4|4|4|4|4|5||',
-      's3|Follower|1|0|2|||||||||',
+      'server|role|term|commit|2|5|9|10|11|12|13|14|15|16|',
+      's1|Follower|1|0|…|…|4|4|4|4|4|4|5|6|',
+      's2|Follower|1|0|…|…|4|4|4|4|4|4|5||',
+      's3|Follower|1|0|2||||||||||',
+      's4|Follower|1|0|…|…|||||||||',
+      's5|Follower|1|0|||||||||||',
     ],
   )
 })
