@@ -18,8 +18,12 @@ export interface ReportOptions {
 }
 
 const isEmptyOrMarkup = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
-  for await (const chunk of chunks) return /^<[?!a-z]/i.test(new TextDecoder().decode(chunk))
-  return true
+  let start = ''
+  for await (const chunk of chunks) {
+    start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
+    if (start.length >= '<testsuite'.length) break
+  }
+  return /^($|<\?xml|<!doctype|<html|<testsuite)/i.test(start)
 }
 
 /**
@@ -34,7 +38,7 @@ export const validateReportFiles = async (
     if (file === undefined || !(await io.isFile(file))) continue
     const opened = await io.openFile(file)
     if (E.isLeft(opened)) return opened.left
-    if (!(await isEmptyOrMarkup(opened.right)))
+    if (/\.(ndjson|jsonl?)$/.test(file) || !(await isEmptyOrMarkup(opened.right)))
       return { file, message: 'the file exists and is not a report; give the report another name' }
   }
   return undefined

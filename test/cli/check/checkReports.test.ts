@@ -26,13 +26,18 @@ test('a report replaces an empty file or an earlier report', async (t) => {
 })
 
 for (const [args, message] of [
-  ['--html run.log', 'run.log: the file exists and is not a report'],
-  ['--junit good.ndjson', 'good.ndjson: the file exists and is not a report'],
+  ['--html run.log', 'run.log: an input and --html name the same file'],
+  ['--html other.log', 'other.log: the file exists and is not a report'],
+  ['--junit empty.ndjson', 'empty.ndjson: the file exists and is not a report'],
   ['--cause out --junit out', 'out: --cause and --junit name the same file'],
   ['--junit out --html a/../out', 'a/../out: --junit and --html name the same file'],
 ] as const)
   test(`check run.log ${args} is rejected before anything is written`, async (t) => {
-    const memory = specIo({ ...files, 'run.log': files['bad.ndjson'] })
+    const memory = specIo({
+      'empty.ndjson': '',
+      'other.log': '<Info> started',
+      'run.log': files['bad.ndjson'],
+    })
     const before = new Map(memory.files)
     t.is(await main(['check', 'run.log', ...args.split(' ')], memory.io), 2)
     t.true(memory.stderr().includes(message))
