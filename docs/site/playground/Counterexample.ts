@@ -179,7 +179,7 @@ const captionAt = (
   const first = steps.findIndex(({ wrong }) => wrong)
   const detail =
     first < 0 || k < first
-      ? `This is the shortest run in which the bug violates ${breaks}.`
+      ? `Within the model’s bounds, this is the shortest run in which the bug violates ${breaks}.`
       : steps[k]?.wrong
         ? 'The bug takes effect in this step.'
         : `The rest of the run leads to a violation of ${breaks}. Any steps that you add follow the correct rules.`
