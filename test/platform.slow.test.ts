@@ -71,7 +71,7 @@ test('check reads the files that simulate writes, and replaces its report', asyn
   fs.mkdirSync(directory)
   await run('simulate', '--steps', '200', '--per-server', '--out', join(directory, 'run.ndjson'))
   const report = join(directory, 'report.xml')
-  fs.writeFileSync(report, 'an earlier report')
+  fs.writeFileSync(report, '<testsuites tests="0"/>')
   await run('check', directory, '--junit', report)
   t.regex(fs.readFileSync(report, 'utf8'), /tests="1" failures="0"/)
 })
