@@ -134,7 +134,7 @@ const consoleText = (command: string, output: string): string => {
     /^(Bug: [^]*)\nThe shortest counterexample has (\d+) states.*\n+([^]*)/.exec(output) ?? []
   const visible = fenced('console', `$ ${command}\n${summary ?? output}`)
   if (summary === undefined) return visible
-  const title = `The shortest counterexample (${count} states, changed values only)`
+  const title = `The model’s shortest counterexample (${count} states, changed values only)`
   const hidden = fenced('text', states)
   return `${visible}\n<details><summary>${title}</summary>\n\n${hidden}\n\n</details>\n`
 }
