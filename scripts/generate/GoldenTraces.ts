@@ -163,13 +163,13 @@ const walkWith = (machine: CompiledSpec, seed: number): SpecRun => {
  */
 const actionGoals =
   (wanted: readonly string[]): Goals =>
-  ({ name }) =>
+  (name) =>
     wanted.includes(name) ? [name] : []
 
 /** Defines one goal for each server action and one for each pair of consecutive server actions. */
-const actionPairGoals: Goals = ({ name }, before) => {
+const actionPairGoals: Goals = (name, before) => {
   if (networkActions.has(name)) return []
-  const pair = before === undefined || networkActions.has(before.name) ? [] : [before.name]
+  const pair = before === undefined || networkActions.has(before) ? [] : [before]
   return [name, ...pair.map((first) => `${first}-${name}`)]
 }
 

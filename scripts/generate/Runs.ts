@@ -3,7 +3,7 @@
  * goals.
  */
 import { sameState } from '../../src/tla/Embedding.ts'
-import type { ActionLabel, CompiledSpec, State } from '../../src/tla/Tla.ts'
+import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import type { SpecRun, SpecStep } from '../../src/conform/generate/RunTrace.ts'
 
 const withinBounds = (machine: CompiledSpec): ((state: State) => boolean) => {
@@ -87,7 +87,7 @@ const createNumbering = () => {
 }
 
 /** Returns the names of the goals that a run reaches, given the run's last two actions. */
-export type Goals = (last: ActionLabel, before: ActionLabel | undefined) => readonly string[]
+export type Goals = (last: string, before: string | undefined) => readonly string[]
 
 /**
  * Returns the shortest run to each goal that is found, by goal name. Uses breadth-first search over
@@ -107,15 +107,27 @@ export const shortestRuns = (
   const inBounds = withinBounds(machine)
   const number = createNumbering()
   const seen = new Set<string>()
+  const keyOf = (state: State): string => state.map(number).join(' ')
+  /** The actions that are enabled in each state whose successors have been queued. */
+  const expanded = new Map<string, readonly string[]>()
   const found = new Map<string, SpecRun>()
   const queue: (Node | undefined)[] = [undefined]
   for (const from of queue) {
     if (seen.size >= maxVisited || found.size >= goalCount) break
-    for (const step of stepsFrom(machine, from?.step.state ?? initial)) {
+    const [state, before] = [from?.step.state ?? initial, from?.step.label.name]
+    const reachesNoNewGoal = (action: string) =>
+      goals(action, before).every((goal) => found.has(goal))
+    if (expanded.get(keyOf(state))?.every(reachesNoNewGoal)) continue
+    const steps = stepsFrom(machine, state)
+    expanded.set(
+      keyOf(state),
+      steps.map(({ label }) => label.name),
+    )
+    for (const step of steps) {
       const node: Node = { step, from }
-      for (const goal of goals(step.label, from?.step.label))
+      for (const goal of goals(step.label.name, before))
         if (!found.has(goal)) found.set(goal, runTo(initial, node))
-      const key = `${step.label.name} ${step.state.map(number).join(' ')}`
+      const key = `${step.label.name} ${keyOf(step.state)}`
       if (seen.has(key) || !inBounds(step.state)) continue
       seen.add(key)
       queue.push(node)
