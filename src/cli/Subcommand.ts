@@ -79,6 +79,17 @@ export const probability = (text: string): number => {
   return value
 }
 
+/**
+ * Parses an option value as a path to write to. Throws `InvalidArgumentError` if it is empty or
+ * starts with a dash. Otherwise, `--junit --strict` would write a file named "--strict".
+ */
+export const outputPath = (text: string): string => {
+  if (text === '') throw new InvalidArgumentError('Expected a path.')
+  if (text.startsWith('-'))
+    throw new InvalidArgumentError(`Expected a path. If you mean this name, write ./${text}`)
+  return text
+}
+
 const MAX_RATE = 1000
 const MIN_RATE = 0.001
 

@@ -117,3 +117,21 @@ test('the help omits the default value of a boolean flag', async (t) => {
   const { out } = await run(['help', 'act'])
   t.regex(out, /--json +print the result as JSON\n/)
 })
+
+for (const command of [
+  'check run.ndjson --cause',
+  'check run.ndjson --junit',
+  'check run.ndjson --html',
+  'explore M.cfg --out',
+  'fuzz --adapter raft --save',
+  'simulate --out',
+  'simulate --history',
+])
+  test(`${command} rejects an empty path, a dash, or another option`, async (t) => {
+    for (const value of ['', '-', '--debug']) {
+      const memory = memoryIo({})
+      t.is(await main([...command.split(' '), value], memory.io), 2)
+      t.regex(memory.stderr(), /Expected a path/)
+      t.is(memory.files.size, 0)
+    }
+  })

@@ -9,6 +9,7 @@ import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import type { TraceFileResult } from '../processTraces.ts'
+import { outputPath } from '../Subcommand.ts'
 import { MAX_SHOWN_STEPS } from '../../check/runs/searchRun.ts'
 
 export interface ReportOptions {
@@ -45,13 +46,15 @@ export const validateReportFiles = async (
 }
 
 export const junitOption = (): Option =>
-  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace')
+  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace').argParser(
+    outputPath,
+  )
 
 export const htmlOption = (): Option =>
   new Option(
     '--html <file>',
     `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
-  )
+  ).argParser(outputPath)
 
 const outcomeOfResult = (
   { file, outcome }: TraceFileResult<ReportedRun>,

@@ -25,6 +25,7 @@ import { acceptOption, waiveOption } from '../raftOptions.ts'
 import {
   type CommonOptions,
   integer,
+  outputPath,
   printJson,
   reportProblem,
   subcommand,
@@ -275,7 +276,9 @@ const fuzzOptions = (): readonly Option[] => [
   new Option(
     '--save <directory>',
     'directory for the failing runs, which are named fuzz-NAME.ndjson',
-  ).default('.'),
+  )
+    .argParser(outputPath)
+    .default('.'),
   acceptOption(isGalleryTest),
   waiveOption(),
   new Option('--strict', 'fail on benign deviations too, unless they are accepted'),

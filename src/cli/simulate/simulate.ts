@@ -22,6 +22,7 @@ import {
   type CommonOptions,
   integer,
   type CommandHelp,
+  outputPath,
   printJson,
   probability,
   rate,
@@ -425,20 +426,17 @@ const TIMES: readonly Option[] = [
 export const simulateCommand: Subcommand = (io, finish) =>
   [...CLUSTER, ...WORKLOAD, ...FAULTS, ...TIMES]
     .reduce((command, one) => command.addOption(one), subcommand(help))
-    .addOption(
-      new Option('-o, --out <file>', 'write the trace to a file instead of standard output'),
-    )
+    .option('-o, --out <file>', 'write the trace to a file instead of standard output', outputPath)
     .addOption(
       new Option(
         '--per-server',
         'write one file per server; --out run.ndjson produces run.s1.ndjson, run.s2.ndjson, and so on',
       ).default(false),
     )
-    .addOption(
-      new Option(
-        '--history <file>',
-        'write the history of client operations to a file, for linearizability checking',
-      ),
+    .option(
+      '--history <file>',
+      'write the history of client operations to a file, for linearizability checking',
+      outputPath,
     )
     .action(async (options: SimulateOptions) => {
       finish(await runSimulate(options, io))
