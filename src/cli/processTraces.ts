@@ -1,7 +1,4 @@
-/**
- * Runs a command on several trace files and reports the results, for `check`, `progress`, and
- * `replay`.
- */
+/** Runs `check` or `progress` on several traces and reports the results. */
 import * as E from 'fp-ts/lib/Either.js'
 import {
   EXIT_FAILED,

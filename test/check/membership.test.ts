@@ -1,12 +1,11 @@
 /** Trace validation of elections and membership changes, including steps that are not logged. */
 import test from 'ava'
-import { createReplay } from '../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { clusters, createTraceChecker, unexplainedLine } from './testTraces.ts'
 import { randomRun } from './randomRun.ts'
 
-test('random runs with membership changes conform and replay on the core', async (t) => {
+test('random runs with membership changes conform', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const actions = new Set<string>()
   for (const [k, cluster] of [...clusters, ...clusters, ...clusters].entries()) {
@@ -19,8 +18,6 @@ test('random runs with membership changes conform and replay on the core', async
     })
     const lines = steps.map(({ line }) => line)
     t.deepEqual(check({ header, lines }), { conformance: 'conforms' }, `run ${String(k + 1)}`)
-    const replay = createReplay(header)
-    for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
     for (const { action, actions: several = [] } of lines)
       for (const name of action === undefined ? several : [action]) actions.add(name)
   }

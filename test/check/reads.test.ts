@@ -1,7 +1,6 @@
 /** Trace validation of ReadIndex and lease reads, including steps that are not logged. */
 import test from 'ava'
 import type { ActionName } from '../../src/raft/Actions.ts'
-import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
@@ -48,13 +47,11 @@ const unlogged =
   }
 
 for (const options of [byRounds, byLeases])
-  test(`simulated reads conform and replay on the core with ${options.join(', ')}`, async (t) => {
+  test(`simulated reads conform with ${options.join(', ')}`, async (t) => {
     const check = createTraceChecker(await raftSpecification())
     const { header, lines } = simulated(options, 7)
     t.true(lines.some((line) => namesOf(line).includes('ServeRead')))
     t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
-    const replay = createReplay(header)
-    for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   })
 
 test('ServeRead and ApplyEntry may be omitted from a trace', async (t) => {

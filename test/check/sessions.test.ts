@@ -1,6 +1,5 @@
 /** Trace validation of client sessions, in log entries and in snapshots. */
 import test from 'ava'
-import { createReplay } from '../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { randomRun } from './randomRun.ts'
@@ -27,12 +26,10 @@ const allRuns: readonly Logged[] = Array.from({ length: 200 }, (_, seed) => {
 /** Eight arbitrary runs, plus four in which a server sends a snapshot that contains a session. */
 const runs = [...allRuns.slice(0, 8), ...allRuns.slice(8).filter(sendsSessions).slice(0, 4)]
 
-test('runs with sessions and snapshots conform and replay on the core', async (t) => {
+test('runs with sessions and snapshots conform', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   for (const { header, lines } of runs) {
     t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
-    const replay = createReplay(header)
-    for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   }
 })
 

@@ -1,6 +1,5 @@
 /** Trace validation with AsynchronousStorage, where implementations rarely log completed writes. */
 import test from 'ava'
-import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
@@ -32,13 +31,11 @@ const withoutDurableIndex = ({ state = {}, ...line }: TraceLine): TraceLine => {
   return { ...line, state: seen }
 }
 
-test('a simulated run with asynchronous storage conforms and replays on the core', async (t) => {
+test('a simulated run with asynchronous storage conforms', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   t.true(lines.filter(isWrite).length > 20)
   t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
-  const replay = createReplay(header)
-  for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
 })
 
 test('CompleteWrite and durableIndex may be omitted from a trace', async (t) => {

@@ -161,7 +161,7 @@ const help = {
   summary: 'compare the reference implementation with the specification',
   description: `Compare this package's reference implementation (the core) with the TLA+
 specification, using the bounded models in spec/models. To test your own implementation, use
-"check" or "replay".
+"check" or "fuzz".
 
 In every reachable state, the command tries every action with every argument value. The core
 and the specification must agree on whether the action is enabled, on the next state, and on

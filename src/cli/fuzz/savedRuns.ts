@@ -3,23 +3,25 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { type FuzzFinding, findingName } from '../../adapter/Findings.ts'
 import type { SavedRun } from '../../adapter/Fuzz.ts'
+import { openSource } from '../../check/runs/TraceSources.ts'
 import { count } from '../../report/Format.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { noEvent } from '../../trace/read.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { openTraceFile } from '../traceFiles.ts'
+import { sourceOf } from '../traceFiles.ts'
 
 /** The maximum number of events in a replayed trace, which must fit in memory. */
 const MAX_EVENTS = 100_000
 
 const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, SavedRun>> => {
-  const opened = await openTraceFile(io, file)
+  const opened = await openSource(await sourceOf(io, file))
   if (E.isLeft(opened)) return opened
   const { header, batches } = opened.right
   const lines: TraceLine[] = []
   for await (const batch of batches) {
-    if (E.isLeft(batch)) return batch
+    if (E.isLeft(batch)) return E.left({ file, ...batch.left })
     for (const { line, number } of batch.right.lines)
       if (lines.push(line) > MAX_EVENTS)
         return E.left({
@@ -28,6 +30,7 @@ const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, Sav
           message: `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`,
         })
   }
+  if (lines.length === 0) return E.left({ file, ...noEvent })
   return header.initial === undefined
     ? E.right({ file, header, lines })
     : E.left({

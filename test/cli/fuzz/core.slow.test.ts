@@ -21,7 +21,7 @@ test('the gallery finds nothing in the core', async (t) => {
 
 const golden = Object.fromEntries(
   readdirSync('traces', { recursive: true, encoding: 'utf8' })
-    .filter((name) => /^[A-Z].*\.ndjson$/.test(name))
+    .filter((name) => /^([A-Z]|walks).*\.ndjson$/.test(name))
     .map((name) => [name, readFileSync(`traces/${name}`, 'utf8')]),
 )
 
