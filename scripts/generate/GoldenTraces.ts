@@ -12,7 +12,7 @@ import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
-import { type SpecRun, traceOfRun } from '../../src/conform/generate/RunTrace.ts'
+import { networkActions, type SpecRun, traceOfRun } from './RunTrace.ts'
 
 /** The cluster, options, and bounds for one configuration of `spec/models/MCRaft.tla`. */
 interface ModelSettings {
@@ -141,8 +141,6 @@ const rare: ReadonlySet<string> = new Set([
   ...['Timeout', 'Restart', 'DropMessage', 'DuplicateMessage'],
   ...['BecomePreCandidate', 'LeaderContactLapsed', 'QuorumContactLapsed', 'TimeoutNow'],
 ])
-
-const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
 const ndjson = (machine: CompiledSpec, run: SpecRun): string => {
   const trace = traceOfRun(machine.specification, run)

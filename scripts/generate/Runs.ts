@@ -4,7 +4,7 @@
  */
 import { sameState } from '../../src/tla/Embedding.ts'
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
-import type { SpecRun, SpecStep } from '../../src/conform/generate/RunTrace.ts'
+import type { SpecRun, SpecStep } from './RunTrace.ts'
 
 const withinBounds = (machine: CompiledSpec): ((state: State) => boolean) => {
   const constraints = machine.specification.constraints.map(machine.predicate)

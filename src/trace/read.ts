@@ -178,12 +178,8 @@ const missingHeader = (line: number): TraceProblem => {
   }
 }
 
-const IS_ITF =
-  'the file is in the Informal Trace Format (ITF), expected a raft-trace; if "explore" wrote it, give --out a name that ends in .ndjson'
-
 const decodeHeader = (first: NumberedText): E.Either<TraceProblem, TraceHeader> => {
   const json = jsonValue(first.text)
-  if (isObject(json) && '#meta' in json) return E.left({ line: first.number, message: IS_ITF })
   if (looksLikeEvent(json)) return E.left(missingHeader(first.number))
   const header = decode((value) => decodeValue(TraceHeader, 'the header', value), first)
   if (E.isLeft(header))

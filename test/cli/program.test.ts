@@ -122,7 +122,6 @@ for (const command of [
   'check run.ndjson --cause',
   'check run.ndjson --junit',
   'check run.ndjson --html',
-  'explore M.cfg --out',
   'fuzz --adapter raft --save',
   'simulate --out',
   'simulate --history',

@@ -177,11 +177,6 @@ test('rejects a file that is empty or has only blank lines', async (t) => {
   t.deepEqual((await readAll('\n \n')).problem, { message: empty })
 })
 
-test('the error for an ITF file says how to get a raft-trace instead', async (t) => {
-  const { problem } = await readAll('{"#meta":{"format":"ITF"},"vars":[],"states":[]}\n')
-  t.regex(problem?.message ?? '', /\(ITF\), expected a raft-trace; .* ends in \.ndjson$/)
-})
-
 test('the error for an invalid header shows the expected header', async (t) => {
   const beginning =
     /\(a trace must begin with a header: \{"format":"raft-trace","version":1,"servers":\[\.\.\.\]\}\)$/

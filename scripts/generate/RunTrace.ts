@@ -1,10 +1,10 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serverVariables } from '../../mapping/Projection.ts'
-import { type SpecJson, toJson } from '../../mapping/toJson.ts'
-import type { ActionLabel, Specification, State, Value } from '../../tla/Tla.ts'
-import { explain } from '../../trace/explain.ts'
-import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../trace/RaftTrace.ts'
+import { serverVariables } from '../../src/mapping/Projection.ts'
+import { type SpecJson, toJson } from '../../src/mapping/toJson.ts'
+import type { ActionLabel, Specification, State, Value } from '../../src/tla/Tla.ts'
+import { explain } from '../../src/trace/explain.ts'
+import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../src/trace/RaftTrace.ts'
 
 /** A step in the model checker's own representation. */
 export interface SpecStep {
@@ -34,7 +34,7 @@ const stringsOf = ({ constants }: Specification, constant: string): readonly str
 }
 
 /** Actions that produce no trace line, because no server can log a lost or duplicated message. */
-const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
+export const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
 const same = (a: SpecJson | undefined, b: SpecJson | undefined): boolean =>
   JSON.stringify(a) === JSON.stringify(b)
