@@ -2,7 +2,7 @@
 import { atomsOf, namesInTraces } from '../../src/mapping/Atoms.ts'
 import { compileRaftSpec, fullRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { alphaArguments } from '../../src/conform/transitions/Bindings.ts'
+import { alphaArguments } from '../../src/conform/Bindings.ts'
 import {
   partOf,
   projectionOf,

@@ -1,6 +1,6 @@
 /** Formats the results of `conform`, which compares the core with the TLA+ specification. */
-import type { ActionRow, ConformResult } from '../conform/transitions/conform.ts'
-import type { ConformMismatch } from '../conform/transitions/Mismatch.ts'
+import type { ActionRow, ConformResult } from '../conform/conform.ts'
+import type { ConformMismatch } from '../conform/Mismatch.ts'
 import { count, duration, plural } from './Format.ts'
 import { type Column, showTable } from './Table.ts'
 

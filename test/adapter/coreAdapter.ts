@@ -6,7 +6,7 @@
 import { tryCatch } from 'fp-ts/lib/Either.js'
 import { isNone, none } from 'fp-ts/lib/Option.js'
 import type { AdapterProcess } from '../../src/adapter/Client.ts'
-import { eventsIn } from '../../src/conform/transitions/StepReplay.ts'
+import { eventsIn } from '../../src/conform/StepReplay.ts'
 import { bind, kindOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { afterCrash, diskAfter, emptyDisk, initialServer, afterWrite } from '../../src/raft/Disk.ts'

@@ -1,6 +1,6 @@
 import test from 'ava'
-import type { ConformResult } from '../../src/conform/transitions/conform.ts'
-import type { ConformMismatch } from '../../src/conform/transitions/Mismatch.ts'
+import type { ConformResult } from '../../src/conform/conform.ts'
+import type { ConformMismatch } from '../../src/conform/Mismatch.ts'
 import {
   conformanceToJson,
   isPassing,

@@ -3,11 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import {
-  excludedActions,
-  withoutReplacedActions,
-} from '../../src/conform/transitions/excludedActions.ts'
-import type { RandomRuns } from '../../src/conform/transitions/RandomRuns.ts'
+import { excludedActions, withoutReplacedActions } from '../../src/conform/excludedActions.ts'
+import type { RandomRuns } from '../../src/conform/RandomRuns.ts'
 import {
   type ModelConfig,
   compileSpecification,

@@ -1,7 +1,7 @@
 /** Evaluates an action of the specification in the state of a playground cluster. */
 import { createSpecCache, fullRaft } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { alphaArguments } from '../../../src/conform/transitions/Bindings.ts'
+import { alphaArguments } from '../../../src/conform/Bindings.ts'
 import { atomsOf, namesInTraces } from '../../../src/mapping/Atoms.ts'
 import { projectionOf, type SpecVariables } from '../../../src/mapping/Projection.ts'
 import { loadSpecification } from '../../../src/tla/Embedding.ts'

@@ -1,15 +1,12 @@
 /** Loads one of the bundled models and compares the specification with the Raft core on it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import {
-  excludedActions,
-  withoutReplacedActions,
-} from '../../conform/transitions/excludedActions.ts'
-import { memoSpecRunner } from '../../conform/transitions/memoSpecRunner.ts'
-import { directSpecRunner } from '../../conform/transitions/directSpecRunner.ts'
-import { failuresOf } from '../../conform/transitions/verdict.ts'
-import { conform, type ConformModel } from '../../conform/transitions/conform.ts'
-import type { ConformProgress } from '../../conform/transitions/Search.ts'
+import { excludedActions, withoutReplacedActions } from '../../conform/excludedActions.ts'
+import { memoSpecRunner } from '../../conform/memoSpecRunner.ts'
+import { directSpecRunner } from '../../conform/directSpecRunner.ts'
+import { failuresOf } from '../../conform/verdict.ts'
+import { conform, type ConformModel } from '../../conform/conform.ts'
+import type { ConformProgress } from '../../conform/Search.ts'
 import { showFalseConjunct } from '../../report/FalseConjunct.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
 import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'

@@ -3,8 +3,8 @@ import { Argument, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { neverOccurring } from '../../conform/transitions/verdict.ts'
-import type { ConformProgress } from '../../conform/transitions/Search.ts'
+import { neverOccurring } from '../../conform/verdict.ts'
+import type { ConformProgress } from '../../conform/Search.ts'
 import {
   type ModelComparison,
   conformanceToJson,

@@ -1,7 +1,7 @@
 /** A pool of worker threads for `conform`. Each model is compared entirely within one worker. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { ConformProgress } from '../../conform/transitions/Search.ts'
+import type { ConformProgress } from '../../conform/Search.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
 import type { CatalogModel } from './modelCatalog.ts'
 import type { Problem } from '../Problem.ts'

@@ -3,10 +3,10 @@
  * the actions that `step` reports in the specification must produce the same state and messages as
  * `step` did.
  */
-import type { Event } from '../../raft/Event.ts'
-import type { Constants } from '../../raft/Server.ts'
-import { actionsByEvent, eventActions } from '../../raft/step.ts'
-import { type Domains, isPossible } from '../../mapping/Correspondence.ts'
+import type { Event } from '../raft/Event.ts'
+import type { Constants } from '../raft/Server.ts'
+import { actionsByEvent, eventActions } from '../raft/step.ts'
+import { type Domains, isPossible } from '../mapping/Correspondence.ts'
 import {
   cannotEvaluate,
   isBlockedByEnvironment,

@@ -1,12 +1,12 @@
 import test from 'ava'
-import { checkAppliedEntries } from '../../../src/conform/transitions/AppliedEntries.ts'
-import { initialServer } from '../../../src/raft/Disk.ts'
-import { type Effect, resetElectionTimer } from '../../../src/raft/Effect.ts'
-import { entryAt, type Entry, fromEntries } from '../../../src/raft/Log.ts'
-import { constantsOf, type Server } from '../../../src/raft/Server.ts'
-import type { ClientResponse } from '../../../src/raft/StateMachine.ts'
-import { applicationMutants } from '../../mutants/Application.ts'
-import { makeModels, killByConform } from '../../mutants/kill.ts'
+import { checkAppliedEntries } from '../../src/conform/AppliedEntries.ts'
+import { initialServer } from '../../src/raft/Disk.ts'
+import { type Effect, resetElectionTimer } from '../../src/raft/Effect.ts'
+import { entryAt, type Entry, fromEntries } from '../../src/raft/Log.ts'
+import { constantsOf, type Server } from '../../src/raft/Server.ts'
+import type { ClientResponse } from '../../src/raft/StateMachine.ts'
+import { applicationMutants } from '../mutants/Application.ts'
+import { makeModels, killByConform } from '../mutants/kill.ts'
 
 const log = fromEntries([
   { term: 1, value: 'x' },

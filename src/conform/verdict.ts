@@ -2,7 +2,7 @@
  * Guards against vacuous success by checking that a comparison covered the expected states and
  * actions.
  */
-import { type BoundName, boundNames } from '../../mapping/Correspondence.ts'
+import { type BoundName, boundNames } from '../mapping/Correspondence.ts'
 import type { ConformResult } from './conform.ts'
 
 /** A model's expected counts, as measured by TLC, and the actions that it excludes. */

@@ -3,17 +3,17 @@
  * model the core's `Effect` values, so comparing states would not catch a core that advances
  * lastApplied correctly but emits the wrong entry.
  */
-import type { Effect } from '../../raft/Effect.ts'
+import type { Effect } from '../raft/Effect.ts'
 import {
   type Entry,
   entryAt,
   isConfigurationEntry,
   isRegistration,
   isSessionRequest,
-} from '../../raft/Log.ts'
-import type { Index, Server } from '../../raft/Server.ts'
-import type { ClientResponse } from '../../raft/StateMachine.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
+} from '../raft/Log.ts'
+import type { Index, Server } from '../raft/Server.ts'
+import type { ClientResponse } from '../raft/StateMachine.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 
 type Apply = Effect & { readonly _tag: 'Apply' }
 

@@ -2,9 +2,9 @@
  * Turns a mismatch found by `conform` into a readable report, with a counterexample and the
  * variable values in the specification and in the core.
  */
-import type { Arguments } from '../../raft/Actions.ts'
-import { show, type StateTable, pathTo } from '../../tla/Embedding.ts'
-import { type BoundAction, parametersOf } from '../../mapping/Correspondence.ts'
+import type { Arguments } from '../raft/Actions.ts'
+import { show, type StateTable, pathTo } from '../tla/Embedding.ts'
+import { type BoundAction, parametersOf } from '../mapping/Correspondence.ts'
 import { runSpec, sameRow, type Sides } from './Comparison.ts'
 import type { ConformFinding } from './Finding.ts'
 

@@ -2,10 +2,10 @@
  * Checks the core's responses to read-only queries (§8). The specification models only read rounds,
  * so comparing states would not catch a core that responds too early or at the wrong index.
  */
-import { answerRead, type Effect } from '../../raft/Effect.ts'
-import type { Label } from '../../raft/Actions.ts'
-import type { Server } from '../../raft/Server.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
+import { answerRead, type Effect } from '../raft/Effect.ts'
+import type { Label } from '../raft/Actions.ts'
+import type { Server } from '../raft/Server.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 
 /**
  * Returns the read responses that an action must emit: one for ServeRead and ServeLeaseRead, and

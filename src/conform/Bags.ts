@@ -3,12 +3,12 @@
  * this bag can be compared with the specification's `messages`. Bags, messages, and changes to bags
  * are identified by integer IDs.
  */
-import { makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
-import type { Message } from '../../raft/Message.ts'
-import type { InFlightMessages, SpecProjection } from '../../mapping/Projection.ts'
-import { numberOf, mappingOf } from '../../mapping/readValue.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
+import { makeValueIds, type ValueIds } from '../tla/Embedding.ts'
+import type { Value } from '../tla/Tla.ts'
+import type { Message } from '../raft/Message.ts'
+import type { InFlightMessages, SpecProjection } from '../mapping/Projection.ts'
+import { numberOf, mappingOf } from '../mapping/readValue.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs } from './IntPairs.ts'
 

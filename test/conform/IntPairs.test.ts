@@ -1,6 +1,6 @@
 import test from 'ava'
 import fc from 'fast-check'
-import { makeIntPairs } from '../../../src/conform/transitions/IntPairs.ts'
+import { makeIntPairs } from '../../src/conform/IntPairs.ts'
 
 const key = (a: number, b: number): string => `${String(a)},${String(b)}`
 

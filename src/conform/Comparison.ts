@@ -3,10 +3,10 @@
  * whether the action is enabled, on the next state, and on the messages sent. This is the inner
  * loop of `conform`.
  */
-import { TlaError } from '../../tla/Embedding.ts'
-import type { Message } from '../../raft/Message.ts'
-import { boundNames } from '../../mapping/Correspondence.ts'
-import { environmentGuards } from '../../mapping/Environment.ts'
+import { TlaError } from '../tla/Embedding.ts'
+import type { Message } from '../raft/Message.ts'
+import { boundNames } from '../mapping/Correspondence.ts'
+import { environmentGuards } from '../mapping/Environment.ts'
 import type { Bags } from './Bags.ts'
 import type { Bindings, ActionInstance } from './Bindings.ts'
 import type { CoreResult, CoreRules } from './CoreRules.ts'

@@ -1,10 +1,10 @@
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { conform, type ConformResult } from '../../../src/conform/transitions/conform.ts'
-import { directSpecRunner } from '../../../src/conform/transitions/directSpecRunner.ts'
-import type { Rules } from '../../../src/raft/Actions.ts'
-import { quorumMutants } from '../../mutants/Quorum.ts'
-import { configText, loadModel } from '../../spec/loadModel.ts'
+import { conform, type ConformResult } from '../../src/conform/conform.ts'
+import { directSpecRunner } from '../../src/conform/directSpecRunner.ts'
+import type { Rules } from '../../src/raft/Actions.ts'
+import { quorumMutants } from '../mutants/Quorum.ts'
+import { configText, loadModel } from '../spec/loadModel.ts'
 
 const random = { runs: 2, steps: 400 }
 const { machine } = await loadModel(configText('RandomBasic'))

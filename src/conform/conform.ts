@@ -5,7 +5,7 @@
  * search is compared in random runs instead.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { State, Value } from '../../tla/Tla.ts'
+import type { State, Value } from '../tla/Tla.ts'
 import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
 import { compareRandomRuns, type RandomRuns } from './RandomRuns.ts'
@@ -28,7 +28,7 @@ import {
   isPossible,
   type ActionKind,
   kindOf,
-} from '../../mapping/Correspondence.ts'
+} from '../mapping/Correspondence.ts'
 
 export interface ConformModel {
   readonly name: string

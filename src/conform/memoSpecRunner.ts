@@ -4,8 +4,8 @@ import {
   type Memo,
   type MemoInstance,
   writeSuccessor,
-} from '../../tla/Embedding.ts'
-import type { CompiledSpec } from '../../tla/Tla.ts'
+} from '../tla/Embedding.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { makeRowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'

@@ -2,7 +2,7 @@
  * The interface through which `conform` evaluates one action instance of the specification in one
  * state. It has two equivalent implementations, one that evaluates directly and one that memoizes.
  */
-import type { CompiledSpec, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, Value } from '../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import type { RowSpace } from './RowSpace.ts'
 

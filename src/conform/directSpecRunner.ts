@@ -1,5 +1,5 @@
-import { makeValueIds } from '../../tla/Embedding.ts'
-import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
+import { makeValueIds } from '../tla/Embedding.ts'
+import type { Action, CompiledSpec, State, Value } from '../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { makeRowSpace, type RowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'

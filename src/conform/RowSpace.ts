@@ -2,8 +2,8 @@
  * Encodes a state of the specification as a row: an Int32Array with one cell per variable, holding
  * the ID of that variable's value.
  */
-import type { ValueIds } from '../../tla/Embedding.ts'
-import type { Specification, Value } from '../../tla/Tla.ts'
+import type { ValueIds } from '../tla/Embedding.ts'
+import type { Specification, Value } from '../tla/Tla.ts'
 
 export interface RowSpace {
   readonly width: number

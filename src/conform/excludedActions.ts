@@ -2,8 +2,8 @@
  * A model excludes an action by overriding it in its configuration, as in `AppendEntries <-
  * Never3`.
  */
-import type { ModelConfig } from '../../tla/Embedding.ts'
-import { boundNames } from '../../mapping/Correspondence.ts'
+import type { ModelConfig } from '../tla/Embedding.ts'
+import { boundNames } from '../mapping/Correspondence.ts'
 
 const names: ReadonlySet<string> = new Set(boundNames)
 

@@ -1,8 +1,8 @@
 /** Prepares the specification and the core for a comparison on one model. */
-import type { Rules } from '../../raft/Actions.ts'
-import { type Atoms, atomsOf, numberConstant } from '../../mapping/Atoms.ts'
-import type { Domains } from '../../mapping/Correspondence.ts'
-import { type SpecProjection, projectionOf } from '../../mapping/Projection.ts'
+import type { Rules } from '../raft/Actions.ts'
+import { type Atoms, atomsOf, numberConstant } from '../mapping/Atoms.ts'
+import type { Domains } from '../mapping/Correspondence.ts'
+import { type SpecProjection, projectionOf } from '../mapping/Projection.ts'
 import { makeBags } from './Bags.ts'
 import { makeBindings } from './Bindings.ts'
 import type { Sides } from './Comparison.ts'

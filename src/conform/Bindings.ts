@@ -1,9 +1,9 @@
 /**
  * Enumerates a model's action instances (actions with all parameters bound) and gives each an ID.
  */
-import type { Arguments } from '../../raft/Actions.ts'
-import type { Value } from '../../tla/Tla.ts'
-import type { Atoms, Names } from '../../mapping/Atoms.ts'
+import type { Arguments } from '../raft/Actions.ts'
+import type { Value } from '../tla/Tla.ts'
+import type { Atoms, Names } from '../mapping/Atoms.ts'
 import {
   type BoundAction,
   boundNames,
@@ -14,7 +14,7 @@ import {
   type ActionKind,
   kindOf,
   parametersOf,
-} from '../../mapping/Correspondence.ts'
+} from '../mapping/Correspondence.ts'
 import type { Bags } from './Bags.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 

@@ -3,11 +3,11 @@
  * only one server's state, so they are memoized by these IDs. Lookup tables split a cluster state
  * into server states and join them again.
  */
-import { type Interner, makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
-import type { Disk, Server } from '../../raft/Server.ts'
-import { contentOf } from '../../raft/Log.ts'
-import type { Atoms } from '../../mapping/Atoms.ts'
+import { type Interner, makeValueIds, type ValueIds } from '../tla/Embedding.ts'
+import type { Value } from '../tla/Tla.ts'
+import type { Disk, Server } from '../raft/Server.ts'
+import { contentOf } from '../raft/Log.ts'
+import type { Atoms } from '../mapping/Atoms.ts'
 import {
   partOf,
   type SpecProjection,
@@ -15,10 +15,10 @@ import {
   serverValues,
   type ServerVariable,
   serverVariables,
-} from '../../mapping/Projection.ts'
+} from '../mapping/Projection.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs, type IntPairs } from './IntPairs.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
+import { sameStructure } from '../mapping/sameStructure.ts'
 import type { RowSpace } from './RowSpace.ts'
 
 export interface ServerStates {

@@ -3,7 +3,7 @@
  * states that are out of reach for an exhaustive search: large clusters, long logs, and messages
  * that arrive several terms late.
  */
-import { rowHash } from '../../tla/Embedding.ts'
+import { rowHash } from '../tla/Embedding.ts'
 import type { ConformFinding } from './Finding.ts'
 import { randomSchedule } from './RandomSchedule.ts'
 import { goTo, isFinding, PROGRESS_INTERVAL, report, type Search, visit } from './Search.ts'

@@ -6,10 +6,10 @@
  * A run is divided into phases. Each phase has its own network partition and batch size, and scales
  * each rate by a random factor, so that slow disks, bursts of requests and repeated elections occur.
  */
-import { type BoundAction, type BoundName, boundNames } from '../../mapping/Correspondence.ts'
-import type { Message } from '../../raft/Message.ts'
-import type { Server, ServerId } from '../../raft/Server.ts'
-import { newRng, type Rng } from '../../sim/Rng.ts'
+import { type BoundAction, type BoundName, boundNames } from '../mapping/Correspondence.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Server, ServerId } from '../raft/Server.ts'
+import { newRng, type Rng } from '../sim/Rng.ts'
 import type { Bindings } from './Bindings.ts'
 import type { ConformSetup } from './setUp.ts'
 

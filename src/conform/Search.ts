@@ -1,9 +1,9 @@
 /** The state and the operations that the breadth-first search and the random runs share. */
-import { boundNames, kindOf } from '../../mapping/Correspondence.ts'
-import type { Rules } from '../../raft/Actions.ts'
-import { initialServer } from '../../raft/Disk.ts'
-import { makeStateTable, rowHash, type StateTable } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
+import { boundNames, kindOf } from '../mapping/Correspondence.ts'
+import type { Rules } from '../raft/Actions.ts'
+import { initialServer } from '../raft/Disk.ts'
+import { makeStateTable, rowHash, type StateTable } from '../tla/Embedding.ts'
+import type { Value } from '../tla/Tla.ts'
 import {
   type InstanceCounts,
   type CurrentState,
