@@ -5,7 +5,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { MAX_ELECTION_TIMEOUTS } from '../src/sim/Elections.ts'
+import { MAX_ELECTION_TIMEOUTS } from '../docs/site/timing/Elections.ts'
 import { showTable } from '../src/report/Table.ts'
 import { count } from '../src/report/Format.ts'
 import { printLine, reportError, parseIntegerOption } from './running/CommandLine.ts'

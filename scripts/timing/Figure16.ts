@@ -1,5 +1,5 @@
 /** Simulates the experiment in Figure 16 of the paper: the time to replace a crashed leader. */
-import { type ElectionTiming, timeWithoutLeaderMs } from '../../src/sim/Elections.ts'
+import { type ElectionTiming, timeWithoutLeaderMs } from '../../docs/site/timing/Elections.ts'
 
 /** The percentiles to report, which are also the columns of `published`. */
 export const PERCENTILES = [0, 10, 25, 50, 75, 90, 99, 100] as const

@@ -2,7 +2,7 @@
  * Simulates a five-server cluster under steady client load, and crashes its leader halfway through.
  */
 import { defaultConfig } from '../../../src/sim/Config.ts'
-import type { ElectionTiming } from '../../../src/sim/Elections.ts'
+import type { ElectionTiming } from './Elections.ts'
 import { run, start } from '../../../src/sim/Simulation.ts'
 import { newWorld, nodeOf } from '../../../src/sim/World.ts'
 

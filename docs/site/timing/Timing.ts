@@ -4,7 +4,7 @@
  */
 import { defineComponent, h, onBeforeUnmount, shallowRef, type VNode } from 'vue'
 import { duration } from '../../../src/report/Format.ts'
-import { MAX_ELECTION_TIMEOUTS, timeWithoutLeaderMs } from '../../../src/sim/Elections.ts'
+import { MAX_ELECTION_TIMEOUTS, timeWithoutLeaderMs } from './Elections.ts'
 import { type FailoverRun, simulateFailover, DURATION_MS } from './FailoverRun.ts'
 import './timing.css'
 

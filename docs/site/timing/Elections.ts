@@ -3,15 +3,15 @@
  * Like the paper's experiment, this is a worst case. The last heartbeat reaches all followers at
  * the same time, and two of the four followers cannot win because their logs are shorter.
  */
-import type { RangeMs } from '../host/HostSettings.ts'
-import { emptyDisk } from '../raft/Disk.ts'
-import { fromEntries } from '../raft/Log.ts'
-import { namesOf } from '../trace/RaftTrace.ts'
-import { type SimulationConfig, defaultConfig } from './Config.ts'
-import { boot } from './Machine.ts'
-import { US_PER_MS } from './Rng.ts'
-import { run } from './Simulation.ts'
-import { newWorld, type SimulatedWorld } from './World.ts'
+import type { RangeMs } from '../../../src/host/HostSettings.ts'
+import { emptyDisk } from '../../../src/raft/Disk.ts'
+import { fromEntries } from '../../../src/raft/Log.ts'
+import { namesOf } from '../../../src/trace/RaftTrace.ts'
+import { type SimulationConfig, defaultConfig } from '../../../src/sim/Config.ts'
+import { boot } from '../../../src/sim/Machine.ts'
+import { US_PER_MS } from '../../../src/sim/Rng.ts'
+import { run } from '../../../src/sim/Simulation.ts'
+import { newWorld, type SimulatedWorld } from '../../../src/sim/World.ts'
 
 /** The timing parameters of the experiment, in milliseconds. */
 export type ElectionTiming = Pick<SimulationConfig, 'electionTimeout' | 'delay' | 'disk'>
