@@ -15,3 +15,8 @@ export const EXIT_FAILED: ExitCode = 1
 export const EXIT_INVALID_INPUT: ExitCode = 2
 /** The command could not reach a verdict, usually because it hit a resource limit. */
 export const EXIT_INCONCLUSIVE: ExitCode = 3
+
+/** Returns the most severe exit code: invalid input, then failure, inconclusive and success. */
+export const mostSevere = (codes: readonly ExitCode[]): ExitCode =>
+  [EXIT_INVALID_INPUT, EXIT_FAILED, EXIT_INCONCLUSIVE].find((code) => codes.includes(code)) ??
+  EXIT_OK

@@ -44,7 +44,7 @@ const showFields = (title: string, lists: readonly (readonly [string, string])[]
     .map(([group, fields], k) => `  ${(k === 0 ? title : '').padEnd(15)} ${group}: ${fields}`)
 
 /** Formats the actions taken and fields compared, and lists those that never occurred. */
-export const showCoverage = (coverage: CoverageReport): readonly string[] => {
+const showCoverage = (coverage: CoverageReport): readonly string[] => {
   const { fields, fieldsNeverObserved } = coverage
   const groups = ['state', 'message', 'sent'].map((group) => {
     const ofGroup = (names: readonly string[]): readonly string[] =>

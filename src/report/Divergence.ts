@@ -15,7 +15,7 @@ import { abbreviate, count, plural } from './Format.ts'
 import { describeDeviation, showFigure2Rule } from './DivergenceSummary.ts'
 
 /** Formats the expected and observed values of one field as an indented line. */
-export const showDifference = ({ field, expected, observed }: FieldDifference): string =>
+const showDifference = ({ field, expected, observed }: FieldDifference): string =>
   `      ${field}: expected ${expected}, observed ${observed}`
 
 const showBlockedReceive = (wait: BlockedReceive): readonly string[] => {

@@ -2,13 +2,12 @@
 import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
-import type { ReportedRun } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
 import { outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import type { TraceFileResult } from '../processTraces.ts'
+import type { RunOutcome } from './checkEach.ts'
 import { outputPath } from '../Subcommand.ts'
 import { MAX_SHOWN_STEPS } from '../../check/runs/searchRun.ts'
 
@@ -56,10 +55,7 @@ export const htmlOption = (): Option =>
     `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
   ).argParser(outputPath)
 
-const outcomeOfResult = (
-  { file, outcome }: TraceFileResult<ReportedRun>,
-  verbose?: boolean,
-): TraceOutcome =>
+const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): TraceOutcome =>
   E.isRight(outcome)
     ? outcomeOf(outcome.right, verbose)
     : unusable(outcome.left.file ?? file, outcome.left.line, outcome.left.message)
@@ -67,7 +63,7 @@ const outcomeOfResult = (
 const writeHtmlReport = async (
   io: Io,
   file: string,
-  results: readonly TraceFileResult<ReportedRun>[],
+  results: readonly RunOutcome[],
 ): Promise<E.Either<Problem, void>> => {
   const traces = RA.rights(results.map(({ outcome }) => outcome))
   const shown = traces.find(({ verdict }) => verdict !== 'passed') ?? traces[0]
@@ -84,7 +80,7 @@ const writeHtmlReport = async (
 export const writeReports = async (
   io: Io,
   { junit, html, verbose }: ReportOptions,
-  results: readonly TraceFileResult<ReportedRun>[],
+  results: readonly RunOutcome[],
 ): Promise<readonly Problem[]> => {
   const outcomes = results.map((result) => outcomeOfResult(result, verbose))
   return RA.lefts([

@@ -1,0 +1,106 @@
+/** Checks the runs that are named on the command line, for `check` and `progress`. */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
+import type { ReportedRun } from '../../report/Check.ts'
+import { plural } from '../../report/Format.ts'
+import { EXIT_INVALID_INPUT, type ExitCode, mostSevere } from '../ExitCode.ts'
+import type { Io } from '../io/Io.ts'
+import { type Problem, showProblem } from '../Problem.ts'
+import { statusLine } from '../statusLine.ts'
+import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
+import { expandDirectories, sourceOf } from '../traceFiles.ts'
+import { validateCauseFile, writeCauseFile } from './causeFile.ts'
+import { follow } from './follow.ts'
+
+export type CheckFilesOptions = CheckRunsOptions &
+  CommonOptions & { readonly cause?: string; readonly follow?: boolean }
+
+/** The outcome of checking one run. */
+export interface RunOutcome {
+  readonly file: string
+  readonly outcome: E.Either<Problem, ReportedRun>
+}
+
+/** Defines how a command reports its runs. */
+interface Presenter {
+  readonly exit: (run: ReportedRun) => ExitCode
+  readonly show: (run: ReportedRun) => readonly string[]
+  readonly toJson: (run: ReportedRun) => unknown
+  /** Returns the lines that follow the outcomes of several runs. */
+  readonly summarize?: (results: readonly RunOutcome[]) => readonly string[]
+  /** Writes any reports that cover all runs. Returns a `Problem` for each write that failed. */
+  readonly report?: (results: readonly RunOutcome[]) => Promise<readonly Problem[]>
+}
+
+const LINE_NOT_CHECKED =
+  'cannot explain this line because it is not an event that the checker processed; choose an event before the line where checking stopped'
+
+/** Checks one run and writes the files that the options request. */
+const checkOne = async (
+  io: Io,
+  { name, check }: PendingRun,
+  options: CheckFilesOptions,
+): Promise<E.Either<Problem, ReportedRun>> => {
+  const started = io.now()
+  const checked = await check()
+  if (E.isLeft(checked)) return checked
+  // In a trace with several Raft groups, the line belongs to only one of the runs.
+  const { explanation, run } = checked.right
+  if (options.explain !== undefined && explanation === undefined && run.group === undefined)
+    return E.left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
+  const seconds = (io.now() - started) / 1000
+  if (options.cause === undefined) return E.right({ ...checked.right, seconds })
+  return pipe(
+    await writeCauseFile(io, options.cause, checked.right, options),
+    E.map((written) => ({ ...checked.right, seconds, written })),
+  )
+}
+
+/** Groups complete files into runs. */
+const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
+  const expanded = await expandDirectories(io, paths)
+  if (E.isLeft(expanded)) return expanded
+  const files = expanded.right
+  const sources = await Promise.all(files.map((file) => sourceOf(io, file)))
+  return checkRuns(sources, options)
+}
+
+/**
+ * Groups files and directories into runs, checks each run, and prints its outcome. An invalid run
+ * does not stop the others. Returns the most severe exit code.
+ */
+export const checkEach = async (
+  paths: readonly string[],
+  options: CheckFilesOptions,
+  io: Io,
+  { exit, show, toJson, summarize, report }: Presenter,
+): Promise<ExitCode> => {
+  const status = statusLine(io)
+  const onProgress = (events: number) => status.update(() => `${plural(events, 'event')} read`)
+  const runs = await (options.follow
+    ? follow(io, paths, options)
+    : runsIn(io, paths, { ...options, onProgress }))
+  if (E.isLeft(runs)) return reportProblem(io, options, runs.left)
+  const invalid = options.cause && (await validateCauseFile(io, options.cause, runs.right.length))
+  if (invalid) return reportProblem(io, options, invalid)
+
+  const results: RunOutcome[] = []
+  // A file that is named twice is checked once.
+  for (const [file, run] of new Map(runs.right.map((each) => [each.name, each]))) {
+    const outcome = await checkOne(io, run, options).finally(status.clear)
+    results.push({ file, outcome })
+    if (E.isLeft(outcome)) io.stderr(showProblem(outcome.left))
+    else if (!options.json) await io.stdout(show(outcome.right))
+  }
+  const documentOf = ({ file, outcome }: RunOutcome) =>
+    E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
+  if (options.json) await printJson(io, results.map(documentOf))
+  else if (summarize !== undefined && results.length > 1) await io.stdout(summarize(results))
+  const problems = (await report?.(results)) ?? []
+  for (const problem of problems) io.stderr(showProblem(problem))
+  if (problems.length > 0) return EXIT_INVALID_INPUT
+  return mostSevere(
+    results.map(({ outcome }) => (E.isLeft(outcome) ? EXIT_INVALID_INPUT : exit(outcome.right))),
+  )
+}
