@@ -11,7 +11,7 @@ import { showFalseConjunct } from '../../report/FalseConjunct.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
 import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import type { ConformTask } from './conformPool.ts'
+import type { CatalogModel } from './modelCatalog.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { compileModel } from '../spec/SpecFiles.ts'
@@ -29,7 +29,7 @@ const explainWith =
  */
 export const compareModel = async (
   io: Io,
-  { model, memo }: ConformTask,
+  model: CatalogModel,
   progress: (progress: ConformProgress) => void,
 ): Promise<E.Either<Problem, ModelComparison>> => {
   const started = io.now()
@@ -46,9 +46,7 @@ export const compareModel = async (
       name,
       // A random run rarely repeats a state, so memoization would only slow it down.
       spec:
-        memo && random === undefined
-          ? memoSpecRunner(compiled.right)
-          : directSpecRunner(compiled.right),
+        random === undefined ? memoSpecRunner(compiled.right) : directSpecRunner(compiled.right),
       leavesOut,
       random,
       explain: explainWith(compiled.right),

@@ -29,7 +29,6 @@ import {
 } from '../Subcommand.ts'
 
 export interface ConformCommandOptions extends CommonOptions {
-  readonly memo: boolean
   readonly upTo: number
   readonly workers?: number
 }
@@ -96,15 +95,14 @@ const makeProgress = (io: Io, models: readonly CatalogModel[]) => {
 /** Compares up to `workers` models in parallel. Returns all results, or the first `Problem`. */
 const compareAll = async (
   models: readonly CatalogModel[],
-  memo: boolean,
   workers: number,
   io: Io,
 ): Promise<E.Either<Problem, readonly ModelComparison[]>> => {
   const progressLine = makeProgress(io, models)
   const pool = workers === 1 ? undefined : await startPool(workers)
-  const task: RunTask = pool?.run ?? ((request, update) => compareModel(io, request, update))
+  const task: RunTask = pool?.run ?? ((model, update) => compareModel(io, model, update))
   const compare = (model: CatalogModel) => () =>
-    task({ model, memo }, (now) => {
+    task(model, (now) => {
       progressLine.update(model.name, now)
     })
   const traverse = pool === undefined ? TE.traverseSeqArray : TE.traverseArray
@@ -140,7 +138,7 @@ export const run = async (
   const compared = await pipe(
     () => readCatalog(io),
     TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
-    TE.flatMap((models) => () => compareAll(models, options.memo, workersFor(models), io)),
+    TE.flatMap((models) => () => compareAll(models, workersFor(models), io)),
   )()
   if (E.isLeft(compared)) return reportProblem(io, options, compared.left)
   const all = names.length === 0 ? compared.right : []
@@ -192,7 +190,6 @@ export const conformCommand: Subcommand = (io, finish) =>
         .default(DEFAULT_MAX_STATES)
         .argParser((text) => (text === 'all' ? Infinity : integer(1, 1e9)(text))),
     )
-    .addOption(new Option('--no-memo', 'disable memoization (same results, but slower)'))
     .addOption(
       new Option(
         '--workers <n>',

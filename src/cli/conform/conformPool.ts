@@ -6,19 +6,14 @@ import type { ModelComparison } from '../../report/Conformance.ts'
 import type { CatalogModel } from './modelCatalog.ts'
 import type { Problem } from '../Problem.ts'
 
-export interface ConformTask {
-  readonly model: CatalogModel
-  readonly memo: boolean
-}
-
 /** The message sent to a worker, with the port on which the worker reports its progress. */
 export interface PostedTask {
-  readonly task: ConformTask
+  readonly model: CatalogModel
   readonly port: MessagePort
 }
 
 export type RunTask = (
-  task: ConformTask,
+  model: CatalogModel,
   progress: (progress: ConformProgress) => void,
 ) => Promise<Either<Problem, ModelComparison>>
 
@@ -41,12 +36,12 @@ export const startPool = async (workers: number): Promise<Pool> => {
     maxThreads: workers,
   })
   return {
-    run: async (task, progress) => {
+    run: async (model, progress) => {
       const { port1, port2 } = new MessageChannel()
       port1.on('message', (message: unknown) => {
         if (isProgress(message)) progress(message)
       })
-      const posted: PostedTask = { task, port: port2 }
+      const posted: PostedTask = { model, port: port2 }
       try {
         const result: unknown = await pool.run(posted, { transferList: [port2] })
         return result as Either<Problem, ModelComparison>

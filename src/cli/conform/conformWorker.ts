@@ -10,9 +10,9 @@ import type { Problem } from '../Problem.ts'
 const io = nodeIo()
 
 export const compareInWorker = ({
-  task,
+  model,
   port,
 }: PostedTask): Promise<Either<Problem, ModelComparison>> =>
-  compareModel(io, task, (progress) => {
+  compareModel(io, model, (progress) => {
     port.postMessage(progress)
   })

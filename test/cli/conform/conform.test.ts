@@ -72,14 +72,6 @@ test.serial(
   },
 )
 
-test.serial('--no-memo produces the same counts', async (t) => {
-  t.deepEqual(await runConform(['--no-memo', 'Small']), {
-    code: 0,
-    stdout: CONFORMING_REPORT,
-    stderr: '',
-  })
-})
-
 test.serial('--json prints the verdict and the counts of each model', async (t) => {
   const { code, stdout } = await runConform(['Small', '--json'])
   const document = JSON.parse(stdout) as {
