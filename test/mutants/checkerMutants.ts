@@ -14,41 +14,41 @@ const snapshots = [
 export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'SeveralPersists',
-    file: 'conform/transitions/CoreRules',
+    file: 'conform/CoreRules',
     passage: 'persists > 1',
     replacement: 'persists > 9',
     test: [
-      'conform/transitions/conform',
+      'conform/conform',
       'detects a rule that persists twice, even if the disk ends up correct',
     ],
   },
   {
     name: 'RecoverUnchecked',
-    file: 'conform/transitions/CoreRules',
+    file: 'conform/CoreRules',
     passage: "if (label.action === 'Restart')",
     replacement: 'if (false)',
     test: [
-      'conform/transitions/conform',
+      'conform/conform',
       'detects a Restart rule that disagrees with recovery from disk',
     ],
   },
   {
     name: 'DiskStoredUnchecked',
-    file: 'conform/transitions/ServerStates',
+    file: 'conform/ServerStates',
     passage: 'stored: disk.stored.map(contentOf)',
     replacement: 'stored: []',
     test: [
-      'conform/transitions/conform',
+      'conform/conform',
       'detects a rule that never starts its asynchronous write',
     ],
   },
   {
     name: 'InternalMayChangeNothing',
-    file: 'conform/transitions/Comparison',
+    file: 'conform/Comparison',
     passage: "kind === 'internal' && sameRow(core, current)",
     replacement: 'false',
     test: [
-      'conform/transitions/conform',
+      'conform/conform',
       'detects an internal action that changes nothing, even if both sides agree',
     ],
   },

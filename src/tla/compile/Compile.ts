@@ -53,7 +53,7 @@ const createAction = (compiler: Compiler, name: string): Action => {
 }
 
 /** Compiles every subaction of Next. Throws a TlaError if one uses an unsupported construct. */
-export const createInstances = (compiler: Compiler): readonly Instance[] =>
+const createInstances = (compiler: Compiler): readonly Instance[] =>
   splitSubactions(compiler).map((part) => {
     const run = runner(compiler, compiler.specification.next, part.path, [])
     return {

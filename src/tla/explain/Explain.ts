@@ -19,15 +19,13 @@ export interface ExplainedConjunct {
   readonly span: Span
   /** The values of the conjunct's names and subexpressions. */
   readonly values: readonly NamedValue[]
-  /** The number of conjuncts that held before this one on its branch. */
-  readonly progress: number
   /** The error message, if the conjunct could not be evaluated. */
   readonly error: string | undefined
 }
 
 export interface Disabled {
   readonly conjunct: ExplainedConjunct
-  /** The first false conjunct of each remaining branch, in descending order of `progress`. */
+  /** The first false conjunct of each remaining branch, ordered by how many conjuncts held. */
   readonly others: readonly ExplainedConjunct[]
 }
 
@@ -39,7 +37,6 @@ const explainFailure = (
   text: sourceText(compiled.specification, failure.expr.span),
   span: failure.expr.span,
   values: valuesIn(compiled, failure, state),
-  progress: failure.progress,
   error: failure.error,
 })
 

@@ -13,7 +13,6 @@ import type { FailedBranch } from './Walk.ts'
 export interface NamedValue {
   /** The source text of the name or subexpression. */
   readonly text: string
-  readonly value: Value
   readonly shown: string
 }
 
@@ -54,7 +53,7 @@ export const valuesIn = (
     if (found.size >= maxValues || found.has(text) || text === '') return
     try {
       const value = evaluateIn(compilerOf(compiled), part, failure.env, state, failure.next)
-      if (hasValue(value)) found.set(text, { text, value, shown: show(value) })
+      if (hasValue(value)) found.set(text, { text, shown: show(value) })
     } catch (error) {
       if (!(error instanceof TlaError)) throw error
     }
