@@ -1,6 +1,6 @@
 /** Runs TLC, the reference TLA+ model checker, for `explore --engine tlc`. */
 import { spawn } from 'node:child_process'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -21,12 +21,6 @@ export type TlcRequest = SpecFiles & {
    * Enables distributed mode. The server listens on this address, and one local worker joins it.
    */
   readonly distributed?: string | undefined
-}
-
-export type TlcRun = {
-  readonly outcome: ExplorationOutcome
-  /** The peak memory use of the Java process in bytes, or undefined if it is not available. */
-  readonly peakMemory: number | undefined
 }
 
 const JAR_MISSING =
@@ -51,40 +45,6 @@ export const findTlcJar = async (
   return jar === undefined ? E.left({ message: JAR_MISSING }) : E.right(join(directory, jar))
 }
 
-const MEMORY_INTERVAL_MS = 100
-
-/**
- * Returns the peak resident set size of a process in bytes. Returns undefined on systems other than
- * Linux, or if the process has exited.
- */
-const highWaterMark = async (pid: number): Promise<number | undefined> => {
-  try {
-    const status = await readFile(`/proc/${pid}/status`, 'utf8')
-    const kilobytes = /^VmHWM:\s*(\d+) kB/m.exec(status)?.[1]
-    return kilobytes === undefined ? undefined : Number(kilobytes) * 1024
-  } catch {
-    return undefined
-  }
-}
-
-/**
- * Polls the peak memory use of a process, which cannot be read after the process exits. Returns a
- * function that stops polling and returns the last value.
- */
-const watchMemory = (pid: number | undefined) => {
-  const seen: { peak: number | undefined } = { peak: undefined }
-  const poll = async (): Promise<void> => {
-    if (pid !== undefined) seen.peak = (await highWaterMark(pid)) ?? seen.peak
-  }
-  const timer = setInterval(() => void poll(), MEMORY_INTERVAL_MS)
-  return () => {
-    clearInterval(timer)
-    return seen.peak
-  }
-}
-
-type JavaRun = { readonly output: string; readonly peakMemory: number | undefined }
-
 /**
  * Runs `java` until it exits or `signal` aborts it. Returns its combined standard output and
  * standard error, or a `Problem` if Java is not installed.
@@ -95,11 +55,10 @@ const runJava = (
   args: readonly string[],
   signal?: AbortSignal,
   onOutput?: (output: string) => void,
-): Promise<E.Either<Problem, JavaRun>> =>
+): Promise<E.Either<Problem, string>> =>
   new Promise((done, fail) => {
     const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
     let output = ''
-    const stopWatching = watchMemory(child.pid)
     const stop = (): boolean => child.kill()
     process.once('exit', stop)
     signal?.addEventListener('abort', stop)
@@ -110,7 +69,6 @@ const runJava = (
       })
     }
     child.on('error', (error) => {
-      stopWatching()
       process.off('exit', stop)
       if (systemErrorCode(error) !== 'ENOENT') fail(error)
       done(
@@ -121,7 +79,7 @@ const runJava = (
     })
     child.on('close', () => {
       process.off('exit', stop)
-      done(E.right({ output, peakMemory: stopWatching() }))
+      done(E.right(output))
     })
   })
 
@@ -168,7 +126,7 @@ const runDistributed = async (
   workDirectory: string,
   job: TlcRequest,
   cwd: string,
-): Promise<E.Either<Problem, JavaRun>> => {
+): Promise<E.Either<Problem, string>> => {
   const { distributed: address = '', spec, libraries, workers } = job
   const launcher = join(workDirectory, 'Bound.java')
   await writeFile(launcher, LAUNCHER_SOURCE)
@@ -182,12 +140,11 @@ const runDistributed = async (
   /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */
   const runWorker = async (): Promise<Problem | undefined> => {
     const run = await runJava([...start('TLCWorker', workDirectory), address], ended.signal)
-    if (ended.signal.aborted || (E.isRight(run) && workerCompleted(run.right.output)))
-      return undefined
+    if (ended.signal.aborted || (E.isRight(run) && workerCompleted(run.right))) return undefined
     ended.abort()
     return E.isLeft(run)
       ? run.left
-      : { message: 'the TLC worker failed', details: run.right.output.trim().split('\n') }
+      : { message: 'the TLC worker failed', details: run.right.trim().split('\n') }
   }
   const worker: { problem?: Promise<Problem | undefined> } = {}
   const server = await runJava(
@@ -210,17 +167,14 @@ export const runTlc = async (
   jar: string,
   job: TlcRequest,
   cwd: string,
-): Promise<E.Either<Problem, TlcRun>> => {
+): Promise<E.Either<Problem, ExplorationOutcome>> => {
   const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
   try {
     await mkdir(join(workDirectory, 'tmp'))
     const run = job.distributed === undefined ? runSingleProcess : runDistributed
     return pipe(
       await run(jar, workDirectory, job, cwd),
-      E.map(({ output, peakMemory }) => ({
-        outcome: parseTlcOutput(output, job.module),
-        peakMemory,
-      })),
+      E.map((output) => parseTlcOutput(output, job.module)),
     )
   } finally {
     await rm(workDirectory, { recursive: true, force: true })

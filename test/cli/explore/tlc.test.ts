@@ -50,9 +50,9 @@ const withPrograms = async <A>(
 test.serial('runTlc starts Java and parses its output', async (t) => {
   const run = await withPrograms({ java: fakeJava }, () => runTlc('tla2tools.jar', job, '/project'))
   if (run._tag === 'Left') return t.fail(run.left.message)
-  const { ending } = run.right.outcome
+  const { ending } = run.right
   if (ending._tag !== 'Violated' || ending.violation.kind !== 'invariant') return t.fail()
-  t.is(run.right.outcome.module, 'M')
+  t.is(run.right.module, 'M')
   t.is(ending.violation.name, '-XX:+UseParallelGC')
 })
 
@@ -62,7 +62,7 @@ test.serial(
     const printing = '#!/bin/sh\nfor argument in "$@"; do echo "$argument"; done\n'
     const run = await withPrograms({ java: printing }, () => runTlc('t.jar', job, '/project'))
     if (run._tag === 'Left') return t.fail(run.left.message)
-    const { ending } = run.right.outcome
+    const { ending } = run.right
     if (ending._tag !== 'EvaluationError') return t.fail(ending._tag)
     const given = ending.diagnostic.details ?? []
     t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
@@ -107,7 +107,7 @@ esac`
 
 test.serial('an unidentified error from distributed TLC is reported as a violation', async (t) => {
   t.like(await distributed('echo work completed; : > "$TMPDIR/joined"'), {
-    right: { outcome: { ending: { violation: { kind: 'unnamed' } } } },
+    right: { ending: { violation: { kind: 'unnamed' } } },
   })
 })
 
