@@ -137,9 +137,7 @@ export const showConformMismatch = (
       : [`  step(${step.event}) reports the actions ${step.labels.join(', ')}`]),
     ...(depth === 0 ? [] : [counterexampleHeading(difference), ...showCounterexample(difference)]),
     ...(sides.length === 0 ? [] : ['Variables that differ:', ...sides]),
-    ...(why === undefined
-      ? []
-      : ['The specification does not enable this action:', ...why.map((line) => `    ${line}`)]),
+    ...(why === undefined ? [] : ['The specification does not enable this action:', ...why]),
   ]
 }
 

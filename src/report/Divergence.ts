@@ -2,14 +2,9 @@
 import { match } from 'ts-pattern'
 import { actionOf } from '../check/deviations/DeviationNames.ts'
 import { type FieldDifference, LOG_FIELDS } from '../check/observed/Observation.ts'
-import type {
-  Divergence,
-  RenderedConjunct,
-  Reason,
-  BlockedReceive,
-} from '../check/reasons/Divergence.ts'
+import type { Divergence, Reason, BlockedReceive } from '../check/reasons/Divergence.ts'
 import { sectionOf } from '../mapping/sections.ts'
-import { showSpan } from '../tla/Embedding.ts'
+import { type ExplainedConjunct, showSpan } from '../tla/Embedding.ts'
 import { isAlwaysShown } from './alwaysShown.ts'
 import { abbreviate, count, plural } from './Format.ts'
 import { describeDeviation, showFigure2Rule } from './DivergenceSummary.ts'
@@ -36,7 +31,13 @@ const showBlockedReceive = (wait: BlockedReceive): readonly string[] => {
 export const showConjunctResult = (error: string | undefined): string =>
   error === undefined ? 'is false' : `cannot be evaluated: ${error}`
 
-const showConjunct = ({ text, span, values, error }: RenderedConjunct): readonly string[] => [
+/** Formats a false conjunct: its location and source text, then the values in it. */
+export const showConjunct = ({
+  text,
+  span,
+  values,
+  error,
+}: ExplainedConjunct): readonly string[] => [
   `      ${showSpan(span)}: ${text} ${showConjunctResult(error)}${sectionOf(span.file)}`,
   ...values.map(({ text: name, shown }) => `        ${name} = ${shown}`),
 ]
@@ -172,7 +173,7 @@ const CHANGED_BY: Readonly<Partial<Record<string, readonly string[]>>> = {
 export const falseConjunctOf = (
   { reasons }: Divergence,
   reason: Reason,
-): RenderedConjunct | undefined => {
+): ExplainedConjunct | undefined => {
   if (reason._tag === 'NotEnabled') return reason.conjuncts[0]
   if (reason._tag === 'SendsOther') return reason.because[0]
   if (reason._tag !== 'OtherState') return undefined
@@ -184,7 +185,7 @@ export const falseConjunctOf = (
 /** Without `--verbose`, a report shows only this many values of a false conjunct. */
 const MAX_VALUES = 4
 
-const showShortConjunct = ({ text, span, values, error }: RenderedConjunct): readonly string[] => [
+const showShortConjunct = ({ text, span, values, error }: ExplainedConjunct): readonly string[] => [
   `${showSpan(span)}: ${abbreviate(text.replaceAll(/\s+/g, ' '), 120)} ${showConjunctResult(error)}${sectionOf(span.file)}`,
   ...values
     .slice(0, MAX_VALUES)

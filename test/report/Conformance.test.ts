@@ -98,7 +98,7 @@ const difference: ConformMismatch = {
     },
   ],
   variables: [{ name: 'role', before: 'c', spec: '-', core: 'l' }],
-  why: ['role = "f"', '  is false'],
+  why: ['    role = "f"', '      is false'],
 }
 
 test('a mismatch shows the counterexample, the differing variables, and the false conjunct', (t) => {

@@ -1,7 +1,7 @@
 /** Explains why a trace line matches no action sequence of the specification. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import { explainDisabled, type FunctionValue } from '../../tla/Embedding.ts'
-import type { CompiledSpec, Span, Value } from '../../tla/Tla.ts'
+import { explainDisabled, type ExplainedConjunct, type FunctionValue } from '../../tla/Embedding.ts'
+import type { CompiledSpec, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
@@ -15,15 +15,6 @@ import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
 
-/** A false conjunct of an action, with the values of its subexpressions rendered as strings. */
-export interface RenderedConjunct {
-  readonly text: string
-  readonly span: Span
-  readonly values: readonly { readonly text: string; readonly shown: string }[]
-  /** The error message, if the conjunct could not be evaluated. */
-  readonly error?: string
-}
-
 /** The reason why one attempt to match a trace line failed. */
 export type Reason =
   | PlainMismatch
@@ -31,7 +22,7 @@ export type Reason =
       readonly _tag: 'NotEnabled'
       readonly action: string
       /** The first false conjunct on each branch of the action, up to `MAX_CONJUNCTS`. */
-      readonly conjuncts: readonly RenderedConjunct[]
+      readonly conjuncts: readonly ExplainedConjunct[]
     }
   | {
       readonly _tag: 'NotAllowed'
@@ -64,7 +55,7 @@ export type Reason =
       /**
        * The false conjuncts that make the action reject a request that the line shows as granted.
        */
-      readonly because: readonly RenderedConjunct[]
+      readonly because: readonly ExplainedConjunct[]
     }
   /** The per-server trace files cannot be merged, because their receives depend on each other. */
   | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
@@ -142,17 +133,9 @@ const conjunctsOf = (
   spec: CompiledSpec,
   action: string,
   { args, state }: Pick<ActionAttempt, 'args' | 'state'>,
-): readonly RenderedConjunct[] => {
+): readonly ExplainedConjunct[] => {
   const disabled = explainDisabled(spec, action, args, state)
-  if (disabled === undefined) return []
-  return [disabled.conjunct, ...disabled.others]
-    .slice(0, MAX_CONJUNCTS)
-    .map(({ text, span, values, error }) => ({
-      text,
-      span,
-      values: values.map((named) => ({ text: named.text, shown: named.shown })),
-      ...(error === undefined ? {} : { error }),
-    }))
+  return disabled ? [disabled.conjunct, ...disabled.others].slice(0, MAX_CONJUNCTS) : []
 }
 
 /**
@@ -172,7 +155,7 @@ const rejectionCauses = (
   spec: CompiledSpec,
   { action, args, state, message }: Extract<Mismatch, { readonly _tag: 'SendsOther' }>,
   differences: readonly FieldDifference[],
-): readonly RenderedConjunct[] => {
+): readonly ExplainedConjunct[] => {
   const [granted = '', condition = ''] = grantGuards[action] ?? []
   const isRejected =
     differences.some(({ field }) => field === granted) && field(message, granted) === false

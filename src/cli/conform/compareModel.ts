@@ -7,7 +7,7 @@ import { directSpecRunner } from '../../conform/directSpecRunner.ts'
 import { failuresOf } from '../../conform/verdict.ts'
 import { conform, type ConformModel } from '../../conform/conform.ts'
 import type { ConformProgress } from '../../conform/Search.ts'
-import { showFalseConjunct } from '../../report/FalseConjunct.ts'
+import { showConjunct } from '../../report/Divergence.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
 import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
@@ -20,7 +20,7 @@ const explainWith =
   (compiled: CompiledSpec): NonNullable<ConformModel['explain']> =>
   (action, args, state) => {
     const disabled = explainDisabled(compiled, action, args, state)
-    return disabled === undefined ? undefined : showFalseConjunct(disabled.conjunct)
+    return disabled === undefined ? undefined : showConjunct(disabled.conjunct)
   }
 
 /**

@@ -2,15 +2,15 @@
 import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import { deviationNamesOf } from '../../check/deviations/DeviationNames.ts'
 import type { FieldDifference } from '../../check/observed/Observation.ts'
-import type { Reason, RenderedConjunct } from '../../check/reasons/Divergence.ts'
+import type { Reason } from '../../check/reasons/Divergence.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/perServerRun.ts'
 import { isWaived } from '../../check/Verdict.ts'
 import { sectionOf } from '../../mapping/sections.ts'
-import { showSpan } from '../../tla/Embedding.ts'
+import { type ExplainedConjunct, showSpan } from '../../tla/Embedding.ts'
 import { falseConjunctOf } from '../Divergence.ts'
 
-export interface FalseCondition extends Omit<RenderedConjunct, 'span'> {
+export interface FalseCondition extends Omit<ExplainedConjunct, 'span'> {
   /** The condition's location in the specification, if it is a formula there. */
   readonly place?: string
 }
@@ -34,7 +34,7 @@ export const reasonFor = ({ name, divergence }: DeviationGroup): Reason | undefi
   return { ...reason, differences }
 }
 
-const conjunctsOf = (deviation: DeviationGroup): readonly RenderedConjunct[] => {
+const conjunctsOf = (deviation: DeviationGroup): readonly ExplainedConjunct[] => {
   const reason = reasonFor(deviation)
   if (reason === undefined || deviation.divergence === undefined) return []
   if ('conjuncts' in reason) return reason.conjuncts
@@ -43,7 +43,7 @@ const conjunctsOf = (deviation: DeviationGroup): readonly RenderedConjunct[] => 
   return conjunct === undefined ? [] : [conjunct]
 }
 
-const withPlace = ({ span, ...rest }: RenderedConjunct): FalseCondition => ({
+const withPlace = ({ span, ...rest }: ExplainedConjunct): FalseCondition => ({
   ...rest,
   place: `${showSpan(span)}${sectionOf(span.file)}`,
 })

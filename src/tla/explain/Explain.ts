@@ -20,7 +20,7 @@ export interface ExplainedConjunct {
   /** The values of the conjunct's names and subexpressions. */
   readonly values: readonly NamedValue[]
   /** The error message, if the conjunct could not be evaluated. */
-  readonly error: string | undefined
+  readonly error?: string
 }
 
 export interface Disabled {
@@ -37,7 +37,7 @@ const explainFailure = (
   text: sourceText(compiled.specification, failure.expr.span),
   span: failure.expr.span,
   values: valuesIn(compiled, failure, state),
-  error: failure.error,
+  ...(failure.error !== undefined && { error: failure.error }),
 })
 
 const distinct = (conjuncts: readonly ExplainedConjunct[]): readonly ExplainedConjunct[] => {

@@ -147,8 +147,7 @@ Variables that differ:
     specification  (not enabled)
     core           ([type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, leadershipTransfer |-> FALSE] :> 1)
 The specification does not enable this action:
-    /package/spec/LeaderElection.tla:48:6: role[i] = "Leader"
-      is false, where
+      /package/spec/LeaderElection.tla:48:6: role[i] = "Leader" is false (sections 5.2 and 5.4.1 of the paper)
         role[i] = "Candidate"
         i = "s1"
 
