@@ -23,6 +23,13 @@ const equationOf = ({ field, expected, observed }: FieldDifference): FalseCondit
   values: [{ text: field, shown: observed }],
 })
 
+/** Returns the condition of `Next` that a message violates if it was received but never sent. */
+const unsentOf = (reason: Reason): readonly FalseCondition[] => {
+  if (reason._tag !== 'NeverSent') return []
+  const values = [{ text: 'm', shown: JSON.stringify(reason.message) }]
+  return [{ text: 'm \\in DOMAIN messages', values }]
+}
+
 /** Returns the reason for one deviation, without the fields that belong to others on its line. */
 export const reasonFor = ({ name, divergence }: DeviationGroup): Reason | undefined => {
   const { reason } = divergence?.unexplained.find((each) => each.name === name) ?? {}
@@ -67,6 +74,6 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []
   const conjuncts = causes.map((each) => conjunctsOf(each).map(withPlace))
-  const candidates = [...conjuncts, differences.map(equationOf), rule]
+  const candidates = [...conjuncts, differences.map(equationOf), reasons.flatMap(unsentOf), rule]
   return candidates.find(({ length }) => length > 0) ?? []
 }

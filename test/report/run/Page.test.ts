@@ -228,6 +228,15 @@ for (const [name, trace, condition, value] of [
     'votedFor[i] \\in {Nil, m.source}',
     'votedFor[i] = &quot;s2&quot;',
   ],
+  [
+    'a message that was never sent',
+    traceOf([{ server: 's2', message: { type: 'RequestVoteRequest', source: 's1', term: 1 } }]),
+    'm \\in DOMAIN messages',
+    'm = {"dest":"s2","type":"RequestVoteRequest","source":"s1","term":1}'.replaceAll(
+      '"',
+      '&quot;',
+    ),
+  ],
   ['a wrong value', traceOf(RUNS.suspicious), 'currentTerm = 1', 'currentTerm = 7'],
 ] as const)
   test(`the explanation of ${name} starts with the false condition and its values`, async (t) => {
