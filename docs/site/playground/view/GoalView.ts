@@ -120,7 +120,7 @@ export const goalView = async (name: string) => {
         majorities(player),
         legend({
           hasGlobalView: true,
-          hasSnapshots: player.run[0].cluster.constants.options.Compaction,
+          options: player.run[0].cluster.constants.options,
         }),
         h('footer', [
           disabledRule === null ? null : ruleSentence(disabledRule, true),

@@ -1,5 +1,7 @@
 /** Explains how log entries are drawn. */
 import { h, type VNode } from 'vue'
+import { isPossible } from '../../../../src/mapping/Correspondence.ts'
+import type { Options } from '../../../../src/raft/Server.ts'
 import type { EntryStatus } from '../Display.ts'
 
 const item = (
@@ -17,16 +19,19 @@ const item = (
 /** Renders the legend. A view that knows only each server's commitIndex has no global view. */
 export const legend = ({
   hasGlobalView,
-  hasSnapshots = false,
+  options,
 }: {
   readonly hasGlobalView: boolean
-  readonly hasSnapshots?: boolean
+  readonly options?: Options
 }): VNode =>
   h('ul', { class: 'legend', 'aria-label': 'Legend for log entries' }, [
     item('pending', 'the small number is the entry’s term', h('small', 1), h('b', 'x')),
     item('pending', 'not known to be committed'),
     hasGlobalView && item('committedElsewhere', 'committed, unknown to the server'),
     item('committed', 'the server knows it is committed'),
-    hasSnapshots &&
+    options?.Compaction === true &&
       item('snapshot', 'a snapshot of the entries at these indexes', h('span', '1–2')),
+    options !== undefined &&
+      isPossible('AddLearner', options) &&
+      item('pending', 'a learner in a configuration', h('b', '(s4)')),
   ])

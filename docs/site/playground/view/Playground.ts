@@ -76,7 +76,7 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
         cluster(model),
         legend({
           hasGlobalView: true,
-          hasSnapshots: player.run[0].cluster.constants.options.Compaction,
+          options: player.run[0].cluster.constants.options,
         }),
       ]),
       clientPanel(model),
