@@ -42,7 +42,13 @@ jobs:
       # The proof stage installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'proof'
-      - run: .ci/run ${{ matrix.stage }}
+      # As in the nightly workflow, a public log must not show the results for a library.
+      - run: |
+          if [[ $STAGE == libraries && $IS_PRIVATE != true ]]; then exec &>/dev/null; fi
+          .ci/run "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
+          IS_PRIVATE: ${{ github.event.repository.private }}
 
   # The other stages need Linux, and many quick tests need a POSIX shell.
   platform:
