@@ -1,5 +1,5 @@
 /**
- * A model of stable storage (Figure 2, §5.5). A disk holds the result of a server's Persist
+ * A model of stable storage (Figure 2). A disk holds the result of a server's Persist
  * effects, and is the only state that survives a crash.
  */
 import type { DiskChange, Effect, LogChange } from './Effect.ts'
@@ -103,7 +103,7 @@ export const diskAfter = (disk: Disk, effects: readonly Effect[]): Disk =>
 
 /**
  * Returns the state in which a server starts, both for the first time and after a crash: a follower
- * that knows only the contents of its disk (§5.5). With LeaseRead, it assumes that it has just
+ * that knows only the contents of its disk (Figure 2). With LeaseRead, it assumes that it has just
  * heard from a leader, because a lease may depend on a response that it sent before the crash.
  */
 export const recover = (constants: Constants, id: ServerId, disk: Disk): Server => ({

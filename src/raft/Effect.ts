@@ -9,8 +9,8 @@ import type { Index, ServerId, Snapshot, Term } from './Server.ts'
  */
 export type Effect =
   /**
-   * Write the change to stable storage atomically, before performing any later effect (Figure 2,
-   * §5.5). The Persist effects of one step may be combined into a single write.
+   * Write the change to stable storage atomically, before performing any later effect (Figure 2).
+   * The Persist effects of one step may be combined into a single write.
    */
   | { readonly _tag: 'Persist'; readonly change: DiskChange }
   /**
