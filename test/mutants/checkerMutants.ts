@@ -27,20 +27,14 @@ export const checkerMutants: readonly SourceMutant[] = [
     file: 'conform/CoreRules',
     passage: "if (label.action === 'Restart')",
     replacement: 'if (false)',
-    test: [
-      'conform/conform',
-      'detects a Restart rule that disagrees with recovery from disk',
-    ],
+    test: ['conform/conform', 'detects a Restart rule that disagrees with recovery from disk'],
   },
   {
     name: 'DiskStoredUnchecked',
     file: 'conform/ServerStates',
     passage: 'stored: disk.stored.map(contentOf)',
     replacement: 'stored: []',
-    test: [
-      'conform/conform',
-      'detects a rule that never starts its asynchronous write',
-    ],
+    test: ['conform/conform', 'detects a rule that never starts its asynchronous write'],
   },
   {
     name: 'InternalMayChangeNothing',
