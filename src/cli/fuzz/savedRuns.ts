@@ -15,30 +15,28 @@ import { sourceOf } from '../traceFiles.ts'
 /** The maximum number of events in a replayed trace, which must fit in memory. */
 const MAX_EVENTS = 100_000
 
+const TOO_LONG = `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`
+const TORN = 'the line is incomplete, and may be the input that fails; complete or delete it'
+const SEVERAL_GROUPS = 'the line is in a second group, expected one cluster; keep only one group'
+const HAS_INITIAL =
+  'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"'
+
 const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, SavedRun>> => {
   const opened = await openSource(await sourceOf(io, file))
   if (E.isLeft(opened)) return opened
   const { header, batches } = opened.right
+  const reject = (line: number, message: string) => E.left({ file, line, message })
   const lines: TraceLine[] = []
   for await (const batch of batches) {
     if (E.isLeft(batch)) return E.left({ file, ...batch.left })
-    for (const { line, number } of batch.right.lines)
-      if (lines.push(line) > MAX_EVENTS)
-        return E.left({
-          file,
-          line: number,
-          message: `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`,
-        })
+    for (const { line, number } of batch.right.lines) {
+      if (lines.push(line) > MAX_EVENTS) return reject(number, TOO_LONG)
+      if (line.group !== lines[0]?.group) return reject(number, SEVERAL_GROUPS)
+    }
+    if (batch.right.tornLine !== undefined) return reject(batch.right.tornLine, TORN)
   }
   if (lines.length === 0) return E.left({ file, ...noEvent })
-  return header.initial === undefined
-    ? E.right({ file, header, lines })
-    : E.left({
-        file,
-        line: 1,
-        message:
-          'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"',
-      })
+  return header.initial === undefined ? E.right({ file, header, lines }) : reject(1, HAS_INITIAL)
 }
 
 /** Returns the traces in the given files, or the problem with the first one that is invalid. */

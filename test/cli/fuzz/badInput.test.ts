@@ -94,6 +94,18 @@ for (const [flags, message] of [
 
 for (const [title, text, message] of [
   ['is missing', undefined, /^run\.ndjson: no such file/],
+  ['has no events', `${header}\n`, /^run\.ndjson: the trace has no complete event/],
+  ['has an invalid line', `${header}\n{"server":1}\n`, /^run\.ndjson:2: server is 1/],
+  [
+    'ends in an incomplete line',
+    `${header}\n{"server":"s1"}\n{"server":`,
+    /^run\.ndjson:3: the line is incomplete/,
+  ],
+  [
+    'has several groups',
+    `${header}\n{"server":"s1","group":"a"}\n{"server":"s1","group":"b"}\n`,
+    /^run\.ndjson:3: the line is in a second group/,
+  ],
   [
     'sets an initial state',
     `${header.replace('}', ',"initial":{}}')}\n{"server":"s1"}\n`,
