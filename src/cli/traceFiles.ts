@@ -7,7 +7,7 @@ import type { Problem } from './Problem.ts'
 export const runsArgument =
   'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft. A directory stands for its .ndjson files'
 
-/** Replaces each directory with its `.ndjson` files. Returns a problem if a directory has none. */
+/** Lists each file once, with a directory's `.ndjson` files. Returns a problem if it has none. */
 export const expandDirectories = async (
   io: Io,
   paths: readonly string[],
@@ -28,7 +28,7 @@ export const expandDirectories = async (
       })
     for (const name of names) files.push(`${path.replace(/\/+$/, '')}/${name}`)
   }
-  return E.right(files)
+  return E.right([...new Set(files)])
 }
 
 /**

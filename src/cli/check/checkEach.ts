@@ -86,10 +86,9 @@ export const checkEach = async (
   if (invalid) return reportProblem(io, options, invalid)
 
   const results: RunOutcome[] = []
-  // A file that is named twice is checked once.
-  for (const [file, run] of new Map(runs.right.map((each) => [each.name, each]))) {
+  for (const run of runs.right) {
     const outcome = await checkOne(io, run, options).finally(status.clear)
-    results.push({ file, outcome })
+    results.push({ file: run.name, outcome })
     if (E.isLeft(outcome)) io.stderr(showProblem(outcome.left))
     else if (!options.json) await io.stdout(show(outcome.right))
   }

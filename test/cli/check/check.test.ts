@@ -198,3 +198,29 @@ test('check --json prints one document with a verdict per trace', async (t) => {
     events: 1,
   })
 })
+
+test('--json has an entry for a trace that cannot be read, next to the others', async (t) => {
+  const { io, stdout } = specIo({ 'good.ndjson': textOf([header, timeout]) })
+  t.is(await main(['check', '--json', 'good.ndjson', 'none.ndjson'], io), 2)
+  t.like(JSON.parse(stdout()), [
+    { file: 'good.ndjson', conformance: 'conforms' },
+    { file: 'none.ndjson', verdict: 'unusable', problem: { file: 'none.ndjson' } },
+  ])
+})
+
+test('a file that is named twice is checked once', async (t) => {
+  const { io, stdout } = specIo({ '-': textOf([header, timeout]) })
+  await main(['check', '--json', '-', '-'], io)
+  t.is((JSON.parse(stdout()) as readonly unknown[]).length, 1)
+})
+
+test('a terminal shows the number of events read, and erases it before the report', async (t) => {
+  let milliseconds = 0
+  const { io, stderr } = specIo(
+    { 'run.ndjson': textOf([header, ...timeouts]) },
+    { stderrIsTerminal: true, now: () => (milliseconds += 1000) },
+  )
+  await main(['check', 'run.ndjson'], io)
+  t.regex(stderr(), /\d events? read/)
+  t.true(stderr().endsWith('\r\u001b[2K'))
+})
