@@ -9,6 +9,7 @@ import { isWaived } from '../../check/Verdict.ts'
 import { sectionOf } from '../../mapping/sections.ts'
 import { type ExplainedConjunct, showSpan } from '../../tla/Embedding.ts'
 import { falseConjunctOf } from '../Divergence.ts'
+import { abbreviate } from '../Format.ts'
 
 export interface FalseCondition extends Omit<ExplainedConjunct, 'span'> {
   /** The condition's location in the specification, if it is a formula there. */
@@ -26,7 +27,7 @@ const equationOf = ({ field, expected, observed }: FieldDifference): FalseCondit
 /** Returns the condition of `Next` that a message violates if it was received but never sent. */
 const unsentOf = (reason: Reason): readonly FalseCondition[] => {
   if (reason._tag !== 'NeverSent') return []
-  const values = [{ text: 'm', shown: JSON.stringify(reason.message) }]
+  const values = [{ text: 'm', shown: abbreviate(JSON.stringify(reason.message), 200) }]
   return [{ text: 'm \\in DOMAIN messages', values }]
 }
 
@@ -56,8 +57,8 @@ const withPlace = ({ span, ...rest }: ExplainedConjunct): FalseCondition => ({
 })
 
 /**
- * Returns the most specific conditions that are false at a run's most serious finding: conjuncts of
- * the specification, or else the expected values of fields, or else the violated safety rule.
+ * Returns the conditions that are false at a run's most serious finding. In order of preference, they
+ * are conjuncts of an action, expected values of fields, a safety rule, or that a message was sent.
  */
 export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[] => {
   const { safety, conformance, policy, run } = checked
@@ -74,6 +75,6 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []
   const conjuncts = causes.map((each) => conjunctsOf(each).map(withPlace))
-  const candidates = [...conjuncts, differences.map(equationOf), reasons.flatMap(unsentOf), rule]
+  const candidates = [...conjuncts, differences.map(equationOf), rule, reasons.flatMap(unsentOf)]
   return candidates.find(({ length }) => length > 0) ?? []
 }

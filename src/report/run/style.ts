@@ -52,7 +52,7 @@ const rows = (width: number): string => `
 .steps input { position: absolute; opacity: 0; height: ${ROW}px; margin: 0 }
 .steps label { display: flex; gap: 8px; align-items: center; height: ${ROW}px; white-space: nowrap; overflow: hidden; cursor: pointer }
 .gap { flex: none; width: ${width}px }
-.actions { font-weight: 500 }
+.actions { min-width: 3em; overflow: hidden; text-overflow: ellipsis; font-weight: 500 }
 .received { color: var(--muted) }
 .change { display: inline-flex; gap: 4px; align-items: center; background: var(--changed); border-radius: 4px; padding: 0 5px; max-width: 300px; overflow: hidden; text-overflow: ellipsis; flex: none }
 label em { color: var(--error); font-style: normal; font-weight: 600; overflow: hidden; text-overflow: ellipsis }

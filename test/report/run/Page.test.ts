@@ -263,6 +263,22 @@ test('a violation leads with the condition that caused it, and not with its cons
     ])
 })
 
+test('a violated rule takes precedence over a message that was never sent', async (t) => {
+  const message = { type: 'RequestVoteRequest', source: 's1', term: 1 }
+  const trace = traceOf([
+    { server: 's2', state: { currentTerm: 5 } },
+    { server: 's2', message, state: { currentTerm: 1 } },
+  ])
+  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['TermMonotonicity'])
+})
+
+test('a long message that was never sent is abbreviated', async (t) => {
+  const entries = Array.from({ length: 64 }, () => ({ term: 1, value: 'x' }))
+  const message = { type: 'AppendEntriesRequest', source: 's1', term: 1, entries }
+  const [value = ''] = textsOf(await pageOfTrace(traceOf([{ server: 's2', message }])), 'value')
+  t.regex(value.replaceAll('&quot;', '"'), /^m = .{196} \.\.\.$/)
+})
+
 test('an expectation in words is not shown as an equation', async (t) => {
   const trace = traceOf([{ server: 's1', action: 'Timeout', state: { commitIndex: -1 } }])
   t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['commitIndex: at least 0'])
