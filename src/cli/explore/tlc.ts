@@ -24,7 +24,7 @@ export type TlcRequest = SpecFiles & {
 }
 
 const JAR_MISSING =
-  'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, or run "npm run verify -- oracles" to download it'
+  'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, which is at https://github.com/tlaplus/tlaplus/releases'
 
 /**
  * Returns the path of TLC's jar file. Uses TLA2TOOLS_JAR if it is set, and otherwise the jar that

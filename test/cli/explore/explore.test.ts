@@ -289,7 +289,7 @@ const invalidInputs: readonly (readonly [string, string, Files, string])[] = [
     '--engine tlc without a jar file',
     'm/M.cfg --engine tlc',
     {},
-    'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, or run "npm run verify -- oracles" to download it',
+    'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, which is at https://github.com/tlaplus/tlaplus/releases',
   ],
   [
     'a missing library directory',

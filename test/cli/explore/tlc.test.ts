@@ -141,5 +141,5 @@ test('TLA2TOOLS_JAR takes precedence over the downloaded jar file', async (t) =>
     }),
   )
   const missing = await findTlcJar(memoryIo().io)
-  t.true(missing._tag === 'Left' && missing.left.message.includes('npm run verify -- oracles'))
+  t.true(missing._tag === 'Left' && missing.left.message.includes('set TLA2TOOLS_JAR'))
 })
