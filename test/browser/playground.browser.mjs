@@ -207,3 +207,22 @@ test('the playground draws its servers after loading less than 150 kB of script'
   t.log(`${Math.round(size / 1000)} kB`)
   t.true(scripts.length > 0 && size < 150_000, `${size} bytes`)
 })
+
+for (const window of [WIDE, NARROW])
+  test(`configurations and the legend are not clipped (${window.viewport.width} px wide)`, async (t) => {
+    for (const step of [
+      'JointConsensus/Figure11@24:AppendNewConfiguration',
+      'SingleServerChanges/ChangeAfterOwnCommit@50:RemoveServer',
+    ]) {
+      const { page } = await openPage(t, `${PAGE}#${step}`, window)
+      await page.locator('.box.members').first().waitFor()
+      const clipped = await page
+        .locator('.box span, .legend .swatch')
+        .evaluateAll((all) =>
+          all
+            .filter((e) => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight + 3)
+            .map((e) => e.textContent),
+        )
+      t.deepEqual(clipped, [], step)
+    }
+  })

@@ -1,5 +1,7 @@
 /** Draws a cluster as a row of servers, with messages above them and their state below them. */
 import { h, type VNode } from 'vue'
+import { isJoint } from '../../../../src/raft/Configuration.ts'
+import { isConfigurationEntry } from '../../../../src/raft/Log.ts'
 import type { Index, ServerId } from '../../../../src/raft/Server.ts'
 import { crosses } from '../../scenario/Partition.ts'
 import { type DisplayEntry, termColorClass, entryLabel } from '../Display.ts'
@@ -36,10 +38,13 @@ const timerRing = (left: number): VNode =>
 
 const box = ({ entry, status, committedEntry }: DisplayEntry): VNode => {
   if (entry === null) return h('li', { class: 'box unknown', title: 'unknown entry' }, '?')
-  return h('li', { class: ['box', status, termColorClass(entry.term)], title: entryLabel(entry) }, [
+  const label = entryLabel(entry)
+  const members = isConfigurationEntry(entry) && !isJoint(entry.configuration)
+  const classes = ['box', status, termColorClass(entry.term), { members }]
+  return h('li', { class: classes, title: label }, [
     h('small', { title: `term ${entry.term}` }, entry.term),
     ...(committedEntry === null ? [] : [h('s', entryLabel(committedEntry)), ' ']),
-    h('span', entryLabel(entry)),
+    h('span', label),
   ])
 }
 
