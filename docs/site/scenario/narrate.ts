@@ -152,18 +152,16 @@ const installs = ({ commitIndex }: Server, { snapshot }: Server): boolean =>
   snapshot.lastIncludedIndex > commitIndex
 
 const commitment = (before: Server, after: Server): readonly string[] =>
-  installs(before, after)
-    ? []
-    : [
-        ...when(
-          after.commitIndex > before.commitIndex,
-          `advances commitIndex to ${after.commitIndex}`,
-        ),
-        ...when(
-          after.lastApplied > before.lastApplied,
-          `applies ${showRange(before.lastApplied + 1, after.lastApplied)}`,
-        ),
-      ]
+  when(
+    !installs(before, after) && after.commitIndex > before.commitIndex,
+    `advances commitIndex to ${after.commitIndex}`,
+  )
+
+const application = (before: Server, after: Server): readonly string[] =>
+  when(
+    !installs(before, after) && after.lastApplied > before.lastApplied,
+    `applies ${showRange(before.lastApplied + 1, after.lastApplied)}`,
+  )
 
 /** Describes taking, receiving, or installing a snapshot, and the effect on the log. */
 const snapshotChange = ({ before, after }: NarratedStep): readonly string[] => {
@@ -275,7 +273,6 @@ export const narrate = (
 ): readonly string[] => {
   const { before, after, effects, sent } = step
   const log = [...logChange(before.log, after.log, effects), ...configurationChange(step)]
-  const committed = commitment(before, after)
   const lines = [
     ...roleChange(step),
     ...contact(step),
@@ -288,11 +285,12 @@ export const narrate = (
     ...(tookAction(step, 'AppendNewConfiguration') ? [] : log),
     ...storage(step),
     ...peerChanges(step),
-    ...committed,
-    ...narrateSessions(step),
-    ...narrateReads(step),
+    ...commitment(before, after),
     // The leader appends C-new because C-old,new was committed, so report the commit first.
     ...(tookAction(step, 'AppendNewConfiguration') ? log : []),
+    ...application(before, after),
+    ...narrateSessions(step),
+    ...narrateReads(step),
     ...removal(step),
     ...sends(sent),
   ]
