@@ -15,5 +15,7 @@ export const main = async ([command = 'build', ...rest]: readonly string[]): Pro
     'docs/site',
     ...rest,
   ]
-  return spawnSync(process.execPath, vitepress, { stdio: 'inherit' }).status ?? 2
+  const { status } = spawnSync(process.execPath, vitepress, { stdio: 'inherit' })
+  if (command === 'build' && status === 0) process.stderr.write('The site is in docs/site/build.\n')
+  return status ?? 2
 }
