@@ -3,16 +3,15 @@
  * implementations can test against. They consist of random walks, the shortest run to each action,
  * and the shortest run to each pair of consecutive basic Raft actions that a bounded search finds.
  */
-import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import type { CompiledSpec } from '../../src/tla/Tla.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
-import { isPossible } from '../../src/mapping/Correspondence.ts'
+import { isNetworkAction, isPossible } from '../../src/mapping/Correspondence.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
-import { networkActions, type SpecRun, traceOfRun } from './RunTrace.ts'
+import { type SpecRun, traceOfRun } from './RunTrace.ts'
 
 /** The cluster, options, and bounds for one configuration of `spec/models/MCRaft.tla`. */
 interface ModelSettings {
@@ -143,9 +142,7 @@ const rare: ReadonlySet<string> = new Set([
 ])
 
 const ndjson = (machine: CompiledSpec, run: SpecRun): string => {
-  const trace = traceOfRun(machine.specification, run)
-  if (isLeft(trace)) throw new Error(trace.left)
-  const { header, lines } = trace.right
+  const { header, lines } = traceOfRun(machine.specification, run)
   return `${[headerText(header), ...lines.map(lineText)].join('\n')}\n`
 }
 
@@ -166,8 +163,8 @@ const actionGoals =
 
 /** Defines one goal for each server action and one for each pair of consecutive server actions. */
 const actionPairGoals: Goals = (name, before) => {
-  if (networkActions.has(name)) return []
-  const pair = before === undefined || networkActions.has(before) ? [] : [before]
+  if (isNetworkAction(name)) return []
+  const pair = before === undefined || isNetworkAction(before) ? [] : [before]
   return [name, ...pair.map((first) => `${first}-${name}`)]
 }
 

@@ -1,5 +1,6 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
 import * as E from 'fp-ts/lib/Either.js'
+import { isNetworkAction } from '../../src/mapping/Correspondence.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
 import { type SpecJson, toJson } from '../../src/mapping/toJson.ts'
 import type { ActionLabel, Specification, State, Value } from '../../src/tla/Tla.ts'
@@ -32,9 +33,6 @@ const stringsOf = ({ constants }: Specification, constant: string): readonly str
     ? value.items.flatMap((item) => (item.kind === 'String' ? [item.value] : []))
     : []
 }
-
-/** Actions that produce no trace line, because no server can log a lost or duplicated message. */
-export const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
 const same = (a: SpecJson | undefined, b: SpecJson | undefined): boolean =>
   JSON.stringify(a) === JSON.stringify(b)
@@ -136,13 +134,9 @@ export interface RunTrace {
 
 /**
  * Converts a run to a raft-trace in which each line has the variables that the step changed and the
- * messages that it sent. Returns an error message if the trace format cannot represent the run,
- * which can happen with a modified specification.
+ * messages that it sent. Throws if the trace format cannot represent the run.
  */
-export const traceOfRun = (
-  specification: Specification,
-  run: SpecRun,
-): E.Either<string, RunTrace> => {
+export const traceOfRun = (specification: Specification, run: SpecRun): RunTrace => {
   const initialVoters = stringsOf(specification, 'InitialVoters')
   const allVote = stringsOf(specification, 'Server').every((id) => initialVoters.includes(id))
   const header = TraceHeader.decode({
@@ -154,16 +148,17 @@ export const traceOfRun = (
     options: stringsOf(specification, 'Options'),
     complete: ['changes'],
   })
-  if (E.isLeft(header)) return E.left(explain('the run', header.left))
+  if (E.isLeft(header)) throw new Error(explain('the run', header.left))
   const lines: TraceLine[] = []
   let before = run.initial
   for (const [k, step] of run.steps.entries()) {
     const line = TraceLine.decode(lineOf(specification, before, step))
     before = step.state
-    if (networkActions.has(step.label.name)) continue
+    // No server can log that a message was lost or duplicated.
+    if (isNetworkAction(step.label.name)) continue
     if (E.isLeft(line))
-      return E.left(`step ${k + 1}, ${step.label.name}: ${explain('the line', line.left)}`)
+      throw new Error(`step ${k + 1}, ${step.label.name}: ${explain('the line', line.left)}`)
     lines.push(line.right)
   }
-  return E.right({ header: header.right, lines })
+  return { header: header.right, lines }
 }
