@@ -3,7 +3,7 @@
  * variable values in the specification and in the core.
  */
 import type { Arguments } from '../raft/Actions.ts'
-import { show, type StateTable, pathTo } from '../tla/Embedding.ts'
+import { type ExplainedConjunct, show, type StateTable, pathTo } from '../tla/Embedding.ts'
 import { type BoundAction, parametersOf } from '../mapping/Correspondence.ts'
 import { runSpec, sameRow, type Sides } from './Comparison.ts'
 import type { ConformFinding } from './Finding.ts'
@@ -42,7 +42,7 @@ export interface ConformMismatch {
     readonly core: string
   }[]
   /** The first false conjunct, if the action is disabled in the specification. */
-  readonly why?: readonly string[]
+  readonly why?: ExplainedConjunct
 }
 
 /**
@@ -131,7 +131,7 @@ export const mismatchOf = (
   sides: Sides,
   table: StateTable,
   finding: ConformFinding,
-  why: (instance: number, row: Int32Array) => readonly string[] | undefined,
+  why: (instance: number, row: Int32Array) => ExplainedConjunct | undefined,
 ): ConformMismatch => {
   const { bindings } = sides
   const { disabledAt, seed } = finding

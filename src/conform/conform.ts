@@ -5,7 +5,7 @@
  * search is compared in random runs instead.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { State, Value } from '../tla/Tla.ts'
+import { explainDisabled } from '../tla/Embedding.ts'
 import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
 import { compareRandomRuns, type RandomRuns } from './RandomRuns.ts'
@@ -40,14 +40,6 @@ export interface ConformModel {
   readonly leavesOut: readonly string[]
   /** The random runs to compare. If absent, every reachable state is compared. */
   readonly random?: RandomRuns | undefined
-  /**
-   * Explains why an action is disabled in the specification by showing its first false conjunct.
-   */
-  readonly explain?: (
-    action: string,
-    args: readonly Value[],
-    state: State,
-  ) => readonly string[] | undefined
 }
 
 export interface ActionRow {
@@ -213,10 +205,12 @@ export const conform = (
   const result = resultOf(model, run)
   if (finding === undefined) return E.right(result)
   const { bindings } = run.setup.sides
-  const why = (number: number, row: Int32Array): readonly string[] | undefined => {
+  const { machine, space } = model.spec
+  const why = (number: number, row: Int32Array) => {
     const instance = bindings.instance(number)
     const { action } = instance.label
-    return model.explain?.(action, bindings.argumentsOf(instance), model.spec.space.decode(row))
+    const args = bindings.argumentsOf(instance)
+    return explainDisabled(machine, action, args, space.decode(row))?.conjunct
   }
   return E.right({ ...result, difference: mismatchOf(run.setup.sides, run.table, finding, why) })
 }

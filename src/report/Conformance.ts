@@ -1,6 +1,7 @@
 /** Formats the results of `conform`, which compares the core with the TLA+ specification. */
 import type { ActionRow, ConformResult } from '../conform/conform.ts'
 import type { ConformMismatch } from '../conform/Mismatch.ts'
+import { showConjunct } from './Divergence.ts'
 import { count, duration, plural } from './Format.ts'
 import { type Column, showTable } from './Table.ts'
 
@@ -137,7 +138,9 @@ export const showConformMismatch = (
       : [`  step(${step.event}) reports the actions ${step.labels.join(', ')}`]),
     ...(depth === 0 ? [] : [counterexampleHeading(difference), ...showCounterexample(difference)]),
     ...(sides.length === 0 ? [] : ['Variables that differ:', ...sides]),
-    ...(why === undefined ? [] : ['The specification does not enable this action:', ...why]),
+    ...(why === undefined
+      ? []
+      : ['The specification does not enable this action:', ...showConjunct(why)]),
   ]
 }
 

@@ -98,7 +98,11 @@ const difference: ConformMismatch = {
     },
   ],
   variables: [{ name: 'role', before: 'c', spec: '-', core: 'l' }],
-  why: ['    role = "f"', '      is false'],
+  why: {
+    text: 'role = "f"',
+    span: { file: 'M.tla', line: 3, column: 6, endLine: 3, endColumn: 16 },
+    values: [{ text: 'role', shown: '"c"' }],
+  },
 }
 
 test('a mismatch shows the counterexample, the differing variables, and the false conjunct', (t) => {
@@ -119,8 +123,8 @@ Variables that differ:
     specification  -
     core           l
 The specification does not enable this action:
-    role = "f"
-      is false
+      M.tla:3:6: role = "f" is false
+        role = "c"
 `,
   )
 })

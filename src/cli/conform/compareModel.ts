@@ -5,23 +5,14 @@ import { excludedActions, withoutReplacedActions } from '../../conform/excludedA
 import { memoSpecRunner } from '../../conform/memoSpecRunner.ts'
 import { directSpecRunner } from '../../conform/directSpecRunner.ts'
 import { failuresOf } from '../../conform/verdict.ts'
-import { conform, type ConformModel } from '../../conform/conform.ts'
+import { conform } from '../../conform/conform.ts'
 import type { ConformProgress } from '../../conform/Search.ts'
-import { showConjunct } from '../../report/Divergence.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
-import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'
-import type { CompiledSpec } from '../../tla/Tla.ts'
+import { parseConfig } from '../../tla/Embedding.ts'
 import type { CatalogModel } from './modelCatalog.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { compileModel } from '../spec/SpecFiles.ts'
-
-const explainWith =
-  (compiled: CompiledSpec): NonNullable<ConformModel['explain']> =>
-  (action, args, state) => {
-    const disabled = explainDisabled(compiled, action, args, state)
-    return disabled === undefined ? undefined : showConjunct(disabled.conjunct)
-  }
 
 /**
  * Compares the Raft core with the specification on one model. Returns the result, or a `Problem` if
@@ -49,7 +40,6 @@ export const compareModel = async (
         random === undefined ? memoSpecRunner(compiled.right) : directSpecRunner(compiled.right),
       leavesOut,
       random,
-      explain: explainWith(compiled.right),
     },
     { progress },
   )
