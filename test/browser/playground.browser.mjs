@@ -216,6 +216,8 @@ for (const window of [WIDE, NARROW])
     ]) {
       const { page } = await openPage(t, `${PAGE}#${step}`, window)
       await page.locator('.box.members').first().waitFor()
+      await page.locator('.legend .swatch', { hasText: '(s4)' }).waitFor()
+      // Glyphs extend up to 3 px beyond their line, and a hidden line would add 10 px.
       const clipped = await page
         .locator('.box span, .legend .swatch')
         .evaluateAll((all) =>

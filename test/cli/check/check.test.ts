@@ -208,10 +208,21 @@ test('--json has an entry for a trace that cannot be read, next to the others', 
   ])
 })
 
-test('a file that is named twice is checked once', async (t) => {
-  const { io, stdout } = specIo({ '-': textOf([header, timeout]) })
-  await main(['check', '--json', '-', '-'], io)
-  t.is((JSON.parse(stdout()) as readonly unknown[]).length, 1)
+test('standard input is read once if it is named twice', async (t) => {
+  const { io, stdout } = specIo({ '-': textOf([header, timeout]), empty: '' })
+  // Like a pipe, the input is empty after it has been read.
+  const reads = ['-']
+  const openFile = () => io.openFile(reads.shift() ?? 'empty')
+  await main(['check', '--json', '-', '-'], {
+    ...io,
+    openFile,
+    isFile: () => Promise.resolve(false),
+  })
+  const results = JSON.parse(stdout()) as readonly { readonly conformance?: string }[]
+  t.deepEqual(
+    results.map(({ conformance }) => conformance),
+    ['conforms'],
+  )
 })
 
 test('a terminal shows the number of events read, and erases it before the report', async (t) => {

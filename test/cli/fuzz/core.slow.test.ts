@@ -27,6 +27,7 @@ const golden = Object.fromEntries(
 
 test('a core that takes one rule per input replays every input of the golden traces', async (t) => {
   const names = Object.keys(golden)
+  t.true(names.length > 100)
   const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'rule' }), names, golden)
   t.is(code, 0, stdout)
   t.regex(stdout, new RegExp(`replayed +${names.length} traces, .* 0 inputs skipped`))

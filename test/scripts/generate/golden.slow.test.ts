@@ -17,6 +17,7 @@ test('every golden trace conforms to the specification that generated it', async
   const { io, stdout } = specIo(Object.fromEntries(ndjson.map((name) => [name, read(name)])))
   await runCheck(ndjson, { json: true, debug: false, separateRuns: true }, io)
   const found = JSON.parse(stdout()) as readonly Readonly<Record<string, unknown>>[]
+  t.true(found.length > 100)
   t.is(found.length, ndjson.length)
   t.deepEqual(
     found.filter(({ conformance, safety }) => conformance !== 'conforms' || safety === 'violates'),
