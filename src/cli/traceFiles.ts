@@ -7,7 +7,10 @@ import type { Problem } from './Problem.ts'
 export const runsArgument =
   'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft. A directory stands for its .ndjson files'
 
-/** Lists each file once, with a directory's `.ndjson` files. Returns a problem if it has none. */
+/**
+ * Replaces each directory with its `.ndjson` files, and removes repeated paths. Returns a problem if
+ * a directory has no such file.
+ */
 export const expandDirectories = async (
   io: Io,
   paths: readonly string[],

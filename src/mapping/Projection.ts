@@ -117,7 +117,7 @@ const roleProjection = ({ forEach }: KindProjection) => {
 
 type ServerProjection = Pick<SpecProjection, 'alphaServer' | 'gammaServer'>
 
-export const serverProjection = (
+const serverProjection = (
   constants: Constants,
   kinds: KindProjection,
   interner: Interner,

@@ -1,6 +1,6 @@
 /**
- * A model of stable storage (Figure 2). A disk holds the result of a server's Persist
- * effects, and is the only state that survives a crash.
+ * A model of stable storage (Figure 2). A disk holds the result of a server's Persist effects, and
+ * is the only state that survives a crash.
  */
 import type { DiskChange, Effect, LogChange } from './Effect.ts'
 import { appendAll, truncate, emptyLog, type Log, discardThrough } from './Log.ts'

@@ -24,10 +24,14 @@ const equationOf = ({ field, expected, observed }: FieldDifference): FalseCondit
   values: [{ text: field, shown: observed }],
 })
 
-/** Returns the condition of `Next` that a message violates if it was received but never sent. */
+const MAX_MESSAGE_CHARS = 200
+
+/** Returns the false condition for a message that was received but never sent. */
 const unsentOf = (reason: Reason): readonly FalseCondition[] => {
   if (reason._tag !== 'NeverSent') return []
-  const values = [{ text: 'm', shown: abbreviate(JSON.stringify(reason.message), 200) }]
+  const values = [
+    { text: 'm', shown: abbreviate(JSON.stringify(reason.message), MAX_MESSAGE_CHARS) },
+  ]
   return [{ text: 'm \\in DOMAIN messages', values }]
 }
 
@@ -57,8 +61,9 @@ const withPlace = ({ span, ...rest }: ExplainedConjunct): FalseCondition => ({
 })
 
 /**
- * Returns the conditions that are false at a run's most serious finding. In order of preference, they
- * are conjuncts of an action, expected values of fields, a safety rule, or that a message was sent.
+ * Returns the conditions that are false at a run's most serious finding. It prefers the conjuncts of
+ * an action, then the expected values of fields, then the violated safety rule, and finally the
+ * condition that a received message was sent.
  */
 export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[] => {
   const { safety, conformance, policy, run } = checked

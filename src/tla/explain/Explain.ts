@@ -25,7 +25,7 @@ export interface ExplainedConjunct {
 
 export interface Disabled {
   readonly conjunct: ExplainedConjunct
-  /** The first false conjunct of each remaining branch, ordered by how many conjuncts held. */
+  /** The first false conjunct of each remaining branch. Branches that got further come first. */
   readonly others: readonly ExplainedConjunct[]
 }
 
