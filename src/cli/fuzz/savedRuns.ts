@@ -17,7 +17,8 @@ const MAX_EVENTS = 100_000
 
 const TOO_LONG = `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`
 const TORN = 'the line is incomplete, and may be the input that fails; complete or delete it'
-const SEVERAL_GROUPS = 'the line is in a second group, expected one cluster; keep only one group'
+const SEVERAL_GROUPS =
+  '"group" differs from that of the first event, expected one cluster; use the same group on every line, or none'
 const HAS_INITIAL =
   'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"'
 
@@ -45,7 +46,7 @@ export const readSavedRuns = async (
   files: readonly string[],
 ): Promise<E.Either<Problem, readonly SavedRun[]>> => {
   const runs: SavedRun[] = []
-  for (const file of files) {
+  for (const file of new Set(files)) {
     const run = await readSavedRun(io, file)
     if (E.isLeft(run)) return run
     runs.push(run.right)

@@ -104,7 +104,7 @@ for (const [title, text, message] of [
   [
     'has several groups',
     `${header}\n{"server":"s1","group":"a"}\n{"server":"s1","group":"b"}\n`,
-    /^run\.ndjson:3: the line is in a second group/,
+    /^run\.ndjson:3: "group" differs from that of the first event/,
   ],
   [
     'sets an initial state',
@@ -199,3 +199,8 @@ test.serial(
     t.regex(files.get('fuzz-crash.ndjson') ?? '', /\n\{"server":"s\d","action":"\w+"\}\n$/)
   },
 )
+
+test('a trace that is named twice is replayed once', async (t) => {
+  const { stdout } = await fuzzOn(basic(), ['-', '-'], { '-': timeout })
+  t.regex(stdout, /replayed +1 trace,/)
+})
