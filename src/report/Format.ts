@@ -28,6 +28,9 @@ export const megabytes = (bytes: number): string => `${count(Math.round(bytes / 
 export const percent = (part: number, total: number): string =>
   total === 0 ? '-' : `${(Math.floor((1000 * part) / total) / 10).toFixed(1)}%`
 
-/** Shortens a string to at most `max` characters, ending it with an ellipsis if it is too long. */
+/**
+ * Shortens a string to at most `max` characters, ending it with an ellipsis if it is too long. Never
+ * splits a surrogate pair.
+ */
 export const abbreviate = (text: string, max: number): string =>
-  text.length > max ? `${text.slice(0, max - 4)} ...` : text
+  text.length > max ? `${text.slice(0, max - 4).replace(/[\uD800-\uDBFF]$/, '')} ...` : text

@@ -1,6 +1,6 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { count, duration, megabytes, percent, plural } from '../../src/report/Format.ts'
+import { abbreviate, count, duration, megabytes, percent, plural } from '../../src/report/Format.ts'
 import { showTable } from '../../src/report/Table.ts'
 
 test('counts have thousands separators and nouns are pluralized', (t) => {
@@ -67,3 +67,8 @@ testProp(
     t.true(lines.every((line) => line === line.trimEnd()))
   },
 )
+
+test('abbreviate does not cut a character in half', (t) => {
+  t.is(abbreviate('😀'.repeat(5), 7), '😀 ...')
+  t.is(abbreviate('😀'.repeat(5), 8), '😀😀 ...')
+})
