@@ -33,6 +33,7 @@ test('findOptionConflict rejects exactly the combinations that the specification
 
 test('the message for an option conflict says which options to add or remove', (t) => {
   t.regex(findOptionConflict(['LeaseRead']) ?? '', /^LeaseRead requires ReadIndex and CheckQuorum/)
+  t.regex(findOptionConflict(['Pipelining']) ?? '', /^Pipelining requires ConflictHint/)
   t.regex(
     findOptionConflict(['JointConsensus', 'SingleServerChanges']) ?? '',
     /remove one of them$/,

@@ -168,6 +168,24 @@ const foldIf = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   return simplify(foldChildren(node, scope))
 }
 
+/** Returns the variables that an expression lists, directly or through named tuples. */
+const variablesOf = (tokens: string, scope: Scope): readonly string[] =>
+  (tokens.match(/\w+/g) ?? []).flatMap((name) =>
+    scope.specification.variables.has(name)
+      ? [name]
+      : variablesOf(define(name, scope)?.body.tokens ?? '', scope),
+  )
+
+/** Shortens a conjunct to `UNCHANGED serverVars` if its tuple lists exactly those variables. */
+const shortenUnchanged = (item: SyntaxNode, scope: Scope): SyntaxNode => {
+  const unchanged = item.children.at(-1)
+  const tuple = unchanged?.children.at(-1)
+  if (tuple === undefined || unchanged?.tokens.startsWith('UNCHANGED <<') !== true) return item
+  const listed = (tokens: string): string => variablesOf(tokens, scope).toSorted().join()
+  if (listed(tuple.tokens) !== listed('serverVars')) return item
+  return replacedIn(item, unchanged, replacedIn(unchanged, tuple, token(tuple, 'serverVars')))
+}
+
 /**
  * Folds a conjunction or disjunction list in order, stopping at an item that decides the result.
  */
@@ -180,7 +198,12 @@ const foldJunction = (node: SyntaxNode, scope: Scope): SyntaxNode => {
     if (expression?.tokens === end) return inPlaceOf(node, expression)
     items.push(folded)
   }
-  return simplify(withChildren(node, items))
+  const list = simplify(withChildren(node, items))
+  if (list.type !== 'conj_list') return list
+  return withChildren(
+    list,
+    list.children.map((item) => shortenUnchanged(item, scope)),
+  )
 }
 
 /**
