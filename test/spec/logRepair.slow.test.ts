@@ -5,7 +5,7 @@ import { killByLiveness } from '../mutants/kill.ts'
 import { specMutants } from '../mutants/spec.ts'
 import { configText, loadLivenessModel } from './loadModel.ts'
 
-for (const model of ['LogRepair', 'LogRepairByMajority'])
+for (const model of ['LogRepair', 'LogRepairByMajority', 'LogRepairPipelined'])
   test(`the liveness properties hold in the ${model} model`, async (t) => {
     const result = explore(await loadLivenessModel(configText(model)))
     t.like(result, { right: { outcome: { ending: { _tag: 'Complete' } } } })

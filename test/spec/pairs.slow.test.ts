@@ -11,7 +11,7 @@ import type { Rules } from '../../src/raft/Actions.ts'
 import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
 import { ChangeConfiguration } from '../../src/raft/JointConsensus.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
-import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
+import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { AddLearner } from '../../src/raft/Membership.ts'
 import { withOptions } from '../mutants/patch.ts'
 import { configText, loadModel } from './loadModel.ts'
@@ -30,6 +30,7 @@ const rulesIgnoring: Partial<Record<OptionName, Rules>> = {
   ConfigurationAppliedLate: {
     AdvanceCommitIndex: withOptions(AdvanceCommitIndex, { ConfigurationAppliedLate: false }),
   },
+  Pipelining: { AppendEntries: withOptions(AppendEntries, { Pipelining: false }) },
 }
 
 test('every option with no actions of its own has a rule that ignores it', (t) => {

@@ -8,10 +8,10 @@ import { pairs } from './pairs.ts'
 
 /**
  * Returns the reason why two options conflict, or undefined if they are compatible. Assumes that
- * ReadIndex and CheckQuorum are also enabled, because LeaseRead requires them.
+ * the options that LeaseRead and Pipelining require are also enabled.
  */
 const reason = (a: OptionName, b: OptionName): string | undefined =>
-  findOptionConflict([a, b, 'ReadIndex', 'CheckQuorum'])
+  findOptionConflict([a, b, 'ReadIndex', 'CheckQuorum', 'ConflictHint'])
 
 test('every pair of compatible options takes effect together in some model', (t) => {
   const missing = pairs().filter(([, , models]) => models.length === 0)
@@ -20,5 +20,5 @@ test('every pair of compatible options takes effect together in some model', (t)
     pairs().flatMap(([a, b]) => (reason(a, b) === undefined ? [] : [[a, b, reason(a, b)]])),
   )
   t.is(missing.length, 2)
-  t.is(pairs().length, 105)
+  t.is(pairs().length, 120)
 })
