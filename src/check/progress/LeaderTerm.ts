@@ -32,6 +32,8 @@ export interface RunTraits {
   readonly writesInBackground: boolean
   /** True if a configuration takes effect when it is applied rather than appended. */
   readonly appliesLate: boolean
+  /** True if sending entries advances nextIndex. */
+  readonly pipelines: boolean
   /** The voters, or undefined if they can change. */
   fixedVoters: VoterSets | undefined
   /** True once a line has received a response to a replication request and named its source. */
@@ -162,11 +164,13 @@ const recordPeers = (run: RunTraits, leader: LeaderTerm, state: ObservedState): 
     recordMatch(follower, match)
     follower.hiddenMatch = 0
   }
+  leader.carried.matchIndex ||= run.logsChanges && state.matchIndex !== undefined
+  // A pipelined retry raises nextIndex again, so the logged value hides how far the leader went back.
+  if (run.pipelines) return
   for (const [id, next] of Object.entries(state.nextIndex ?? {})) {
     const follower = leader.followers.get(id)
     if (follower !== undefined) recordProbe(follower, next - 1)
   }
-  leader.carried.matchIndex ||= run.logsChanges && state.matchIndex !== undefined
   leader.carried.nextIndex ||= run.logsChanges && state.nextIndex !== undefined
 }
 

@@ -162,8 +162,10 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
       return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
     case 'matchIndex':
       return [...leader.omittedFields]
-    case 'nextIndex':
-      return [`state.nextIndex (or ${leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'})`]
+    case 'nextIndex': {
+      const requests = leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'
+      return [run.pipelines ? requests : `state.nextIndex (or ${requests})`]
+    }
     case 'lastLogIndex':
     case 'commitIndex':
       return [`state.${gap}`]
@@ -205,6 +207,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
     mayCompact: options.includes('Compaction'),
     writesInBackground: options.includes('AsynchronousStorage'),
     appliesLate: membership === 'on-apply' || options.includes('ConfigurationAppliedLate'),
+    pipelines: options.includes('Pipelining'),
     fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
     logsResponses: false,
   }

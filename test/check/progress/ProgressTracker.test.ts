@@ -122,6 +122,13 @@ for (const [name, lines] of Object.entries(STUCK))
     t.deepEqual(kindsOf(lines), ['follower-stuck'])
   })
 
+test('with Pipelining, only the requests show whether a search for a match is stuck', (t) => {
+  const header = { options: ['ConflictHint', 'Pipelining'] } as const
+  const retries = times(20, () => [receive({ success: false }, { nextIndex: { s2: 51 } })])
+  t.like(resultOf(retries, header), { progress: 'inconclusive', missingFields: ['sent requests'] })
+  t.deepEqual(kindsOf(rejections(20), header), ['follower-stuck'])
+})
+
 test('an exchange with a follower that is not behind can repeat without effect', (t) => {
   const installed = [
     send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 50 }),
