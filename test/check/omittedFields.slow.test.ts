@@ -26,8 +26,12 @@ const OPTIONS: readonly (readonly string[])[] = [
   ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote', 'CheckQuorum'],
 ]
 
-const runOf = (seed: number): InMemoryTrace => {
-  const names = OPTIONS[seed % OPTIONS.length] ?? []
+const PIPELINED: typeof OPTIONS = [
+  ['ConflictHint', 'Pipelining'],
+  ['ConflictHint', 'Pipelining', 'Compaction', 'LeaderNoOp', 'AsynchronousStorage'],
+]
+
+const runOf = (seed: number, names: readonly string[]): InMemoryTrace => {
   const changes = names.includes('JointConsensus') || names.includes('SingleServerChanges')
   const config: SimulationConfig = {
     ...defaultConfig,
@@ -82,8 +86,14 @@ const FALSE_NOTES: Readonly<Record<string, readonly string[]>> = {
   'seed 47, 33 percent of values': ['vote-requested-freely'],
 }
 
-const RUNS = 48
-const runs = Array.from({ length: RUNS }, (_, k) => ({ seed: k + 1, ...runOf(k + 1) }))
+const RUNS_PER_SET = 4
+const runs = [OPTIONS, PIPELINED].flatMap((sets) =>
+  Array.from({ length: RUNS_PER_SET * sets.length }, (_, k) => {
+    const seed = k + 1
+    return { seed, ...runOf(seed, sets[seed % sets.length] ?? []) }
+  }),
+)
+const RUNS = runs.length
 
 for (const [percent, conforming] of [
   [10, 0.95],

@@ -8,7 +8,7 @@ import { createSpecCache } from '../../src/check/RaftModel.ts'
 import type { CheckedRun } from '../../src/check/runs/checkRun.ts'
 import { checkRuns, type CheckRunsOptions } from '../../src/check/runs/checkRuns.ts'
 import { textSource } from '../../src/check/runs/TraceSources.ts'
-import type { Constants, Server } from '../../src/raft/Server.ts'
+import { type Constants, optionsNamed, type Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { constantsOf, defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { newRng } from '../../src/sim/Rng.ts'
@@ -67,7 +67,7 @@ const simulated = (seed: number): InMemoryTrace => {
   }
 }
 
-/** Option combinations for random runs. Together they cover every option except ClientSessions. */
+/** Option combinations for random runs. They cover every option except ClientSessions and Pipelining. */
 export const clusters: readonly Pick<RandomRun, 'options'>[] = [
   { options: ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'] },
   {
@@ -99,6 +99,25 @@ const membershipTrace = (seed: number): InMemoryTrace => {
     seed,
   })
   return { header, lines: steps.map(withFullState(constants)) }
+}
+
+/** Returns a simulated run with Pipelining whose lines do not log their sends. */
+export const pipelinedWithoutSends = (seed: number, steps: number): InMemoryTrace => {
+  const more = seed % 2 === 0 ? [] : ['Compaction', 'AsynchronousStorage']
+  const config: SimulationConfig = {
+    ...defaultConfig,
+    servers: 3,
+    steps,
+    seed,
+    loss: 0.15,
+    requests: 60,
+    snapshotEvery: 3,
+    options: optionsNamed(['ConflictHint', 'LeaderNoOp', 'Pipelining', ...more]),
+  }
+  return {
+    header: headerOf(config, { name: 'simulator' }),
+    lines: Array.from(simulate(config), ({ line: { sent: _, ...line } }) => line),
+  }
 }
 
 const validTraces = new Map<number, InMemoryTrace>()

@@ -17,7 +17,7 @@ import {
   isPreCandidate,
   sendsOf,
 } from './Moves.ts'
-import { withObservedNextIndex } from './NextIndex.ts'
+import { afterUnloggedRequests, withObservedNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
 import { mergeEquivalent, type Mismatch, type SearchNode, withMismatch } from './Path.ts'
 import { handlerOf } from './Received.ts'
@@ -327,7 +327,8 @@ export const matchingPaths = (
       ? chain(starts, (node) => takeInferredActions(search, node, m, all))
       : takeListedActions(search, starts, m)
   const ended = chain(reached, (node) => afterSends(search, matchExtraSends(search, node)))
-  return chain(ended, (node) =>
-    matchState(search, withObservedNextIndex(search, withFinalDeviations(search, node, m))),
-  )
+  return chain(ended, (node) => {
+    const last = withFinalDeviations(search, afterUnloggedRequests(search, node), m)
+    return matchState(search, withObservedNextIndex(search, last))
+  })
 }

@@ -2,6 +2,10 @@
  * Models leaders that change nextIndex without waiting for a response, as implementations that
  * pipeline requests do (dissertation §10.2.2). These changes are not logged as actions. They are
  * inferred from the requests sent and from any logged nextIndex.
+ *
+ * Such a change is a benign deviation, with one exception. With Pipelining, every request advances
+ * nextIndex, so after a line that omits its sends, the checker's nextIndex is only a lower bound.
+ * The search raises it when the trace shows a higher value, instead of tracking each possible value.
  */
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -12,31 +16,56 @@ import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 
+/** Returns true if the search may explain a change of nextIndex as a deviation. */
+const mayDeviate = ({ context, tolerates }: LineSearch): boolean =>
+  context.isNextIndexFree || tolerates !== 'nothing'
+
+/** Returns the last index that unlogged requests may have moved nextIndex past, or 0 if none. */
+const lastPipelined = ({ context, line, i }: LineSearch, { view }: SearchNode): number => {
+  if (!context.options.Pipelining) return 0
+  if (line.sent === undefined) return lastIndex(view)
+  return context.terms.get(i, view.currentTerm)?.lastSendableIndex ?? 0
+}
+
+/** Returns true if unlogged requests may have advanced nextIndex[j] to `N`. */
+const mayHaveAdvanced = (search: LineSearch, node: SearchNode, j: Value, N: number): boolean =>
+  search.context.options.Pipelining &&
+  N > peerIndex(node.view.nextIndex, j) &&
+  N <= lastPipelined(search, node) + 1
+
 /**
- * Returns the node with nextIndex[j] set to `N`, or no nodes if that would move it outside the
- * range from matchIndex[j] + 1 to the last log index + 1.
+ * Returns the node with nextIndex[j] set to `N`. Returns no nodes if that takes a deviation that
+ * the search does not allow, or if `N` is outside the range from matchIndex[j] + 1 to the last log
+ * index + 1.
+ *
+ * @param conforms True if the change is not a deviation.
  */
 const moveNextIndex = (
   search: LineSearch,
   node: SearchNode,
   j: Value,
   N: number,
+  conforms = mayHaveAdvanced(search, node, j, N),
 ): readonly SearchNode[] => {
   if (N === peerIndex(node.view.nextIndex, j)) return [node]
+  if (!conforms && !mayDeviate(search)) return []
   const moved = setNextIndex(stepFrom(search, node), j, N)
-  return moved === undefined ? [] : [deviate(node, moved)]
+  if (moved === undefined) return []
+  return [conforms ? { ...node, state: moved.state, view: moved.view } : deviate(node, moved)]
 }
 
 /**
- * Returns true if leaders may change nextIndex freely, the node's server is a leader, and `j` is
- * not that server itself.
+ * Returns true if a deviation or an unlogged request may change nextIndex, the node's server is a
+ * leader, and `j` is not that server itself.
  */
-const canMoveNextIndex = (
-  { context, i, tolerates }: LineSearch,
-  { view }: SearchNode,
-  j?: Value,
-): boolean =>
-  (context.isNextIndexFree || tolerates !== 'nothing') && textOf(view.role) === 'Leader' && j !== i
+const canMoveNextIndex = (search: LineSearch, node: SearchNode, j?: Value): boolean =>
+  (mayDeviate(search) || lastPipelined(search, node) > 0) &&
+  textOf(node.view.role) === 'Leader' &&
+  j !== search.i
+
+/** Returns the node with nextIndex[j] raised to `N`, if unlogged requests can have raised it. */
+const advanceTo = (search: LineSearch, node: SearchNode, j: Value, N: number): SearchNode =>
+  mayHaveAdvanced(search, node, j, N) ? (moveNextIndex(search, node, j, N)[0] ?? node) : node
 
 /** Returns a node for every value that nextIndex[j] may have. */
 const anyNextIndex = (search: LineSearch, node: SearchNode, j: Value): readonly SearchNode[] => {
@@ -46,7 +75,11 @@ const anyNextIndex = (search: LineSearch, node: SearchNode, j: Value): readonly 
   return all.flatMap((N) => moveNextIndex(search, node, j, N))
 }
 
-/** Returns the node with the lowest nextIndex[j] from which the leader can send entries. */
+/**
+ * Returns the node with the lowest nextIndex[j] from which the leader can have sent entries. With
+ * Pipelining, the value at the end of a line is no lower bound: within one line, a rejection can
+ * lower nextIndex, and an unlogged retry can raise it again.
+ */
 export const lowestNextIndex = (
   search: LineSearch,
   node: SearchNode,
@@ -54,12 +87,8 @@ export const lowestNextIndex = (
 ): readonly SearchNode[] => {
   if (!canMoveNextIndex(search, node, j)) return [node]
   const { view } = node
-  return moveNextIndex(
-    search,
-    node,
-    j,
-    Math.max(peerIndex(view.matchIndex, j), lastIncluded(view)) + 1,
-  )
+  const lowest = Math.max(peerIndex(view.matchIndex, j), lastIncluded(view)) + 1
+  return moveNextIndex(search, node, j, lowest, search.context.options.Pipelining)
 }
 
 /** Returns the nodes whose nextIndex[j] lets the leader send the logged AppendEntries request. */
@@ -79,8 +108,10 @@ export const beforeEntries = (
     // report shows the request that the specification would send.
     return there.length === 0 ? [node] : there
   }
-  // Unlogged sends need no branching here, because every possible send is recorded later.
-  return node.unmatchedSends === undefined ? [node] : anyNextIndex(search, node, j)
+  if (node.unmatchedSends !== undefined) return anyNextIndex(search, node, j)
+  // Unlogged sends need no branching here, because every possible send is recorded later. However,
+  // this request shows that earlier requests have advanced nextIndex past the snapshot.
+  return [advanceTo(search, node, j, lastIncluded(node.view) + 1)]
 }
 
 /**
@@ -96,6 +127,17 @@ export const beforeSnapshot = (
   const isAhead = covered > 0 && peerIndex(node.view.nextIndex, j) > covered
   const [lowered = node] = isAhead ? moveNextIndex(search, node, j, covered) : []
   return [lowered]
+}
+
+/** Returns the node with the logged nextIndex values, as far as unlogged requests explain them. */
+export const afterUnloggedRequests = (search: LineSearch, start: SearchNode): SearchNode => {
+  const logged = search.line.state?.nextIndex
+  if (logged === undefined || !canMoveNextIndex(search, start)) return start
+  const { server } = search.context.vocabulary
+  return Object.entries(logged).reduce(
+    (node, [j, N]) => advanceTo(search, node, server(j), N),
+    start,
+  )
 }
 
 /** Returns the node with the logged nextIndex values, as far as its leader may choose them. */

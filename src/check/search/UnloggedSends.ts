@@ -75,7 +75,7 @@ const recordPossibleHeartbeat = (
   j: Value,
   log: SequenceValue,
 ): void => {
-  const { sent, heartbeats, isNextIndexFree } = search.context
+  const { sent, heartbeats, isNextIndexFree, options } = search.context
   const { server: i, view } = node
   const before = prefix(log, Math.max(0, peerIndex(view.nextIndex, j) - 1))
   const isKnown = heartbeats.some(
@@ -91,7 +91,7 @@ const recordPossibleHeartbeat = (
   const heartbeat = attempt(search, node, 'AppendEntries', j, 0)[0]?.sent[0]
   if (heartbeat === undefined) return
   search.context.terms.recordSend(heartbeat)
-  sent.addPossible(heartbeat, log, isNextIndexFree)
+  sent.addPossible(heartbeat, log, isNextIndexFree || options.Pipelining)
   if (heartbeats.unshift({ i, j, view, before }) > MAX_HEARTBEATS) heartbeats.pop()
 }
 

@@ -2,7 +2,14 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkedRunOf, failuresOf, findingsOf } from '../testTraces.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import {
+  checkedRunOf,
+  createTraceChecker,
+  failuresOf,
+  findingsOf,
+  pipelinedWithoutSends,
+} from '../testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 
@@ -92,4 +99,45 @@ test('a nextIndex that stays at matchIndex is reported only on the line that put
     conformance?.deviations.filter(({ kind }) => kind !== 'benign'),
     { length: 1, 0: { name: 'next-index-out-of-range', lines: 1, first: { line: 7 } } },
   )
+})
+
+const pipelining: TraceHeader = { ...header, options: ['ConflictHint', 'Pipelining'] }
+
+/** Returns the findings for lines that follow the election, in a trace that declares Pipelining. */
+const pipelinedFindings = async (...lines: readonly TraceLine[]) => {
+  const run = await checkedRunOf([pipelining, ...election, ...lines])
+  return { ...findingsOf(run), stop: run.conformance?.stop }
+}
+
+const appends = (v: string): TraceLine => ({ server: 's1', action: 'ClientRequest', args: { v } })
+
+test('with Pipelining, unlogged requests advance nextIndex', async (t) => {
+  const evidence: readonly TraceLine[] = [
+    { server: 's1', action: 'AppendEntries', state: { nextIndex: { s2: 4 } } },
+    { server: 's1', action: 'AppendEntries', sent: [request(2, 'z')] },
+    { server: 's2', message: request(2, 'z') },
+  ]
+  for (const line of evidence)
+    t.deepEqual(await pipelinedFindings(appends('y'), appends('z'), line), {
+      ...noFailure,
+      benign: [],
+    })
+})
+
+test('with Pipelining, a change of nextIndex that no request explains is still a deviation', async (t) => {
+  const skips = { ...appends('z'), sent: [], state: { nextIndex: { s2: 4 } } }
+  const rewinds = { ...appends('z'), state: { nextIndex: { s2: 1 } } }
+  for (const line of [skips, rewinds])
+    t.deepEqual(await pipelinedFindings(appends('y'), line), {
+      ...noFailure,
+      benign: ['next-index-moved at 7'],
+    })
+  const overshoots = { ...appends('y'), state: { nextIndex: { s2: 4 } } }
+  t.like(await pipelinedFindings(overshoots), { suspicious: ['next-index-out-of-range at 6'] })
+})
+
+test('random runs with Pipelining conform without their sends', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
+  for (let seed = 0; seed < 12; seed++)
+    t.is(check(pipelinedWithoutSends(seed, 200)).conformance, 'conforms', `seed ${seed}`)
 })
