@@ -121,8 +121,10 @@ const WANTED_FIELDS = [
 /** Lists the additions to the adapter that would let `fuzz` test more. */
 const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readonly string[] => {
   if (supported === undefined || totals.runs === 0) return []
+  // A Raft that pipelines is tested just as much if it does not declare Pipelining.
   const options = OPTIONS.filter(
-    (option) => !supported.options.includes(option) && !(option in totals.options),
+    (option) =>
+      option !== 'Pipelining' && !supported.options.includes(option) && !(option in totals.options),
   )
   const sizes = Array.from({ length: MAX_CLUSTER_SIZE }, (_, k) => k + 1).filter(
     (n) => !supported.sizes.includes(n),
