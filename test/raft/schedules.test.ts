@@ -29,6 +29,7 @@ const families: readonly (readonly [OptionName[], readonly OptionName[], number[
   [['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'], ['LeadershipTransfer'], [3]],
   [['ConfigurationAppliedLate', 'SingleServerChanges'], ['Compaction'], [3, 4]],
   [['AsynchronousStorage', 'JointConsensus'], ['Compaction'], [3]],
+  [['ConflictHint', 'Pipelining'], ['Compaction', 'AsynchronousStorage'], [3]],
 ]
 
 /** Each seed gives a simulation, and a run in which timeouts and requests occur in any state. */

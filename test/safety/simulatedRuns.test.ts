@@ -17,6 +17,7 @@ const OPTION_SETS: readonly (readonly OptionName[])[] = [
   ['Compaction', 'ConflictHint', 'LeaderNoOp', 'JointConsensus'],
   ['Compaction', 'ClientSessions', 'AsynchronousStorage', 'LeaderNoOp'],
   ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'],
+  ['ConflictHint', 'Pipelining', 'Compaction', 'AsynchronousStorage'],
 ]
 
 /** Omits about a third of the optional fields at every level. `salt` selects the fields. */

@@ -14,6 +14,7 @@ const CHANGES = [
 ]
 const READS = [[], ['ReadIndex'], ['PreVote', 'CheckQuorum', 'ReadIndex', 'LeaseRead']]
 const STORAGE = [[], ['AsynchronousStorage'], ['ConfigurationAppliedLate']]
+const REPLICATION = [[], ['Pipelining']]
 
 const pick = <A>(from: readonly A[], at: number): A => from[at % from.length] as A
 
@@ -25,6 +26,8 @@ const optionsOf = (seed: number): readonly string[] => [
     ...pick(CHANGES, Math.floor(seed / ELECTIONS.length)),
     ...pick(READS, Math.floor(seed / (ELECTIONS.length * CHANGES.length))),
     ...pick(STORAGE, Math.floor(seed / (ELECTIONS.length * CHANGES.length * READS.length))),
+    // The other lists have an odd number of combinations, so each one occurs both ways.
+    ...pick(REPLICATION, seed),
   ]),
 ]
 
