@@ -49,6 +49,7 @@ const variations: readonly Options[] = [
   ['ReadIndex', SLOW_APPLY],
   [...LEASE_OPTIONS, SLOW_APPLY],
   ['Compaction', 'ConflictHint'],
+  ['ConflictHint', 'Pipelining'],
   ['JointConsensus', 'ProgressReset'],
   ['ConfigurationAppliedLate'],
   ['JointConsensus', 'ConfigurationAppliedLate'],
@@ -111,6 +112,7 @@ const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/@ = "Closed"/, 'LeadershipTransfer'],
   [/MayChange: .*commitIndex/, 'SingleServerChanges'],
   [/TimeoutNow.*MayCampaign/, 'ConfigurationAppliedLate'],
+  [/`Pipelining` is true|@ \+ n/, 'Pipelining'],
   [/CaughtUp/, 'CatchUp'],
   [/TermStart/, 'ProgressReset'],
   [

@@ -26,6 +26,12 @@ export type VectorOption = (typeof VECTOR_OPTIONS)[number]
 /** LeaseRead and the options that it requires. */
 export const LEASE_OPTIONS: readonly VectorOption[] = ['CheckQuorum', 'ReadIndex', 'LeaseRead']
 
+/** Returns an option together with the options that it requires. */
+export const withRequired = (option: VectorOption): readonly VectorOption[] => {
+  if (option === 'LeaseRead') return LEASE_OPTIONS
+  return option === 'Pipelining' ? ['ConflictHint', option] : [option]
+}
+
 /** The options and cluster under which a vector runs. */
 export interface Setting {
   readonly options: readonly VectorOption[]

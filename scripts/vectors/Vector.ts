@@ -17,7 +17,6 @@ import {
 import { specification } from './Specification.ts'
 import {
   core,
-  LEASE_OPTIONS,
   stateAfter,
   type Setting,
   settingOf,
@@ -26,6 +25,7 @@ import {
   stepOf,
   VECTOR_OPTIONS,
   type VectorOption,
+  withRequired,
 } from './Step.ts'
 import { openChoiceIn } from './Descriptions.ts'
 
@@ -59,7 +59,7 @@ const incompatibleOptions = (
 ): readonly VectorOption[] =>
   VECTOR_OPTIONS.filter((option) => {
     if (options.includes(option)) return false
-    const wider = [...options, ...(option === 'LeaseRead' ? LEASE_OPTIONS : [option])]
+    const wider = [...options, ...withRequired(option)]
     try {
       return (
         findOptionConflict(wider) !== undefined ||

@@ -22,7 +22,7 @@ const progressOf = ({ nextIndex, matchIndex }: Leader, j: string): Progress => (
  * matchIndex for the responding follower. Only responses from the leader's current term are
  * affected.
  */
-const overrideProgress = (
+export const overrideProgress = (
   change: (
     correct: Progress,
     before: Progress,

@@ -14,6 +14,7 @@ import { replicationMutants } from './LogReplication.ts'
 import { leaseMutants } from './LeaseRead.ts'
 import { membershipMutants } from './Membership.ts'
 import type { Mutant } from './Mutant.ts'
+import { pipeliningMutants } from './Pipelining.ts'
 import { preVoteMutants } from './PreVote.ts'
 import { progressMutants } from './Progress.ts'
 import { readResponseMutants, readIndexMutants } from './ReadIndex.ts'
@@ -41,6 +42,7 @@ export const mutants: readonly Mutant[] = [
   ...sessionMutants,
   ...durabilityMutants,
   ...storageMutants,
+  ...pipeliningMutants,
   ...quorumMutants,
   ...cornerCaseMutants,
 ]

@@ -6,6 +6,7 @@
 import { compactionSpecMutants } from './specCompaction.ts'
 import { livenessSpecMutants } from './specLiveness.ts'
 import { membershipSpecMutants } from './specMembership.ts'
+import { pipeliningSpecMutants } from './specPipelining.ts'
 import { readsSpecMutants } from './specReads.ts'
 import { scriptedSpecMutants } from './specScripted.ts'
 import { sessionSpecMutants } from './specSessions.ts'
@@ -405,6 +406,7 @@ export const specMutants: readonly SpecMutant[] = [
   ...readsSpecMutants,
   ...sessionSpecMutants,
   ...storageSpecMutants,
+  ...pipeliningSpecMutants,
   ...livenessSpecMutants,
   ...scriptedSpecMutants,
 ]

@@ -6,6 +6,7 @@ const REASONS: Readonly<Record<string, string>> = {
   MatchIndexGoesBack: 'a lower matchIndex only delays commits',
   NextIndexGoesBack: 'a lower nextIndex only sends entries again',
   BacksOffTooFar: 'a lower nextIndex only sends entries again',
+  SendingSkipsUnsentEntries: 'a higher nextIndex only makes the consistency check fail',
   CompletesItsOwnChangesOnly: 'it only stalls a membership change',
   StepsDownBeforeItIsCommitted: 'a leader may step down at any time',
   LearnersSentNothing: 'it only sends fewer requests',
