@@ -16,7 +16,7 @@ import {
 import { mappingOf } from '../../mapping/readValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
-import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
+import { afterEntries, beforeEntries, beforeSnapshot } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, sendDeviating } from './Take.ts'
@@ -250,7 +250,9 @@ const takeSend = (
     switch (name) {
       case 'AppendEntries':
         return chain(beforeEntries(search, node, j, to), (before) =>
-          chain(entryCounts(search, before, to), (n) => attempt(search, before, name, j, n)),
+          chain(entryCounts(search, before, to), (n) =>
+            afterEntries(search, before, attempt(search, before, name, j, n)),
+          ),
         )
       case 'InstallSnapshot':
         return chain(beforeSnapshot(search, node, j), (before) =>

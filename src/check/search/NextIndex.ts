@@ -4,11 +4,13 @@
  * inferred from the requests sent and from any logged nextIndex.
  *
  * Such a change is a benign deviation, with one exception. With Pipelining, every request advances
- * nextIndex, so after a line that omits its sends, the checker's nextIndex is only a lower bound.
- * The search raises it when the trace shows a higher value, instead of tracking each possible value.
+ * nextIndex, so after a line that omits its requests or their entries, the checker's nextIndex is
+ * only a lower bound. The search raises it when the trace shows a higher value, instead of tracking
+ * each possible value.
  */
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
+import { sendCount, type TraceLine } from '../../trace/RaftTrace.ts'
 import { setNextIndex } from '../principles/Indexes.ts'
 import type { SearchNode } from './Path.ts'
 import { deviate } from './Take.ts'
@@ -20,11 +22,21 @@ import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 const mayDeviate = ({ context, tolerates }: LineSearch): boolean =>
   context.isNextIndexFree || tolerates !== 'nothing'
 
+/** Returns true if a line logs an AppendEntries request, but nothing that reveals its length. */
+const hidesEntryCount = (line: TraceLine): boolean =>
+  line.state?.nextIndex === undefined &&
+  sendCount(line) === undefined &&
+  (line.sent ?? []).some((m) => m.type === 'AppendEntriesRequest' && m.entries === undefined)
+
+/** Returns true if a line may have sent entries that it does not show. */
+export const mayHideEntries = (line: TraceLine): boolean =>
+  line.sent === undefined || hidesEntryCount(line)
+
 /** Returns the last index that unlogged requests may have moved nextIndex past, or 0 if none. */
 const lastPipelined = ({ context, line, i }: LineSearch, { view }: SearchNode): number => {
   if (!context.options.Pipelining) return 0
-  if (line.sent === undefined) return lastIndex(view)
-  return context.terms.get(i, view.currentTerm)?.lastSendableIndex ?? 0
+  if (mayHideEntries(line)) return lastIndex(view)
+  return context.terms.get(i, view.currentTerm)?.lastPipelinedIndex ?? 0
 }
 
 /** Returns true if unlogged requests may have advanced nextIndex[j] to `N`. */
@@ -113,6 +125,19 @@ export const beforeEntries = (
   // this request shows that earlier requests have advanced nextIndex past the snapshot.
   return [advanceTo(search, node, j, lastIncluded(node.view) + 1)]
 }
+
+/**
+ * Returns the nodes after an AppendEntries request from node `before`. If the request's length is
+ * unknown, they keep the earlier nextIndex as a lower bound, so that all lengths share one state.
+ */
+export const afterEntries = (
+  { context, line }: LineSearch,
+  before: SearchNode,
+  reached: readonly SearchNode[],
+): readonly SearchNode[] =>
+  context.options.Pipelining && hidesEntryCount(line)
+    ? reached.map((node) => context.assign(node, { nextIndex: before.view.nextIndex }))
+    : reached
 
 /**
  * Returns the node with nextIndex[j] lowered, if allowed, so that the leader can send its snapshot.

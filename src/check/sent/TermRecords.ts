@@ -27,6 +27,8 @@ export interface TermRecord {
   readonly lastIndex: number
   /** The highest last log index after a line that does not log its sends. */
   readonly lastSendableIndex: number
+  /** With Pipelining, the last index that the leader may have sent without the trace showing it. */
+  readonly lastPipelinedIndex: number
   /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
   readonly preVoters: readonly string[]
   /** The server's snapshots, oldest first. */
@@ -52,6 +54,8 @@ export interface TermRecords {
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
   readonly recordState: (reached: ServerState, omitsSends: boolean) => void
+  /** Records that a leader may have pipelined its whole log without the trace showing it. */
+  readonly recordPipelined: (leader: ServerState) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
   readonly recordCounted: (server: Value, term: number, matchIndex: number) => void
   /** Call this once per line. */
@@ -81,7 +85,13 @@ export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): strin
     : undefined
 
 /** The fields that only grow. */
-type Maximum = 'commitIndex' | 'readRound' | 'acknowledged' | 'counted' | 'lastSendableIndex'
+type Maximum =
+  | 'commitIndex'
+  | 'readRound'
+  | 'acknowledged'
+  | 'counted'
+  | 'lastSendableIndex'
+  | 'lastPipelinedIndex'
 
 const EMPTY_RECORD: TermRecord = {
   commitIndex: 0,
@@ -92,6 +102,7 @@ const EMPTY_RECORD: TermRecord = {
   unloggedSender: undefined,
   lastIndex: 0,
   lastSendableIndex: 0,
+  lastPipelinedIndex: 0,
   rejections: [],
   preVoters: [],
   snapshots: [],
@@ -144,6 +155,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
+    },
+    recordPipelined: ({ server, view }) => {
+      raise(recordOf(server, view.currentTerm), 'lastPipelinedIndex', lastIndex(view))
     },
     recordReceive: (server, view, line) => {
       const voter = preVoterOf(line, view)

@@ -8,6 +8,7 @@ import { field } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { trackLease } from '../search/HeartbeatLeases.ts'
 import { isLeader } from '../search/Moves.ts'
+import { mayHideEntries } from '../search/NextIndex.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { createLineSearch } from '../search/CheckContext.ts'
 import type { LineSearchResult } from '../search/Search.ts'
@@ -48,6 +49,8 @@ const recordSent = (
   const byLength =
     nodes.length > 1 ? nodes.toSorted((a, b) => lastIndex(a.view) - lastIndex(b.view)) : nodes
   for (const node of byLength) terms.recordState(node, line.sent === undefined)
+  if (context.options.Pipelining && mayHideEntries(line))
+    nodes.filter(isLeader).forEach(terms.recordPipelined)
   terms.recordResponse(i, line)
   for (const node of nodes) {
     const log = fullLogOrPlaceholders(checkerState, node)

@@ -136,7 +136,25 @@ test('with Pipelining, a change of nextIndex that no request explains is still a
   t.like(await pipelinedFindings(overshoots), { suspicious: ['next-index-out-of-range at 6'] })
 })
 
-test('random runs with Pipelining conform without their sends', async (t) => {
+test('with Pipelining, requests of unknown length do not multiply the possible states', async (t) => {
+  const { entries: _, ...anyLength } = request(1)
+  const commands = Array.from({ length: 60 }, (_, k) => ({ ...appends(`v${k}`), sent: [] }))
+  const toS3 = { ...anyLength, dest: 's3', prevLogIndex: 0, prevLogTerm: 0 }
+  const sends = [anyLength, toS3, { ...anyLength, prevLogIndex: 50 }].map((m): TraceLine => ({
+    server: 's1',
+    action: 'AppendEntries',
+    sent: [m],
+  }))
+  const run = await checkedRunOf([
+    { ...pipelining, servers: ['s1', 's2', 's3'] },
+    ...election,
+    ...commands,
+    ...sends,
+  ])
+  t.like(run.conformance, { conformance: 'conforms', deviations: { length: 0 } })
+})
+
+test('simulated runs with Pipelining conform without their sends', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   for (let seed = 0; seed < 12; seed++)
     t.is(check(pipelinedWithoutSends(seed, 200)).conformance, 'conforms', `seed ${seed}`)
