@@ -28,11 +28,11 @@ const words = new Set([
 ])
 
 /**
- * Names that the documentation may mention although this project does not define them: a variable
- * of Ongaro's raft.tla, a deliberate misspelling, and names in etcd.
+ * Names that the documentation may mention although this project does not define them: a deliberate
+ * misspelling, and names in etcd.
  */
 const EXTERNAL_NAMES = [
-  ...['votesResponded', 'comitIndex'],
+  'comitIndex',
   ...[
     'TraceLogger',
     'AsyncStorageWrites',
