@@ -7,6 +7,7 @@ import { isOtherVoter } from '../raft/LeaderElection.ts'
 import { lastTerm } from '../raft/Log.ts'
 import { mayChange } from '../raft/Membership.ts'
 import type { Server, ServerId } from '../raft/Server.ts'
+import { isServerId, isWellFormed } from '../raft/Validation.ts'
 import type { HostSettings } from './HostSettings.ts'
 import { hasReached, startChange } from './MembershipChange.ts'
 import type { Completion, Pending } from './Pending.ts'
@@ -72,6 +73,7 @@ const decideProposal = <Id>(
   const { settings, server } = context
   if (proposal._tag !== 'ClientRequest' && !settings.constants.options.ClientSessions)
     return reject(context, last, 'OptionDisabled')
+  if (!isWellFormed(settings.constants, proposal)) return reject(context, last, 'Malformed')
   const reason = findUnavailability(server, last)
   if (O.isSome(reason)) return reject(context, last, reason.value)
   if (isQueueFull(settings, last.proposalCount, last.proposalBytes))
@@ -101,6 +103,7 @@ const decideChange = <Id>(
   const { constants } = settings
   if (!constants.options.JointConsensus && !constants.options.SingleServerChanges)
     return reject(context, last, 'OptionDisabled')
+  if (![...voters, ...learners].every(isServerId)) return reject(context, last, 'Malformed')
   if (voters.length === 0 || voters.some((voter) => learners.includes(voter)))
     return reject(context, last, 'InvalidTarget')
   const reason = findUnavailability(server, last)

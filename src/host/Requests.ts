@@ -59,6 +59,11 @@ export type RejectionReason =
    * transfer is not another voter.
    */
   | 'InvalidTarget'
+  /**
+   * The command is not the encoding of a value that its codec accepts, a client id or sequence number is
+   * not a positive integer, or a server id is invalid. The Node runtime reports these as Invalid.
+   */
+  | 'Malformed'
   /** The request needs an option that is off. */
   | 'OptionDisabled'
 

@@ -42,6 +42,9 @@ export interface SessionRequestArguments {
  * Appends command `v` as request number `n` of client `c`. The leader does not check for a
  * duplicate or an unknown session, because every server does so when it applies the entry. Returns
  * `none` if ClientSessions is off or the server does not accept client requests.
+ *
+ * The caller must ensure that `n` is at least 1, as `step` does. A new session records 0 as its last
+ * number, so request 0 would be acknowledged as a retry and never executed.
  */
 export const SessionRequest: Rule<SessionRequestArguments> = (constants, s, { c, n, v }) =>
   constants.options.ClientSessions

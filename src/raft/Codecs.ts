@@ -4,7 +4,6 @@
  * identity: use `JSON.stringify` or any other serialization of JSON values.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { parse } from 'fp-ts/lib/Json.js'
 import * as t from 'io-ts'
 import { type Configuration, sameServers, serverSet, votersOf } from './Configuration.ts'
 import type { DiskChange } from './Effect.ts'
@@ -12,7 +11,8 @@ import type { Entry } from './Log.ts'
 import type { AppendEntriesRequest, InstallSnapshotRequest, Message } from './Message.ts'
 import type { ServerId, Snapshot } from './Server.ts'
 import type { Json, Session, SnapshotChunk } from './StateMachine.ts'
-import type { StateMachine } from './TypedMachine.ts'
+import { isEncodingOf, type StateMachine } from './TypedMachine.ts'
+import { isPositiveInteger, isServerId } from './Validation.ts'
 
 /** Returns a codec for the values of `codec` that satisfy `holds`. `name` describes those values. */
 const where = <A>(codec: t.Type<A>, name: string, holds: (value: A) => boolean): t.Type<A> =>
@@ -49,12 +49,13 @@ const withFastPath = <A>(codec: t.Type<A>): t.Type<A> =>
   )
 
 const natural = where(t.number, 'a nonnegative integer', (n) => Number.isSafeInteger(n) && n >= 0)
+const positive = where(t.number, 'a positive integer', isPositiveInteger)
 
 /** Accepts a server id. */
 export const serverIdCodec: t.Type<ServerId> = where(
   t.string,
   'a string of 1 to 255 printable ASCII characters, without spaces',
-  (id) => /^[!-~]{1,255}$/.test(id),
+  isServerId,
 )
 
 const servers = where(t.readonlyArray(serverIdCodec), 'sorted, distinct server ids', (ids) =>
@@ -73,13 +74,17 @@ const partsOf = <S extends Json, C extends Json, R extends Json>({
   codecs,
 }: StateMachine<S, C, R>) => {
   const term = natural
-  const command = where(t.string, `the JSON encoding of ${codecs.command.name}`, (text) => {
-    const parsed = parse(text)
-    return E.isRight(parsed) && codecs.command.is(parsed.right)
-  })
+  const command = where(t.string, `the JSON encoding of ${codecs.command.name}`, (text) =>
+    isEncodingOf(codecs.command, text),
+  )
   const entry: t.Type<Entry> = t.union([
     record('a command entry', { term, value: t.union([command, t.null]) }),
-    record('a session request', { term, value: command, clientId: natural, sequenceNum: natural }),
+    record('a session request', {
+      term,
+      value: command,
+      clientId: positive,
+      sequenceNum: positive,
+    }),
     record('a configuration entry', { term, configuration: configurationCodec }),
     record('a registration entry', { term, registration: t.literal(true) }),
   ])

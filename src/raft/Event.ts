@@ -13,7 +13,9 @@ export type BatchableEvent =
   | { readonly _tag: 'RegisterClient' }
   | {
       readonly _tag: 'SessionRequest'
+      /** The index of the entry that opened the session. */
       readonly clientId: Index
+      /** A positive integer. A retry repeats it, and a new request has a higher one. */
       readonly sequenceNum: number
       readonly value: Command
     }
@@ -44,6 +46,8 @@ export type Event =
   | { readonly _tag: 'TransferTimeout' }
   /** The heartbeat interval has passed (§5.2). Servers other than the leader ignore this event. */
   | { readonly _tag: 'HeartbeatTimeout' }
+  /** The host is ready for more of the committed entries that `Policy.maxApplied` has held back. */
+  | { readonly _tag: 'ApplyEntries' }
   /** With `Compaction`: the host has decided that the log is large enough to compact (§7). */
   | { readonly _tag: 'TakeSnapshot' }
   /**

@@ -3,6 +3,7 @@
  * other Raft libraries store bytes. This module converts between those encodings and an application's
  * types.
  */
+import * as O from 'fp-ts/lib/Option.js'
 import type * as t from 'io-ts'
 import type { Command } from './Server.ts'
 import type { AppliedState, EncodedMachine, Json } from './StateMachine.ts'
@@ -44,6 +45,10 @@ export const encodeCommand = <S extends Json, C extends Json, R extends Json>(
   command: NoInfer<C>,
 ): Command => JSON.stringify(command)
 
+/** Returns true if `text` is the JSON encoding of a value that `codec` accepts. Never throws. */
+export const isEncodingOf = <C>(codec: t.Type<C>, text: string): boolean =>
+  O.toNullable(O.tryCatch(() => codec.is(JSON.parse(text)))) ?? false
+
 // The assertions below hold because the rules never inspect or construct a state, command or
 // response. Each one comes from the machine's own functions, `encodeCommand`, or a codec.
 
@@ -70,11 +75,13 @@ const splitOnce = (split: EncodedMachine['snapshot']): EncodedMachine['snapshot'
 
 /** Returns the state machine in the form that the rules use. */
 export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
+  codecs,
   initial,
   apply,
   chunks,
 }: StateMachine<S, C, R>): EncodedMachine => ({
   initial,
+  accepts: (command) => isEncodingOf(codecs.command, command),
   apply: (state, command) => apply(state as S, JSON.parse(command) as C),
   snapshot: splitOnce((state) => {
     // An empty state may split into no chunks, but a snapshot needs at least one.

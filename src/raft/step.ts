@@ -15,9 +15,9 @@ import type { Effect } from './Effect.ts'
 import type { BatchableEvent, Event } from './Event.ts'
 import { defaultPolicy, type Policy, sendActions } from './Policy.ts'
 import type { Message } from './Message.ts'
-import type { Step } from './Rule.ts'
 import type { Constants, Index, Leader, Server, ServerId } from './Server.ts'
 import { durableIndex } from './Storage.ts'
+import { isValidEvent } from './Validation.ts'
 
 /** The result of handling one event. */
 export interface Outcome {
@@ -97,6 +97,7 @@ export const actionsByEvent = {
   QuorumContactTimeout: ['QuorumContactLapsed'],
   TransferTimeout: ['AbortTransfer'],
   HeartbeatTimeout: [],
+  ApplyEntries: [],
   TakeSnapshot: ['TakeSnapshot'],
   LeaseTimeout: ['LeaseLapsed'],
   WriteCompleted: ['CompleteWrite'],
@@ -152,27 +153,31 @@ export const eventActions = (i: ServerId, event: Event): readonly Label[] => {
 }
 
 /**
- * Returns false for a message that is misaddressed, and for a membership change to no voters. Without
- * membership changes, also returns false for a message from outside the cluster. With them, a message
- * can come from a member that this server has not yet heard of (dissertation §4.1).
+ * Returns the actions of a valid event. An invalid one triggers none, except that the completed writes
+ * in a batch still count, because the host will not report them again.
  */
-const isValidEvent = ({ servers, options }: Constants, s: Server, event: Event): boolean => {
-  if (event._tag === 'ChangeConfiguration') return event.newVoters.length > 0
-  if (event._tag !== 'Receive') return true
-  const { source, dest } = event.message
-  const isOpen = options.JointConsensus || options.SingleServerChanges
-  return dest === s.id && source !== s.id && (isOpen || servers.includes(source))
+const validActions = (constants: Constants, i: ServerId, event: Event): readonly Label[] => {
+  if (isValidEvent(constants, i, event)) return eventActions(i, event)
+  return event._tag === 'Batch'
+    ? eventActions(i, event).filter(({ action }) => action === 'CompleteWrite')
+    : []
 }
 
 /**
- * The accumulator of the fold: the server's state so far, and the actions that led to it. The actions
- * form a linked list, newest first, so that adding one does not copy the others.
+ * The actions taken so far, as a linked list with the newest first, so that adding one does not copy
+ * the others. The list must not hold the state after each action. A restarted server applies its whole
+ * log again, and would keep a copy of the state machine for every entry.
  */
-type Progress = { readonly server: Server; readonly before: null } | Taken
-
-interface Taken extends Step {
+interface Taken {
   readonly label: Label
-  readonly before: Progress
+  readonly effects: readonly Effect[]
+  readonly earlier: Taken | null
+}
+
+/** The accumulator of the fold: the server's state so far, and the actions that led to it. */
+interface Progress {
+  readonly server: Server
+  readonly taken: Taken | null
 }
 
 /** Takes one more action, or returns `none` if that action is not enabled. */
@@ -183,7 +188,10 @@ const takeWith =
   (before, label) =>
     pipe(
       runRule(constants, before.server, label, rules),
-      O.map(({ server, effects }) => ({ server, effects, label, before })),
+      O.map(({ server, effects }) => ({
+        server,
+        taken: { label, effects, earlier: before.taken },
+      })),
     )
 
 /** Takes the first enabled action in the list. */
@@ -195,27 +203,38 @@ const takeEach = (take: Take, start: Progress, labels: readonly Label[]): Progre
   labels.reduce((progress, label) => O.toNullable(take(progress, label)) ?? progress, start)
 
 /**
- * Takes internal actions until none is enabled. Applying an entry enables no action that is tried
- * before ApplyEntry, so consecutive entries are applied without trying those actions again. The
- * exception is ConfigurationAppliedLate, where applying an entry can change the configuration.
+ * Takes internal actions until none is enabled, but applies at most `maxApplied` entries.
+ *
+ * Applying an entry enables no action that is tried before ApplyEntry, so consecutive entries are
+ * applied without trying those actions again. The exception is ConfigurationAppliedLate, where applying
+ * an entry can change the configuration.
  */
-const settle = ({ options }: Constants, take: Take, start: Progress): Progress =>
-  tailRec(start, (progress) => {
-    const isApplying =
-      progress.before !== null &&
-      progress.label.action === 'ApplyEntry' &&
-      !options.ConfigurationAppliedLate
-    const applied = isApplying ? take(progress, progress.label) : O.none
+const settle = (
+  { options }: Constants,
+  { maxApplied = Infinity }: Policy,
+  takeAny: Take,
+  start: Progress,
+): Progress => {
+  const lastToApply = start.server.lastApplied + maxApplied
+  const take: Take = (progress, label) =>
+    progress.server.lastApplied >= lastToApply && label.action === 'ApplyEntry'
+      ? O.none
+      : takeAny(progress, label)
+  return tailRec(start, (progress) => {
+    const last = progress.taken?.label
+    const isApplying = last?.action === 'ApplyEntry' && !options.ConfigurationAppliedLate
+    const applied = isApplying ? take(progress, last) : O.none
     const next = O.isSome(applied)
       ? applied
       : takeFirst(take, progress, internalActionsOf(progress.server))
     return O.isSome(next) ? E.left(next.value) : E.right(progress)
   })
+}
 
 /** Converts the accumulator to arrays. It uses loops because flatMap is several times as slow. */
 const outcomeOf = (end: Progress): Outcome => {
   const mutableTaken: Taken[] = []
-  for (let taken = end; taken.before !== null; taken = taken.before) mutableTaken.push(taken)
+  for (let { taken } = end; taken !== null; taken = taken.earlier) mutableTaken.push(taken)
   mutableTaken.reverse()
   const mutableEffects: Effect[] = []
   for (const { effects } of mutableTaken) for (const effect of effects) mutableEffects.push(effect)
@@ -229,7 +248,9 @@ const outcomeOf = (end: Progress): Outcome => {
  *
  * If the event does not apply, returns the same server with no effects and no labels. Examples are
  * a client request or heartbeat timeout on a follower, an election timeout on a leader, and a
- * message that is addressed to another server.
+ * message that is addressed to another server. A malformed request is ignored in the same way: one with
+ * a command that the state machine does not accept, an invalid server id, or a client id or sequence
+ * number that is not a positive integer.
  *
  * @param rules replacements for some of the rules, used in mutation testing
  */
@@ -241,16 +262,16 @@ export const step = (
   rules?: Rules,
 ): Outcome => {
   const take = takeWith(constants, rules)
-  const idle: Progress = { server, before: null }
-  const triggered = isValidEvent(constants, server, event) ? eventActions(server.id, event) : []
+  const idle: Progress = { server, taken: null }
+  const triggered = validActions(constants, server.id, event)
   // A read is served under the lease if possible, and starts a read round only otherwise.
   const begun =
     event._tag === 'Read'
       ? (O.toNullable(takeFirst(take, idle, triggered)) ?? idle)
       : takeEach(take, idle, triggered)
   const isHeartbeat = event._tag === 'HeartbeatTimeout' && server.role._tag === 'Leader'
-  if (begun === idle && !isHeartbeat) return outcomeOf(idle)
-  const settled = settle(constants, take, begun)
+  if (begun === idle && !isHeartbeat && event._tag !== 'ApplyEntries') return outcomeOf(idle)
+  const settled = settle(constants, policy, take, begun)
   const sends = sendActions(constants, server, settled.server, event, policy)
   return outcomeOf(takeEach(take, settled, sends))
 }

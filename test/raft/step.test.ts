@@ -377,3 +377,15 @@ test('bug 40: a follower or candidate that receives TimeoutNow requests votes im
     t.deepEqual(actions(deliver(s)), ['HandleTimeoutNowRequest', 'RequestVote', 'RequestVote'])
   })
 })
+
+test('a step applies at most maxApplied entries, and ApplyEntries continues from there', (t) => {
+  const policy = { ...defaultPolicy, maxApplied: 2 }
+  const apply = (s: PlainServer) => on(s, { _tag: 'ApplyEntries' }, threeServers(), policy)
+  const first = apply(aFollower({ currentTerm: 1, log: entries(1, 1, 1), commitIndex: 3 }))
+  const second = apply(first.server)
+  t.deepEqual([first, second, apply(second.server)].map(actions), [
+    ['ApplyEntry', 'ApplyEntry'],
+    ['ApplyEntry'],
+    [],
+  ])
+})
