@@ -8,6 +8,8 @@ export interface TransportListener {
   readonly identity: ServerIdentity
   /** The server's minimum election timeout, from which a transport can derive its own timeouts. */
   readonly electionTimeoutMs: number
+  /** The size of the entries that the server may send a peer at once. A transport should buffer that much. */
+  readonly maxBytesInFlight: number
   /**
    * Validates and delivers a parsed JSON value that server `from` sent. Returns undefined if it is a
    * valid message, and otherwise the problem, in which case the transport should disconnect the sender.

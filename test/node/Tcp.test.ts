@@ -63,6 +63,7 @@ test('a transport connects only while it is listening, and only to a valid addre
   const listener = (id: string) => ({
     identity: { cluster: 'c', id, initialVoters: [id] },
     electionTimeoutMs: 3_600_000,
+    maxBytesInFlight: 1024,
     receive: () => undefined,
     warn: t.fail,
   })
@@ -92,6 +93,7 @@ test('a message for a peer that is down is never encoded', async (t) => {
   await transport.listen({
     identity,
     electionTimeoutMs: 500,
+    maxBytesInFlight: 1024,
     receive: () => undefined,
     warn: t.fail,
   })
@@ -112,6 +114,7 @@ const startSender = async (t: ExecutionContext, accept: (socket: net.Socket) => 
   await transport.listen({
     identity: { cluster: 'c', id: 's1@127.0.0.1:1', initialVoters: [] },
     electionTimeoutMs: 10,
+    maxBytesInFlight: 1024,
     receive: () => undefined,
     warn: (warning) => warnings.push(warning),
   })

@@ -25,6 +25,7 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
       await transport.listen({
         identity: { cluster: 'c', id, initialVoters: [] },
         electionTimeoutMs: 3_600_000,
+        maxBytesInFlight: 1024,
         receive: (_value, from) => void events.push(`message from ${from}`),
         warn: (warning) => events.push(warning),
       })

@@ -4,7 +4,7 @@
  * timeouts, snapshots and write completions, and every message that the core sends enters the network.
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { nothingSent } from '../../../src/host/FlowControl.ts'
+import { noPeers } from '../../../src/host/FlowControl.ts'
 import { defaultTuning, type HostSettings, type Moment } from '../../../src/host/HostSettings.ts'
 import {
   advance,
@@ -74,7 +74,7 @@ export const restartNode = (constants: Constants, node: Node): Node => ({
 
 const advanceHost = (settings: HostSettings, node: Node, event: Event): HostOutcome<number> => {
   // A scenario shows every request of the core, so the host must not know which are in flight.
-  const host = { ...node.host, server: node.server, sent: nothingSent }
+  const host = { ...node.host, server: node.server, peers: noPeers }
   if (event._tag !== 'ClientRequest')
     return dispatch(settings, host, event, MOMENT) ?? { host, effects: [] }
   const submissions = [{ id: node.results.length, request: event }]

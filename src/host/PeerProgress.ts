@@ -1,0 +1,146 @@
+/**
+ * The state of replication to one peer. The states have the same names as in etcd-io/raft:
+ *
+ * - Probe: the leader is not sure where the peer's log ends. It sends one request, and repeats it if no
+ *   response comes. Without Pipelining, a peer receives all of its entries in this way.
+ * - Replicate: the peer has accepted a probe, so the leader sends a window of consecutive requests. They
+ *   need no timer, because the peer rejects the request or heartbeat that follows a lost one. Any
+ *   rejection leads back to Probe.
+ * - Snapshot: the peer lacks entries that the leader no longer has, and gets one chunk at a time.
+ */
+import type { Entry } from '../raft/Log.ts'
+import type {
+  AppendEntriesRequest,
+  AppendEntriesResponse,
+  InstallSnapshotRequest,
+} from '../raft/Message.ts'
+import type { Index } from '../raft/Server.ts'
+import type { HostSettings } from './HostSettings.ts'
+
+/** A peer's state. `awaited` is the request that blocks further ones, or null if one may be sent. */
+type ReplicationState =
+  | { readonly _tag: 'Probe'; readonly awaited: AppendEntriesRequest | null }
+  | { readonly _tag: 'Replicate'; readonly awaited: null }
+  | { readonly _tag: 'Snapshot'; readonly awaited: InstallSnapshotRequest | null }
+
+/** A request whose entries the peer has not acknowledged. */
+interface Inflight {
+  readonly message: AppendEntriesRequest
+  readonly lastIndex: Index
+  readonly bytes: number
+}
+
+/** The host's record of a peer, which adds to the core's nextIndex and matchIndex. */
+export interface PeerProgress {
+  readonly state: ReplicationState
+  /** In log order. A request at or after nextIndex was lost, and stays until it is sent again. */
+  readonly inflights: readonly Inflight[]
+  /** The time of the latest probe or chunk. */
+  readonly sentAtMs: number
+  /** How long that request may go unanswered before it is presumed lost. */
+  readonly waitMs: number
+}
+
+export const probe: ReplicationState = { _tag: 'Probe', awaited: null }
+const replicate: ReplicationState = { _tag: 'Replicate', awaited: null }
+
+/** The progress of a peer to which this leader has sent nothing. */
+export const newPeer: PeerProgress = { state: probe, inflights: [], sentAtMs: -Infinity, waitMs: 0 }
+
+/** The approximate size of an entry without its command. */
+const ENTRY_BYTES = 64
+
+/** Returns the size of an entry, counting one byte per UTF-16 code unit of its command. */
+export const entryBytes = (entry: Entry): number =>
+  ENTRY_BYTES + ('value' in entry ? (entry.value?.length ?? 0) : 0)
+
+export const lastIndexIn = (m: AppendEntriesRequest): Index => m.prevLogIndex + m.entries.length
+
+/**
+ * Returns true if a rejection can be the response to `request`. A single loss makes the peer reject the
+ * whole rest of the window, and those rejections keep arriving after the probe has left. If each one
+ * caused another probe, the leader would fill the link with copies.
+ */
+const mayReject = (m: AppendEntriesResponse, request: AppendEntriesRequest, matchIndex: Index) =>
+  matchIndex < request.prevLogIndex && m.conflictIndex <= request.prevLogIndex
+
+const stateAfterResponse = (
+  { constants }: HostSettings,
+  state: ReplicationState,
+  m: AppendEntriesResponse,
+  matchIndex: Index,
+): ReplicationState => {
+  switch (state._tag) {
+    case 'Probe': {
+      const { awaited } = state
+      if (!m.success) return awaited !== null && mayReject(m, awaited, matchIndex) ? probe : state
+      // The response to a heartbeat says nothing about a probe that is still on its way.
+      if (awaited !== null && matchIndex < lastIndexIn(awaited)) return state
+      return constants.options.Pipelining ? replicate : probe
+    }
+    case 'Replicate':
+      return m.success ? state : probe
+    case 'Snapshot':
+      return state
+  }
+}
+
+/** Returns a peer's progress after its response `m`, given the matchIndex that resulted. */
+export const afterResponse = (
+  settings: HostSettings,
+  peer: PeerProgress,
+  m: AppendEntriesResponse,
+  matchIndex: Index,
+): PeerProgress => ({
+  ...peer,
+  state: stateAfterResponse(settings, peer.state, m, matchIndex),
+  inflights: peer.inflights.filter(({ lastIndex }) => lastIndex > matchIndex),
+})
+
+/** Returns a peer's progress with request `m` in flight, in place of the lost requests from there on. */
+export const withInflight = (peer: PeerProgress, m: AppendEntriesRequest): PeerProgress => {
+  const earlier = peer.inflights.filter(({ message }) => message.prevLogIndex < m.prevLogIndex)
+  const bytes = m.entries.reduce((sum, entry) => sum + entryBytes(entry), 0)
+  return { ...peer, inflights: [...earlier, { message: m, lastIndex: lastIndexIn(m), bytes }] }
+}
+
+/** The current time, and the time since a peer's last response. */
+interface PeerTimes {
+  readonly nowMs: number
+  readonly silenceMs: number
+}
+
+/**
+ * Returns how long to wait for the response to a new probe or chunk. The time doubles with each
+ * resend, because duplicates would keep a slow link congested forever, and shrinks slowly after prompt
+ * responses. A peer that seems to be down gets the shortest time, so that it catches up once it is back.
+ */
+const nextWaitMs = (
+  { flowControl, heartbeatMs, electionTimeoutMs }: HostSettings,
+  { state, sentAtMs, waitMs }: PeerProgress,
+  { nowMs, silenceMs }: PeerTimes,
+): number => {
+  const leastMs = flowControl.resendAfterHeartbeats * heartbeatMs
+  if (silenceMs > 2 * electionTimeoutMs.most) return leastMs
+  if (state.awaited !== null) return Math.min(2 * waitMs, electionTimeoutMs.most)
+  // A probe that follows a long stretch of Replicate has no recent delay to go by.
+  if (state._tag === 'Probe' && nowMs - sentAtMs > 2 * electionTimeoutMs.most) return leastMs
+  const wasPrompt = nowMs - sentAtMs < waitMs / 2
+  return Math.max(wasPrompt ? 0.9 * waitMs : waitMs, leastMs)
+}
+
+/** Returns a peer's progress once the leader has sent the probe or chunk `m`, and waits for a response. */
+export const awaiting = (
+  settings: HostSettings,
+  peer: PeerProgress,
+  m: AppendEntriesRequest | InstallSnapshotRequest,
+  times: PeerTimes,
+): PeerProgress => ({
+  state:
+    m.type === 'AppendEntriesRequest'
+      ? { _tag: 'Probe', awaited: m }
+      : { _tag: 'Snapshot', awaited: m },
+  inflights: peer.inflights,
+  sentAtMs: times.nowMs,
+  waitMs: nextWaitMs(settings, peer, times),
+})
