@@ -70,6 +70,7 @@ const LANGUAGES: Readonly<Record<string, string>> = {
   tla: 'tla',
   cfg: 'tla',
   ts: 'ts',
+  mjs: 'js',
   java: 'java',
   py: 'python',
   rs: 'rust',

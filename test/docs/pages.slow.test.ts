@@ -23,11 +23,8 @@ for (const page of pages())
 test('every command in the README is run by CI', (t) => {
   const readme = readFileSync('README.md', 'utf8')
   const stages = readFileSync('.ci/run', 'utf8').match(/^stage_\w+\(\).*/gm) ?? []
-  // Every npm script starts with the build.
   t.deepEqual(
-    commandsNotRun(readme).filter(
-      (command) => command !== 'npm run build' && !stages.some((stage) => stage.includes(command)),
-    ),
+    commandsNotRun(readme).filter((command) => !stages.some((stage) => stage.includes(command))),
     [],
   )
 })
