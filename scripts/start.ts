@@ -1,45 +1,147 @@
 /**
- * `npm start [-- ARGUMENTS]`: runs `raft-conformance conform`, with extra guidance for new users.
+ * `npm start`: compares the core with the specification, model checks the safety properties, and
+ * replays behaviors of Ongaro's raft.tla on the core. The output of a passing run fits on a screen.
  */
-import { spawn } from 'node:child_process'
 import process from 'node:process'
-import { printLine } from './running/CommandLine.ts'
+import { parseArgs } from 'node:util'
+import * as E from 'fp-ts/lib/Either.js'
+import { compareModels, uncoveredActions } from '../src/cli/conform/conform.ts'
+import type { Io } from '../src/cli/io/Io.ts'
+import { nodeIo } from '../src/cli/io/nodeIo.ts'
+import { showProblem } from '../src/cli/Problem.ts'
+import {
+  type ConformanceReport,
+  isModelPassing,
+  isPassing,
+  type ModelComparison,
+  showConformance,
+  showFailures,
+} from '../src/report/Conformance.ts'
+import { replayCommitted } from './canonical/Replay.ts'
+import { parseIntegerOption, printLine, reportError } from './running/CommandLine.ts'
+import { checkReplay, checkSafety, type StartCheck } from './start/Checks.ts'
+import { NOT_RUN, showSummary } from './start/Summary.ts'
 
-const PROGRESS_INTERVAL_MS = 4_000
+/** A few quick models. The exhaustive ones must cover every action. CI adds more with `--up-to`. */
+const DEFAULT_MODELS = [
+  'PlainRaft',
+  'Pipelining',
+  'CompactionJoint',
+  'LeaseTransfer',
+  'TogetherRemoval',
+  'TogetherSingle',
+  'RandomBasic',
+  'RandomJoint',
+  'RandomSnapshots',
+]
 
-/** Starts printing periodic progress if stderr is not a terminal, where `conform` shows none. */
-const startProgress = (): ReturnType<typeof setInterval> | undefined => {
-  if (process.stderr.isTTY) return undefined
-  const startMs = performance.now()
-  return setInterval(() => {
-    const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
-    process.stderr.write(`checking the core against the specification ... ${seconds} s\n`)
-  }, PROGRESS_INTERVAL_MS)
+const USAGE = `Usage: npm start -- [MODEL...] [OPTIONS]
+
+  MODEL...        compare only these models, and skip the safety model and raft.tla
+  --up-to STATES  compare all random runs and all models up to this size, which may be "all"
+  --workers N     number of models to compare in parallel (default: number of CPU cores)
+  --verbose       print the counts for every model and action`
+
+const INTRODUCTION = [
+  'Comparing the pure Raft core (src/raft) with its TLA+ specification (spec),',
+  'in every state of small models and in random runs of large clusters:',
+]
+
+const NEXT_STEPS = [
+  'Prove safety for any cluster size:  npm run verify -- proof',
+  'Learn Raft:                         docs/learn/why-consensus.md',
+  'Check your own Raft:                docs/check/quick-start.md',
+]
+
+const RESULTS_PER_LINE = 3
+const RESULT_WIDTH = 24
+
+const parseOptions = (args: readonly string[]) => {
+  const { values, positionals } = parseArgs({
+    args: [...args],
+    allowPositionals: true,
+    options: {
+      'up-to': { type: 'string' },
+      workers: { type: 'string' },
+      verbose: { type: 'boolean', default: false },
+    },
+  })
+  const { 'up-to': upTo, workers, verbose } = values
+  return {
+    names: positionals,
+    ...(upTo !== undefined && {
+      upTo: upTo === 'all' ? Infinity : parseIntegerOption('up-to', upTo, 1),
+    }),
+    ...(workers !== undefined && { workers: parseIntegerOption('workers', workers, 1) }),
+    verbose,
+  }
 }
 
-const conform = (args: readonly string[]): Promise<number> =>
-  new Promise((done, fail) => {
-    process.stderr.write('checking the core against the specification ...\n')
-    const program = ['build/src/cli/bin.js', 'conform', ...args]
-    const child = spawn(process.execPath, program, { stdio: 'inherit' })
-    const progress = startProgress()
-    child.on('error', fail)
-    child.on('close', (status) => {
-      clearInterval(progress)
-      done(status ?? 2)
-    })
-  })
+type Options = ReturnType<typeof parseOptions>
+type Write = (text: string) => void
 
-/** Suggested next steps for each of the README's three audiences. */
-const NEXT_STEPS = `
-Next steps:
-  Check your Raft implementation:   see docs/check/quick-start.md
-  Learn Raft:                       read docs/learn/why-consensus.md, or try npm run demo -- break VotesTwice
-  Model check TLA+ without Java:    see docs/internals/model-checker.md`
+/** Makes a report fail if some action occurs in none of its exhaustive searches. */
+const requireEveryAction = (report: ConformanceReport): ConformanceReport => ({
+  ...report,
+  never: uncoveredActions(report.models.filter(({ result }) => result.random === undefined)),
+})
 
-/** Runs `conform` and returns its exit code. Suggests next steps after a successful default run. */
+/** Compares the core with the specification, and writes each model's result as it arrives. */
+const compare = async (options: Options, io: Io, write: Write) => {
+  let written = 0
+  const onResult = (compared: ModelComparison): void => {
+    if (written === 0) write(INTRODUCTION.join('\n'))
+    if (written % RESULTS_PER_LINE === 0) write('\n')
+    const text = `${isModelPassing(compared) ? 'ok' : 'FAILED'} ${compared.result.model}`
+    write(`  ${text.padEnd(RESULT_WIDTH)}`)
+    written++
+  }
+  // The status line that `conform` draws on a terminal would erase an unfinished line of results.
+  const withoutStatusLine = { ...io, stderrIsTerminal: false }
+  const isDefault = options.names.length === 0 && options.upTo === undefined
+  const names = isDefault ? DEFAULT_MODELS : options.names
+  const report = await compareModels(names, { ...options, onResult }, withoutStatusLine)
+  if (written > 0) write('\n')
+  return isDefault ? E.map(requireEveryAction)(report) : report
+}
+
+/** Runs the checks. Returns 0 if all that ran pass, 1 if any fails, and 2 for an invalid model. */
+export const start = async (options: Options, io: Io, write: Write): Promise<number> => {
+  const writeParagraph = (lines: readonly string[]): void => {
+    if (lines.length > 0) write(`\n${lines.join('\n')}\n`)
+  }
+  const runCheck = async (title: string, check: () => StartCheck | Promise<StartCheck>) => {
+    if (options.names.length > 0) return NOT_RUN
+    write(`${title} ... `)
+    const result = await check()
+    write(`${result.status}\n`)
+    if (options.verbose || result.status !== 'ok') writeParagraph(result.details)
+    return result
+  }
+
+  const compared = await compare(options, io, write)
+  if (E.isLeft(compared)) {
+    io.stderr(showProblem(compared.left))
+    return 2
+  }
+  const report = compared.right
+  const safety = await runCheck('Model checking the safety properties', () => checkSafety(io))
+  const replay = await runCheck("Replaying behaviors of Ongaro's raft.tla on the core", () =>
+    checkReplay(replayCommitted()),
+  )
+  const passed = isPassing(report) && safety.status !== 'FAILED' && replay.status !== 'FAILED'
+  writeParagraph(options.verbose ? showConformance(report) : showFailures(report))
+  if (passed && options.names.length === 0) writeParagraph(NEXT_STEPS)
+  writeParagraph(showSummary(report, safety, replay))
+  return passed ? 0 : 1
+}
+
 export const main = async (args: readonly string[]): Promise<number> => {
-  const code = await conform(args)
-  if (code === 0 && args.length === 0) printLine(NEXT_STEPS)
-  return code
+  if (args.includes('--help')) {
+    printLine(USAGE)
+    return 0
+  }
+  const options = E.tryCatch(() => parseOptions(args), E.toError)
+  if (E.isLeft(options)) return reportError(`${options.left.message}\n${USAGE}`)
+  return start(options.right, nodeIo(), (text) => process.stdout.write(text))
 }

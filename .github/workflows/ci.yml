@@ -69,7 +69,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm test -- test/platform.slow.test.ts
-      - run: npm start
+      - run: npm start -- --up-to 13000
       # The tests of the GitHub action use **, which the Bash 3 of macOS does not support.
       - run: brew install bash && npm test
         if: runner.os == 'macOS'

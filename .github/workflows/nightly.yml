@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - npm start -- --up-to all
+          - npm start -- --up-to all --verbose
           - npm run verify -- mutants
           - npm run verify -- gallery
           - npm run verify -- fuzz correct --seeds 1 --runs 100

@@ -25,11 +25,13 @@ export interface ConformanceReport {
   readonly workers: number
 }
 
+/** Returns true if a model has neither a mismatch nor a failure. */
+export const isModelPassing = ({ result, failures }: ModelComparison): boolean =>
+  result.difference === undefined && failures.length === 0
+
 /** Returns true if no model has a mismatch or a failure and every action occurred. */
 export const isPassing = ({ models, never, neverInRandomRuns }: ConformanceReport): boolean =>
-  never.length === 0 &&
-  neverInRandomRuns.length === 0 &&
-  models.every(({ result, failures }) => result.difference === undefined && failures.length === 0)
+  never.length === 0 && neverInRandomRuns.length === 0 && models.every(isModelPassing)
 
 const sumOf = (results: readonly ConformResult[], of: (result: ConformResult) => number): number =>
   results.reduce((sum, result) => sum + of(result), 0)
@@ -144,7 +146,8 @@ export const showConformMismatch = (
   ]
 }
 
-const showFailures = ({
+/** Formats every mismatch and every other failure. Returns no lines if the report passes. */
+export const showFailures = ({
   models,
   never,
   neverInRandomRuns,

@@ -6,6 +6,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { neverOccurring } from '../../conform/verdict.ts'
 import type { ConformProgress } from '../../conform/Search.ts'
 import {
+  type ConformanceReport,
   type ModelComparison,
   conformanceToJson,
   isPassing,
@@ -28,10 +29,15 @@ import {
   subcommand,
 } from '../Subcommand.ts'
 
-export interface ConformCommandOptions extends CommonOptions {
-  readonly upTo: number
+export interface ComparisonOptions {
+  /** The maximum number of distinct states per model. It does not apply to named models. */
+  readonly upTo?: number
   readonly workers?: number
+  /** Called with the result of each model as soon as it is known. */
+  readonly onResult?: (compared: ModelComparison) => void
 }
+
+export type ConformCommandOptions = CommonOptions & Omit<ComparisonOptions, 'onResult'>
 
 /** The default for `--up-to`, in distinct states. The models up to this size cover every action. */
 const DEFAULT_MAX_STATES = 13_000
@@ -51,7 +57,7 @@ const transitionsIn = (model: CatalogModel): number =>
 const selectModels = (
   catalog: readonly CatalogModel[],
   names: readonly string[],
-  upTo: number,
+  upTo = DEFAULT_MAX_STATES,
 ): E.Either<Problem, readonly CatalogModel[]> => {
   const unknown = names.find((name) => !catalog.some((model) => model.name === name))
   if (unknown !== undefined) {
@@ -97,14 +103,18 @@ const compareAll = async (
   models: readonly CatalogModel[],
   workers: number,
   io: Io,
+  onResult: ComparisonOptions['onResult'],
 ): Promise<E.Either<Problem, readonly ModelComparison[]>> => {
   const progressLine = makeProgress(io, models)
   const pool = workers === 1 ? undefined : await startPool(workers)
   const task: RunTask = pool?.run ?? ((model, update) => compareModel(io, model, update))
-  const compare = (model: CatalogModel) => () =>
-    task(model, (now) => {
+  const compare = (model: CatalogModel) => async () => {
+    const compared = await task(model, (now) => {
       progressLine.update(model.name, now)
     })
+    if (E.isRight(compared)) onResult?.(compared.right)
+    return compared
+  }
   const traverse = pool === undefined ? TE.traverseSeqArray : TE.traverseArray
   try {
     return await pipe(models, traverse(compare))()
@@ -118,37 +128,51 @@ const compareAll = async (
  * Returns the actions that occur in none of the models. Returns an empty list if there are no
  * models, or if a mismatch ended any comparison early, because the counts are then incomplete.
  */
-const uncoveredActions = (compared: readonly ModelComparison[]): readonly string[] =>
+export const uncoveredActions = (compared: readonly ModelComparison[]): readonly string[] =>
   compared.length > 0 && compared.every(({ result }) => result.complete)
     ? neverOccurring(compared.map(({ result }) => result))
     : []
 
 /**
- * Compares the named models, or all models up to the size limit if `names` is empty. Prints the
- * report and returns the exit code.
+ * Compares the named models, or all models up to the size limit if `names` is empty. Returns the
+ * report, or a `Problem` if a model is unknown or invalid.
  */
+export const compareModels = (
+  names: readonly string[],
+  options: ComparisonOptions,
+  io: Io,
+): Promise<E.Either<Problem, ConformanceReport>> => {
+  const started = io.now()
+  const workersFor = ({ length }: readonly unknown[]) =>
+    Math.min(options.workers ?? io.cores, length)
+  return pipe(
+    () => readCatalog(io),
+    TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
+    TE.flatMap((models) => () => compareAll(models, workersFor(models), io, options.onResult)),
+    TE.map((models) => {
+      const all = names.length === 0 ? models : []
+      return {
+        models,
+        never: uncoveredActions(all.filter(({ result }) => result.random === undefined)),
+        neverInRandomRuns: uncoveredActions(
+          all.filter(({ result }) => result.random !== undefined),
+        ),
+        seconds: (io.now() - started) / 1000,
+        workers: workersFor(models),
+      }
+    }),
+  )()
+}
+
+/** Compares the models, prints the report and returns the exit code. */
 export const run = async (
   names: readonly string[],
   options: ConformCommandOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const started = io.now()
-  const workersFor = ({ length }: readonly unknown[]) =>
-    Math.min(options.workers ?? io.cores, length)
-  const compared = await pipe(
-    () => readCatalog(io),
-    TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
-    TE.flatMap((models) => () => compareAll(models, workersFor(models), io)),
-  )()
+  const compared = await compareModels(names, options, io)
   if (E.isLeft(compared)) return reportProblem(io, options, compared.left)
-  const all = names.length === 0 ? compared.right : []
-  const conformance = {
-    models: compared.right,
-    never: uncoveredActions(all.filter(({ result }) => result.random === undefined)),
-    neverInRandomRuns: uncoveredActions(all.filter(({ result }) => result.random !== undefined)),
-    seconds: (io.now() - started) / 1000,
-    workers: workersFor(compared.right),
-  }
+  const conformance = compared.right
   if (options.json) await printJson(io, conformanceToJson(conformance))
   else await io.stdout(showConformance(conformance))
   return isPassing(conformance) ? EXIT_OK : EXIT_FAILED

@@ -1,0 +1,85 @@
+/** Tests that `npm start` reports failures. The `conform` stage of CI covers a passing run. */
+import { basename } from 'node:path'
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { replayCommitted } from '../../scripts/canonical/Replay.ts'
+import { start } from '../../scripts/start.ts'
+import { checkReplay, checkSafety } from '../../scripts/start/Checks.ts'
+import { nodeIo } from '../../src/cli/io/nodeIo.ts'
+import { memoryIo } from '../cli/memoryIo.ts'
+
+const { readText, listDirectory, packageRoot } = nodeIo()
+
+/** Maps the name of a file to a function that changes its text. */
+type Edits = Readonly<Record<string, (text: string) => string>>
+
+const ioWith = (edits: Edits) => {
+  const readEdited = async (path: string) =>
+    E.map((text: string) => edits[basename(path)]?.(text) ?? text)(await readText(path))
+  return memoryIo({}, { packageRoot, listDirectory, readText: readEdited }).io
+}
+
+const runStart = async (names: string[], edits: Edits = {}, verbose = false) => {
+  let output = ''
+  const code = await start({ names, upTo: 1000, workers: 1, verbose }, ioWith(edits), (text) => {
+    output += text
+  })
+  const closingLines = output.trimEnd().split('\n').slice(-7)
+  return { code, output, statuses: closingLines.map((line) => line.split(/ {2,}/)[1]).join(', ') }
+}
+
+test('a part of Raft that the named models do not exercise is reported as not run', async (t) => {
+  const { code, output, statuses } = await runStart(['PlainRaft'])
+  t.deepEqual([code, statuses], [0, 'ok, ok, not run, not run, not run, not run, not run'])
+  t.regex(output, /^ {2}ok PlainRaft/m)
+  t.notRegex(output, /^model +verdict/m)
+})
+
+test('--verbose prints the tables, and the closing lines add up to their total', async (t) => {
+  const { output } = await runStart(['TogetherRemoval'], {}, true)
+  const sumOf = (pattern: RegExp): number =>
+    [...output.replaceAll(',', '').matchAll(pattern)].reduce((sum, [, n]) => sum + Number(n), 0)
+  const total = sumOf(/^TogetherRemoval +conforms +\d+ +(\d+)/gm)
+  t.true(total > 0)
+  t.is(sumOf(/rules match in (\d+)/g), total)
+})
+
+test('a mismatch fails its part of Raft, and leaves the others inconclusive', async (t) => {
+  const { code, output, statuses } = await runStart(['PlainRaft'], {
+    'Commitment.tla': (text) => text.replace('N > commitIndex[i]', 'FALSE'),
+  })
+  t.is(code, 1)
+  t.is(statuses, 'inconclusive, FAILED, not run, inconclusive, inconclusive, inconclusive, not run')
+  t.regex(output, /FAILED PlainRaft[^]*Shortest counterexample[^]*mismatch at AdvanceCommitIndex/)
+})
+
+test('a safety violation and an action that never occurs are both reported', async (t) => {
+  const { code, output, statuses } = await runStart([], {
+    'runs.json': () => '{}',
+    'Safety.tla': (text) => text.replace('a[1] = b[1] => a[2] = b[2]', 'FALSE'),
+  })
+  t.is(code, 1)
+  t.is(statuses, 'inconclusive, inconclusive, FAILED, inconclusive, inconclusive, inconclusive, ok')
+  t.regex(output, /^MCSafety: .*ElectionSafety/m)
+  t.regex(output, /^vacuous: \w+ never occurs in any model/m)
+})
+
+test('a safety model that omits a property of Figure 3 fails', async (t) => {
+  const io = ioWith({ 'StateMachineSafety.cfg': (text) => text.replace('LogMatching', '') })
+  t.like(await checkSafety(io), {
+    status: 'FAILED',
+    evidence: 'the model StateMachineSafety does not check LogMatching',
+  })
+})
+
+test('a replay fails if it has a mismatch or no steps', (t) => {
+  const replay = replayCommitted()
+  const mismatches = ['step 3: the terms differ']
+  t.like(checkReplay(replay), { status: 'ok' })
+  t.like(checkReplay({ ...replay, mismatches }), { status: 'FAILED', details: mismatches })
+  t.like(checkReplay({ ...replay, steps: 0 }), { status: 'FAILED' })
+})
+
+test('an unknown model causes exit code 2 before any output', async (t) => {
+  t.like(await runStart(['Plain']), { code: 2, output: '' })
+})
