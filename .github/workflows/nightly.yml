@@ -28,6 +28,7 @@ jobs:
           - EVERY_PAGE=1 npm test -- --browser
           - npm run verify -- soak
           - npm run verify -- bench
+          - npm run verify -- network
           - npm run verify -- libraries --stepped --runs 50 --seed 1
     steps:
       - uses: actions/checkout@v4
