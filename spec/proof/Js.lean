@@ -41,6 +41,11 @@ def slice (a : List α) (start stop : Int) : List α :=
 /-- `a.every((x, k) => p x k)` -/
 def everyIndexed (a : List α) (p : α → Int → Bool) : Bool := a.zipIdx.all fun (x, k) => p x k
 
+/-- `a.findIndex((x, k) => p x k)` -/
+def findIndex (a : List α) (p : α → Int → Bool) : Int :=
+  let first := a.zipIdx.findIdx fun (x, k) => p x k
+  if first < a.length then first else -1
+
 /-- `[...new Set(a)]` -/
 def distinct (a : List String) : List String := a.eraseDups
 

@@ -19,6 +19,11 @@ function* arrayCalls(array: readonly number[]): Generator<ComparedCall> {
     result: array.every((element, k) => element >= k),
   }
   for (const k of POSITIONS) {
+    yield {
+      name: '(fun a n => Js.findIndex a fun x k => x + k > n)',
+      args: [array, k],
+      result: array.findIndex((element, position) => element + position > k),
+    }
     yield { name: 'Js.index', args: [array, k], result: array[k] ?? null }
     yield { name: 'Js.elementAt', args: [array, k], result: array.at(k) ?? null }
     yield { name: 'Js.sliceFrom', args: [array, k], result: array.slice(k) }

@@ -20,6 +20,7 @@ const SIGNATURES = {
   'Js.sliceFrom': ['list int', 'int', 'list int'],
   'Js.slice': ['list int', 'int', 'int', 'list int'],
   'Js.everyIndexed (p := (· ≥ ·))': ['list int', 'bool'],
+  '(fun a n => Js.findIndex a fun x k => x + k > n)': ['list int', 'int', 'int'],
   'Js.distinct': ['list string', 'list string'],
   'Js.sorted': ['list string', 'list string'],
   'Js.sorted Js.inheritedKeys': ['list string'],
