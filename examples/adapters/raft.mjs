@@ -104,8 +104,9 @@ const handlers = {
     if (m.prevLogIndex > s.log.length || termAt(s, m.prevLogIndex) !== m.prevLogTerm)
       return respond(asFollower, false, 0)
     const lastNew = m.prevLogIndex + m.entries.length
-    const conflicts = m.entries.some(({ term }, k) => s.log[m.prevLogIndex + k]?.term !== term)
-    const log = conflicts ? [...s.log.slice(0, m.prevLogIndex), ...m.entries] : s.log
+    const firstNew = m.entries.findIndex(({ term }, k) => s.log[m.prevLogIndex + k]?.term !== term)
+    const keep = m.prevLogIndex + firstNew
+    const log = firstNew === -1 ? s.log : [...s.log.slice(0, keep), ...m.entries.slice(firstNew)]
     const commitIndex = Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew))
     const matchIndex = BUG === 'MatchesWholeLog' ? log.length : lastNew
     return respond({ ...asFollower, log, commitIndex, lastApplied: commitIndex }, true, matchIndex)

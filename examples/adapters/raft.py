@@ -131,9 +131,11 @@ class Server:
         success = current and log_matches
         last_new = previous + len(entries)
         if success:
-            local = [entry["term"] for entry in self.log[previous:last_new]]
-            if local != [entry["term"] for entry in entries] or BUG == "CutsLog":
-                self.log = self.log[:previous] + entries
+            if BUG == "CutsLog":
+                self.log = self.log[:previous]
+            for k, entry in enumerate(entries, previous):
+                if k == len(self.log) or self.log[k]["term"] != entry["term"]:
+                    self.log = self.log[:k] + [entry]
             self.commit_index = max(self.commit_index, min(m["leaderCommit"], last_new))
             self.last_applied = self.commit_index
         return [

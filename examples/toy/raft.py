@@ -79,8 +79,9 @@ class Server:
                    and self.term_at(before) == m["prevLogTerm"])
         if success:
             match = before + len(entries)
-            if self.log[before:match] != entries:
-                self.log = self.log[:before] + entries
+            for k, entry in enumerate(entries, before):
+                if k == len(self.log) or self.log[k] != entry:
+                    self.log = self.log[:k] + [entry]
             self.commitIndex = max(self.commitIndex, min(m["leaderCommit"], match))
         return [self.message("AppendEntriesResponse", m["source"], success=success,
                              matchIndex=match)]

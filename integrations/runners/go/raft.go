@@ -69,8 +69,13 @@ func (s *server) appendEntries(m *message) fields {
 		return fields{"success": false, "matchIndex": 0}
 	}
 	last := m.PrevLogIndex + len(m.Entries)
-	if hasBug || last > len(s.Log) || !slices.Equal(s.Log[m.PrevLogIndex:last], m.Entries) {
-		s.Log = append(s.Log[:m.PrevLogIndex], m.Entries...)
+	if hasBug {
+		s.Log = s.Log[:m.PrevLogIndex]
+	}
+	for k, e := range m.Entries {
+		if keep := m.PrevLogIndex + k; keep == len(s.Log) || s.Log[keep].Term != e.Term {
+			s.Log = append(s.Log[:keep], e)
+		}
 	}
 	s.CommitIndex = max(s.CommitIndex, min(m.LeaderCommit, last))
 	return fields{"success": true, "matchIndex": last}

@@ -42,8 +42,9 @@ const append = (s: Server, m: Message & { type: 'AppendEntriesRequest' }) => {
   if (m.term === s.currentTerm) s.role = 'Follower'
   if (m.term < s.currentTerm || termAt(s, m.prevLogIndex) !== m.prevLogTerm)
     return { success: false, matchIndex: 0 }
-  if (m.entries.some(({ term }, k) => termAt(s, m.prevLogIndex + k + 1) !== term))
-    s.log = [...s.log.slice(0, m.prevLogIndex), ...m.entries]
+  const firstNew = m.entries.findIndex(({ term }, k) => termAt(s, m.prevLogIndex + k + 1) !== term)
+  if (firstNew !== -1)
+    s.log = [...s.log.slice(0, m.prevLogIndex + firstNew), ...m.entries.slice(firstNew)]
   const matchIndex = m.prevLogIndex + m.entries.length
   s.commitIndex = Math.max(s.commitIndex, Math.min(m.leaderCommit, matchIndex))
   return { success: true, matchIndex }
