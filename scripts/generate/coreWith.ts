@@ -58,7 +58,7 @@ const SIMPLIFICATIONS: readonly (Partial<Pick<CoreAssumptions, 'calls' | 'wrappe
   { unless: ['PreVote'], tags: ['PreCandidate', 'PreVoteRequest', 'PreVoteResponse'] },
   { unless: ['PreVote', 'CheckQuorum'], wrappers: ['heardFrom'] },
   { unless: ['AsynchronousStorage'], wrappers: ['withLog', 'writeLog'] },
-  { unless: ['Compaction'], wrappers: ['requestedChange', 'startAfter'] },
+  { unless: ['Compaction'], wrappers: ['startAfter'] },
   { unless: ['ConfigurationAppliedLate'], wrappers: ['storageEffects'] },
 ]
 

@@ -2,7 +2,7 @@
  * The `pair` block, which shows definitions in TLA+ and in TypeScript with the same options:
  *
  *   <!-- pair in LeaderElection/Wins: Timeout; BeginElection -->
- *   <!-- pair with Compaction: Covered Uncovered | requestedChange; LogMatches -->
+ *   <!-- pair with Compaction: Covered NumPresent | firstNew; LogMatches -->
  *
  * Semicolons separate the rows, which the site aligns. A row lists TLA+ names, a bar, and
  * TypeScript names. Without a bar, the names are the same, except that the core's helpers start in

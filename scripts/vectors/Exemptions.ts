@@ -52,14 +52,17 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
   'An adjacent condition or branch gives the same result in this case.': [
     /^UpToDate: `m.lastLogTerm = LastTerm\(i\)` fails .* too high/,
     /GrantsPreVote: `m.term = currentTerm\[i\]` fails .* too high/,
-    /(HasAll: `m.prevLogIndex \+ k <= .*|^DiscardThrough: `n <= .*) holds at the boundary/,
+    /^DiscardThrough: `n <= .* holds at the boundary/,
     /rejected: `~m.success`/,
     /continues: `~m.done`/,
     /^UpdateTerm, IsDisregarded: `m.term > /,
     /LogAfterSnapshot: `m.lastIncludedIndex <= LastIndex\(i\)` holds at the boundary/,
     /LogMatches: `m.prevLogIndex < LastIncluded\(i\)` fails at the boundary/,
   ],
+  'The change replaces an entry with itself. The vector for RewritesMatchingEntries covers this case.':
+    [/HasEntry: `m.prevLogIndex \+ k <= .* holds at the boundary/, /NumPresent: `~HasEntry/],
   'The condition is inside a CHOOSE that picks the same value either way.': [
+    /NumPresent: `\\A k/,
     /`least <= n` fails at the boundary/,
     /ConflictIndex: (`l < k` holds at the boundary|`\\A l|`TermAt.* too high)/,
   ],

@@ -42,24 +42,21 @@ const machine = record('a machine', {
 })
 const end = { lastIncludedIndex: index, lastIncludedTerm: index }
 
-const state = record(
-  'a state',
-  {},
-  {
-    ...Object.fromEntries(
-      Object.keys(variables).map((key) => [key, partOf(ObservedState.form, key)]),
-    ),
-    log,
+const stateFields: Forms = {
+  ...Object.fromEntries(
+    Object.keys(variables).map((key) => [key, partOf(ObservedState.form, key)]),
+  ),
+  log,
+  machine,
+  stored: listOf(log),
+  snapshot: record('a snapshot', {
+    ...end,
+    configuration: partOf(message, 'configuration'),
     machine,
-    stored: listOf(log),
-    snapshot: record('a snapshot', {
-      ...end,
-      configuration: partOf(message, 'configuration'),
-      machine,
-    }),
-    incoming: { _tag: 'Nullable', of: record('an incoming snapshot', { ...end, data }) },
-  },
-)
+  }),
+  incoming: { _tag: 'Nullable', of: record('an incoming snapshot', { ...end, data }) },
+}
+const state = record('a state', {}, stateFields)
 
 const input = record(
   'an input',
@@ -87,7 +84,7 @@ const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
     {
       after: state,
       sent: listOf(message),
-      durable: state,
+      durable: record('a durable state', {}, { ...stateFields, deleted: index }),
       applied: listOf(record('an applied entry', { index, entry: partOf(log, '*') })),
     },
     { served: listOf(index) },

@@ -145,7 +145,7 @@ const minimalSetting = (goal: CoverageGoal): Setting | undefined =>
  */
 const shouldSearchIn = (setting: Setting, goal: CoverageGoal): boolean =>
   isSuitable(setting, goal) &&
-  (!(goal.kind === 'mutant' || /UpToDate|HasAll|LogMatches/.test(goal.name)) ||
+  (!(goal.kind === 'mutant' || /UpToDate|HasEntry|LogMatches/.test(goal.name)) ||
     setting.options.length === minimalSetting(goal)?.options.length)
 
 /** Returns the settings and walk counts for a later search round, which targets uncovered goals. */

@@ -14,7 +14,7 @@ import {
   messageFields,
   variables,
 } from '../../src/trace/Variables.ts'
-import type { ActionResult, Setting, VectorOption } from './Step.ts'
+import type { ActionResult, Setting, VectorOption, VectorStep } from './Step.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
@@ -114,24 +114,30 @@ export interface VectorOutcome {
 export const serializeOutcome = (setting: Setting, done: ActionResult): VectorOutcome => ({
   after: serializeState(setting, done.server),
   sent: done.sent.map((message) => serializeMessage(setting, message)),
-  durable: enabledFields(setting, serializeDisk(done.disk)),
+  durable: enabledFields(setting, { ...serializeDisk(done.disk), deleted: done.deleted }),
   applied: done.applied.map(({ index, entry }) => ({ index, entry })),
   ...(setting.constants.options.ReadIndex && { served: done.served }),
 })
 
-/** Returns a vector's expected outcome, whose `durable` lists only the fields that changed. */
+/**
+ * Returns a vector's expected outcome, whose `durable` lists only the fields that changed. If an
+ * AppendEntries request changed the log, it also has the number of deleted entries.
+ */
 export const expectedOutcome = (
   setting: Setting,
   before: Server,
-  done: ActionResult,
+  done: VectorStep,
 ): VectorOutcome => {
   const outcome = serializeOutcome(setting, done)
   const was: Fields = serializeDisk(diskOf(setting.constants, before))
   const volatile = setting.constants.options.ConfigurationAppliedLate
     ? []
     : ['commitIndex', 'lastApplied', 'machine']
-  const changed = Object.entries(outcome.durable).filter(
+  const { deleted, ...disk } = outcome.durable
+  const changed = Object.entries(disk).filter(
     ([name, is]) => !volatile.includes(name) && !agrees(is, was[name]),
   )
-  return { ...outcome, durable: Object.fromEntries(changed) }
+  const durable = Object.fromEntries(changed)
+  const storesEntries = 'log' in durable && done.actions.includes('HandleAppendEntriesRequest')
+  return { ...outcome, durable: storesEntries ? { ...durable, deleted } : durable }
 }

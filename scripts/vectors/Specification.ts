@@ -12,7 +12,7 @@ import {
 } from '../../src/mapping/Projection.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
-import { entryAt } from '../../src/raft/Log.ts'
+import { commonPrefixLength, entryAt } from '../../src/raft/Log.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import type { Value } from '../../src/tla/Tla.ts'
 import { variablesOf } from '../../src/trace/observe.ts'
@@ -117,9 +117,13 @@ export const specificationWith =
     const server = projection.gammaServer(id, serverValues(own, serverNames))
     const network = projection.gammaNetwork(next[MESSAGES] as Value)
     const index = server.lastApplied
+    const { log } = from.server
+    const mayDelete =
+      action === 'HandleAppendEntriesRequest' && !setting.constants.options.AsynchronousStorage
     return {
       server,
       disk: diskOf(setting.constants, server),
+      deleted: mayDelete ? log.length - commonPrefixLength(log, server.log) : 0,
       sent: network.map(({ message }) => message).filter(({ source }) => source === id),
       applied: action === 'ApplyEntry' ? [{ index, entry: entryAt(server.log, index) }] : [],
       served: ['ServeRead', 'ServeLeaseRead'].includes(action)

@@ -71,6 +71,8 @@ export interface ActionResult {
    * a bug that responds before it persists.
    */
   readonly disk: Disk
+  /** The number of entries that synchronous writes deleted from the end of the log. */
+  readonly deleted: number
   readonly sent: readonly Message[]
   readonly applied: readonly { readonly index: number; readonly entry: Entry }[]
   /** The read rounds that were served. */
@@ -93,12 +95,14 @@ export const coreWith =
     const { server, effects } = result.value
     const known = label.action === 'Restart' ? afterCrash(from.disk) : from.disk
     const send = effects.findIndex(({ _tag }) => _tag === 'Send')
+    const keep = effects.find((effect) => effect._tag === 'Persist')?.change.log?.keep
     return {
       server,
       disk: diskAfter(
         label.action === 'CompleteWrite' ? afterWrite(known) : known,
         send < 0 ? effects : effects.slice(0, send),
       ),
+      deleted: keep === undefined ? 0 : known.log.length - keep,
       sent: sentIn(effects),
       applied: effects.filter((effect) => effect._tag === 'Apply'),
       served: effects.filter((effect) => effect._tag === 'AnswerRead').map(({ round }) => round),
@@ -138,6 +142,7 @@ export const stepOf = (
   let done: ActionResult = {
     server: before,
     disk: diskOf(setting.constants, before),
+    deleted: 0,
     sent: [],
     applied: [],
     served: [],
@@ -152,6 +157,7 @@ export const stepOf = (
     done = {
       server: next.server,
       disk: next.disk,
+      deleted: done.deleted + next.deleted,
       sent: [...done.sent, ...next.sent],
       applied: [...done.applied, ...next.applied],
       served: [...done.served, ...next.served],

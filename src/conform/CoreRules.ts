@@ -6,9 +6,10 @@
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { afterCrash, diskAfter, diskOf, recover, afterWrite } from '../raft/Disk.ts'
-import type { Effect } from '../raft/Effect.ts'
+import { type Effect, logChangeOf } from '../raft/Effect.ts'
 import { type Label, type Rules, runRule } from '../raft/Actions.ts'
 import type { Event } from '../raft/Event.ts'
+import { slice } from '../raft/Log.ts'
 import type { Constants, Disk, Server } from '../raft/Server.ts'
 import { step } from '../raft/step.ts'
 import { hasRule } from '../mapping/Correspondence.ts'
@@ -87,6 +88,23 @@ const effectsOutOfOrder = (effects: readonly Effect[]): string | undefined => {
 }
 
 /**
+ * Returns an error message if a write deletes an entry and appends it again. The resulting log is
+ * correct, but storage that deletes and appends separately could lose the entry in a crash.
+ */
+export const checkDeletedEntries = (
+  { log }: Server,
+  effects: readonly Effect[],
+): string | undefined => {
+  const change = effects.map(logChangeOf).find((one) => one !== undefined)
+  if (change === undefined) return undefined
+  const index = change.keep + 1
+  const [deleted] = slice(log, index, index)
+  return deleted !== undefined && deleted.term === change.append[0]?.term
+    ? `the rule deletes entry ${String(index)} and writes it again, expected it to delete only from the first conflict`
+    : undefined
+}
+
+/**
  * Checks the effects of one rule application. Returns the first error message, or undefined if all
  * checks pass.
  */
@@ -109,7 +127,8 @@ const checkRuleEffects = (
   return (
     checkAppliedEntries(before, after, effects) ??
     checkReadResponses(label.action, before, effects) ??
-    effectsOutOfOrder(effects)
+    effectsOutOfOrder(effects) ??
+    checkDeletedEntries(before, effects)
   )
 }
 

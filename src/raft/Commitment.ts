@@ -41,6 +41,9 @@ export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { 
 /**
  * Applies the next committed entry to the state machine and emits an Apply effect. Returns `none`
  * if every committed entry has been applied. This is an internal action.
+ *
+ * With ConfigurationAppliedLate, lastApplied and the state machine must be one atomic write, or a
+ * crash between them would make the server skip the entry or apply it twice.
  */
 export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
   if (s.lastApplied >= s.commitIndex) return none

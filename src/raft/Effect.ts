@@ -10,7 +10,8 @@ import type { Index, ServerId, Snapshot, Term } from './Server.ts'
 export type Effect =
   /**
    * Write the change to stable storage atomically, before performing any later effect (Figure 2).
-   * The Persist effects of one step may be combined into a single write.
+   * The Persist effects of one step may be combined into a single write. For storage that cannot
+   * write several parts atomically, each rule says whether its change can be split.
    */
   | { readonly _tag: 'Persist'; readonly change: DiskChange }
   /**

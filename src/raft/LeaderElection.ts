@@ -42,7 +42,8 @@ export const mayCampaign = (constants: Constants, s: Server): boolean => {
 
 /**
  * Starts an election: the server increments its term, becomes a candidate, and votes for itself
- * (§5.2). The new term and the vote are persisted in a single write.
+ * (§5.2). The term and the vote must be one atomic write. If only one of them survived a crash, the
+ * server would recover a vote that it never cast in that term.
  */
 export const beginElection = (s: Server, leadershipTransfer: boolean): Option<Step> => {
   const changes = { currentTerm: s.currentTerm + 1, votedFor: s.id }

@@ -55,6 +55,9 @@ export const termComesFirst = (constants: Constants, s: Server, m: Message): boo
  * Servers"). The handler for `m` runs afterward, in the new term. Returns `none` if there is no
  * term to adopt. This is an internal action, one that a server takes on its own.
  *
+ * The term and the vote must be one atomic write. If only the cleared vote survived a crash, the
+ * server could vote twice in its old term.
+ *
  * With LeaseRead, heardFromLeader is preserved. The higher term may come from a candidate that has
  * not won, and the leader's lease may still depend on this server withholding its vote
  * (dissertation §6.4.1).

@@ -14,6 +14,7 @@ import { ClientRequest, HandleAppendEntriesRequest } from '../../src/raft/LogRep
 import { UpdateTerm } from '../../src/raft/Terms.ts'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
 import { defineMutant } from './define.ts'
+import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
 import { mapStep, persistSeparately, persistLast, withEffects, withoutPersist } from './patch.ts'
 
@@ -125,6 +126,23 @@ const logs: readonly Mutant[] = [
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, (effects, { log }) =>
         effects.map((effect) => withoutTruncation(effect, log.length)),
       ),
+    },
+  }),
+  defineMutant({
+    name: 'RewritesMatchingEntries',
+    catalogNumber: 15,
+    section: '5.3',
+    describe: 'a follower deletes matching entries from its disk and writes them again',
+    breaks,
+    replaces: {
+      HandleAppendEntriesRequest: mapAccepted(({ server, effects }, _before, m) => ({
+        server,
+        effects: effects.map((effect) =>
+          effect._tag === 'Persist' && effect.change.log !== undefined
+            ? persist({ ...effect.change, log: { keep: m.prevLogIndex, append: m.entries } })
+            : effect,
+        ),
+      })),
     },
   }),
   defineMutant({

@@ -115,7 +115,11 @@ const logs: readonly Mutant[] = [
     section: '5.3',
     replaces: {
       HandleAppendEntriesRequest: mapAccepted((step, before, m) =>
-        withEntries(step, toEntries(appendAll(truncate(before.log, m.prevLogIndex), m.entries))),
+        withEntries(
+          step,
+          before,
+          toEntries(appendAll(truncate(before.log, m.prevLogIndex), m.entries)),
+        ),
       ),
     },
   }),
@@ -126,7 +130,7 @@ const logs: readonly Mutant[] = [
     section: '5.3',
     replaces: {
       HandleAppendEntriesRequest: mapAccepted((step, before, m) =>
-        withEntries(step, [
+        withEntries(step, before, [
           ...toEntries(before.log),
           ...m.entries.slice(before.log.length - m.prevLogIndex),
         ]),

@@ -1,5 +1,6 @@
 import test from 'ava'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
+import { checkDeletedEntries } from '../../src/conform/CoreRules.ts'
 import type { HostStep } from '../../src/host/HostStep.ts'
 import { bind, instancesOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
@@ -52,8 +53,8 @@ const modeledOutcome = (result: Option<Step>): string =>
       ])
 
 /**
- * Returns true if the step has at most one Persist effect, performs it first, and leaves the disk
- * equal to the server's persistent state.
+ * Returns true if the step has at most one Persist effect, performs it first, deletes no matching
+ * entry, and leaves the disk equal to the server's persistent state.
  */
 const persistsCorrectly = (
   constants: Constants,
@@ -69,6 +70,7 @@ const persistsCorrectly = (
   const disk = diskAfter(action === 'CompleteWrite' ? afterWrite(known) : lost, effects)
   return (
     effects.findLastIndex(({ _tag }) => _tag === 'Persist') <= 0 &&
+    checkDeletedEntries(before, effects) === undefined &&
     JSON.stringify(comparable(disk)) === JSON.stringify(comparable(diskOf(constants, server)))
   )
 }

@@ -3,7 +3,7 @@
  */
 import { map, none } from 'fp-ts/lib/Option.js'
 import { type DiskChange, type Effect, persist } from '../../src/raft/Effect.ts'
-import { type Entry, fromEntries } from '../../src/raft/Log.ts'
+import { type Entry, fromEntries, toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.ts'
 import {
@@ -85,10 +85,16 @@ export const withRole = (step: Step, role: Role): Step => ({
 })
 
 /** Returns the step with the server's log replaced, both in memory and on disk. */
-export const withEntries = (step: Step, entries: readonly Entry[]): Step => ({
-  server: { ...step.server, log: fromEntries(entries) },
-  effects: [persist({ log: { keep: 0, append: entries } }), ...withoutPersist(step.effects)],
-})
+export const withEntries = (step: Step, before: Server, entries: readonly Entry[]): Step => {
+  // Rewriting the whole log would be a second bug, which a check could detect instead of the first.
+  const differs = toEntries(before.log).findIndex(({ term }, k) => term !== entries[k]?.term)
+  const keep = differs === -1 ? before.log.length : differs
+  const write = persist({ log: { keep, append: entries.slice(keep) } })
+  return {
+    server: { ...step.server, log: fromEntries(entries) },
+    effects: [write, ...withoutPersist(step.effects)],
+  }
+}
 
 /**
  * An off-by-one majority check. Returns true if `count` is at least half of the servers, rounded

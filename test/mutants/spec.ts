@@ -155,8 +155,8 @@ const replication: readonly SpecMutant[] = [
     describe: 'a follower overwrites a conflicting entry but keeps the entries after it',
     section: '5.3',
     module: 'LogReplication.tla',
-    passage: 'ELSE EntriesUpTo(i, m.prevLogIndex) \\o Uncovered(m, i)',
-    replacement: `ELSE EntriesUpTo(i, m.prevLogIndex) \\o Uncovered(m, i) \\o
+    passage: 'SubSeq(m.entries, n + 1, Len(m.entries))',
+    replacement: `SubSeq(m.entries, n + 1, Len(m.entries)) \\o
                            EntriesOf(i, m.prevLogIndex + Len(m.entries) + 1, LastIndex(i))`,
   },
   {
@@ -166,7 +166,7 @@ const replication: readonly SpecMutant[] = [
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'IF HasAll(m, i) THEN log[i]',
-    replacement: 'IF FALSE THEN log[i]',
+    replacement: 'IF HasAll(m, i) THEN EntriesUpTo(i, m.prevLogIndex + Len(m.entries))',
     breaks: { property: 'TypeOK', model: 'Monotonicity', depth: 16 },
   },
   {
@@ -177,7 +177,8 @@ const replication: readonly SpecMutant[] = [
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'IF HasAll(m, i) THEN log[i]',
-    replacement: 'IF HasAll(m, i) /\\ m.prevLogIndex + Len(m.entries) < commitIndex[i] THEN log[i]',
+    replacement: `IF HasAll(m, i) /\\ m.prevLogIndex + Len(m.entries) < commitIndex[i] THEN log[i]
+  ELSE IF HasAll(m, i) THEN EntriesUpTo(i, m.prevLogIndex + Len(m.entries))`,
     breaks: { property: 'LeaderCompleteness', model: 'OrderedLinks', depth: 21 },
   },
   {

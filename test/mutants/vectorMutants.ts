@@ -32,7 +32,7 @@ const withLogAfter = (
 ) => ({
   HandleAppendEntriesRequest: mapAccepted((step, before, m) => {
     const log = m.entries.length > 0 ? logAfter(toEntries(before.log), m) : undefined
-    return log ? withEntries(step, log) : step
+    return log ? withEntries(step, before, log) : step
   }),
 })
 

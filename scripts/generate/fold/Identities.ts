@@ -13,6 +13,7 @@ const NAMES: Readonly<Record<string, string>> = {
   '!==': 'neq',
   '<': 'lt',
   '>': 'gt',
+  '>=': 'geq',
   '+': 'plus',
   '-': 'minus',
 }

@@ -132,10 +132,13 @@ private theorem handleAppendEntriesRequest (R : Refines s a) (M : WellFormedMess
     (mem : m ∈ domain s.messages) (h : HandleAppendEntriesRequest s s' m) :
     WellFormedServers s' := by
   refine W.write h.WriteLog h.log' (.ite (fun ⟨_, matching⟩ => ?_) (W.log _))
-  have within : m.prevLogIndex ≤ LastIndex s m.dest :=
-    matching.elim (fun covered => Nat.le_add_right_of_le (Nat.le_of_lt covered)) And.left
-  exact .ite (fun _ => W.log _)
-    (((W.log _).entriesUpTo R within).append (M m mem h.type_AppendEntriesRequest).suffix)
+  by_cases has : HasAll s m m.dest
+  · rw [LogAfter, if_pos has]
+    exact W.log _
+  obtain ⟨k, first, _⟩ := numPresent_spec has
+  rw [LogAfter, if_neg has, first]
+  exact ((W.log _).entriesUpTo R (numPresent_within matching has first)).append
+    (M m mem h.type_AppendEntriesRequest).suffix
 
 private theorem takeSnapshot (R : Refines s a) (h : TakeSnapshot s s' i) : WellFormedServers s' :=
   ⟨W.set_log h.log' ((W.log i).entriesOf R (Nat.le_of_lt h.last_LastIncluded) (Nat.le_refl _)),

@@ -34,6 +34,35 @@ theorem Refines.appendEntries (R : Refines s a) (h : AppendEntries s s' i j n) :
       fun late => (V.changesCommitted late).weaken sent (Nat.le_refl _)⟩
   all_goals simp
 
+/-- If the server lacks an entry of the request, `NumPresent` counts those before the first one. -/
+theorem numPresent_spec (lacks : ¬ HasAll s m i) : ∃ k, NumPresent s m i = k ∧
+    Covered s m i ≤ k ∧ k < m.entries.length ∧ ¬ HasEntry s m i (k + 1) ∧
+    ∀ l, Covered s m i < l → l ≤ k → HasEntry s m i l := by
+  let Counts n := n ∈ range (Covered s m i) m.entries.length ∧ ¬ HasEntry s m i (n + 1) ∧
+    forAll (range (Covered s m i + 1) n) (HasEntry s m i)
+  simp only [HasAll, forAll_iff, mem_range] at lacks
+  have chosen : Counts (NumPresent s m i) := by
+    refine epsilon_spec (p := Counts) (byContradiction fun none => lacks fun k => ?_)
+    simp only [Counts, forAll_iff, mem_range] at none
+    induction k using Nat.strongRecOn with | _ k earlier
+    intro mem
+    obtain ⟨n, rfl⟩ := Nat.exists_eq_add_one.2 (by omega : 0 < k)
+    exact byContradiction fun new =>
+      none ⟨n, by omega, new, fun l _ => earlier l (by omega) (by omega)⟩
+  simp only [Counts, forAll_iff, mem_range] at chosen
+  obtain ⟨mem, new, earlier⟩ := chosen
+  exact ⟨_, rfl, mem.1, Nat.lt_of_not_le fun _ => lacks fun l _ => earlier l (by omega), new,
+    fun l low high => earlier l ⟨low, high⟩⟩
+
+/-- The new entries leave no gap after the end of the log. -/
+theorem numPresent_within {k} (matched : LogMatches s m i) (lacks : ¬ HasAll s m i)
+    (first : NumPresent s m i = k) : m.prevLogIndex + k ≤ LastIndex s i := by
+  obtain ⟨_, _, _, _, _, earlier⟩ := numPresent_spec lacks
+  by_cases uncovered : Covered s m i < k
+  · exact (earlier k uncovered (by omega)).1
+  · simp only [LogMatches, LastIndex, Covered] at matched uncovered ⊢
+    omega
+
 /-- Request `m` is from the leader of server `i`, and its entries follow `p` in the leader's log. -/
 private structure Follows (s : State) (a : Rules.State) (i : Node) (m : Message) (p : Log) :
     Prop where
@@ -75,7 +104,7 @@ private theorem covered_eq : Covered s m i = LastIncluded s i - p.length := by
 
 private theorem hasAll_iff (matched : LogMatches s m i) :
     HasAll s m i ↔ p ++ m.entries <+: a.log i := by
-  simp only [HasAll, forAll_iff, mem_range, F.covered_eq, ← F.index]
+  simp only [HasAll, HasEntry, forAll_iff, mem_range, F.covered_eq, ← F.index]
   constructor
   · intro all
     by_cases empty : m.entries = []
@@ -99,10 +128,24 @@ private theorem logAfter_eq (matched : LogMatches s m i) :
   by_cases has : p ++ m.entries <+: a.log i
   · rw [if_pos has, if_pos ((F.hasAll_iff matched).2 has)]
     exact F.server.log
-  have previous := F.has_previous matched
-  rw [if_neg has, if_neg (mt (F.hasAll_iff matched).1 has), ← F.index,
-    F.server.entriesUpTo_eq previous.length_le, take_of_prefix previous, Uncovered,
-    subSeq_succ (Nat.le_refl _), List.take_length, F.covered_eq, List.drop_append]
+  have lacks := mt (F.hasAll_iff matched).1 has
+  obtain ⟨k, first, low, high, _, earlier⟩ := numPresent_spec lacks
+  rw [F.covered_eq] at low earlier
+  have length : ((p ++ m.entries).take (p.length + k)).length = p.length + k :=
+    length_take (by rw [List.length_append]; omega)
+  -- By Log Matching, the entries that the server keeps are the leader's.
+  have kept : (p ++ m.entries).take (p.length + k) <+: a.log i := by
+    by_cases zero : k = 0
+    · simpa [zero] using F.has_previous matched
+    by_cases compacted : p.length + k ≤ LastIncluded s i
+    · exact F.has_compacted (List.take_prefix _ _) (by omega)
+    refine F.has_of_termAt (List.take_prefix _ _) fun _ => ?_
+    rw [length, lastTerm_take_append (by omega) (by omega), F.index]
+    exact earlier k (by omega) (Nat.le_refl k)
+  simp only [if_neg has, if_neg lacks, first, ← F.index]
+  rw [← length, F.server.entriesUpTo_eq kept.length_le, take_of_prefix kept,
+    subSeq_succ (Nat.le_refl _), List.take_length, ← List.drop_append_of_le_length (by omega),
+    List.take_length_add_append, List.append_assoc, List.take_append_drop]
 
 /-- The follower merges the entries and acknowledges those that are durable. -/
 private theorem accept (matched : LogMatches s m i) (log : s'.log i = LogAfter s m i)
