@@ -385,13 +385,15 @@ EarlierRequest ==
   /\ Step("ClientRequest", done)
 
 \* Takes the next action that the current trace line lists, or repeats the previous one if
-\* it is a send, AdvanceCommitIndex or ApplyEntry.
+\* it is AdvanceCommitIndex, ApplyEntry or a logged send. An unlogged send could repeat
+\* forever, and SendUnlogged makes all such sends anyway.
 ListedStep ==
   /\ ListsActions
   /\ \/ /\ done < Len(Named)
         /\ Step(Named[done + 1], done + 1)
      \/ /\ done > 0
-        /\ Named[done] \in SendActions \cup {"AdvanceCommitIndex", "ApplyEntry"}
+        /\ \/ Named[done] \in {"AdvanceCommitIndex", "ApplyEntry"}
+           \/ Named[done] \in SendActions /\ HasField("sent")
         /\ Step(Named[done], done)
 
 \* Takes the action that triggered a trace line that does not list its actions, such as a
@@ -424,11 +426,44 @@ AllDone ==
   /\ IF ListsActions THEN done = Len(Named) ELSE done # Before
   /\ Receives => received # Nil
 
+\* With Pipelining, the effect on nextIndex of any number of requests to server j.
+AdvanceNextIndex(j) ==
+  /\ nextIndex[i][j] > LastIncluded(i)
+  /\ \E next \in nextIndex[i][j]..(LastIndex(i) + 1) :
+       nextIndex' = [nextIndex EXCEPT ![i][j] = next]
+  /\ UNCHANGED <<persistentVars, snapshotVars, role, heardFromLeader, commitVars, candidateVars,
+                 matchIndex, snapshotOffset, roundEnd, transferTarget, readVars>>
+
+\* With Pipelining, the state of a line that does not log its sends may already include
+\* their effect on nextIndex.
+AdvanceBeforeEnd ==
+  /\ Pipelining /\ ~HasField("sent") /\ role[i] = "Leader"
+  /\ pending = {}
+  /\ AllDone
+  /\ \E j \in Members(ConfigurationOf(i)) \ {i} : AdvanceNextIndex(j)
+  /\ UNCHANGED <<messages, traceVars>>
+
+\* With Pipelining, sends server j every request that starts above matchIndex. Taking
+\* AppendEntries for each one would not work, because the first would advance nextIndex.
+SendPipelined(j) ==
+  LET indexes == Max(matchIndex[i][j], LastIncluded(i))..LastIndex(i)
+      Request(prev, last) ==
+        [type |-> "AppendEntriesRequest", source |-> i, dest |-> j, term |-> currentTerm[i],
+         prevLogIndex |-> prev, prevLogTerm |-> TermAt(i, prev),
+         entries |-> EntriesOf(i, prev + 1, last),
+         leaderCommit |-> commitIndex[i], readRound |-> readRound[i]]
+      requests == UNION {{Request(prev, last) : last \in prev..LastIndex(i)} : prev \in indexes}
+  IN
+  /\ messages' = [messages EXCEPT !.sent = @ \cup {Sent(m, line, 0) : m \in requests}]
+  /\ AdvanceNextIndex(j)
+
 \* Every request that leader i could send, as <<action, dest, number of entries or
-\* chunks>>.
+\* chunks>>. With Pipelining, one element stands for all AppendEntries requests to a server.
 SendsOfLeader ==
-  {send \in {"AppendEntries"} \X (Members(ConfigurationOf(i)) \ {i}) \X (0..Len(log[i])) :
-     nextIndex[i][send[2]] - 1 + send[3] <= LastIndex(i)}
+  {send \in {"AppendEntries"} \X (Members(ConfigurationOf(i)) \ {i})
+             \X (IF Pipelining THEN {0} ELSE 0..Len(log[i])) :
+     /\ nextIndex[i][send[2]] > LastIncluded(i)
+     /\ nextIndex[i][send[2]] - 1 + send[3] <= LastIndex(i)}
   \cup
   {send \in {"InstallSnapshot"} \X (Members(ConfigurationOf(i)) \ {i})
              \X (1..Len(DataOf(snapshot[i].machine))) :
@@ -475,7 +510,8 @@ SendUnlogged ==
      IN
      /\ \/ send[1] = "RequestVote" /\ RequestVote(i, send[2])
         \/ send[1] = "RequestPreVote" /\ RequestPreVote(i, send[2])
-        \/ send[1] = "AppendEntries" /\ AppendEntries(i, send[2], send[3])
+        \/ /\ send[1] = "AppendEntries"
+           /\ IF Pipelining THEN SendPipelined(send[2]) ELSE AppendEntries(i, send[2], send[3])
         \/ send[1] = "InstallSnapshot" /\ InstallSnapshot(i, send[2], send[3])
         \/ send[1] = "TimeoutNow" /\ TimeoutNow(i)
      /\ NextLine(pending \ {send})
@@ -496,6 +532,7 @@ TraceNext ==
   /\ line <= Len(Lines)
   /\ \/ /\ pending = {}
         /\ Receive \/ UnloggedStep \/ LostStep \/ EarlierRequest \/ ListedStep \/ InferredStep
+     \/ AdvanceBeforeEnd
      \/ EndLine
      \/ SendUnlogged
 

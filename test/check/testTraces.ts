@@ -116,7 +116,9 @@ export const pipelinedWithoutSends = (seed: number, steps: number): InMemoryTrac
   }
   return {
     header: headerOf(config, { name: 'simulator' }),
-    lines: Array.from(simulate(config), ({ line: { sent: _, ...line } }) => line),
+    lines: [...simulate(config)]
+      .map(withFullState(constantsOf(config)))
+      .map(({ sent: _sent, digest: _, earlierDigests: _earlier, ...line }) => line),
   }
 }
 

@@ -1,8 +1,8 @@
 /**
  * Generates valid and corrupted traces that depend on a header setting: traces that start mid-run,
- * traces with ordered links, and traces that lose lines in a crash.
+ * traces with ordered links, traces that lose lines in a crash, and pipelined traces without sends.
  */
-import { corrupted } from '../check/testTraces.ts'
+import { corrupted, pipelinedWithoutSends } from '../check/testTraces.ts'
 import {
   membershipRun,
   suffixOfRun,
@@ -58,6 +58,7 @@ const kinds: Readonly<Record<string, (seed: number) => OracleTrace>> = {
     ),
   'with ordered links': (seed) => fullTrace(seed, 'ordered'),
   'with lost lines': (seed) => traceWithLostLines(seed),
+  'with Pipelining and no sends': (seed) => pipelinedWithoutSends(seed, LINES),
 }
 
 /** Returns a trace from an unordered network whose header claims that the links are ordered. */
