@@ -31,6 +31,7 @@ for (const [name, options, size] of [
   ['CommandsDuringATransfer', ['LeadershipTransfer'], 3],
   ['CommitsWhatTheLeaderHas', [], 3],
   ['CandidateIgnoresTheLeader', [], 5],
+  ['SuccessCoversEntriesInFlight', ['ConflictHint', 'Pipelining'], 3],
 ] as const)
   test(`the search finds the mutant ${name}, and a replay repeats the run`, async (t) => {
     const rules = mutants.find((mutant) => mutant.name === name)?.replaces ?? {}

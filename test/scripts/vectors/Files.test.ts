@@ -29,6 +29,7 @@ test('a core with many options passes every vector that applies to those options
     'JointConsensus',
     'Compaction',
     'ReadIndex',
+    'Pipelining',
   ]
   const has = (option: VectorOption) => enabled.includes(option)
   const applicable = vectors.filter(
