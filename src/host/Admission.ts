@@ -14,6 +14,7 @@ import type { Completion, Pending } from './Pending.ts'
 import {
   commandBytes,
   done,
+  hasCommand,
   type HostResult,
   type Membership,
   type Proposal,
@@ -151,7 +152,7 @@ const decide =
   }
 
 const isProposal = <Id>(each: Submission<Id>): each is Submission<Id, Proposal> =>
-  'value' in each.request || each.request._tag === 'RegisterClient'
+  hasCommand(each.request) || each.request._tag === 'RegisterClient'
 
 /** Queues each new request, or replies to it at once. */
 export const admit = <Id>(

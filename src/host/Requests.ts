@@ -60,8 +60,9 @@ export type RejectionReason =
    */
   | 'InvalidTarget'
   /**
-   * The command is not the encoding of a value that its codec accepts, a client id or sequence number is
-   * not a positive integer, or a server id is invalid. The Node runtime reports these as Invalid.
+   * The command does not encode a value that its codec accepts, or is nested more than 64 levels deep; a
+   * client id or sequence number is not a positive integer; or a server id is invalid. The Node runtime
+   * reports these as Invalid.
    */
   | 'Malformed'
   /** The request needs an option that is off. */
@@ -128,9 +129,12 @@ export interface HostReply<Id> {
   readonly result: HostResult
 }
 
+export const hasCommand = (request: HostRequest) =>
+  request._tag === 'ClientRequest' || request._tag === 'SessionRequest'
+
 /** Returns the size of a request's command, counting one byte per UTF-16 code unit. */
 export const commandBytes = (request: HostRequest): number =>
-  'value' in request ? request.value.length : 0
+  hasCommand(request) ? request.value.length : 0
 
 export const reply = <Id>(id: Id, result: HostResult): HostReply<Id> => ({
   _tag: 'Reply',

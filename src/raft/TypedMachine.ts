@@ -45,9 +45,26 @@ export const encodeCommand = <S extends Json, C extends Json, R extends Json>(
   command: NoInfer<C>,
 ): Command => JSON.stringify(command)
 
-/** Returns true if `text` is the JSON encoding of a value that `codec` accepts. Never throws. */
-export const isEncodingOf = <C>(codec: t.Type<C>, text: string): boolean =>
-  O.toNullable(O.tryCatch(() => codec.is(JSON.parse(text)))) ?? false
+/**
+ * The deepest nesting that a command may have. Codecs are recursive, and the depth at which they overflow
+ * the stack varies. Without a fixed limit, a follower could fail to read a command that its leader accepted.
+ */
+export const MAX_COMMAND_DEPTH = 64
+
+/** Returns true if `value` has more than `levels` levels of nested arrays and objects. */
+export const isDeeperThan = (levels: number, value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 ||
+    (Array.isArray(value) ? value : Object.values(value)).some((child) =>
+      isDeeperThan(levels - 1, child),
+    ))
+
+/** Returns true if `text` is the JSON encoding of a command that `codec` accepts. Never throws. */
+export const isEncodingOf = <C>(codec: t.Type<C>, text: string): boolean => {
+  const isCommand = (value: unknown) => !isDeeperThan(MAX_COMMAND_DEPTH, value) && codec.is(value)
+  return O.toNullable(O.tryCatch(() => isCommand(JSON.parse(text)))) ?? false
+}
 
 // The assertions below hold because the rules never inspect or construct a state, command or
 // response. Each one comes from the machine's own functions, `encodeCommand`, or a codec.

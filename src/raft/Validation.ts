@@ -56,7 +56,7 @@ export const isValidEvent = (constants: Constants, i: ServerId, event: Event): b
   if (event._tag === 'ClientRequest' || event._tag === 'SessionRequest')
     return isWellFormed(constants, event)
   if (event._tag === 'ChangeConfiguration')
-    return event.newVoters.length > 0 && event.newVoters.every(isServerId)
+    return event.newVoters.length > 0 && [...event.newVoters].every(isServerId)
   if (event._tag === 'AddLearner' || event._tag === 'AddServer') return isServerId(event.server)
   return true
 }

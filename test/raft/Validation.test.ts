@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { number } from 'io-ts'
+import { number, unknown } from 'io-ts'
 import { initialServer } from '../../src/raft/Disk.ts'
 import type { BatchableEvent, Event } from '../../src/raft/Event.ts'
 import { defaultPolicy } from '../../src/raft/Policy.ts'
 import type { OptionName } from '../../src/raft/Server.ts'
 import { configure } from '../../src/raft/Settings.ts'
 import { step } from '../../src/raft/step.ts'
+import { isEncodingOf } from '../../src/raft/TypedMachine.ts'
 import { aLeader, threeServers } from './fixtures.ts'
 import { actions, on } from './stepping.ts'
 
@@ -46,6 +47,14 @@ test('a command must encode a value that its codec accepts', (t) => {
     t.deepEqual(take({ _tag: 'ClientRequest', value }), [])
     t.deepEqual(take({ ...request, value }), [])
   }
+})
+
+test('a command may be nested 64 levels deep, whatever its codec allows', (t) => {
+  const nested = (levels: number) => `${'['.repeat(levels - 1)}{"a":null}${']'.repeat(levels - 1)}`
+  t.deepEqual(
+    [64, 65, 100_000].map((levels) => isEncodingOf(unknown, nested(levels))),
+    [true, false, false],
+  )
 })
 
 test('a batch with a malformed request appends nothing, but still completes its writes', (t) => {
