@@ -3,9 +3,8 @@
  *
  * - Probe: the leader is not sure where the peer's log ends. It sends one request, and repeats it if no
  *   response comes. Without Pipelining, a peer receives all of its entries in this way.
- * - Replicate: the peer has accepted a probe, so the leader sends a window of consecutive requests. They
- *   need no timer, because the peer rejects the request or heartbeat that follows a lost one. Any
- *   rejection leads back to Probe.
+ * - Replicate: the peer has accepted a probe, so the leader sends a window of consecutive requests. If one
+ *   is lost, the peer rejects the request or heartbeat after it, which leads back to Probe.
  * - Snapshot: the peer lacks entries that the leader no longer has, and gets one chunk at a time.
  */
 import type { Entry } from '../raft/Log.ts'
@@ -33,9 +32,9 @@ interface Inflight {
 /** The host's record of a peer, which adds to the core's nextIndex and matchIndex. */
 export interface PeerProgress {
   readonly state: ReplicationState
-  /** In log order. A request at or after nextIndex was lost, and stays until it is sent again. */
+  /** In log order. Requests at or after nextIndex were lost, and stay until the core sends from there. */
   readonly inflights: readonly Inflight[]
-  /** The time of the latest probe or chunk. */
+  /** The time of the latest probe, chunk or repeated request. */
   readonly sentAtMs: number
   /** How long that request may go unanswered before it is presumed lost. */
   readonly waitMs: number
@@ -57,12 +56,20 @@ export const entryBytes = (entry: Entry): number =>
 export const lastIndexIn = (m: AppendEntriesRequest): Index => m.prevLogIndex + m.entries.length
 
 /**
- * Returns true if a rejection can be the response to `request`. A single loss makes the peer reject the
- * whole rest of the window, and those rejections keep arriving after the probe has left. If each one
- * caused another probe, the leader would fill the link with copies.
+ * Returns true if rejection `m` can be the response to `request`. It cannot be if the peer is known to
+ * have the entry before the request, either from matchIndex or from the rejection's own hint.
+ *
+ * A single loss makes the peer reject the whole rest of the window, and those rejections keep arriving
+ * after the probe has left. If each one caused another probe, the leader would fill the link with copies.
  */
-const mayReject = (m: AppendEntriesResponse, request: AppendEntriesRequest, matchIndex: Index) =>
-  matchIndex < request.prevLogIndex && m.conflictIndex <= request.prevLogIndex
+export const couldAnswer = (
+  m: AppendEntriesResponse,
+  request: AppendEntriesRequest,
+  matchIndex: Index,
+): boolean =>
+  matchIndex < request.prevLogIndex &&
+  m.conflictIndex <= request.prevLogIndex &&
+  m.conflictTerm !== request.prevLogTerm
 
 const stateAfterResponse = (
   { constants }: HostSettings,
@@ -73,7 +80,7 @@ const stateAfterResponse = (
   switch (state._tag) {
     case 'Probe': {
       const { awaited } = state
-      if (!m.success) return awaited !== null && mayReject(m, awaited, matchIndex) ? probe : state
+      if (!m.success) return awaited !== null && couldAnswer(m, awaited, matchIndex) ? probe : state
       // The response to a heartbeat says nothing about a probe that is still on its way.
       if (awaited !== null && matchIndex < lastIndexIn(awaited)) return state
       return constants.options.Pipelining ? replicate : probe

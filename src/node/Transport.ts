@@ -8,7 +8,10 @@ export interface TransportListener {
   readonly identity: ServerIdentity
   /** The server's minimum election timeout, from which a transport can derive its own timeouts. */
   readonly electionTimeoutMs: number
-  /** The size of the entries that the server may send a peer at once. A transport should buffer that much. */
+  /**
+   * The server's window. A transport should buffer entries of this size for each peer, as well as one more
+   * request and the overhead of its encoding.
+   */
   readonly maxBytesInFlight: number
   /**
    * Validates and delivers a parsed JSON value that server `from` sent. Returns undefined if it is a

@@ -3,6 +3,7 @@ import test from 'ava'
 import { defaultTuning } from '../../src/host/Host.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { OptionName } from '../../src/raft/Server.ts'
+import { appendResponse } from '../raft/fixtures.ts'
 import { put, sentIn, withLeader } from './virtualCluster.ts'
 
 /** Describes each request as "prevLogIndex+entries". */
@@ -88,10 +89,37 @@ test('lost requests whose entries have been compacted are repeated once, after a
   t.deepEqual(summary(probes), ['0+1'])
   const repeats = deliver(probes)
   t.deepEqual(summary(repeats), ['1+1', '2+1', '3+1'])
-  t.deepEqual([wait(100), deliver(repeats.slice(0, 2)), wait(100)], [[], [], []])
+  t.deepEqual([wait(30), deliver(repeats.slice(0, 2)), wait(30)], [[], [], []])
   // The last request is lost again, and no later one is there to be rejected.
-  const last = wait(50)
+  const last = wait(30)
   t.deepEqual(summary(last), ['3+1'])
   deliver(last)
   t.deepEqual(summary(propose('e')), ['4+1'])
+})
+
+test('a rejection that arrives after the peer has caught up does not restart the window', (t) => {
+  const { c, propose, deliver } = pipeline()
+  const [first = assert.fail(), second = assert.fail()] = propose('abcd')
+  const [late = assert.fail()] = sentIn(c.deliver(second))
+  deliver([first, second])
+  t.deepEqual(c.deliver(late), [])
+})
+
+test('repeated rejections neither repeat a probe nor move nextIndex below their hint', (t) => {
+  for (const hint of [
+    { conflictTerm: 0, conflictIndex: 4 },
+    { conflictTerm: 1, conflictIndex: 1 },
+  ]) {
+    const c = withLeader(['ConflictHint', 'LeaderNoOp', 'Pipelining'])
+    c.submit('s1', { a: put('a'), b: put('b') })
+    c.settle()
+    c.isolated.add('s1')
+    c.runUntil(375)
+    const rejection = appendResponse({ source: 's1', dest: 's2', term: 2, success: false, ...hint })
+    t.deepEqual(
+      Array.from({ length: 5 }).flatMap(() => sentIn(c.deliver(rejection))),
+      [],
+    )
+    t.like(c.server('s2').role, { nextIndex: { s1: 4 } })
+  }
 })
