@@ -72,12 +72,9 @@ const logChange = (before: Log, after: Log, effects: readonly Effect[]): readonl
   if (before === after) return []
   const deleted = slice(before, keep + 1, before.length)
   const appended = slice(after, keep + 1, after.length)
-  const firstConflict = deleted.findIndex((entry, k) => appended[k]?.term !== entry.term)
-  const same = firstConflict < 0 ? deleted.length : firstConflict
-  const from = keep + same + 1
   return [
-    ...(same < deleted.length ? [`deletes ${showEntriesAt(deleted.slice(same), from)}`] : []),
-    ...(same < appended.length ? [`appends ${showEntriesAt(appended.slice(same), from)}`] : []),
+    ...(deleted.length > 0 ? [`deletes ${showEntriesAt(deleted, keep + 1)}`] : []),
+    ...(appended.length > 0 ? [`appends ${showEntriesAt(appended, keep + 1)}`] : []),
   ]
 }
 
