@@ -190,8 +190,8 @@ const entries: readonly SpecMutant[] = [
     section: '7',
     options: compaction,
     module: 'LogReplication.tla',
-    passage: 'SubSeq(m.entries, Covered(m, i) + 1, Len(m.entries))',
-    replacement: 'm.entries',
+    passage: 'SubSeq(m.entries, n + 1, Len(m.entries))',
+    replacement: 'SubSeq(m.entries, n + 1 - Covered(m, i), Len(m.entries))',
     breaks: { property: 'LogMatching', model: 'CompactionOverLogsSafety', depth: 24 },
   },
   {
