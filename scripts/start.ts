@@ -143,5 +143,5 @@ export const main = async (args: readonly string[]): Promise<number> => {
   }
   const options = E.tryCatch(() => parseOptions(args), E.toError)
   if (E.isLeft(options)) return reportError(`${options.left.message}\n${USAGE}`)
-  return start(options.right, nodeIo(), (text) => process.stdout.write(text))
+  return start(options.right, nodeIo(), (text) => process.stdout.write(text)).catch(reportError)
 }

@@ -55,8 +55,18 @@ export const COMMITTED_FILE = 'traces/canonical/behaviors.json.gz'
 /** The committed behaviors have the seeds from 1 to this number. */
 export const COMMITTED_SEEDS = 60
 
-export const readCommitted = (): readonly CanonicalBehavior[] =>
-  JSON.parse(gunzipSync(readFileSync(COMMITTED_FILE)).toString()) as CanonicalBehavior[]
+export const readCommitted = (): readonly CanonicalBehavior[] => {
+  try {
+    const behaviors: unknown = JSON.parse(gunzipSync(readFileSync(COMMITTED_FILE)).toString())
+    if (!Array.isArray(behaviors) || behaviors.length === 0) throw new Error('it has no behaviors')
+    return behaviors as CanonicalBehavior[]
+  } catch (cause) {
+    throw new Error(
+      `${COMMITTED_FILE}: expected a gzipped JSON list of behaviors (${String(cause)}); restore the file with git`,
+      { cause },
+    )
+  }
+}
 
 export const writeCommitted = (behaviors: readonly CanonicalBehavior[]): void =>
   writeFileSync(COMMITTED_FILE, gzipSync(JSON.stringify(behaviors), { level: 9 }))

@@ -65,6 +65,11 @@ const update = async (clone: string): Promise<number> => {
 /** Returns the exit code: 1 if the core does not follow a behavior, and 2 for invalid input. */
 export const main = async (args: readonly string[]): Promise<number> => {
   const [command, clone, ...options] = args
+  if (args.includes('--help')) {
+    printLine(USAGE)
+    return 0
+  }
+  if (clone?.startsWith('-') === true) return reportError(USAGE)
   try {
     if (command === undefined) return report(replayCommitted())
     if (command === 'mutants' && clone === undefined) return replayMutants()
