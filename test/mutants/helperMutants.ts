@@ -75,9 +75,9 @@ export const helperMutants: readonly SourceMutant[] = [
   },
   {
     name: 'MisaddressedMessageHandled',
-    file: 'raft/step',
-    passage: 'dest === s.id && source !== s.id',
-    replacement: 'source !== s.id',
+    file: 'raft/Validation',
+    passage: 'dest === i && source !== i',
+    replacement: 'source !== i',
     test: [
       'raft/step',
       'an event that does not apply to the server changes nothing and takes no action',
