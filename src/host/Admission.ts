@@ -9,6 +9,7 @@ import { mayChange } from '../raft/Membership.ts'
 import type { Server, ServerId } from '../raft/Server.ts'
 import { isServerId, isWellFormed } from '../raft/Validation.ts'
 import type { HostSettings } from './HostSettings.ts'
+import { ENTRY_BYTES, isLogFull, type LogSize } from './LogSize.ts'
 import { hasReached, startChange } from './MembershipChange.ts'
 import type { Completion, Pending } from './Pending.ts'
 import {
@@ -27,6 +28,7 @@ import {
 interface AdmissionContext {
   readonly settings: HostSettings
   readonly server: Server
+  readonly logSize: LogSize
   /** The leader hint for rejections. */
   readonly leader: O.Option<ServerId>
   readonly nowMs: number
@@ -66,6 +68,17 @@ const findUnavailability = <Id>(
   return O.isSome(transfer) || role.transferTarget !== null ? O.some('TransferInProgress') : O.none
 }
 
+/**
+ * Returns true if the log has room for a command after the queued ones. The first entry of a term always
+ * fits, because a log full of uncommitted entries cannot be committed or compacted without it (§5.4.2).
+ */
+const hasRoom = <Id>(
+  { settings, server, logSize }: AdmissionContext,
+  { proposalCount, proposalBytes }: Decision<Id>,
+): boolean =>
+  logSize.bytes + proposalCount * ENTRY_BYTES + proposalBytes < settings.maxLogBytes ||
+  (proposalCount === 0 && !hasEntryInTerm(server))
+
 const decideProposal = <Id>(
   context: AdmissionContext,
   last: Decision<Id>,
@@ -77,7 +90,8 @@ const decideProposal = <Id>(
   if (!isWellFormed(settings.constants, proposal)) return reject(context, last, 'Malformed')
   const reason = findUnavailability(server, last)
   if (O.isSome(reason)) return reject(context, last, reason.value)
-  if (isQueueFull(settings, last.proposalCount, last.proposalBytes))
+  if (isLogFull(settings, context.logSize)) return reject(context, last, 'LogFull')
+  if (isQueueFull(settings, last.proposalCount, last.proposalBytes) || !hasRoom(context, last))
     return reject(context, last, 'Overloaded')
   const proposalBytes = last.proposalBytes + commandBytes(proposal)
   const { change, transfer, readCount } = last

@@ -7,7 +7,6 @@
  *   is lost, the peer rejects the request or heartbeat after it, which leads back to Probe.
  * - Snapshot: the peer lacks entries that the leader no longer has, and gets one chunk at a time.
  */
-import type { Entry } from '../raft/Log.ts'
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
@@ -15,6 +14,7 @@ import type {
 } from '../raft/Message.ts'
 import type { Index } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
+import { entryBytes } from './LogSize.ts'
 
 /** A peer's state. `awaited` is the request that blocks further ones, or null if one may be sent. */
 type ReplicationState =
@@ -45,13 +45,6 @@ const replicate: ReplicationState = { _tag: 'Replicate', awaited: null }
 
 /** The progress of a peer to which this leader has sent nothing. */
 export const newPeer: PeerProgress = { state: probe, inflights: [], sentAtMs: -Infinity, waitMs: 0 }
-
-/** The approximate size of an entry without its command. */
-const ENTRY_BYTES = 64
-
-/** Returns the size of an entry, counting one byte per UTF-16 code unit of its command. */
-export const entryBytes = (entry: Entry): number =>
-  ENTRY_BYTES + ('value' in entry ? (entry.value?.length ?? 0) : 0)
 
 export const lastIndexIn = (m: AppendEntriesRequest): Index => m.prevLogIndex + m.entries.length
 

@@ -32,6 +32,8 @@ export type RejectionReason =
   | 'NotLeader'
   /** Too many requests or bytes are waiting. Retry after a delay. */
   | 'Overloaded'
+  /** The log has reached `maxLogBytes`, because snapshots are failing or Compaction is off. */
+  | 'LogFull'
   /** The server has stopped. This reason comes from the runtime, because a host never stops. */
   | 'Stopped'
   /** The leader is transferring leadership, and accepts only reads until it is done. */

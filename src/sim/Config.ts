@@ -138,6 +138,8 @@ export const hostSettingsOf = (config: SimulationConfig): HostSettings => ({
   snapshotEvery: config.snapshotEvery,
   maxBatchSize: config.maxBatchSize,
   maxBatchBytes: Infinity,
+  maxLogBytes: Infinity,
+  maxUnsyncedWrites: Infinity,
   maxQueuedRequests: Infinity,
   maxQueuedBytes: Infinity,
   // The core must also be safe during the changes that a careful leader would reject.

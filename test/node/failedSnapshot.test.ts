@@ -120,3 +120,28 @@ test("a follower that cannot store the leader's snapshot stops without acknowled
   await t.throwsAsync(node.stopped, { message: 'ENOSPC' })
   t.deepEqual(sent, [])
 })
+
+test.serial(
+  'a log that fills up while snapshots fail accepts commands again once one succeeds',
+  async (t) => {
+    const disk = memoryStorage({ cluster: 'c', id: 's1', initialVoters: ['s1'] })
+    let hasSpace = false
+    const replace: StableStorage['replace'] = (changes) =>
+      hasSpace ? disk.replace(changes) : Promise.resolve(E.left(new Error('ENOSPC')))
+    const node = await startNode({
+      id: 's1',
+      machine,
+      storage: { ...disk, replace },
+      transport: memoryNetwork().transport('s1'),
+      warn: () => undefined,
+      electionTimeoutMs: 10,
+      maxLogBytes: 1000,
+    })
+    t.teardown(node.stop)
+    await onLeader([node], () => node.propose('x'.repeat(1000)))
+    t.like(await node.propose('y'), { left: { _tag: 'Rejected', reason: 'LogFull' } })
+    hasSpace = true
+    await onLeader([node], () => node.propose('z'))
+    t.deepEqual(await node.read(), E.right('z'))
+  },
+)

@@ -278,6 +278,7 @@ test('invalid settings or stored changes fail the start', async (t) => {
     [{ electionTimeoutMs: NaN }, /^electionTimeoutMs is NaN/],
     [{ maxBytesInFlight: 0 }, /^maxBytesInFlight is 0/],
     [{ maxBytesInFlight: 2 ** 30 }, /^maxBytesInFlight is 1073741824/],
+    [{ maxLogBytes: NaN }, /^maxLogBytes is NaN/],
     [{ snapshotEvery: 0 }, /^snapshotEvery is 0/],
     [holding({ currentTerm: '7' }), /^memory: change 2 is invalid: currentTerm should be/],
     [holding(null), /^memory: change 2 is invalid: it should be/],

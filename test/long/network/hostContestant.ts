@@ -52,6 +52,7 @@ export const hostContestant = async (
     constants: constantsOf(SERVERS, { options }),
     electionTimeoutMs: { least: ELECTION_TIMEOUT_MS, most: 2 * ELECTION_TIMEOUT_MS },
     heartbeatMs: HEARTBEAT_MS,
+    maxLogBytes: Infinity, // Neither contestant compacts its log.
     flowControl: { ...defaultTuning.flowControl, ...limits },
   }
 
