@@ -10,7 +10,7 @@ import type { Server, ServerId } from '../raft/Server.ts'
 import { isServerId, isWellFormed } from '../raft/Validation.ts'
 import type { HostSettings } from './HostSettings.ts'
 import { ENTRY_BYTES, isLogFull, type LogSize } from './LogSize.ts'
-import { hasReached, startChange } from './MembershipChange.ts'
+import { hasReached, isLeaving, startChange } from './MembershipChange.ts'
 import type { Completion, Pending } from './Pending.ts'
 import {
   commandBytes,
@@ -90,6 +90,8 @@ const decideProposal = <Id>(
   if (!isWellFormed(settings.constants, proposal)) return reject(context, last, 'Malformed')
   const reason = findUnavailability(server, last)
   if (O.isSome(reason)) return reject(context, last, reason.value)
+  if (isLeaving(settings.constants, server))
+    return reject({ ...context, leader: O.none }, last, 'NotLeader')
   if (isLogFull(settings, context.logSize)) return reject(context, last, 'LogFull')
   if (isQueueFull(settings, last.proposalCount, last.proposalBytes) || !hasRoom(context, last))
     return reject(context, last, 'Overloaded')
