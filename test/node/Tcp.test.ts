@@ -129,7 +129,7 @@ test.serial('a message that cannot be sent causes a warning', async (t) => {
   for (const [fields, warning] of [
     [{ whileConnecting: 1n }, /^could not send RequestVoteRequest to s2@\S+ .*BigInt/],
     [{ whileConnected: 1n }, /BigInt/],
-    [{ data: 'é'.repeat(1 << 27) }, /it is larger than 268435456 bytes/],
+    [{ data: 'é'.repeat(33 << 20) }, /it is larger than 68157440 bytes/],
     [{ dest: 's3@127.0.0.1:1' }, /to s3@\S+ Port should be/],
   ] as const) {
     send(fields)
@@ -237,4 +237,19 @@ test('a start that fails releases the lock, and so does a stop', async (t) => {
     await (await startNode(settings())).stop()
   })
   await t.notThrowsAsync(openJournal(storage).close())
+})
+
+test('a transport connects to at most 128 peers', async (t) => {
+  const { send, warnings } = await startSender(t, () => undefined)
+  for (let port = 1; port <= 129; port++) send({ dest: `s2@127.0.0.1:${port}` })
+  t.regex(warnings.join('\n'), /^.* to s2@127.0.0.1:129: .* connections to 128 peers$/)
+})
+
+test.serial('the incomplete messages of all connections share a limit', async (t) => {
+  const { hello, connect, warnings } = await startWithPeer(t)
+  const part = Buffer.alloc(50 * 1024 * 1024, ' ')
+  const sockets = [connect(), connect(), connect()]
+  for (const socket of sockets) socket.write(line(hello), () => socket.write(part))
+  await Promise.race(sockets.map(closing))
+  t.regex(warnings[0] ?? '', /too many long messages are arriving at once$/)
 })

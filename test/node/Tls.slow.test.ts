@@ -1,14 +1,17 @@
-/** Tests of the transport with mutual TLS. Requires openssl. */
+/** Tests of the transport with mutual TLS, and of connections that never authenticate. Requires openssl. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import net from 'node:net'
 import { join } from 'node:path'
-import test from 'ava'
-import { type TcpSettings, tcpTransport } from '../../src/node/Node.ts'
+import { mock } from 'node:test'
+import test, { type ExecutionContext } from 'ava'
+import { type TcpAddress, type TcpSettings, tcpTransport } from '../../src/node/Node.ts'
 import { voteRequest } from '../raft/fixtures.ts'
 import { eventually, scratchDirectory } from './helpers.ts'
-import { onFreePort } from './sockets.ts'
+import { closing, flood, onFreePort } from './sockets.ts'
 
-test('with TLS, each end needs a signed certificate for the name in its id', async (t) => {
+/** Creates a CA. Returns functions that issue a certificate and start a transport. */
+const setUp = (t: ExecutionContext) => {
   const cwd = scratchDirectory(t)
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8')
   const certify = (name: string, signer = ' -CA ca.pem -CAkey ca.key') => {
@@ -20,7 +23,8 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
   const listen = (name: string, tls: TcpSettings['tls']) =>
     onFreePort(async (port) => {
       const id = `${name}@127.0.0.1:${port}`
-      const transport = tcpTransport({ tls })
+      const redirect = mock.fn((address: TcpAddress) => address)
+      const transport = tcpTransport({ tls, redirect })
       const events: string[] = []
       await transport.listen({
         identity: { cluster: 'c', id, initialVoters: [] },
@@ -30,8 +34,13 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
         warn: (warning) => events.push(warning),
       })
       t.teardown(transport.close)
-      return { id, transport, events }
+      return { id, port, transport, events, redirect }
     })
+  return { certify, listen }
+}
+
+test('with TLS, each end needs a signed certificate for the name in its id', async (t) => {
+  const { certify, listen } = setUp(t)
   const [s1, s2] = [certify('s1'), certify('s2')]
   const handshake = /^a TLS handshake failed/
   for (const [sender, recipient, expected] of [
@@ -49,3 +58,57 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
     t.regex(event, expected)
   }
 })
+
+for (const protocol of ['TCP', 'TLS']) {
+  const startPair = (t: ExecutionContext) => {
+    const { certify, listen } = setUp(t)
+    const start = (name: string) => listen(name, protocol === 'TLS' ? certify(name) : undefined)
+    return Promise.all([start('s1'), start('s2')])
+  }
+
+  test(`with ${protocol}, a peer keeps its connection, but a stranger who trickles bytes does not`, async (t) => {
+    const [{ id, port, events }, peer] = await startPair(t)
+    const heartbeat = setInterval(
+      peer.transport.send,
+      50,
+      voteRequest({ source: peer.id, dest: id }),
+    )
+    t.teardown(() => clearInterval(heartbeat))
+    await eventually(() => events[0])
+    peer.redirect.mock.resetCalls()
+    const socket = net.connect(port, '127.0.0.1')
+    socket.write(Buffer.from([22, 3, 1, 0x3f, 0xff])) // The header of a long TLS handshake record.
+    let sent = 0
+    const timer = setInterval(() => (++sent < 100 ? socket.write(' ') : socket.destroy()), 200)
+    await closing(socket)
+    clearInterval(timer)
+    t.true(sent < 100)
+    t.notRegex(events.join(), /closed a connection|ERR_SSL/)
+    events.length = 0
+    await eventually(() => events[3])
+    t.is(peer.redirect.mock.callCount(), 0, 'the peer has reconnected')
+  })
+
+  test.serial(
+    `with ${protocol}, a stranger who keeps reconnecting cannot lock out a peer`,
+    async (t) => {
+      const [to, from] = await startPair(t)
+      t.teardown(await flood(to.port, 200))
+      const event = await eventually(() => {
+        from.transport.send(voteRequest({ source: from.id, dest: to.id }))
+        return to.events.find((each) => each.startsWith('message'))
+      })
+      t.is(event, `message from ${from.id}`)
+    },
+  )
+
+  test.serial(`with ${protocol}, only 64 unauthenticated connections stay open`, async (t) => {
+    const [{ port }] = await startPair(t)
+    // Without timers, only the limit on their number can close connections.
+    mock.timers.enable({ apis: ['setTimeout'] })
+    t.teardown(() => mock.timers.reset())
+    const sockets = Array.from({ length: 100 }, () => net.connect(port, '127.0.0.1'))
+    await Promise.all(sockets.map(closing).slice(0, 36))
+    t.is(sockets.filter(({ destroyed }) => !destroyed).length, 64)
+  })
+}

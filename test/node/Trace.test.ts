@@ -1,4 +1,5 @@
 /** The runtime's traces pass `check --strict` with no coverage gap, whatever the batches, joins and crashes. */
+import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -167,7 +168,7 @@ const stepOf = (before: Server, event: Event): HostStep => {
 
 const traced = (directory: string, id: string) => {
   let server = initialServer(constants, id)
-  let tracer = openTrace(directory, constants, server)
+  let tracer = openTrace(directory, constants, server, assert.ifError)
   const handle = (event: Event): readonly Message[] => {
     const taken = stepOf(server, event)
     server = taken.after
@@ -184,7 +185,7 @@ const traced = (directory: string, id: string) => {
     restart: (kept: number) => {
       const stored = server.stored.slice(kept)
       server = recover(constants, id, diskOf(constants, { ...server, stored }))
-      tracer = openTrace(directory, constants, server)
+      tracer = openTrace(directory, constants, server, assert.ifError)
     },
   }
 }
@@ -271,28 +272,28 @@ for (const [point, isPersisted, missingBytes] of [
     const directory = newDirectory()
     const path = join(directory, 's1.ndjson')
     traced(directory, 's2')
-    const tracer = openTrace(directory, constants, campaign.before)
+    const tracer = openTrace(directory, constants, campaign.before, assert.ifError)
     tracer.prepare(campaign)
     if (missingBytes !== null) {
       tracer.record(campaign)
       fs.truncateSync(path, fs.statSync(path).size - missingBytes)
     }
     const server = recovered(isPersisted ? campaign.after : campaign.before)
-    openTrace(directory, constants, server)
-    openTrace(directory, constants, server)
+    openTrace(directory, constants, server, assert.ifError)
+    openTrace(directory, constants, server, assert.ifError)
     t.is(fs.readFileSync(path, 'utf8').includes('"Timeout"'), isPersisted)
     await assertPasses(t, directory)
   })
 
 test('a server refuses a trace that does not cover its whole life', (t) => {
   const directory = newDirectory()
-  const open = (server: Server) => () => openTrace(directory, constants, server)
+  const open = (server: Server) => () => openTrace(directory, constants, server, assert.ifError)
   t.throws(open(recovered(campaign.after)), { message: /is in term 1, but the trace has no steps/ })
   t.deepEqual(fs.readdirSync(directory), [])
   const { s2 } = leaderWithBatch(directory, 1)
   t.throws(open(initialServer(constants, 's1')), { message: /the server's storage is new/ })
   t.throws(open({ ...campaign.after, log: startAfter(3, 1) }), { message: /an entry at index 3/ })
-  t.throws(() => openTrace(directory, constantsOf(['s1']), campaign.before), {
+  t.throws(() => openTrace(directory, constantsOf(['s1']), campaign.before, assert.ifError), {
     message: /s1\.ndjson: the header does not match/,
   })
   t.notThrows(() => s2.restart(0))
@@ -352,4 +353,20 @@ test('a directory without traces is invalid input', async (t) => {
   const { code, output } = await check(newDirectory())
   t.is(code, 2)
   t.regex(output, /the directory has no \.ndjson files/)
+})
+
+test('a full trace ends with a warning, and the server can still restart', (t) => {
+  const directory = newDirectory()
+  const warnings: string[] = []
+  const open = (server: Server) =>
+    openTrace(directory, constants, server, (text) => warnings.push(text), false, 5000)
+  const read = () => fs.readFileSync(join(directory, 's1.ndjson'), 'utf8')
+  const tracer = open(campaign.before)
+  for (let k = 0; k < 100; k++) tracer.record(campaign)
+  const full = read()
+  tracer.record(campaign)
+  open({ ...campaign.after, currentTerm: 9 }).record(campaign)
+  t.is(read(), full)
+  t.is(warnings.length, 2)
+  for (const warning of warnings) t.regex(warning, /s1\.ndjson has reached 5000 bytes/)
 })

@@ -93,7 +93,7 @@ test('a read that would have begun in an abandoned step begins in the next one',
   const [before, event] = [initialServer(constants, 's1'), { _tag: 'ElectionTimeout' } as const]
   const { server: after, effects, labels } = step(constants, before, event)
   const record = { _tag: 'Record', step: { event, before, after, effects, labels } } as const
-  const tracer = openTrace(directory, constants, before)
+  const tracer = openTrace(directory, constants, before, assert.ifError)
   tracer.observe({ _tag: 'Submit', submissions: [{ id: 1, request: { _tag: 'Read' } }] }, [])
   tracer.observe({ _tag: 'Tick' }, [record])
   tracer.abandon()

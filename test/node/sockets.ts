@@ -28,3 +28,27 @@ export const closing = (socket: net.Socket): Promise<unknown> =>
       .on('error', () => undefined)
       .on('close', done),
   )
+
+/**
+ * Opens `count` idle connections, and replaces each one as soon as it closes. Resolves, once the server
+ * has closed one, to a function that ends the flood.
+ */
+export const flood = (port: number, count: number): Promise<() => void> =>
+  new Promise((done) => {
+    const sockets = new Set<net.Socket>()
+    const stop = (): void => {
+      for (const socket of sockets) socket.destroy()
+      sockets.clear()
+    }
+    const open = (): void => {
+      const socket = net.connect(port, '127.0.0.1')
+      sockets.add(socket)
+      // A reset leaves no socket in TIME_WAIT, so the flood does not use up the machine's ports.
+      socket.prependListener('end', () => socket.resetAndDestroy())
+      void closing(socket).then(() => {
+        done(stop)
+        if (sockets.delete(socket)) open()
+      })
+    }
+    for (let k = 0; k < count; k++) open()
+  })

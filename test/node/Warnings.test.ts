@@ -1,0 +1,16 @@
+import test from 'ava'
+import { limitWarnings } from '../../src/node/Warnings.ts'
+
+test('warnings are limited in rate and length, and are not repeated', (t) => {
+  const reported: string[] = []
+  let nowMs = 0
+  const warn = limitWarnings(
+    (text) => reported.push(text),
+    () => nowMs,
+  )
+  for (let k = 0; k < 1000; k++) warn(String(Math.floor(k / 2)))
+  t.deepEqual(reported.slice(59), ['59', 'too many warnings; dropping more for up to a minute'])
+  nowMs = 60_000
+  warn('x'.repeat(5000))
+  t.deepEqual(reported.slice(61), ['x'.repeat(2000)])
+})
