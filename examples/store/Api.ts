@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, RequestListener } from 'node:http'
 import * as E from 'fp-ts/lib/Either.js'
-import { toEntries } from 'raft-conformance'
+import { type Entry, toEntries } from 'raft-conformance'
 import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
 import { httpAddressOf } from './Config.ts'
 import {
@@ -27,6 +27,7 @@ interface ApiServer {
 }
 
 const MAX_BODY_BYTES = 1 << 14
+const MAX_SHOWN_COMMAND_LENGTH = 1 << 12
 const VERBS = new Map<string, StoreWrite[0]>([
   ['PUT', 'set'],
   ['POST', 'append'],
@@ -35,9 +36,16 @@ const VERBS = new Map<string, StoreWrite[0]>([
 
 const errorResponse = (status: number, error: string): Response => [status, { error }]
 
+/** Replaces a long command with its length, which keeps a status small. */
+const abbreviate = (entry: Entry): Entry =>
+  'value' in entry && entry.value !== null && entry.value.length > MAX_SHOWN_COMMAND_LENGTH
+    ? { ...entry, value: JSON.stringify(`${entry.value.length} characters`) }
+    : entry
+
 const statusOf = async (node: StoreNode) => {
   const { id, role, term, leader, commitIndex, configuration, server } = await node.status()
-  const [lastIndex, lastEntries] = [server.log.length, toEntries(server.log).slice(-8)]
+  const lastIndex = server.log.length
+  const lastEntries = toEntries(server.log).slice(-8).map(abbreviate)
   return { id, role, term, leader, commitIndex, lastIndex, configuration, lastEntries }
 }
 
@@ -179,18 +187,21 @@ const respond = async (
 export const createApiHandler = (node: StoreNode, scheme: Scheme): RequestListener => {
   const server = { node, writer: createWriter(node), scheme }
   return (request, response) => {
-    const chunks: Buffer[] = []
-    let length = 0
+    const send = ([status, json, location]: Response): void => {
+      response.statusCode = status
+      if (location !== undefined) response.setHeader('location', location)
+      response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
+    }
+    // A response has no socket while an earlier one is unsent. A client that pipelines requests and
+    // never reads could otherwise make the server hold thousands of values for one connection.
+    if (response.socket === null)
+      return send(
+        errorResponse(503, 'wait for the previous response on this connection, and retry'),
+      )
+    let body = Buffer.alloc(0)
     request.on('data', (chunk: Buffer) => {
-      if (length <= MAX_BODY_BYTES) chunks.push(chunk)
-      length += chunk.length
+      if (body.length <= MAX_BODY_BYTES) body = Buffer.concat([body, chunk])
     })
-    request.on('end', () => {
-      void respond(server, request, Buffer.concat(chunks)).then(([status, json, location]) => {
-        response.statusCode = status
-        if (location !== undefined) response.setHeader('location', location)
-        response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
-      })
-    })
+    request.on('end', () => void respond(server, request, body).then(send))
   }
 }

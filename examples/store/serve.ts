@@ -7,6 +7,13 @@ import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
 import { store } from './Store.ts'
 
+/** Further connections are closed at once, which leaves file descriptors for peers and the journal. */
+const MAX_CONNECTIONS = 2048
+/** The time that a client has for a TLS handshake, and for sending a request. */
+const REQUEST_TIMEOUT_MS = 10_000
+/** Ends a connection without traffic, such as that of a client that does not read its response. */
+const IDLE_TIMEOUT_MS = 60_000
+
 /** The settings that fault injection uses to add a bug, a large state, and proxies. */
 type Injections = { readonly start?: typeof startNode; readonly machine?: typeof store } & Pick<
   TcpSettings,
@@ -39,7 +46,17 @@ export const serve = async (
     electionTimeoutMs,
     snapshotEvery,
   })
-  const server = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
+  const timeouts = { requestTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: 1000 }
+  const server = tls
+    ? https.createServer({
+        ...tls,
+        ...timeouts,
+        requestCert: true,
+        handshakeTimeout: REQUEST_TIMEOUT_MS,
+      })
+    : http.createServer(timeouts)
+  server.maxConnections = MAX_CONNECTIONS
+  server.timeout = IDLE_TIMEOUT_MS
   server.on('request', createApiHandler(node, tls ? 'https' : 'http'))
   await once(server.listen(httpAddress.port, httpAddress.host), 'listening')
   process.stdout.write(`${id} is up\n`)
