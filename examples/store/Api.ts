@@ -123,6 +123,8 @@ const failureResponse = (error: NodeError, scheme: Scheme, url: string): Respons
       return errorResponse(400, error.message)
     case 'Superseded':
       return errorResponse(409, 'this session has already executed a request with a higher number')
+    case 'ResponseNotSaved':
+      return errorResponse(409, 'this request was already executed, but its response was not saved')
     case 'UnknownSession':
       return errorResponse(
         410,

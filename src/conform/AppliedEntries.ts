@@ -36,9 +36,8 @@ const expectedResponse = (
     return entry.value === null ? null : { _tag: 'Executed', response: before.machine.state }
   const session = after.machine.sessions.find(({ clientId }) => clientId === entry.clientId)
   if (session === undefined) return { _tag: 'UnknownSession' }
-  return session.sequenceNum === entry.sequenceNum
-    ? { _tag: 'Executed', response: session.response }
-    : { _tag: 'Superseded' }
+  if (session.sequenceNum !== entry.sequenceNum) return { _tag: 'Superseded' }
+  return { _tag: 'Executed', response: session.response ?? null }
 }
 
 /**

@@ -87,6 +87,8 @@ export type RequestFailure =
   | { readonly _tag: 'UnknownSession' }
   /** The session has already executed a request with a higher sequence number (§8). */
   | { readonly _tag: 'Superseded' }
+  /** An earlier attempt was executed, but its response exceeded `maxResponseBytes`. Do not retry. */
+  | { readonly _tag: 'ResponseNotSaved' }
 
 /** The result of a request that succeeded. */
 export type RequestSuccess =

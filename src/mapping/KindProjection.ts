@@ -89,7 +89,7 @@ const sessionProjection = (
   response: Bijection<Json>,
   interner: Interner,
 ): Bijection<readonly Session[]> => {
-  const session = recordOf<Omit<Session, 'clientId'>>(interner, {
+  const session = recordOf<Required<Omit<Session, 'clientId'>>>(interner, {
     sequenceNum: number,
     response,
     lastIndex: number,
@@ -99,7 +99,7 @@ const sessionProjection = (
       const byId = sessions.toSorted((a, b) => a.clientId - b.clientId)
       return interner.fn(
         interner.set(byId.map(({ clientId }) => clientId)),
-        byId.map(session.alpha),
+        byId.map((each) => session.alpha({ response: null, ...each })),
       )
     },
     gamma: (value) => {

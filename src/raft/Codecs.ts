@@ -89,12 +89,11 @@ const partsOf = <S extends Json, C extends Json, R extends Json>({
     record('a registration entry', { term, registration: t.literal(true) }),
   ])
   const state = asJson(codecs.state)
-  const session: t.Type<Session> = record('a session', {
-    clientId: natural,
-    sequenceNum: natural,
-    response: t.union([t.null, asJson(codecs.response)]),
-    lastIndex: natural,
-  })
+  const numbers = { clientId: natural, sequenceNum: natural, lastIndex: natural }
+  const session: t.Type<Session> = t.union([
+    record('a session', { ...numbers, response: t.union([t.null, asJson(codecs.response)]) }),
+    record('a session without a saved response', numbers),
+  ])
   return { entries: t.readonlyArray(entry), state, sessions: t.readonlyArray(session) }
 }
 

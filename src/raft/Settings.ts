@@ -13,7 +13,7 @@ import {
   type ServerId,
 } from './Server.ts'
 import type { Json } from './StateMachine.ts'
-import { encodeMachine, type StateMachine } from './TypedMachine.ts'
+import { defaultMaxResponseBytes, encodeMachine, type StateMachine } from './TypedMachine.ts'
 
 /** The settings that all servers of a cluster must share. They never change. */
 export interface CoreSettings<S extends Json, C extends Json, R extends Json> {
@@ -27,6 +27,11 @@ export interface CoreSettings<S extends Json, C extends Json, R extends Json> {
   readonly options?: readonly OptionName[] | ReadonlySet<OptionName>
   /** The maximum number of client sessions that a server keeps (§8). The default is 64. */
   readonly maxSessions?: number
+  /**
+   * The largest response that a session saves, in bytes of JSON in UTF-8. The default is 2,048. If a
+   * response is larger, or is nested more than 64 levels deep, a retry gets ResponseNotSaved.
+   */
+  readonly maxResponseBytes?: number
 }
 
 const findVoterProblem = (voters: readonly ServerId[]): string | undefined => {
@@ -41,13 +46,14 @@ const findVoterProblem = (voters: readonly ServerId[]): string | undefined => {
 
 /**
  * Returns the constants for a cluster, or a message that describes the first problem: no voters, a
- * repeated or invalid id, an unknown option, options that conflict, a maxSessions below 1, or an
+ * repeated or invalid id, an unknown option, options that conflict, a limit below 1, or an
  * initial state that the machine's own codec rejects.
  */
 export const configure = <S extends Json, C extends Json, R extends Json>(
   settings: CoreSettings<S, C, R>,
 ): E.Either<string, Constants> => {
   const { initialVoters, machine, maxSessions = defaultMaxSessions } = settings
+  const { maxResponseBytes = defaultMaxResponseBytes } = settings
   const options = [...(settings.options ?? [])]
   const problem =
     findVoterProblem(initialVoters) ?? findUnknownOption(options) ?? findOptionConflict(options)
@@ -58,11 +64,19 @@ export const configure = <S extends Json, C extends Json, R extends Json>(
       () => `maxSessions is ${maxSessions}; expected an integer of at least 1`,
     ),
     E.filterOrElse(
+      () => Number.isInteger(maxResponseBytes) && maxResponseBytes >= 1,
+      () => `maxResponseBytes is ${maxResponseBytes}; expected an integer of at least 1`,
+    ),
+    E.filterOrElse(
       ({ codecs, initial }): boolean => codecs.state.is(initial),
       ({ codecs }) => `the machine's initial state is invalid; expected ${codecs.state.name}`,
     ),
     E.map(() =>
-      constantsOf(initialVoters, { options, maxSessions, machine: encodeMachine(machine) }),
+      constantsOf(initialVoters, {
+        options,
+        maxSessions,
+        machine: encodeMachine(machine, maxResponseBytes),
+      }),
     ),
   )
 }

@@ -30,6 +30,8 @@ export interface EncodedMachine {
     state: Json,
     command: Command,
   ) => { readonly state: Json; readonly response: Json }
+  /** Returns true if a response is small enough to save in a session (§8). */
+  readonly canSave: (response: Json) => boolean
   /** Splits the state into one or more chunks, each small enough for a message (§7). */
   readonly snapshot: (state: Json) => readonly Json[]
   /** Rebuilds the state from the chunks that `snapshot` returned. */
@@ -40,6 +42,7 @@ export interface EncodedMachine {
 export const register: EncodedMachine = {
   initial: null,
   apply: (state, command) => ({ state: command, response: state }),
+  canSave: () => true,
   snapshot: (state) => [state],
   restore: ([state = null]) => state,
 }
@@ -50,8 +53,11 @@ export interface Session {
   readonly clientId: Index
   /** The sequence number of the latest executed request, or 0 if there is none. */
   readonly sequenceNum: number
-  /** The response to the latest executed request, or null if there is no such request. */
-  readonly response: Json
+  /**
+   * The response to the latest executed request, or null if there is no such request. It is absent
+   * if the response was too large to save.
+   */
+  readonly response?: Json
   /** The index of the last entry that used the session. */
   readonly lastIndex: Index
 }
@@ -102,6 +108,8 @@ export type ClientResponse =
    * not executed this time, and the response to any earlier attempt is no longer available.
    */
   | { readonly _tag: 'Superseded' }
+  /** An earlier attempt was executed, but its response was too large to save in the session (§8). */
+  | { readonly _tag: 'ResponseNotSaved' }
 
 /** The state after applying an entry, and the reply to the entry's client, if it has one. */
 export interface ApplyResult {
@@ -136,10 +144,17 @@ const afterRegistration = (
   }
 }
 
+/** Returns the reply to a retry of the latest request that the session has executed. */
+const replyToRetry = ({ response }: Session): ClientResponse =>
+  response === undefined ? { _tag: 'ResponseNotSaved' } : { _tag: 'Executed', response }
+
 /**
  * Executes a session request if its sequence number is higher than the last one executed in its
  * session. A retry of that last request gets the saved response, and an older request gets
  * Superseded. A request for an unknown or expired session changes nothing.
+ *
+ * The session records the sequence number even if the response is too large to save. Otherwise, a
+ * retry would execute the command again.
  */
 const afterSessionRequest = (
   constants: Constants,
@@ -154,14 +169,14 @@ const afterSessionRequest = (
   if (sequenceNum <= known.sequenceNum)
     return {
       machine: { state, sessions: used({ ...known, lastIndex }) },
-      reply:
-        sequenceNum === known.sequenceNum
-          ? { _tag: 'Executed', response: known.response }
-          : { _tag: 'Superseded' },
+      reply: sequenceNum === known.sequenceNum ? replyToRetry(known) : { _tag: 'Superseded' },
     }
   const { state: after, response } = constants.machine.apply(state, value)
+  const session: Session = constants.machine.canSave(response)
+    ? { clientId, sequenceNum, response, lastIndex }
+    : { clientId, sequenceNum, lastIndex }
   return {
-    machine: { state: after, sessions: used({ clientId, sequenceNum, response, lastIndex }) },
+    machine: { state: after, sessions: used(session) },
     reply: { _tag: 'Executed', response },
   }
 }

@@ -90,16 +90,30 @@ const splitOnce = (split: EncodedMachine['snapshot']): EncodedMachine['snapshot'
   }
 }
 
+/** The default for `CoreSettings.maxResponseBytes`. */
+export const defaultMaxResponseBytes = 2048
+
+/**
+ * Returns true if `response` has at most `maxBytes` bytes as JSON in UTF-8, and is nested no deeper than
+ * a command may be. All servers must agree on the result, so it must not depend on the depth at which
+ * `JSON.stringify` overflows the stack.
+ */
+const fitsIn = (maxBytes: number, response: Json): boolean => {
+  if (isDeeperThan(MAX_COMMAND_DEPTH, response)) return false
+  // A response can exceed the maximum length of a string. Every code unit takes at least one byte.
+  const prefix = O.tryCatch(() => JSON.stringify(response).slice(0, maxBytes + 1))
+  return O.isSome(prefix) && new TextEncoder().encode(prefix.value).length <= maxBytes
+}
+
 /** Returns the state machine in the form that the rules use. */
-export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
-  codecs,
-  initial,
-  apply,
-  chunks,
-}: StateMachine<S, C, R>): EncodedMachine => ({
+export const encodeMachine = <S extends Json, C extends Json, R extends Json>(
+  { codecs, initial, apply, chunks }: StateMachine<S, C, R>,
+  maxResponseBytes = defaultMaxResponseBytes,
+): EncodedMachine => ({
   initial,
   accepts: (command) => isEncodingOf(codecs.command, command),
   apply: (state, command) => apply(state as S, JSON.parse(command) as C),
+  canSave: (response) => fitsIn(maxResponseBytes, response),
   snapshot: splitOnce((state) => {
     // An empty state may split into no chunks, but a snapshot needs at least one.
     const parts = chunks?.split(state as S) ?? []

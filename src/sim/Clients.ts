@@ -228,6 +228,8 @@ const handleReply = (
     }
     case 'Done':
       return invariantViolated("a client got the reply to an administrator's request")
+    case 'ResponseNotSaved':
+      return invariantViolated('the simulated state machine saves every response')
     case 'UnknownSession':
       // The session expired, so the client cannot tell whether an earlier attempt was executed.
       client.session = null

@@ -79,6 +79,7 @@ export const chunkedKeyValueStore = (keysPerChunk: number): EncodedMachine => ({
     chunksOf(Object.entries(storeOf(state)), keysPerChunk).map((pairs) =>
       Object.fromEntries(pairs),
     ),
+  canSave: () => true,
   restore: (chunks) =>
     Object.fromEntries(chunks.flatMap((chunk) => Object.entries(storeOf(chunk)))),
 })

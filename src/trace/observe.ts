@@ -134,7 +134,7 @@ export const changes = (
 export const sentIn = (effects: readonly Effect[]): readonly Message[] =>
   effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
 
-const isCommand = (state: Json): state is Command | null =>
+const isCommand = (state: Json | undefined): state is Command | null =>
   state === null || typeof state === 'string'
 
 const observedSession = ({

@@ -77,7 +77,7 @@ test('a journal recovers its identity and everything since the last replacement'
   const journal = openJournal(directory)
   t.deepEqual(
     [journal.identity, journal.recover()],
-    [{ ...identity, maxSessions: 4096 }, RECORDS.flat()],
+    [{ ...identity, maxSessions: 4096, maxResponseBytes: 2048 }, RECORDS.flat()],
   )
   t.throws(journal.recover, { message: /already used/ })
   await Promise.all([journal.close(), journal.close()])
@@ -178,7 +178,13 @@ test('a directory is created once, with a valid identity, and never by opening i
   t.deepEqual(fs.readFileSync(path), bytes)
   fs.rmSync(directory, { recursive: true })
   t.throws(() => openJournal(directory), { message: /has no journal.*with a new id/ })
-  for (const change of [{ cluster: '' }, { id: 'a b' }, { initialVoters: [] }, { maxSessions: 0 }])
+  for (const change of [
+    { cluster: '' },
+    { id: 'a b' },
+    { initialVoters: [] },
+    { maxSessions: 0 },
+    { maxResponseBytes: 0 },
+  ])
     t.throws(() => createJournal(directory, { ...identity, ...change }), { message: /^Invalid/ })
   t.false(fs.existsSync(directory))
 })

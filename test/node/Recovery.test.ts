@@ -78,7 +78,13 @@ test('a survivor of a joint configuration founds a new cluster, which can grow',
   t.is(forceNewCluster(directory, { cluster: 'new' }).discardedBytes, 0)
   const { identity, close } = openJournal(directory)
   await close()
-  t.deepEqual(identity, { cluster: 'new', id: 's1', initialVoters: ['s1'], maxSessions: 9 })
+  t.deepEqual(identity, {
+    cluster: 'new',
+    id: 's1',
+    initialVoters: ['s1'],
+    maxSessions: 9,
+    maxResponseBytes: 2048,
+  })
   const [network, added] = [memoryNetwork(), scratchDirectory(t)]
   createJournal(added, { ...identity, id: 's4' })
   const nodes = [await start(t, 's1', directory, network), await start(t, 's4', added, network)]

@@ -168,6 +168,7 @@ test('a bad line closes its connection, and the server keeps running', async (t)
   for (const [data, warning] of [
     ['GET / HTTP/1.1\r\n', /a line is not JSON in UTF-8$/],
     [line({ ...hello, maxSessions: 7 }), /has maxSessions 7, but this server has 4096/],
+    [line({ ...hello, maxResponseBytes: 7 }), /has maxResponseBytes 7, but this server has 2048/],
     [line(null), /the first line has no protocol version$/],
     [line({ protocolVersion: 2 }), /uses protocol version 2, but this server uses version 1\. Run/],
     [line({ protocolVersion: 1 }), /the first line is not the identity of a server$/],

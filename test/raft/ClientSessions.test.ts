@@ -122,6 +122,18 @@ test('a duplicate request is executed once and gets the same response both times
   })
 })
 
+test('a response that is too large is returned but not saved, and a retry is not executed', (t) => {
+  const constants = constantsOf(['s1'], {
+    machine: { ...keyValueStore, canSave: (response) => response === null },
+  })
+  const once = [registration, request(1, 1, 'append k a'), request(1, 2, 'append k b')]
+  t.deepEqual(lastOf(once, constants)?.reply, { _tag: 'Executed', response: 'a' })
+  t.deepEqual(lastOf([...once, request(1, 2, 'append k b')], constants), {
+    machine: { state: { k: 'ab' }, sessions: [{ clientId: 1, sequenceNum: 2, lastIndex: 4 }] },
+    reply: { _tag: 'ResponseNotSaved' },
+  })
+})
+
 test('a request with an older sequence number is superseded and not executed', (t) => {
   const late = [registration, request(1, 2, 'append k b'), request(1, 1, 'append k a')]
   t.deepEqual(lastOf(late), {

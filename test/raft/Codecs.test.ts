@@ -94,9 +94,12 @@ const variants = (value: unknown, edit: (part: unknown) => readonly unknown[]): 
 
 const isRecord = (part: unknown): part is object => part instanceof Object && !Array.isArray(part)
 const withExtraKey = (part: unknown) => (isRecord(part) ? [{ ...part, extra: 1 }] : [])
+/** Removes each key in turn, except for a session's response, which is optional. */
 const withoutAKey = (part: unknown) => {
   const fields = isRecord(part) ? Object.entries(part) : []
-  return fields.map((_, k) => Object.fromEntries(fields.toSpliced(k, 1)))
+  return fields.flatMap(([key], k) =>
+    key === 'response' ? [] : [Object.fromEntries(fields.toSpliced(k, 1))],
+  )
 }
 const withWrongType = (part: unknown) => {
   if (typeof part === 'number') return [String(part)]

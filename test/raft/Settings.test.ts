@@ -34,6 +34,7 @@ test('configure describes the first problem', (t) => {
     [{ options: ['LeaseRead'] }, 'LeaseRead requires ReadIndex and CheckQuorum'],
     [{ maxSessions: 0 }, 'maxSessions is 0'],
     [{ maxSessions: 1.5 }, 'maxSessions is 1.5'],
+    [{ maxResponseBytes: 0 }, 'maxResponseBytes is 0'],
     [
       { machine: { ...counter, codecs: { ...counter.codecs, state }, initial: 1 } },
       "the machine's initial state is invalid; expected zero",

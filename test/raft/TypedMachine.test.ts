@@ -40,3 +40,16 @@ test("a snapshot has the machine's chunks, and at least one", (t) => {
   t.deepEqual(restore([['a'], ['b']]), ['a', 'b'])
   t.deepEqual([snapshot([]), restore(snapshot([]))], [[[]], []])
 })
+
+test('the size of a response counts the bytes of its JSON encoding', (t) => {
+  const { canSave } = encodeMachine(list, 8)
+  for (const response of ['123456', '€€', '\0', '12😀']) {
+    t.true(canSave(response))
+    t.false(canSave(`x${response}`))
+  }
+})
+
+test('a response is saved only if it has at most 64 levels', (t) => {
+  const nested = (levels: number) => JSON.parse('['.repeat(levels) + ']'.repeat(levels)) as []
+  t.deepEqual([64, 65].map(nested).map(encodeMachine(list).canSave), [true, false])
+})

@@ -16,7 +16,7 @@ local instance deployment : Deployment where
     options := default
     machine := {
       initial := .null, apply state command := { state := .string command, response := state }
-      snapshot state := [state], restore chunks := chunks.headD .null } }
+      canSave _ := true, snapshot state := [state], restore chunks := chunks.headD .null } }
   ids := ["a", "b", "c"]
   someVoter := by decide
   votersAreServers := List.Subset.refl _

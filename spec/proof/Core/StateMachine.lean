@@ -15,7 +15,10 @@ variable [Core.Deployment] {table : Map Nat Session} {l : List Core.Session} {se
 
 private theorem execute_eq {state command} : Execute state command =
     let result := constants.machine.apply (stateOf state) (text (present command))
-    { state := some result.state, response := some result.response } := rfl
+    { state := some result.state
+      response :=
+        if constants.machine.canSave result.response then some result.response else none } :=
+  rfl
 
 private theorem dataOf_eq {whole} : DataOf whole =
     { sessions? := whole.sessions, state? := some whole.state } ::
@@ -211,13 +214,20 @@ theorem applied_ts (wellFormed : WellFormed entry) :
     simp only [Machine.ts, AfterRegistration, S.lists.sessionList_eq]
     rw [(S.register rfl).lists.sessionList_eq]
     rfl
-  case sessionRequest client number =>
+  case sessionRequest command client number =>
     simp only [Core.afterSessionRequest, Machine.ts, S.lists.sessionList_eq]
     erw [S.lists.find]
     cases found : machine.sessions.get client <;>
       simp [AfterSessionRequest, Entry.clientId, Entry.sequenceNum,
         S.lists.sessionList_eq, domain, app, found, execute_eq]
-    split <;> rw [(S.use (by simp [domain, found]) rfl).lists.sessionList_eq] <;> rfl
+    split <;> rw [(S.use (by simp [domain, found]) rfl).lists.sessionList_eq]
+    · rfl
+    · have positive : number ≠ 0 := by omega
+      simp only [Session.ts, if_neg positive, Entry.value, present, Option.getD_some]
+      by_cases saved : constants.machine.canSave
+        (constants.machine.apply (stateOf machine.state) (text command)).response
+      · erw [if_pos saved, if_pos saved]; rfl
+      · erw [if_neg saved, if_neg saved]; rfl
 
 /-! ## Snapshots -/
 

@@ -70,6 +70,7 @@ def json : Codec Js.Json := ⟨encodeState, decodeState⟩
 def register : Core.EncodedMachine where
   initial := .null
   apply state command := { state := .string command, response := state }
+  canSave _ := true
   snapshot state := [state]
   restore chunks := chunks.headD .null
 
@@ -79,6 +80,7 @@ def recentCommands : Core.EncodedMachine :=
   { initial := .array [.null]
     apply := fun state command =>
       { state := .array (.string command :: (parts state).take 2), response := state }
+    canSave := fun response => (parts response).length < 3
     snapshot := parts
     restore := .array }
 

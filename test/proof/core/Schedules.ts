@@ -66,6 +66,7 @@ const recentCommands: EncodedMachine = {
     state: [command, ...(state as Json[]).slice(0, 2)],
     response: state,
   }),
+  canSave: (response) => (response as Json[]).length < 3,
   snapshot: (state) => state as Json[],
   restore: (chunks) => chunks,
 }
