@@ -63,11 +63,12 @@ interface ApiRequest {
 const write = (writer: Writer, command: StoreWrite, query: string): NodeResult<unknown> => {
   if (query === '') return writer(command)
   const parameters = new URLSearchParams(query)
-  const numbers = [parameters.get('session'), parameters.get('number')]
-  const [clientId = 0, sequenceNum = 0] = numbers.map(Number)
-  const message = 'expected ?session=S&number=N, where S and N are positive integers'
-  return numbers.every((text) => /^[1-9]\d{0,14}$/.test(text ?? ''))
-    ? writer(command, { clientId, sequenceNum })
+  const clientId = parameters.get('session')
+  const number = parameters.get('number') ?? ''
+  const message =
+    'expected ?session=S&number=N, where S is a session id and N is a positive integer'
+  return clientId !== null && /^[1-9]\d{0,14}$/.test(number)
+    ? writer(command, { clientId, sequenceNum: Number(number) })
     : Promise.resolve(E.left({ _tag: 'Invalid', message }))
 }
 

@@ -28,7 +28,7 @@ export interface RecoveryReport {
 
 /** The settings of `forceNewCluster`. */
 export interface NewClusterSettings {
-  /** A name that this cluster has never had. It keeps the old servers out. */
+  /** A name that this cluster has never had. It keeps the old servers and sessions out. */
   readonly cluster: string
   /** Accepts a corrupt journal, and discards the first damaged record and all later ones. */
   readonly discardDamage?: boolean
@@ -90,8 +90,8 @@ const withConfiguration = (change: unknown, configuration: Configuration): unkno
 /**
  * Makes a stopped server the only voter of a new cluster, after a quorum has been lost for good.
  * Acknowledged writes that this server did not store are lost, and every entry that it did store is
- * committed. Stop all old servers first, and call this function for only one of them. Clients must open
- * new sessions, because the id of a lost session can be issued again.
+ * committed. Stop all old servers first, and call this function for only one of them. A later request in
+ * any of the old sessions gets UnknownSession.
  *
  * @throws Error if the server is running, the name is unchanged, or the journal is corrupt
  */

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
 import {
   createJournal,
   forceNewCluster,
@@ -91,6 +92,49 @@ test('a survivor of a joint configuration founds a new cluster, which can grow',
   await onLeader(nodes, (node) => node.changeMembership({ voters: ['s4'] }))
   t.is(await onLeader(nodes.slice(1), (node) => node.read()), 7)
   t.false(network.sent.some(({ dest }) => dest === 's2' || dest === 's3'))
+})
+
+test('every new cluster rejects all earlier sessions, but applies their stored commands', async (t) => {
+  const [id, storage] = ['s1', scratchDirectory(t)]
+  const path = join(storage, 'journal')
+  createJournal(storage, { cluster: 'first', id, initialVoters: [id] })
+  const restart = async () => {
+    const transport = memoryNetwork().transport(id)
+    const node = await startNode({
+      id,
+      storage,
+      transport,
+      machine: counter,
+      electionTimeoutMs: 10,
+    })
+    await onLeader([node], ({ read }) => read())
+    return node
+  }
+  let node = await restart()
+  const open = () => onLeader([node], ({ openSession }) => openSession())
+  const old: string[] = []
+  for (const [k, cluster] of ['second', 'third'].entries()) {
+    const surviving = await open()
+    await node.propose(1, { clientId: surviving, sequenceNum: 1 })
+    const stored = fs.readFileSync(path)
+    await node.propose(100, { clientId: surviving, sequenceNum: 2 })
+    const lost = await open()
+    old.push(surviving, lost)
+    await node.stop()
+    fs.writeFileSync(path, stored)
+    forceNewCluster(storage, { cluster })
+    node = await restart()
+
+    const fresh = await open()
+    t.is(Number.parseInt(fresh), Number.parseInt(lost), 'the log index should be used again')
+    for (const clientId of old)
+      t.deepEqual(
+        await node.propose(100, { clientId, sequenceNum: 2 }),
+        E.left({ _tag: 'UnknownSession' }),
+      )
+    t.deepEqual(await node.propose(1, { clientId: fresh, sequenceNum: 1 }), E.right(2 * (k + 1)))
+  }
+  await node.stop()
 })
 
 test('recovery refuses an intact journal, the old name, a running server and a damaged snapshot', async (t) => {

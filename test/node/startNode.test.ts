@@ -83,7 +83,7 @@ test('a session executes a command once, even across a snapshot and a restart', 
   t.deepEqual(await propose(5, { clientId, sequenceNum: 2 }), E.right(5))
   t.deepEqual(await propose(5, { clientId, sequenceNum: 1 }), E.left({ _tag: 'Superseded' }))
   t.deepEqual(
-    await propose(5, { clientId: 99, sequenceNum: 1 }),
+    await propose(5, { clientId: `99${clientId}`, sequenceNum: 1 }),
     E.left({ _tag: 'UnknownSession' }),
   )
   t.deepEqual(await read(), E.right(6))
@@ -100,8 +100,8 @@ test('an invalid request is not submitted', async (t) => {
     invalid('the command is larger than 262144 bytes as JSON'),
   )
   t.deepEqual(
-    await node.propose(1, { clientId: 1, sequenceNum: 0 }),
-    invalid('clientId and sequenceNum must be positive integers'),
+    await node.propose(1, { clientId: '1', sequenceNum: 0 }),
+    invalid('expected a clientId from openSession, and a positive integer as sequenceNum'),
   )
   t.deepEqual(
     await node.changeMembership({ voters: ['nowhere'] }),

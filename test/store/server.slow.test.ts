@@ -39,7 +39,7 @@ test('a server responds to each batched write, executes a session request once, 
   const body = async (...request: StoreRequest) =>
     JSON.parse((await reply(...request)).body) as unknown
   await cluster.start()
-  const session = (await sendWithRetry(cluster, ['POST', '/sessions'])).body
+  const session = String(JSON.parse((await sendWithRetry(cluster, ['POST', '/sessions'])).body))
   const keys = ['a', '__proto__', 'with%20space', 'x/y', '%2e%2e/voters', '../voters2', '%00']
   await Promise.all(keys.map((key) => body('PUT', `/keys/${key}`, `${key}\né`)))
   t.deepEqual(

@@ -50,7 +50,8 @@ export const createWorkload = async (
   timeoutMs: number,
 ): Promise<Workload> => {
   const sessions = new Array<string | null>(SESSIONLESS_CLIENTS).fill(null)
-  const open = async () => (await sendWithRetry(cluster, ['POST', '/sessions'])).body
+  const open = async () =>
+    String(JSON.parse((await sendWithRetry(cluster, ['POST', '/sessions'])).body))
   for (let left = clients; left > 0; left -= SESSION_BATCH)
     sessions.push(
       ...(await Promise.all(Array.from({ length: Math.min(left, SESSION_BATCH) }, open))),
