@@ -7,14 +7,14 @@ import { setTimeout } from 'node:timers/promises'
 import type { ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import type {
+  DiskChange,
+  Message,
   NodeResult,
   ServerIdentity,
   StableStorage,
   Transport,
   TransportListener,
 } from '../../src/node/Node.ts'
-import type { DiskChange } from '../../src/raft/Effect.ts'
-import type { Message } from '../../src/raft/Message.ts'
 
 /** Creates a directory that is removed when the test ends. */
 export const scratchDirectory = (t: ExecutionContext): string => {
