@@ -83,4 +83,13 @@ export const helperMutants: readonly SourceMutant[] = [
       'an event that does not apply to the server changes nothing and takes no action',
     ],
   },
+  {
+    name: 'BatchSortedByClient',
+    file: 'raft/step',
+    passage: 'event.events.map((each) => batchableAction(i, each))',
+    replacement: `(event.events.every(({ _tag }) => _tag === 'SessionRequest')
+      ? event.events.toSorted((a, b) => a.clientId - b.clientId)
+      : event.events).map((each) => batchableAction(i, each))`,
+    test: ['host/Pending', 'each session in a batch gets the response to its own command'],
+  },
 ]
