@@ -27,6 +27,7 @@ jobs:
           - npm run verify -- oracles models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser
           - npm run verify -- soak
+          - npm run verify -- recovery
           - npm run verify -- bench
           - npm run verify -- network
           - npm run verify -- libraries --stepped --runs 50 --seed 1

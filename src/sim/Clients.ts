@@ -250,7 +250,8 @@ export const handleClientEvent = (world: SimulatedWorld, event: ClientEvent): vo
   const client =
     world.clients[(event._tag === 'ClientReply' ? event.request.client : event.client) - 1]
   if (client === undefined) return
-  if (event._tag === 'ClientTurn') startRequest(world, client)
+  if (event._tag === 'ClientTurn' && world.clientsPaused) scheduleNextRequest(world, client)
+  else if (event._tag === 'ClientTurn') startRequest(world, client)
   else if (event._tag === 'ClientReply') handleReply(world, client, event.request, event.reply)
   else if (event.attempt === client.attempt) handleUnknownOutcome(world, client, null)
 }

@@ -15,6 +15,7 @@ import { rulesOf } from '../host/ReplacedRules.ts'
 import { noTracedReads, traceReads } from '../host/TracedReads.ts'
 import { runRule } from '../raft/Actions.ts'
 import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Server } from '../raft/Server.ts'
 import { completeRestartLine, completeStepLines } from '../trace/complete.ts'
@@ -22,9 +23,10 @@ import type { TraceLine } from '../trace/RaftTrace.ts'
 import { handleResult } from './Administration.ts'
 import { sendReply } from './Clients.ts'
 import { effectsBeforeCrash, crashPointsIn } from './Crash.ts'
+import { sync, transmit } from './Hardware.ts'
 import { US_PER_MS } from './Rng.ts'
 import { countStep } from './Stats.ts'
-import type { SimulatedRequest, SimulatedServer, SimulatedWorld } from './World.ts'
+import type { SimulatedRequest, SimulatedServer, SimulatedWorld, UnfinishedInput } from './World.ts'
 
 /** One trace line, and the server's state after the line's step, or after its whole batch. */
 export interface SimulatedStep {
@@ -47,22 +49,31 @@ export const isUnreachable = (world: SimulatedWorld, { source, dest }: Message):
  * `diskUs` for the step's Persist, but a request travels in parallel with it (dissertation §10.2.1).
  */
 const send = (world: SimulatedWorld, message: Message, diskUs: number): void => {
-  const { config, rng, stats } = world
+  const { config, hardware, rng, stats } = world
   const departureUs = world.nowUs + (message.type.endsWith('Response') ? diskUs : 0)
   const isDuplicated = rng.happens(config.duplicate)
   stats.sent += 1
   if (isDuplicated) stats.duplicated += 1
-  for (let copies = isDuplicated ? 2 : 1; copies > 0; copies -= 1)
-    if (rng.happens(config.loss) || isUnreachable(world, message)) stats.lost += 1
-    else world.queue.add(departureUs + rng.durationUs(config.delay), { _tag: 'Arrival', message })
+  for (let copies = isDuplicated ? 2 : 1; copies > 0; copies -= 1) {
+    const timeUs = hardware === null ? departureUs : transmit(hardware, message, departureUs)
+    if (timeUs === null || rng.happens(config.loss) || isUnreachable(world, message))
+      stats.lost += 1
+    else world.queue.add(timeUs + rng.durationUs(config.delay), { _tag: 'Arrival', message })
+  }
 }
 
-/** Schedules the completion of a background write after a random latency, and after earlier writes. */
-const scheduleWrite = (world: SimulatedWorld, node: SimulatedServer): void => {
+/** Schedules the completion of a write after the disk's latency, and after earlier writes. */
+const scheduleWrite = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  _tag: 'Written' | 'Persisted',
+): void => {
   const { id, incarnation } = node
-  const doneAtUs = world.nowUs + world.rng.durationUs(world.config.write)
+  const { config, hardware, rng, nowUs } = world
+  const doneAtUs =
+    hardware === null ? nowUs + rng.durationUs(config.write) : sync(hardware, id, nowUs)
   node.lastWriteEndUs = Math.max(node.lastWriteEndUs, doneAtUs)
-  world.queue.add(node.lastWriteEndUs, { _tag: 'Written', id, incarnation })
+  world.queue.add(node.lastWriteEndUs, { _tag, id, incarnation })
 }
 
 /** Performs effects in order. Returns the steps that they record. */
@@ -81,6 +92,7 @@ const perform = (
         break
       case 'Record':
         countStep(world.stats, effect.step)
+        if (world.hardware !== null) break
         taken = completeStepLines(world.constants, effect.step, node.reads.marks).map((line) => ({
           line,
           server: effect.step.after,
@@ -88,7 +100,7 @@ const perform = (
         break
       case 'Write':
         node.disk = diskAfter(node.disk, [effect])
-        scheduleWrite(world, node)
+        scheduleWrite(world, node, 'Written')
         break
       case 'Send':
         send(world, effect.message, diskUs)
@@ -110,27 +122,25 @@ const scheduleTick = (world: SimulatedWorld, node: SimulatedServer): void => {
   world.queue.add(dueUs, { _tag: 'Tick', id: node.id })
 }
 
-const crash = (world: SimulatedWorld, node: SimulatedServer): void => {
+/** Crashes a running server, and schedules its restart. */
+export const crash = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.up = false
+  node.persisting = null
+  node.inbox = []
   node.incarnation += 1
   world.stats.crashes += 1
   const timeUs = world.nowUs + world.rng.durationUs(world.config.downtime)
   world.queue.add(timeUs, { _tag: 'Restart', id: node.id })
 }
 
-/**
- * Passes an input to a server's host and performs the effects. Returns the resulting steps. There are
- * none if the server is down, or if it crashes before its first effect.
- */
-export const deliver = (
+/** Performs an input's effects, or some of them if the server crashes. Returns the resulting steps. */
+const finish = (
   world: SimulatedWorld,
   node: SimulatedServer,
-  input: HostInput<SimulatedRequest>,
+  { input, outcome }: UnfinishedInput,
 ): readonly SimulatedStep[] => {
-  if (!node.up) return []
   const { config, rng } = world
   const { server } = node.host
-  const outcome = advance(world.settings, node.host, input, momentOf(world))
   node.reads = traceReads(node.reads, input, outcome.effects)
   const isCrashing =
     outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
@@ -143,6 +153,36 @@ export const deliver = (
   else scheduleTick(world, node)
   world.observe({ server, input, effects, crashed: isCrashing })
   return taken
+}
+
+/**
+ * Passes an input to a server's host and performs the effects. Returns the resulting steps. There are
+ * none if the server is down, or if it crashes before its first effect.
+ */
+export const deliver = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  input: HostInput<SimulatedRequest>,
+): readonly SimulatedStep[] => {
+  if (!node.up) return []
+  if (node.persisting !== null) {
+    if (input._tag !== 'Tick') node.inbox.push(input)
+    return []
+  }
+  const outcome = advance(world.settings, node.host, input, momentOf(world))
+  if (world.hardware === null || outcome.effects[0]?._tag !== 'Persist')
+    return finish(world, node, { input, outcome })
+  node.persisting = { input, outcome }
+  scheduleWrite(world, node, 'Persisted')
+  return []
+}
+
+/** Unblocks a server whose Persist is durable. It handles the waiting inputs before its next tick. */
+export const completePersist = (world: SimulatedWorld, node: SimulatedServer): void => {
+  const unfinished = node.persisting ?? invariantViolated(`${node.id} has no Persist in progress`)
+  node.persisting = null
+  finish(world, node, unfinished)
+  for (const input of node.inbox.splice(0)) deliver(world, node, input)
 }
 
 /** Starts a host from the server's disk. */

@@ -16,7 +16,14 @@ import { randomMembership, randomTransfer, retryLater } from './Administration.t
 import { type ClientRequest, handleClientEvent, startClients, stopClients } from './Clients.ts'
 import { type SimulationConfig, constantsOf } from './Config.ts'
 import type { ClientOperation } from './History.ts'
-import { boot, deliver, isUnreachable, restart, type SimulatedStep } from './Machine.ts'
+import {
+  boot,
+  completePersist,
+  deliver,
+  isUnreachable,
+  restart,
+  type SimulatedStep,
+} from './Machine.ts'
 import { US_PER_MS } from './Rng.ts'
 import type { SimulationStats } from './Stats.ts'
 import {
@@ -61,11 +68,11 @@ const scheduleAtRate = (
 }
 
 /** Returns a random running server in the leader role, which may be a deposed leader. */
-const randomLeader = ({ nodes, rng }: SimulatedWorld): SimulatedServer | undefined =>
+export const randomLeader = ({ nodes, rng }: SimulatedWorld): SimulatedServer | undefined =>
   rng.oneOf(nodes.filter(({ up, host }) => up && host.server.role._tag === 'Leader'))
 
 /** Submits a request. The host takes the resulting step, if any, on a later tick. */
-const submit = (
+export const submit = (
   world: SimulatedWorld,
   node: SimulatedServer,
   request: HostRequest,
@@ -113,6 +120,13 @@ const dispatch = (world: SimulatedWorld, event: SimulationEvent): Steps => {
       const node = nodeOf(world, event.id)
       return node.incarnation === event.incarnation ? completeWrite(world, node) : []
     }
+    case 'Persisted': {
+      const node = nodeOf(world, event.id)
+      if (node.incarnation === event.incarnation) completePersist(world, node)
+      return []
+    }
+    case 'Pause':
+      return []
     case 'Restart':
       return [restart(world, nodeOf(world, event.id))]
     case 'Heal':
@@ -174,6 +188,27 @@ export function* run(world: SimulatedWorld): Generator<SimulatedStep, void, unde
       yield taken
       partition(world)
     }
+  }
+}
+
+/** More events than this at one instant mean that a host keeps asking for ticks that do nothing. */
+const MAX_SIMULTANEOUS_EVENTS = 100_000
+
+/**
+ * Advances virtual time by `durationMs`. Unlike `run`, it has no step limit and starts no partitions.
+ *
+ * @throws Error if a host is in a busy loop
+ */
+export const runFor = (world: SimulatedWorld, durationMs: number): void => {
+  const { queue } = world
+  queue.add(world.nowUs + durationMs * US_PER_MS, { _tag: 'Pause' })
+  let simultaneous = 0
+  for (let next = queue.next(); next !== undefined; next = queue.next()) {
+    simultaneous = next.timeUs === world.nowUs ? simultaneous + 1 : 0
+    if (simultaneous > MAX_SIMULTANEOUS_EVENTS) throw new Error('a host is in a busy loop')
+    world.nowUs = next.timeUs
+    if (next.event._tag === 'Pause') return
+    dispatch(world, next.event)
   }
 }
 

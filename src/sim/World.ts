@@ -1,6 +1,12 @@
 /** The mutable state of one simulation: servers, clients, pending events, and the virtual clock. */
 import type { HostSettings } from '../host/HostSettings.ts'
-import { type Host, type HostEffect, type HostInput, startHost } from '../host/HostState.ts'
+import {
+  type Host,
+  type HostEffect,
+  type HostInput,
+  type HostOutcome,
+  startHost,
+} from '../host/HostState.ts'
 import { withRules } from '../host/ReplacedRules.ts'
 import type { HostRequest } from '../host/Requests.ts'
 import { noTracedReads, type TracedReads } from '../host/TracedReads.ts'
@@ -17,6 +23,7 @@ import {
 } from './Clients.ts'
 import { hostSettingsOf, type SimulationConfig } from './Config.ts'
 import { type EventQueue, newEventQueue } from './EventQueue.ts'
+import type { Hardware } from './Hardware.ts'
 import type { ClientOperation } from './History.ts'
 import { newRng, type Rng } from './Rng.ts'
 import { emptyStats, type MutableStats } from './Stats.ts'
@@ -37,9 +44,17 @@ export type SimulationEvent =
   /** The administrator tries a request again. */
   | { readonly _tag: 'Retry'; readonly request: HostRequest }
   | { readonly _tag: 'Tick' | 'Restart'; readonly id: ServerId }
-  /** A background log write has completed. Ignored if the server crashed after starting it. */
-  | { readonly _tag: 'Written'; readonly id: ServerId; readonly incarnation: number }
+  /** A Write or a Persist has completed. Ignored if the server crashed after starting it. */
+  | { readonly _tag: 'Written' | 'Persisted'; readonly id: ServerId; readonly incarnation: number }
   | { readonly _tag: 'Heal' }
+  /** The time that was passed to `runFor` is over. */
+  | { readonly _tag: 'Pause' }
+
+/** An input that a host has handled, and whose effects have not been performed yet. */
+export interface UnfinishedInput {
+  readonly input: HostInput<SimulatedRequest>
+  readonly outcome: HostOutcome<SimulatedRequest>
+}
 
 /** One simulated machine: a host and its disk. */
 export interface SimulatedServer {
@@ -47,6 +62,10 @@ export interface SimulatedServer {
   host: Host<SimulatedRequest>
   reads: TracedReads<SimulatedRequest>
   disk: Disk
+  /** The input whose Persist blocks the server. It is always null in a world without `hardware`. */
+  persisting: UnfinishedInput | null
+  /** The inputs that arrived while the server was blocked. */
+  inbox: HostInput<SimulatedRequest>[]
   up: boolean
   /** The number of times that the server has crashed. */
   incarnation: number
@@ -67,7 +86,13 @@ export interface HandledInput {
 }
 
 export interface SimulatedWorld {
-  readonly config: SimulationConfig
+  /** Replace it between calls of `runFor` to change the rates of faults. */
+  config: SimulationConfig
+  /**
+   * The links and disks, or null if their capacity is unlimited. A run on hardware has no trace, because
+   * a blocked server's writes become durable without a step that could be logged. Use `runFor` for it.
+   */
+  readonly hardware: Hardware | null
   readonly constants: Constants
   readonly settings: HostSettings
   readonly nodes: readonly SimulatedServer[]
@@ -83,6 +108,8 @@ export interface SimulatedWorld {
   /** The current virtual time. */
   nowUs: number
   partitioned: boolean
+  /** While this is true, clients start no new operations, but still retry the pending ones. */
+  clientsPaused: boolean
   /** The number of commands that were submitted directly to a leader. */
   commands: number
   /** The administrator's latest membership change. */
@@ -99,6 +126,8 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
     host,
     reads: noTracedReads,
     disk,
+    persisting: null,
+    inbox: [],
     up: false,
     incarnation: 0,
     tickAtUs: Infinity,
@@ -109,6 +138,12 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
 
 const ignore = (): void => undefined
 
+interface WorldOverrides extends Pick<SimulatedWorld, 'record' | 'observe' | 'hardware'> {
+  readonly rules: Rules
+  /** Replaces the settings that the configuration implies. */
+  readonly hostSettings: HostSettings
+}
+
 /** Returns a new cluster at time 0. No server is running yet. */
 export const newWorld = (
   config: SimulationConfig,
@@ -116,13 +151,16 @@ export const newWorld = (
     rules = {},
     record = ignore,
     observe = ignore,
-  }: Partial<Pick<SimulatedWorld, 'record' | 'observe'> & { readonly rules: Rules }> = {},
+    hardware = null,
+    hostSettings = hostSettingsOf(config),
+  }: Partial<WorldOverrides> = {},
 ): SimulatedWorld => {
-  const settings = withRules(hostSettingsOf(config), rules)
+  const settings = withRules(hostSettings, rules)
   const { constants } = settings
   const nodes = constants.servers.map((id) => newNode(settings, id))
   return {
     config,
+    hardware,
     constants,
     settings,
     nodes,
@@ -135,6 +173,7 @@ export const newWorld = (
     observe,
     nowUs: 0,
     partitioned: false,
+    clientsPaused: false,
     commands: 0,
     change: null,
     waitingTransfers: 0,

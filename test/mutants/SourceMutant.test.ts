@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkerMutants } from './checkerMutants.ts'
 import { helperMutants } from './helperMutants.ts'
+import { hostMutants } from './hostMutants.ts'
 
 test('the passage of every source mutant occurs exactly once in its compiled module', (t) => {
-  for (const { name, file, passage } of [...checkerMutants, ...helperMutants])
+  for (const { name, file, passage } of [...checkerMutants, ...helperMutants, ...hostMutants])
     t.is(readFileSync(`build/src/${file}.js`, 'utf8').split(passage).length - 1, 1, name)
 })

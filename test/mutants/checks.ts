@@ -7,6 +7,7 @@ import { killedBy } from './killedBy.ts'
 import { baseModels, randomModels } from '../spec/loadModel.ts'
 import { checkerMutants } from './checkerMutants.ts'
 import { helperMutants } from './helperMutants.ts'
+import { hostMutants } from './hostMutants.ts'
 import { killByTest, type SourceMutant } from './SourceMutant.ts'
 import {
   editOf,
@@ -87,4 +88,5 @@ export const checks: readonly Check[] = [
   ...specChecks,
   ...testChecks('checker', checkerMutants),
   ...testChecks('core', helperMutants),
+  ...testChecks('host', hostMutants),
 ]

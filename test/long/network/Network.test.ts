@@ -1,7 +1,7 @@
 /** Compares the benchmark's measurements with results that follow from its settings by arithmetic. */
 import assert from 'node:assert/strict'
 import test from 'ava'
-import { newLink } from '../../host/link.ts'
+import { newLink } from '../../../src/sim/Link.ts'
 import { hostContestant } from './hostContestant.ts'
 import { type NetworkTrial, runTrial } from './Network.ts'
 

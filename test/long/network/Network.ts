@@ -1,7 +1,7 @@
 /** The links, disks and clients that all contestants share. They run in virtual time. */
 import assert from 'node:assert/strict'
 import { newRng } from '../../../src/sim/Rng.ts'
-import { type LinkSettings, newLink } from '../../host/link.ts'
+import { type LinkSettings, newLink } from '../../../src/sim/Link.ts'
 import {
   type Contestant,
   ELECTION_TIMEOUT_MS,

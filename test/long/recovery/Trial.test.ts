@@ -1,0 +1,17 @@
+import test from 'ava'
+import { runTrial } from './Trial.ts'
+
+test("clusters with the runtime's settings recover from faults", (t) => {
+  const exercised = new Set<string>()
+  for (let seed = 1; seed <= 20; seed++) {
+    const { failure, counts } = runTrial(seed)
+    t.is(failure, null, `seed ${seed}`)
+    for (const [name, n] of counts) if (n > 0) exercised.add(name)
+  }
+  for (const name of ['crashes', 'committed configurations', 'snapshots installed'])
+    t.true(exercised.has(name), name)
+})
+
+test('a seed determines its run', (t) => {
+  t.deepEqual(runTrial(1), runTrial(1))
+})
