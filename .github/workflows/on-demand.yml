@@ -12,6 +12,7 @@ on:
           - npm run verify -- recorders --seeds 100 --steps 1000
           - npm run verify -- faults --seconds 3600 --rate 15 --seed "$SEED"
           - npm run verify -- faults --bugs
+          - npm run verify -- limits
           - npm run verify -- fuzz planted
           - npm run verify -- fuzz correct
       seed:
