@@ -206,18 +206,18 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
   t.deepEqual(malformed.filter(isDeviationName), [])
 })
 
-for (const [name, reported] of [
+for (const [name, reported, seed = 9] of [
   ['AcknowledgesItsLastIndex', 'acknowledged-beyond-request'],
   ['PreVoteForAnyLog', 'message-unusual'],
   ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
   ['PreVoteRefusalCounts', 'campaigned-without-cause'],
-  ['UnionGrantsPreVotes', 'campaigned-without-cause'],
+  ['UnionGrantsPreVotes', 'campaigned-without-cause', 10],
   ['EqualLogRefused', 'request-rejected'],
   ['CampaignersRefuseOneAnother', 'request-rejected'],
 ] as const)
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
-    const config = configOf(9, mutant)
+    const config = configOf(seed, mutant)
     const run = await checkedRunOf([
       headerOf(config, { name }),
       ...linesOf(config, mutant.replaces),

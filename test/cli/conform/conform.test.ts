@@ -40,7 +40,7 @@ const runConform = async (args: readonly string[], { expected, files }: PackageO
 }
 
 const CONFORMING_REPORT = `model  verdict   states  by rules  by network  disabled  steps  time
-Small  conforms     175     1,018         256    18,462  1,178  0 ms
+Small  conforms     175     1,018         256    18,462  1,528  0 ms
 
 action                       kind      occurred  in models
 Timeout                      rule           272          1
@@ -61,7 +61,7 @@ DuplicateMessage             network        128          1
 
 The specification and the core agree on every transition.
 Compared 1,018 transitions of the rules in src/raft (2,160 distinct rule applications).
-Replayed 1,178 steps of the core in the specification (1,026 actions).
+Replayed 1,528 steps of the core in the specification (1,088 actions).
 Finished in 0 ms with 1 worker.
 `
 

@@ -298,7 +298,7 @@ test('progress --json prints the analysis as one document', async (t) => {
 test('progress explains the deadlock that late configurations allow', async (t) => {
   const trace = traceOf(
     ...[
-      'cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate',
+      'cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate, ClientSessions',
       'timeout s1',
       'deliver',
     ],
@@ -307,7 +307,7 @@ test('progress explains the deadlock that late configurations allow', async (t) 
       'deliver',
       'remove s1 through s1',
       'deliver s1 s2',
-      'client s1 y',
+      'register s1', // The host would refuse a command here, but this goes straight to the core.
       'deliver s2 s1',
       'drop * *',
     ],
