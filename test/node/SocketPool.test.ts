@@ -7,7 +7,7 @@ test('a full pool closes the oldest socket of its largest group', async (t) => {
   const pool: SocketPool = new Map()
   const add = (group: string): Socket => {
     const socket = new Socket()
-    addToPool(pool, 3, socket, () => group)
+    addToPool(pool, 3, socket, () => [group])
     return socket
   }
   const peer = add('peer')
@@ -19,4 +19,17 @@ test('a full pool closes the oldest socket of its largest group', async (t) => {
   )
   await once(peer.destroy(), 'close')
   t.is(pool.size, 2)
+})
+
+test('many small subgroups do not displace a socket of another group', (t) => {
+  const pool: SocketPool = new Map()
+  const sockets = ['peer a', 'unknown b', 'unknown c', 'unknown d', 'unknown d'].map((groups) => {
+    const socket = new Socket()
+    addToPool(pool, 3, socket, () => groups.split(' '))
+    return socket
+  })
+  t.deepEqual(
+    sockets.map(({ destroyed }) => destroyed),
+    [false, true, false, true, false],
+  )
 })
