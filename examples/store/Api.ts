@@ -196,11 +196,8 @@ export const createApiHandler = (node: StoreNode, scheme: Scheme): RequestListen
       response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)
     }
     // A response has no socket while an earlier one is unsent. A client that pipelines requests and
-    // never reads could otherwise make the server hold thousands of values for one connection.
-    if (response.socket === null)
-      return send(
-        errorResponse(503, 'wait for the previous response on this connection, and retry'),
-      )
+    // never reads could otherwise make the server hold thousands of responses for one connection.
+    if (response.socket === null) return void request.socket.destroy()
     let body = Buffer.alloc(0)
     request.on('data', (chunk: Buffer) => {
       if (body.length <= MAX_BODY_BYTES) body = Buffer.concat([body, chunk])

@@ -229,14 +229,14 @@ test('with TLS, a client needs a signed certificate, and a peer needs one that m
   t.true(Number(term) < 9_000_000)
 })
 
-test('a server rejects a pipelined request, and keeps long commands out of its status', async (t) => {
+test('a server closes a connection with a pipelined request, and keeps long commands out of its status', async (t) => {
   const { cluster, portOf } = await createTestCluster(t, ['s1'])
   await cluster.start()
   await sendWithRetry(cluster, ['PUT', '/keys/a', 'x'.repeat(16_000)])
   const socket = net.connect(portOf('s1'), LOOPBACK)
   const rest = `/keys/a HTTP/1.1\r\nHost: ${LOOPBACK}\r\n`
   socket.write(`GET ${rest}\r\nDELETE ${rest}Connection: close\r\n\r\n`)
-  t.deepEqual((await received(socket)).match(/(?<=HTTP\/1.1 )\d+/g), ['200', '503'])
+  t.is(await received(socket), '')
   const { body } = await sendWithRetry(cluster, ['GET', '/status'])
   t.regex(body, /16016 characters/)
   t.notRegex(body, /xxx|delete/)
