@@ -112,7 +112,13 @@ export const encodeMachine = <S extends Json, C extends Json, R extends Json>(
 ): EncodedMachine => ({
   initial,
   accepts: (command) => isEncodingOf(codecs.command, command),
-  apply: (state, command) => apply(state as S, JSON.parse(command) as C),
+  apply: (state, command) => {
+    const result = apply(state as S, JSON.parse(command) as C)
+    // V8 stores a substring as a pointer into the original, so a short response that quotes a large
+    // command would keep all of it in memory for as long as the session lasts.
+    const needsCopy = command.length > maxResponseBytes && fitsIn(maxResponseBytes, result.response)
+    return needsCopy ? { ...result, response: structuredClone(result.response) } : result
+  },
   canSave: (response) => fitsIn(maxResponseBytes, response),
   snapshot: splitOnce((state) => {
     // An empty state may split into no chunks, but a snapshot needs at least one.

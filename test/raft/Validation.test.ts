@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { number, unknown } from 'io-ts'
+import { array, number, string, unknown } from 'io-ts'
 import { initialServer } from '../../src/raft/Disk.ts'
 import type { BatchableEvent, Event } from '../../src/raft/Event.ts'
 import { defaultPolicy } from '../../src/raft/Policy.ts'
 import type { OptionName } from '../../src/raft/Server.ts'
 import { configure } from '../../src/raft/Settings.ts'
 import { step } from '../../src/raft/step.ts'
-import { isEncodingOf } from '../../src/raft/TypedMachine.ts'
+import { encodeMachine, isEncodingOf } from '../../src/raft/TypedMachine.ts'
 import { aLeader, threeServers } from './fixtures.ts'
 import { actions, on } from './stepping.ts'
 
@@ -96,4 +96,13 @@ test('a policy cannot send a negative or fractional number of entries', (t) => {
       [],
     )
   }
+})
+
+test('a response that a session can save shares no memory with a large command', (t) => {
+  const response = ['short']
+  const codecs = { state: number, command: string, response: array(string) }
+  const { apply } = encodeMachine({ codecs, initial: 0, apply: (state) => ({ state, response }) })
+  const copy = apply(0, JSON.stringify('x'.repeat(3000))).response
+  t.deepEqual(copy, response)
+  t.not(copy, response)
 })
