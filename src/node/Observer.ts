@@ -146,6 +146,17 @@ const observeMembers = (observer: Observer, step: HostStep): void => {
       setMissedHeartbeats(observer, peer, (missedHeartbeats.get(peer) ?? 0) + 1)
 }
 
+/** Warns about each transfer that a new snapshot restarts, because the next one may fare no better. */
+const observeTransfers = ({ warn }: Observer, { event, before: { role } }: HostStep): void => {
+  if (event._tag !== 'TakeSnapshot' || role._tag !== 'Leader') return
+  for (const [peer, offset] of Object.entries(role.snapshotOffset))
+    if (offset > 0)
+      warn(
+        `a new snapshot restarted the transfer to ${peer}. If that server is up but does not catch up, ` +
+          'raise maxLogBytes or slow down the writes.',
+      )
+}
+
 /** Records a step, given the host that it led to. A stopped server stays stopped. */
 export const observeStep = (observer: Observer, host: Host<unknown>, step: HostStep): void => {
   const { settings, counters } = observer
@@ -157,6 +168,7 @@ export const observeStep = (observer: Observer, host: Host<unknown>, step: HostS
     counters[event._tag === 'Receive' ? 'snapshotsInstalled' : 'snapshotsTaken']++
   observeLeadership(observer, after.role._tag, O.toNullable(leaderOf(settings, host)))
   observeMembers(observer, step)
+  observeTransfers(observer, step)
 }
 
 export const countResult = ({ counters }: Observer, result: HostResult): void => {

@@ -6,7 +6,14 @@ import {
   observeStep,
   unreachablePeers,
 } from '../../src/node/Observer.ts'
-import { changeTo, put, type VirtualCluster, virtualCluster } from '../host/virtualCluster.ts'
+import {
+  changeTo,
+  put,
+  sentIn,
+  type VirtualCluster,
+  virtualCluster,
+  withLeader,
+} from '../host/virtualCluster.ts'
 
 const observe = (c: VirtualCluster, id: string) => {
   const observer = createObserver(c.settings, c.server(id), (warning) => assert.fail(warning))
@@ -63,4 +70,25 @@ test('the counters tell a snapshot that was taken from one that was installed', 
   c.runUntil(900)
   t.like(leader.observer.counters, { snapshotsTaken: 1, snapshotsInstalled: 0 })
   t.like(learner.observer.counters, { snapshotsTaken: 0, snapshotsInstalled: 1 })
+})
+
+test('a leader warns if its log fills up before a snapshot transfer has finished', (t) => {
+  const c = withLeader(['Compaction'], { maxLogBytes: 80 })
+  const warnings: string[] = []
+  const observer = createObserver(c.settings, c.server('s1'), (text) => warnings.push(text))
+  c.onStep.set('s1', (host, step) => observeStep(observer, host, step))
+  const commit = (value: string) => {
+    c.submit('s1', { [value]: put(value) })
+    c.settle()
+  }
+  c.isolated.add('s3')
+  commit('a')
+  commit('b')
+  c.clock.nowMs += 30
+  sentIn(c.tick('s1'))
+    .flatMap((m) => sentIn(c.deliver(m)))
+    .forEach(c.deliver)
+  t.deepEqual(warnings, [])
+  commit('c')
+  t.regex(warnings.join(), /^a new snapshot restarted the transfer to s3/)
 })
