@@ -77,7 +77,7 @@ test('a command may be nested 64 levels deep', async (t) => {
 
 for (const [length, burst, limit] of [
   [1, 10_000, 16_384],
-  [250_000, 256, 269],
+  [250_000, 64, 68],
 ] as const) {
   const command = 'x'.repeat(length)
 
@@ -93,6 +93,8 @@ for (const [length, burst, limit] of [
     for (const excess of [node.propose(command), node.read()])
       t.like(await excess, { left: { _tag: 'Rejected', reason: 'Overloaded' } })
     t.like((await node.status()).counters, { requestsFailed: 2, requestsOverloaded: 2 })
+    // A command that had been encoded first would be Invalid.
+    t.like(await node.propose('x'.repeat(300_000)), { left: { reason: 'Overloaded' } })
     resume()
     t.like(await queued.at(-1), { left: { reason: 'NotLeader' } })
     t.like(await node.propose(command), { left: { reason: 'NotLeader' } })

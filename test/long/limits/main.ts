@@ -68,17 +68,6 @@ const createClient = (servers: ReadonlyMap<string, ServerProcess>) => {
     await Promise.all(Array.from({ length: concurrency }, work))
   }
 
-  /** Overfills the leader's queue with large commands, and then retries those that have failed. */
-  const burst = async (count: number): Promise<void> => {
-    const attempt = async (): Promise<void> => {
-      const request = { _tag: 'BurstWrite', write: nextWrite++ } as const
-      if (E.isRight(await send(request))) return void acknowledged.push(request.write)
-      retries++
-      await write('LargeWrite')
-    }
-    await Promise.all(Array.from({ length: count }, attempt))
-  }
-
   /** Waits until every server has applied a new write, and checks that it has all earlier ones. */
   const audit = async (): Promise<void> => {
     await write('SmallWrite')
@@ -96,7 +85,7 @@ const createClient = (servers: ReadonlyMap<string, ServerProcess>) => {
     }
   }
 
-  return { retry, write, burst, audit, acknowledged, leader: () => leader, retries: () => retries }
+  return { retry, write, audit, acknowledged, leader: () => leader, retries: () => retries }
 }
 
 export const main = async (args: readonly string[]): Promise<number> => {
@@ -137,10 +126,9 @@ export const main = async (args: readonly string[]): Promise<number> => {
 
   printTableHeader('Phase', 'Seconds', 'Retries')
   await phase('Start', () => Promise.all(initialVoters.map(create)))
-  await phase('2,000 commands of 256 KiB, 500 at a time', async () => {
-    await client.write('LargeWrite', 1500, 500)
-    await client.burst(500)
-  })
+  await phase('2,000 commands of 256 KiB, 500 at a time', () =>
+    client.write('LargeWrite', 2000, 500),
+  )
   await phase('10,000 sessions with 70 KB responses', () =>
     client.write('SessionWrite', 10_000, 100),
   )

@@ -1,5 +1,4 @@
 /** A server with the default settings, which takes requests from its parent process. */
-import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { type NodeResult, startNode } from '../../../src/node/Node.ts'
@@ -7,7 +6,7 @@ import type { StateMachine } from '../../../src/raft/TypedMachine.ts'
 
 export type LimitsRequest =
   | {
-      readonly _tag: 'SmallWrite' | 'LargeWrite' | 'BurstWrite' | 'SessionWrite'
+      readonly _tag: 'SmallWrite' | 'LargeWrite' | 'SessionWrite'
       readonly write: number
     }
   | { readonly _tag: 'SetVoters'; readonly voters: readonly string[] }
@@ -46,21 +45,11 @@ const paddingFor = (write: number): string => {
 const [id = '', storage = ''] = process.argv.slice(2)
 const node = await startNode({ id, machine, storage, trace: '' })
 
-let lastTurn = Promise.resolve()
-
-/**
- * Gives each caller its own turn of the event loop. Hundreds of the parent's requests arrive in one read,
- * and encoding a large command for each at once would block the leader for longer than an election timeout.
- */
-const takeTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => setImmediate()))
-
 const perform = async (request: LimitsRequest): NodeResult<unknown> => {
   switch (request._tag) {
     case 'SmallWrite':
       return node.propose([request.write, 0, ''])
-    case 'BurstWrite':
     case 'LargeWrite':
-      if (request._tag === 'LargeWrite') await takeTurn()
       return node.propose([request.write, 0, paddingFor(request.write)])
     case 'SessionWrite': {
       const opened = await node.openSession()
