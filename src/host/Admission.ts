@@ -87,7 +87,6 @@ const decideProposal = <Id>(
   const { settings, server } = context
   if (proposal._tag !== 'ClientRequest' && !settings.constants.options.ClientSessions)
     return reject(context, last, 'OptionDisabled')
-  if (!isWellFormed(settings.constants, proposal)) return reject(context, last, 'Malformed')
   const reason = findUnavailability(server, last)
   if (O.isSome(reason)) return reject(context, last, reason.value)
   if (isLeaving(settings.constants, server))
@@ -95,6 +94,8 @@ const decideProposal = <Id>(
   if (isLogFull(settings, context.logSize)) return reject(context, last, 'LogFull')
   if (isQueueFull(settings, last.proposalCount, last.proposalBytes) || !hasRoom(context, last))
     return reject(context, last, 'Overloaded')
+  // This check parses the command, so it comes last. Shedding load must stay cheap.
+  if (!isWellFormed(settings.constants, proposal)) return reject(context, last, 'Malformed')
   const proposalBytes = last.proposalBytes + commandBytes(proposal)
   const { change, transfer, readCount } = last
   const proposalCount = last.proposalCount + 1
