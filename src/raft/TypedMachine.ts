@@ -117,7 +117,8 @@ export const encodeMachine = <S extends Json, C extends Json, R extends Json>(
     // V8 stores a substring as a pointer into the original, so a short response that quotes a large
     // command would keep all of it in memory for as long as the session lasts.
     const needsCopy = command.length > maxResponseBytes && fitsIn(maxResponseBytes, result.response)
-    return needsCopy ? { ...result, response: structuredClone(result.response) } : result
+    const copy = needsCopy ? O.tryCatch(() => structuredClone(result.response)) : O.none
+    return O.isSome(copy) ? { state: result.state, response: copy.value } : result
   },
   canSave: (response) => fitsIn(maxResponseBytes, response),
   snapshot: splitOnce((state) => {

@@ -99,10 +99,13 @@ test('a policy cannot send a negative or fractional number of entries', (t) => {
 })
 
 test('a response that a session can save shares no memory with a large command', (t) => {
-  const response = ['short']
+  let response = ['short']
   const codecs = { state: number, command: string, response: array(string) }
   const { apply } = encodeMachine({ codecs, initial: 0, apply: (state) => ({ state, response }) })
   const copy = apply(0, JSON.stringify('x'.repeat(3000))).response
   t.deepEqual(copy, response)
   t.not(copy, response)
+  // A value that cannot be cloned must not stop the server.
+  response = new Proxy(response, {})
+  t.is(apply(0, JSON.stringify('x'.repeat(3000))).response, response)
 })
