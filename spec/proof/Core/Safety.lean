@@ -18,7 +18,7 @@ variable [Core.Deployment] {i j : Node} {w : Node → View} {v v' : View} {c : C
 
 /-! ## Refinement -/
 
-private theorem configurationOf_withHistory {past} (applied : (w i).lastApplied ≤ (w i).lastIndex) :
+theorem configurationOf_withHistory {past} (applied : (w i).lastApplied ≤ (w i).lastIndex) :
     ConfigurationOf (withHistory (specOf w c) past) i = (w i).configuration := by
   suffices ConfigurationOf (stateAt w i (w i) c) i = (w i).configuration by
     rwa [stateAt, put_same] at this
@@ -89,7 +89,7 @@ theorem Trace.represented (h : Trace history s) :
 /-! ## The history accounts for past states -/
 
 /-- What history `a` knows for good about a past state `v` of server `i`, with the whole log `x`. -/
-private structure Past (a : Rules.State) (i : Node) (v : View) (x : Log) : Prop where
+structure Past (a : Rules.State) (i : Node) (v : View) (x : Log) : Prop where
   log : v.log = x.drop v.snapshot.lastIncludedIndex
   indexes : v.snapshot.lastIncludedIndex ≤ v.lastApplied ∧ v.lastApplied ≤ v.commitIndex ∧
     v.commitIndex ≤ x.length
@@ -142,7 +142,7 @@ private theorem has_iff (P : Past a i v x) : (v.ts i).Has index entry ↔
     exact ⟨by omega, by omega, read k within kept⟩
 
 /-- A whole log `y` that agrees with the server's through index `n` has the same entries there. -/
-private theorem entry_of_prefix {n : Nat} (P : Past a i v x) (agree : x.take n <+: y)
+theorem entry_of_prefix {n : Nat} (P : Past a i v x) (agree : x.take n <+: y)
     (le : index ≤ n) (has : (v.ts i).Has index entry) :
     ∃ (k : Nat) (_ : k < y.length), index = k + 1 ∧ y[k].ts = entry := by
   obtain ⟨k, _, rfl, _, rfl⟩ := P.has_iff.1 has
@@ -171,7 +171,7 @@ private theorem has_committed {t} (P : Past a i v x) (I : Rules.Invariant a)
 end Past
 
 /-- The history `a` of the last state accounts for every observed server. -/
-private theorem Trace.past (h : Trace history s) : ∃ a, Refines s a ∧ Records s a ∧
+theorem Trace.past (h : Trace history s) : ∃ a, Refines s a ∧ Records s a ∧
     (∀ server ∈ Core.states history, ∃ i v x, server = v.ts i ∧ Past a i v x) ∧
     Core.LeaderAppendOnly history := by
   induction h with
@@ -234,12 +234,12 @@ theorem Trace.leaderCompleteness (h : Trace history s) : Core.LeaderCompleteness
     (Q.has_committed R.invariant leads (Int.ofNat_lt.1 earlier) P.committed) le
 
 /-- The entries of a whole log, by index. -/
-private def byIndex (x : Log) (index : Int) : Core.Entry := (app x index.toNat).ts
+def byIndex (x : Log) (index : Int) : Core.Entry := (app x index.toNat).ts
 
-private theorem byIndex_succ {k : Nat} (within : k < x.length) : byIndex x (k + 1) = x[k].ts :=
+theorem byIndex_succ {k : Nat} (within : k < x.length) : byIndex x (k + 1) = x[k].ts :=
   congrArg Entry.ts (app_list (Nat.le_add_left 1 k) within)
 
-private theorem replay_byIndex {n} (W : WellFormedLog x) (within : n ≤ x.length) :
+theorem replay_byIndex {n} (W : WellFormedLog x) (within : n ≤ x.length) :
     Core.replay (byIndex x) n = (machineAfter (x.take n)).ts := by
   induction n with
   | zero => exact initialMachine_ts
@@ -248,7 +248,7 @@ private theorem replay_byIndex {n} (W : WellFormedLog x) (within : n ≤ x.lengt
       machineAfter_append, ← applied_ts (W _ (List.getElem_mem within)), length_take (by omega)]
 
 /-- An Apply effect has the entry at its server's lastApplied. -/
-private theorem Shows.applies {effect} (shows : Shows s o) (performed : o.effect = some effect)
+theorem Shows.applies {effect} (shows : Shows s o) (performed : o.effect = some effect)
     (tag : effect._tag = "Apply") : effect.index = some o.server.lastApplied ∧
       ∃ entry, effect.entry = some entry ∧ o.server.Has o.server.lastApplied entry := by
   obtain ⟨w, c, i, _, _, server, explained⟩ := shows

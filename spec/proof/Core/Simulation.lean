@@ -71,7 +71,7 @@ inductive Waiting (id : String) (sent : Core.Message → Prop) :
   | report {first step queue n last} : Core.CompleteWrite constants first () = some step →
     Waiting id sent step.server queue n last → Waiting id sent first (step :: queue) (n + 1) last
 
-private theorem Waiting.append {id sent first middle last queue more n k}
+theorem Waiting.append {id sent first middle last queue more n k}
     (h : Waiting id sent first queue n middle) (rest : Waiting id sent middle more k last) :
     Waiting id sent first (queue ++ more) (k + n) last := by
   induction h with
@@ -79,7 +79,7 @@ private theorem Waiting.append {id sent first middle last queue more n k}
   | run allowed result _ ih => exact .run allowed result (ih rest)
   | report result _ ih => exact .report result (ih rest)
 
-private theorem Waiting.mono {id sent more first queue n last}
+theorem Waiting.mono {id sent more first queue n last}
     (h : Waiting id sent first queue n last) (grows : ∀ m, sent m → more m) :
     Waiting id more first queue n last := by
   induction h with
@@ -115,7 +115,7 @@ variable {hosts : String → Host} {history : List Observation} {i : Node} {w : 
 /-! ## The transitions of one host -/
 
 /-- The specification takes the action of the oldest rule in the queue, unless it has already. -/
-private theorem Simulates.start {step later} (S : Simulates hosts history w c)
+theorem Simulates.start {step later} (S : Simulates hosts history w c)
     (queue : (hosts (name i)).queue = step :: later) :
     ∃ v sent reports, Moves w i (w i) c v (c.sending sent) ∧ Coherent i v ∧ step.server = v.ts i ∧
       (∀ effect, effect ∈ step.effects → Explained i v (c.sending sent) effect) ∧
@@ -206,28 +206,33 @@ private theorem Trace.observeAll {s new} (h : Trace history s) (shown : ∀ o, o
   | nil => simpa
   | cons o _ ih => simpa using ih (h.observe (shown o (.head _))) fun _ mem => shown _ (.tail _ mem)
 
-private theorem simulates (h : Core.Reachable hosts history) :
-    ∃ w c, Simulates hosts history w c := by
+def Simulated (hosts history) := ∃ w c, Simulates hosts history w c
+
+theorem Simulated.next {id host new} (h : Simulated hosts history) (listed : id ∈ Core.ids)
+    (step : Core.Host.Next id (WasSent history) (hosts id) host new) :
+    Simulated (fun other => if other = id then host else hosts other) (history ++ new) := by
+  obtain ⟨⟨w, c, S⟩, ⟨i, rfl⟩⟩ := h, mem_ids.1 listed
+  obtain ⟨v, sent, moves, coherent, lags, shown⟩ := S.host step
+  obtain ⟨past, trace⟩ := Models.moves (history := history) (by simpa using S.models) moves
+  refine ⟨put w i v, c.sending sent, ⟨past, trace.observeAll fun o mem => ?_⟩, fun j => ?_,
+    fun x ⟨o, mem, effect, performed, tag, message⟩ => ?_, fun j => ?_⟩
+  · exact ⟨_, _, i, ⟨past, rfl⟩, by simpa using ⟨coherent, shown o mem⟩⟩
+  · by_cases same : j = i <;> simp [same, coherent, S.coherent]
+  · rcases List.mem_append.1 mem with old | fresh
+    · exact (S.sent x ⟨o, old, effect, performed, tag, message⟩).imp fun _ =>
+        .imp_left (·.sending sent)
+    · simpa [message] using ((shown o fresh).2 effect performed).send tag
+  · by_cases same : j = i
+    · simpa [same] using lags.mono new none
+    · simpa [same] using (S.lags j).mono new sent
+
+theorem simulates (h : Core.Reachable hosts history) : Simulated hosts history := by
   induction h with
   | start =>
     exact ⟨_, _, .initial, fun _ => by constructor <;> simp [View.initial, NoSnapshot],
       by simp [WasSent],
       fun _ => ⟨none, [], 0, rfl, by simp, initialServer_eq ▸ .nil, emptyDisk_eq⟩⟩
-  | @next _ history _ _ new _ listed step ih =>
-    obtain ⟨⟨w, c, S⟩, ⟨i, rfl⟩⟩ := ih, mem_ids.1 listed
-    obtain ⟨v, sent, moves, coherent, lags, shown⟩ := S.host step
-    obtain ⟨past, trace⟩ := Models.moves (history := history) (by simpa using S.models) moves
-    refine ⟨put w i v, c.sending sent, ⟨past, trace.observeAll fun o mem => ?_⟩, fun j => ?_,
-      fun x ⟨o, mem, effect, performed, tag, message⟩ => ?_, fun j => ?_⟩
-    · exact ⟨_, _, i, ⟨past, rfl⟩, by simpa using ⟨coherent, shown o mem⟩⟩
-    · by_cases same : j = i <;> simp [same, coherent, S.coherent]
-    · rcases List.mem_append.1 mem with old | fresh
-      · exact (S.sent x ⟨o, old, effect, performed, tag, message⟩).imp fun _ =>
-          .imp_left (·.sending sent)
-      · simpa [message] using ((shown o fresh).2 effect performed).send tag
-    · by_cases same : j = i
-      · simpa [same] using lags.mono new none
-      · simpa [same] using (S.lags j).mono new sent
+  | next _ listed step ih => exact ih.next listed step
 
 /-- The specification has a behavior that shows all the observations of a cluster, in order. -/
 theorem trace_of_reachable (h : Core.Reachable hosts history) : ∃ s, Trace history s :=
