@@ -72,7 +72,11 @@ export type RejectionReason =
 
 /** The result of a request that did not succeed. */
 export type RequestFailure =
-  /** The request will never take effect, so it is safe to retry. `leader` is a hint, if known. */
+  /**
+   * The request will never take effect, so it is safe to retry. The exception is a membership change
+   * that fails with CatchUpFailed or NoLiveQuorum, whose completed steps remain. `leader` is a hint, if
+   * known.
+   */
   | {
       readonly _tag: 'Rejected'
       readonly reason: RejectionReason
