@@ -1,10 +1,12 @@
-/** Mutants of the host. All but the first are liveness bugs, which random simulation must detect. */
+/** Mutants of the host. Those that the recovery test must detect are liveness bugs. */
 import type { SourceMutant } from './SourceMutant.ts'
 
 const recovery: SourceMutant['test'] = [
   'long/recovery/Trial',
   "clusters with the runtime's settings recover from faults",
 ]
+
+const contract: SourceMutant['test'] = ['host/contract', 'the host answers clients only as *']
 
 export const hostMutants: readonly SourceMutant[] = [
   {
@@ -34,5 +36,63 @@ export const hostMutants: readonly SourceMutant[] = [
     passage: 'nowMs < position.deadlineMs',
     replacement: 'true',
     test: recovery,
+  },
+  {
+    name: 'ReplyIgnoresEntryTerm',
+    file: 'host/Pending',
+    passage: 'effect?.entry.term === term',
+    replacement: 'effect !== undefined',
+    test: contract,
+  },
+  {
+    name: 'BatchSharesOneReply',
+    file: 'host/Pending',
+    passage: 'applied[firstIndex + k - first]',
+    replacement: 'applied[firstIndex - first]',
+    test: contract,
+  },
+  {
+    name: 'AppendedRequestRejected',
+    file: 'host/Pending',
+    passage: 'reply(id, outcomeUnknown(leader))',
+    replacement: "reply(id, rejected('NotLeader', leader))",
+    test: contract,
+  },
+  {
+    name: 'RejectedRequestStaysQueued',
+    file: 'host/Admission',
+    passage: 'accepted.filter(isProposal)',
+    replacement:
+      "(accepted.some(isProposal) ? submissions.filter(({ request }) => request._tag === 'ClientRequest') : [])",
+    test: contract,
+  },
+  {
+    name: 'ReadJoinsCurrentRound',
+    file: 'host/Pending',
+    passage: 'pending: { ...pending, reads: [] },\n        replies: pending.reads.map(',
+    replacement:
+      'pending: { ...pending, reads: [], nextReads: [] }, replies: [...pending.reads, ...pending.nextReads].map(',
+    test: contract,
+  },
+  {
+    name: 'ReadServedUnconfirmed',
+    file: 'host/Pending',
+    passage: "_tag === 'AnswerRead'",
+    replacement: "_tag === 'AnswerRead' || _tag === 'Apply'",
+    test: contract,
+  },
+  {
+    name: 'ReadServedFromSnapshot',
+    file: 'host/Pending',
+    passage: 'machine: after.machine',
+    replacement: 'machine: after.snapshot.machine',
+    test: contract,
+  },
+  {
+    name: 'ReadAnsweredTwice',
+    file: 'host/Pending',
+    passage: '{ ...pending, reads: [] }',
+    replacement: 'pending',
+    test: contract,
   },
 ]
