@@ -46,15 +46,22 @@ export const serve = async (
     electionTimeoutMs,
     snapshotEvery,
   })
-  const timeouts = { requestTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: 1000 }
+  // Node itself would answer a request without Host or with an unknown Expect, and such responses would
+  // escape the handler's check for pipelining.
+  const limits = {
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    connectionsCheckingInterval: 1000,
+    requireHostHeader: false,
+  }
   const server = tls
     ? https.createServer({
         ...tls,
-        ...timeouts,
+        ...limits,
         requestCert: true,
         handshakeTimeout: REQUEST_TIMEOUT_MS,
       })
-    : http.createServer(timeouts)
+    : http.createServer(limits)
+  server.on('checkExpectation', ({ socket }) => socket.destroy())
   server.maxConnections = MAX_CONNECTIONS
   server.timeout = IDLE_TIMEOUT_MS
   server.on('request', createApiHandler(node, tls ? 'https' : 'http'))

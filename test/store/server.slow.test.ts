@@ -233,10 +233,12 @@ test('a server closes a connection with a pipelined request, and keeps long comm
   const { cluster, portOf } = await createTestCluster(t, ['s1'])
   await cluster.start()
   await sendWithRetry(cluster, ['PUT', '/keys/a', 'x'.repeat(16_000)])
-  const socket = net.connect(portOf('s1'), LOOPBACK)
-  const rest = `/keys/a HTTP/1.1\r\nHost: ${LOOPBACK}\r\n`
-  socket.write(`GET ${rest}\r\nDELETE ${rest}Connection: close\r\n\r\n`)
-  t.is(await received(socket), '')
+  const host = `Host: ${LOOPBACK}\r\n`
+  for (const headers of [host, '', `${host}Expect: x\r\n`]) {
+    const socket = net.connect(portOf('s1'), LOOPBACK)
+    socket.write(`GET /keys/a HTTP/1.1\r\n${host}\r\nDELETE /keys/a HTTP/1.1\r\n${headers}\r\n`)
+    t.is(await received(socket), '')
+  }
   const { body } = await sendWithRetry(cluster, ['GET', '/status'])
   t.regex(body, /16016 characters/)
   t.notRegex(body, /xxx|delete/)
