@@ -14,7 +14,7 @@ const DEFINITIONS_PER_PART = 10
 const DEFINITION = /^noncomputable def ([\w.]+).* :=\n(?: .*\n)+/gm
 const CONJUNCT = /^noncomputable def (\w+)\.(\S+) .*\n/gm
 
-const pathOf = (project: string, module: string): string =>
+export const pathOf = (project: string, module: string): string =>
   `${join(project, ...module.split('.'))}.lean`
 const compiledPathOf = (project: string, module: string): string =>
   `${join(project, '.lake', 'build', 'lib', 'lean', ...module.split('.'))}.olean`
@@ -96,8 +96,19 @@ const locate = (project: string, module: string, output: string): string | undef
   return declaration && `${pathOf('.', module)}:${line}, ${declaration}: ${message}`
 }
 
-type Outcome =
+export type Outcome =
   { readonly result: 'proved' } | { readonly result: 'rejected' | 'error'; readonly detail: string }
+
+/** Compiles one module against its imports as they were last compiled. */
+export const compile = async (lake: Lake, project: string, module: string): Promise<Outcome> => {
+  const files = [pathOf('.', module), '-o', compiledPathOf('.', module)]
+  const { status, output } = await lake(project, ['env', 'lean', ...files])
+  if (status === 0) return { result: 'proved' }
+  const location = isGenerated(module) ? undefined : locate(project, module, output)
+  return location === undefined
+    ? { result: 'error', detail: output }
+    : { result: 'rejected', detail: location }
+}
 
 /**
  * Builds a copy of the proof in an empty directory. Returns a function that checks the proof for a
@@ -127,13 +138,8 @@ export const makeRechecker = async (
     for (const module of withImports(original, CONCLUSIONS))
       cpSync(compiledPathOf(original, module), compiledPathOf(project, module))
     for (const module of buildOrder(original, project)) {
-      const files = [pathOf('.', module), '-o', compiledPathOf('.', module)]
-      const { status, output } = await lake(project, ['env', 'lean', ...files])
-      if (status === 0) continue
-      const location = isGenerated(module) ? undefined : locate(project, module, output)
-      return location === undefined
-        ? { result: 'error', detail: output }
-        : { result: 'rejected', detail: location }
+      const outcome = await compile(lake, project, module)
+      if (outcome.result !== 'proved') return outcome
     }
     return { result: 'proved' }
   }

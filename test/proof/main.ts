@@ -1,7 +1,8 @@
 /**
  * `npm run verify -- proof`: translates the specification and the core to Lean, checks the proof in
  * `spec/proof` and its witnesses, and compares the translations with the model checker and Node.
- * With `--mutants [NAME...]`, checks instead that the proof fails for mutants of the specification.
+ * With `--mutants [NAME...]`, checks instead that the proof fails for mutants of the specification
+ * and the core. The name `core` selects all of the latter.
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -9,6 +10,8 @@ import { specificationSource, writeCoreTranslation, writeTranslation } from '../
 import { findLake, PROOF_DIRECTORY } from '../../scripts/proof/Lean.ts'
 import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts'
 import { coreAgrees } from './core/Differential.ts'
+import { coreProofMutants } from './core/Mutants.ts'
+import { coreProofRejects } from './core/Recheck.ts'
 import { translationAgrees } from './Differential.ts'
 import { proofMutants, proofRejects } from './Mutants.ts'
 import { witnessesHold } from './WitnessTheorems.ts'
@@ -23,8 +26,9 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (names.length > 0 && !values.mutants)
     return reportError('Usage: npm run verify -- proof [--mutants [NAME...]]')
   const source = await specificationSource()
-  const all = values.mutants ? proofMutants(source) : []
-  const known = all.map(({ name }) => name)
+  const specMutants = values.mutants ? proofMutants(source) : []
+  const coreMutants = coreProofMutants.map((mutant) => ({ ...mutant, name: `core/${mutant.name}` }))
+  const known = ['core', ...[...coreMutants, ...specMutants].map(({ name }) => name)]
   const unknown = names.find((name) => !known.includes(name))
   if (unknown !== undefined)
     return reportError(`Unknown mutant "${unknown}". Choose from: ${known.join(', ')}`)
@@ -34,12 +38,18 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (isLeft(lake)) return reportError(lake.left)
   const problem = writeTranslation(source, PROOF_DIRECTORY)
   if (problem !== undefined) return reportError(problem)
-  if (values.mutants) {
-    const mutants = all.filter(({ name }) => names.length === 0 || names.includes(name))
-    return (await proofRejects(source, mutants, lake.right)) ? 0 : 1
-  }
   const core = writeCoreTranslation(PROOF_DIRECTORY)
   if (isLeft(core)) return reportError(core.left)
+  if (values.mutants) {
+    const isChosen = ({ name }: { readonly name: string }): boolean =>
+      names.length === 0 ||
+      names.includes(name) ||
+      (names.includes('core') && name.startsWith('core/'))
+    const [ofSpec, ofCore] = [specMutants.filter(isChosen), coreMutants.filter(isChosen)]
+    const specPasses = ofSpec.length === 0 || (await proofRejects(source, ofSpec, lake.right))
+    const corePasses = ofCore.length === 0 || (await coreProofRejects(ofCore, lake.right))
+    return specPasses && corePasses ? 0 : 1
+  }
 
   process.stderr.write('checking the proof, which takes a few minutes the first time ...\n')
   const { status, output } = await lake.right(PROOF_DIRECTORY, ['build'])
