@@ -2,7 +2,7 @@
  * `npm run verify -- proof`: translates the specification and the core to Lean, checks the proof in
  * `spec/proof` and its witnesses, and compares the translations with the model checker and Node.
  * With `--mutants [NAME...]`, checks instead that the proof fails for mutants of the specification
- * and the core. The name `core` selects all of the latter.
+ * and the core. The name `core` selects all of the core's mutants.
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'

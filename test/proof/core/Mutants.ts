@@ -1,7 +1,7 @@
 /**
  * Bugs that clients can observe, as edits to the text of `src/raft`. The mutants in `test/mutants`
- * wrap rules at run time, which the translator cannot read, so an edit here restates the mutant of
- * the same name.
+ * wrap rules at run time, which the translator cannot read, so an edit with the name of one of
+ * them introduces the same bug.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
