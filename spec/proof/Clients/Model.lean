@@ -5,9 +5,12 @@ import Core.Properties
 This file is trusted: it adds clients' calls to `Cluster.lean`, and says how a host may answer them.
 It does not mention the specification.
 
-A time is a position in the history. A real client calls before its call's time, and gets its
-response after the response's time. So if one real call returns before another begins, the same is
-true here.
+A time is a position in the history. We assume that a real client calls before its call's time, and
+gets its response after the response's time. So if one real call returns before another begins, the
+same is true here.
+
+A field that only some members of a TypeScript union have is an `Option`, which `Js.present` unwraps.
+A field that can also be null has a second `Option` inside, hence `some (some reply)`.
 -/
 namespace Core
 
@@ -69,7 +72,10 @@ inductive Serves : (String → Host) → List Observation → List Call → Prop
     Serves (withHost hosts id host)
       (history ++ [⟨(hosts id).server, none⟩] ++ [⟨step.server, effect⟩])
       (calls ++ (label.request.map (Call.mk history.length (hosts id).server)).toList)
-  /-- A host takes any other transition, such as a crash. The last premise excludes only `run`. -/
+  /--
+  A host takes any other transition, such as a crash. The last premise excludes `run`, which alone
+  adds no observation and leaves `completed` unchanged.
+  -/
   | other {hosts history calls id host new} : Serves hosts history calls → id ∈ ids →
     Host.Next id (WasSent history) (hosts id) host new →
     new ≠ [] ∨ host.completed ≠ (hosts id).completed →
@@ -86,7 +92,8 @@ inductive Answers (history : List Observation) (c : Call) (o : Observation) : Re
     Answers history c o (.reply reply)
   /--
   The state of any server that has applied the index in an AnswerRead effect. The effect must be
-  from the call's term, and for a round that began after the call.
+  from the call's term, and for a round that began after the call. It may be anywhere in the
+  history, which allows more answers than a real host can give, and so only strengthens the theorems.
   -/
   | read {leader effect} : c.request = .read →
     ⟨leader, some effect⟩ ∈ history → effect._tag = "AnswerRead" →
