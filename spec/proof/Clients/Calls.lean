@@ -50,8 +50,6 @@ inductive Sequential (results : Results) : List Call → (m : AppliedState) → 
     (∀ t r, results c = some (t, r) → r = respond m (n + 1) c.request) →
     Sequential results (order ++ [c]) (applied constants m entry (n + 1)).machine (n + 1)
 
-def ReturnsBefore (results : Results) (a b : Call) := ∃ t r, results a = some (t, r) ∧ t ≤ b.time
-
 /--
 All answered calls, and some of the others, have an order without repetitions that respects real
 time, and in which a single machine gives the same responses (Herlihy and Wing, 1990).

@@ -36,6 +36,9 @@ structure Call where
 /-- The time and the value of each call's response, or `none` if the client never gets one. -/
 abbrev Results := Call → Option (Nat × Response)
 
+/-- Call `a` has its response by the time that `b` is made. -/
+def ReturnsBefore (results : Results) (a b : Call) := ∃ t r, results a = some (t, r) ∧ t ≤ b.time
+
 /-- The request that a rule accepts, if any. -/
 def Label.request : Label → Option Request
   | .ClientRequest a => some (.command a.v)

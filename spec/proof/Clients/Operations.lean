@@ -68,6 +68,8 @@ structure Linearization (calls : List Call) (results : Results) (order : List Ca
   atMostOnce : order.Pairwise fun earlier later => earlier.operation ≠ later.operation
   realTime : order.Pairwise fun earlier later =>
     ¬ Precedes calls results later.operation earlier.operation
+  /-- An attempt is executed only after it is made, which matters if attempts differ in their command. -/
+  attemptsInOrder : order.Pairwise fun earlier later => ¬ ReturnsBefore results later earlier
   /-- If any attempt succeeds, its operation is executed, and it gets that execution's response. -/
   responses : ∀ c ∈ calls, ∀ time response,
     Succeeds results c time response → Yields order c.operation response
