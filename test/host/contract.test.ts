@@ -20,6 +20,7 @@ const SITUATIONS = [
   'Read',
   'UnknownSession',
   'Superseded',
+  'ResponseNotSaved',
   'Overloaded',
   'LogFull',
   'TransferInProgress',
@@ -47,6 +48,7 @@ const checkRun = (history: readonly RunEvent[]) => {
   const applied = new Map<string, ClientResponse | null>()
   const appliedCommands = new Set<string | null>()
   const confirmed: { term: Term; round: number; index: Index }[] = []
+  const persisted = new Set<object>()
   let latestLeaderTerm = 0
   let isHealed = false
 
@@ -75,6 +77,8 @@ const checkRun = (history: readonly RunEvent[]) => {
       appendedAs.set(request, entryId(before.log.length + 1 + k, before.currentTerm))
     }
     for (const effect of effects) {
+      // The step's replies are allowed from here on, so a crash must no longer be able to undo it.
+      if (effect._tag === 'Persist') check(persisted.has(effect.change), effect, 'came too late')
       if (effect._tag === 'AnswerRead') confirmed.push({ ...effect, term: after.currentTerm })
       if (effect._tag !== 'Apply') continue
       applied.set(entryId(effect.index, effect.entry.term), effect.reply)
@@ -114,6 +118,7 @@ const checkRun = (history: readonly RunEvent[]) => {
 
   for (const event of history) {
     if (event._tag === 'Submit') onSubmit(event.request, event.server)
+    if (event._tag === 'Persist') event.changes.forEach((change) => persisted.add(change))
     if (event._tag === 'Record') onStep(event.step)
     if (event._tag === 'Reply') onReply(event)
     if (event._tag === 'Crash') note(event.server.role._tag === 'Leader', 'a leader crashes')

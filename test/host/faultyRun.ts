@@ -14,12 +14,14 @@ import { afterCrash, afterWrite, applyChange, diskAfter, emptyDisk } from '../..
 import type { Message } from '../../src/raft/Message.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { constantsOf, optionsNamed, type Server } from '../../src/raft/Server.ts'
+import { register } from '../../src/raft/StateMachine.ts'
 import { newRng, type Rng } from '../../src/sim/Rng.ts'
 import { changeTo, put, transferTo } from './virtualCluster.ts'
 
 /** An event that the caller of a host can see. Each request is a new object, and is its own id. */
 export type RunEvent =
   | { readonly _tag: 'Submit'; readonly request: HostRequest; readonly server: Server }
+  | { readonly _tag: 'Persist'; readonly changes: readonly object[] }
   | { readonly _tag: 'Record'; readonly step: HostStep }
   | (HostReply<HostRequest> & { readonly server: Server })
   | { readonly _tag: 'Crash'; readonly server: Server }
@@ -40,7 +42,11 @@ const randomSettings = (rng: Rng): HostSettings => {
   const upTo = (most: number) => 1 + rng.below(most)
   return {
     ...defaultTuning,
-    constants: constantsOf(SERVERS, { options: randomOptions(rng), maxSessions: upTo(3) }),
+    constants: constantsOf(SERVERS, {
+      options: randomOptions(rng),
+      machine: { ...register, canSave: (response) => JSON.stringify(response).length % 2 === 0 },
+      maxSessions: upTo(3),
+    }),
     electionTimeoutMs: { least: 70, most: 140 },
     heartbeatMs: 20,
     snapshotEvery: upTo(30),
@@ -106,7 +112,7 @@ export const faultyRun = (seed: number): readonly RunEvent[] => {
       if (effect._tag === 'Persist') node.disk = effect.changes.reduce(applyChange, node.disk)
       if (effect._tag === 'Write') node.disk = diskAfter(node.disk, [effect])
       if (effect._tag === 'Send') send(effect.message)
-      if (effect._tag === 'Record') history.push(effect)
+      if (effect._tag === 'Persist' || effect._tag === 'Record') history.push(effect)
       if (effect._tag === 'Reply') history.push({ ...effect, server: host.server })
     }
   }
