@@ -63,7 +63,7 @@ export type RejectionReason =
   | 'InvalidTarget'
   /**
    * The command does not encode a value that its codec accepts, or is nested more than 64 levels deep; a
-   * client id or sequence number is not a positive integer; or a server id is invalid. The Node runtime
+   * client id or sequence number is not an integer from 1 to 2^48; or a server id is invalid. The Node runtime
    * reports these as Invalid.
    */
   | 'Malformed'

@@ -49,7 +49,7 @@ const withFastPath = <A>(codec: t.Type<A>): t.Type<A> =>
   )
 
 const natural = where(t.number, 'a nonnegative integer', (n) => Number.isSafeInteger(n) && n >= 0)
-const positive = where(t.number, 'a positive integer', isPositiveInteger)
+const positive = where(t.number, 'an integer from 1 to 2^48', isPositiveInteger)
 
 /** Accepts a server id. */
 export const serverIdCodec: t.Type<ServerId> = where(

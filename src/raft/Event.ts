@@ -15,7 +15,7 @@ export type BatchableEvent =
       readonly _tag: 'SessionRequest'
       /** The index of the entry that opened the session. */
       readonly clientId: Index
-      /** A positive integer. A retry repeats it, and a new request has a higher one. */
+      /** An integer from 1 to 2^48. A retry repeats it, and a new request has a higher one. */
       readonly sequenceNum: number
       readonly value: Command
     }

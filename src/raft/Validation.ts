@@ -9,8 +9,9 @@ import type { Command, Constants, ServerId } from './Server.ts'
 export const isServerId = (id: unknown): boolean =>
   typeof id === 'string' && /^[!-~]{1,255}$/.test(id)
 
-/** Returns true for an integer from 1 to 2^53 - 1. */
-export const isPositiveInteger = (n: unknown): boolean => Number.isSafeInteger(n) && Number(n) > 0
+/** Returns true for an integer from 1 to 2^48, the range in which the rules' arithmetic is exact. */
+export const isPositiveInteger = (n: unknown): boolean =>
+  Number.isInteger(n) && Number(n) >= 1 && Number(n) <= 2 ** 48
 
 /** Returns false for a command that, once committed, could stop every server that applies it. */
 const isCommand = ({ machine }: Constants, value: Command): boolean =>

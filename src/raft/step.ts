@@ -250,7 +250,7 @@ const outcomeOf = (end: Progress): Outcome => {
  * a client request or heartbeat timeout on a follower, an election timeout on a leader, and a
  * message that is addressed to another server. A malformed request is ignored in the same way: one with
  * a command that the state machine does not accept, an invalid server id, or a client id or sequence
- * number that is not a positive integer.
+ * number that is not an integer from 1 to 2^48.
  *
  * @param rules replacements for some of the rules, used in mutation testing
  */

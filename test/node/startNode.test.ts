@@ -101,7 +101,7 @@ test('an invalid request is not submitted', async (t) => {
   )
   t.deepEqual(
     await node.propose(1, { clientId: '1', sequenceNum: 0 }),
-    invalid('expected a clientId from openSession, and a positive integer as sequenceNum'),
+    invalid('expected a clientId from openSession, and an integer from 1 to 2^48 as sequenceNum'),
   )
   t.deepEqual(
     await node.changeMembership({ voters: ['nowhere'] }),

@@ -31,10 +31,10 @@ const leaderWith = (...options: readonly OptionName[]) => {
 
 const request = { _tag: 'SessionRequest', clientId: 1, sequenceNum: 1, value: '7' } as const
 
-test('a client id or sequence number must be a positive integer', (t) => {
+test('a client id or sequence number must be an integer from 1 to 2^48', (t) => {
   const take = leaderWith('ClientSessions')
   t.is(take(request)[0], 'SessionRequest')
-  for (const n of [0, -0, -1, 1.5, NaN, Infinity, 2 ** 53]) {
+  for (const n of [0, -0, -1, 1.5, NaN, Infinity, 2 ** 48 + 1]) {
     t.deepEqual(take({ ...request, sequenceNum: n }), [])
     t.deepEqual(take({ ...request, clientId: n }), [])
   }
