@@ -130,17 +130,17 @@ type RunId = readonly [kind: 'simulation' | 'untimed', seed: number]
  * time, because the search then tries all runs.
  */
 const REVEALED_BY: Readonly<Record<string, RunId>> = {
-  BacksOffPastSharedTerm: ['simulation', 9],
+  BacksOffPastSharedTerm: ['simulation', 25],
   ChangeCompletedDuringATransfer: ['untimed', 38],
   CommitsByReadRound: ['untimed', 16],
-  ConflictAtTheLastOfItsTerm: ['simulation', 9],
+  ConflictAtTheLastOfItsTerm: ['simulation', 4],
   ConflictingEntryKept: ['simulation', 56],
   ConflictingSuffixKept: ['simulation', 56],
   HigherPrevLogTermAccepted: ['simulation', 16],
   HigherTermEntryKept: ['simulation', 16],
-  OwnEntriesOfTheTermNotLookedFor: ['simulation', 9],
+  OwnEntriesOfTheTermNotLookedFor: ['simulation', 25],
   RestartStopsRemovedLeader: ['untimed', 174],
-  SuffixDropped: ['simulation', 44],
+  SuffixDropped: ['simulation', 222],
 }
 
 const runOf = ({ options, minServers = 3 }: Mutant, [kind, seed]: RunId) => {
