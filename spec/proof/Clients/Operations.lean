@@ -68,8 +68,13 @@ structure Linearization (calls : List Call) (results : Results) (order : List Ca
   atMostOnce : order.Pairwise fun earlier later => earlier.operation ≠ later.operation
   realTime : order.Pairwise fun earlier later =>
     ¬ Precedes calls results later.operation earlier.operation
-  /-- An attempt is executed only after it is made, which matters if attempts differ in their command. -/
-  attemptsInOrder : order.Pairwise fun earlier later => ¬ ReturnsBefore results later earlier
+  /--
+  No response depends on an attempt that is made after it. `realTime` alone would allow that if a
+  client changed its command between attempts. (`<+:` means "is a prefix of".)
+  -/
+  causal : ∀ c ∈ calls, ∀ time response, Succeeds results c time response →
+    ∃ past, past <+: order ∧ Yields past c.operation response ∧
+      ∀ a ∈ past, a = c ∨ ¬ ReturnsBefore results c a
   /-- If any attempt succeeds, its operation is executed, and it gets that execution's response. -/
   responses : ∀ c ∈ calls, ∀ time response,
     Succeeds results c time response → Yields order c.operation response

@@ -69,7 +69,10 @@ theorem skip {r} (result : ∀ t x, results c = some (t, x) → x = r)
     (old : r.IsRejection ∨ Yields order c.operation r) :
     Linearization (seen ++ [c]) results order :=
   ⟨List.subset_append_of_subset_left _ L.called, L.notRejected, L.atMostOnce,
-    L.realTime.imp_of_mem fun mem _ => mt (F.precedes (L.called mem)), L.attemptsInOrder,
+    L.realTime.imp_of_mem fun mem _ => mt (F.precedes (L.called mem)),
+    List.forall_mem_append.2 ⟨L.causal, List.forall_mem_singleton.2 fun t x h => by
+      obtain rfl := result t x h.1
+      exact ⟨order, List.prefix_rfl, old.resolve_left h.2, fun a mem => .inr (F a (L.called mem)).2⟩⟩,
     List.forall_mem_append.2 ⟨L.responses, List.forall_mem_singleton.2 fun t x h => by
       obtain rfl := result t x h.1
       exact old.resolve_left h.2⟩⟩
@@ -88,8 +91,10 @@ theorem add {r} (result : ∀ t x, results c = some (t, x) → x = r)
     obtain ⟨b, old, t, x, same, succeeds, _⟩ := F.precedes (L.called mem) h
     obtain ⟨_, d, _, rfl, executed, _⟩ := L.responses b old t x succeeds
     exact fresh d (by simp) (executed.trans same)
-  attemptsInOrder := List.pairwise_append.2 ⟨L.attemptsInOrder, by simp,
-    fun a mem => List.forall_mem_singleton.2 (F a (L.called mem)).2⟩
+  causal := List.forall_mem_append.2 ⟨fun a mem t x h =>
+      (L.causal a mem t x h).imp fun _ => And.imp_left List.prefix_append_of_prefix,
+    List.forall_mem_singleton.2 fun t x h => ⟨_, List.prefix_rfl, result t x h.1 ▸ correct.yields,
+      List.forall_mem_append.2 ⟨fun a mem => .inr (F a (L.called mem)).2, by simp⟩⟩⟩
   responses := List.forall_mem_append.2 ⟨fun a mem t x h => (L.responses a mem t x h).append _,
     List.forall_mem_singleton.2 fun t x h => result t x h.1 ▸ correct.yields⟩
 
@@ -231,7 +236,8 @@ theorem Linearizable.operations (h : Linearizable calls results)
   have kept {c t r} (mem : c ∈ calls) (h : Succeeds results c t r) : c ∈ seen :=
     answered c mem (by simp [h.1])
   refine ⟨order, L.called.trans called, L.notRejected, L.atMostOnce, L.realTime.imp ?_,
-    L.attemptsInOrder, fun c mem t r h => L.responses c (kept mem h) t r h⟩
+    fun c mem t r h => L.causal c (kept mem h) t r h,
+    fun c mem t r h => L.responses c (kept mem h) t r h⟩
   exact fun never ⟨c, mem, t, r, same, h, early⟩ =>
     never ⟨c, kept mem h, t, r, same, h, fun a mem => early a (called mem)⟩
 
