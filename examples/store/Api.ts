@@ -66,7 +66,7 @@ const write = (writer: Writer, command: StoreWrite, query: string): NodeResult<u
   const clientId = parameters.get('session')
   const number = parameters.get('number') ?? ''
   const message =
-    'expected ?session=S&number=N, where S is a session id and N is a positive integer'
+    'expected ?session=S&number=N, where S is a session id and N is an integer from 1 to 2^48'
   return clientId !== null && /^[1-9]\d{0,14}$/.test(number)
     ? writer(command, { clientId, sequenceNum: Number(number) })
     : Promise.resolve(E.left({ _tag: 'Invalid', message }))

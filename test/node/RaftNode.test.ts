@@ -93,6 +93,8 @@ for (const [length, burst, limit] of [
     for (const excess of [node.propose(command), node.read()])
       t.like(await excess, { left: { _tag: 'Rejected', reason: 'Overloaded' } })
     t.like((await node.status()).counters, { requestsFailed: 2, requestsOverloaded: 2 })
+    // If the server encoded this command first, it would find it Invalid.
+    t.like(await node.propose('x'.repeat(300_000)), { left: { reason: 'Overloaded' } })
     resume()
     t.like(await queued.at(-1), { left: { reason: 'NotLeader' } })
     t.like(await node.propose(command), { left: { reason: 'NotLeader' } })
@@ -150,13 +152,4 @@ test('a malformed argument or a repeated voter is Invalid', async (t) => {
     node.changeMembership({ voters: ['s1', 's1'] }),
   ])
   for (const result of results) t.like(result, { left: { _tag: 'Invalid' } })
-})
-
-test('a leader with a backlog rejects a command without encoding it', async (t) => {
-  const { propose } = await startLeader(t)
-  const backlog = Array.from({ length: 68 }, () => propose('x'.repeat(250_000)))
-  const tooLarge = 'x'.repeat(300_000)
-  t.like(await propose(tooLarge), { left: { reason: 'Overloaded' } })
-  await Promise.all(backlog)
-  t.like(await propose(tooLarge), { left: { _tag: 'Invalid' } })
 })

@@ -139,7 +139,8 @@ test.serial(
     })
     t.teardown(node.stop)
     await onLeader([node], () => node.propose('x'.repeat(1000)))
-    t.like(await node.propose('y'), { left: { _tag: 'Rejected', reason: 'LogFull' } })
+    for (const result of await Promise.all([node.propose('x'), node.propose('y')]))
+      t.like(result, { left: { _tag: 'Rejected', reason: 'LogFull' } })
     hasSpace = true
     await onLeader([node], () => node.propose('z'))
     t.deepEqual(await node.read(), E.right('z'))
