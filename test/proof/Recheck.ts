@@ -96,11 +96,15 @@ const locate = (project: string, module: string, output: string): string | undef
   return declaration && `${pathOf('.', module)}:${line}, ${declaration}: ${message}`
 }
 
-export type Outcome =
+export type RecheckResult =
   { readonly result: 'proved' } | { readonly result: 'rejected' | 'error'; readonly detail: string }
 
 /** Compiles one module against its imports as they were last compiled. */
-export const compile = async (lake: Lake, project: string, module: string): Promise<Outcome> => {
+export const compile = async (
+  lake: Lake,
+  project: string,
+  module: string,
+): Promise<RecheckResult> => {
   const files = [pathOf('.', module), '-o', compiledPathOf('.', module)]
   const { status, output } = await lake(project, ['env', 'lean', ...files])
   if (status === 0) return { result: 'proved' }
@@ -117,7 +121,7 @@ export const compile = async (lake: Lake, project: string, module: string): Prom
 export const makeRechecker = async (
   directory: string,
   lake: Lake,
-): Promise<(changed: ModuleSource) => Promise<Outcome>> => {
+): Promise<(changed: ModuleSource) => Promise<RecheckResult>> => {
   const [original, project] = [join(directory, 'original'), join(directory, 'changed')]
   cpSync(PROOF_DIRECTORY, original, { recursive: true })
   // A definition that a change leaves unused must stay, or its lemmas would fail for that reason.

@@ -5,7 +5,7 @@ import { translateCore } from '../../../scripts/proof/core/Translation.ts'
 import { type Lake, PROOF_DIRECTORY } from '../../../scripts/proof/Lean.ts'
 import { printLine } from '../../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { compile, type Outcome, pathOf } from '../Recheck.ts'
+import { compile, type RecheckResult, pathOf } from '../Recheck.ts'
 import {
   CORE_EXEMPTIONS,
   type CoreEdit,
@@ -20,8 +20,8 @@ const TRANSLATION = 'Generated.Core'
  * Compiles the edited core and the given modules in a copy of the built proof. The modules assume
  * the original lemmas of their imports, which saves rebuilding them.
  */
-const recheck = (edit: CoreEdit, modules: readonly string[], lake: Lake): Promise<Outcome> =>
-  withTemporaryDirectory(async (project): Promise<Outcome> => {
+const recheck = (edit: CoreEdit, modules: readonly string[], lake: Lake): Promise<RecheckResult> =>
+  withTemporaryDirectory(async (project): Promise<RecheckResult> => {
     const core = translateCore(editedSource(edit))
     if (isLeft(core)) return { result: 'error', detail: core.left }
     cpSync(PROOF_DIRECTORY, project, { recursive: true })
@@ -33,7 +33,7 @@ const recheck = (edit: CoreEdit, modules: readonly string[], lake: Lake): Promis
     return { result: 'proved' }
   })
 
-const report = (name: string, outcome: Outcome, isExpected: boolean): void => {
+const report = (name: string, outcome: RecheckResult, isExpected: boolean): void => {
   const detail = outcome.result === 'proved' ? '' : `: ${outcome.detail}`
   printLine(`${isExpected ? 'ok    ' : 'FAILED'} ${name}: ${outcome.result}${detail}`)
 }
