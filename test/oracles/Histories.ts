@@ -125,8 +125,8 @@ const RUNS: readonly {
   {
     options: ['ReadIndex'],
     mutants: [
-      ['ReadsConfirmedByHalf', 9],
-      ['AcksKeptForTheNextRound', 10],
+      ['ReadsConfirmedByHalf', 13],
+      ['AcksKeptForTheNextRound', 6],
     ],
   },
   { options: LEASE, mutants: [] },
