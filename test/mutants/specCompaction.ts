@@ -191,7 +191,7 @@ const entries: readonly SpecMutant[] = [
     options: compaction,
     module: 'LogReplication.tla',
     passage: 'SubSeq(m.entries, n + 1, Len(m.entries))',
-    replacement: 'SubSeq(m.entries, n + 1 - Covered(m, i), Len(m.entries))',
+    replacement: 'SubSeq(m.entries, Max(0, n - Covered(m, i)) + 1, Len(m.entries))',
     breaks: { property: 'LogMatching', model: 'CompactionOverLogsSafety', depth: 24 },
   },
   {

@@ -22,7 +22,7 @@ export const pipeliningSpecMutants: readonly SpecMutant[] = [
     options,
     module: 'LogReplication.tla',
     passage: 'Max(@, m.matchIndex)]',
-    replacement: 'Max(@, IF Pipelining THEN nextIndex[i][j] - 1 ELSE m.matchIndex)]',
+    replacement: 'Max(@, IF Pipelining THEN Max(0, nextIndex[i][j] - 1) ELSE m.matchIndex)]',
     breaks: { property: 'ReplicatedIsStored', model: 'PipeliningSafety', depth: 12 },
   },
   {
