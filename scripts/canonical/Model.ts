@@ -3,9 +3,10 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { toJson } from '../../src/mapping/toJson.ts'
 import type { Index, PerPeer, ServerId } from '../../src/raft/Server.ts'
-import { items, type SetValue } from '../../src/tla/Embedding.ts'
-import { compile, type CompiledSpec, type Grammar, show } from '../../src/tla/Tla.ts'
+import type { SetValue } from '../../src/tla/Embedding.ts'
+import { compile, type CompiledSpec, type Grammar } from '../../src/tla/Tla.ts'
 import type { SourceText, State, Value } from '../../src/tla/Tla.ts'
 import type { CanonicalMessage, CanonicalState } from './Behavior.ts'
 
@@ -95,26 +96,6 @@ export const compileRaftTla = (
   return compiled.right
 }
 
-const toJson = (value: Value): unknown => {
-  if (typeof value !== 'object') return value
-  switch (value.kind) {
-    case 'String':
-      return value.text
-    case 'ModelValue':
-      return value.name === 'Nil' ? null : value.name
-    case 'Set':
-      return value.items.map(toJson).sort()
-    case 'Sequence':
-      return items(value).map(toJson)
-    case 'Function': {
-      const images = value.values.map(toJson)
-      return Object.fromEntries(value.domain.items.map((key, k) => [toJson(key), images[k]]))
-    }
-    default:
-      throw new Error(`${show(value)} has no JSON form`)
-  }
-}
-
 /** Renames a message's fields, and omits mlog, which exists only for raft.tla's proof. */
 export const messageOf = (m: Value): CanonicalMessage =>
   Object.fromEntries(
@@ -124,12 +105,18 @@ export const messageOf = (m: Value): CanonicalMessage =>
   ) as CanonicalMessage
 
 const stateOf = (i: ServerId, variables: Value): CanonicalState => {
-  const all = toJson(variables) as Required<CanonicalState>
-  const { votesGranted, votesResponded, nextIndex, matchIndex, ...common } = all
+  const all: unknown = toJson(variables)
+  const { votesGranted, votesResponded, nextIndex, matchIndex, ...common } =
+    all as Required<CanonicalState>
   const ofPeers = (indexes: PerPeer<Index>) =>
     Object.fromEntries(Object.entries(indexes).filter(([j]) => j !== i))
   if (common.role === 'Follower') return common
-  if (common.role === 'Candidate') return { ...common, votesGranted, votesResponded }
+  if (common.role === 'Candidate')
+    return {
+      ...common,
+      votesGranted: votesGranted.toSorted(),
+      votesResponded: votesResponded.toSorted(),
+    }
   return { ...common, nextIndex: ofPeers(nextIndex), matchIndex: ofPeers(matchIndex) }
 }
 
