@@ -107,7 +107,7 @@ theorem OfLog.discard {index term} (h : K.OfLog log) (L : Linked base log) (le :
   · exact ofLog_appendAll.2 ⟨.start rfl, h.slice L le⟩
   · exact .start rfl
 
-/-- What a rule may assume about its server. -/
+/-- The facts about a server that hold before it runs any rule. -/
 structure Ready (K : Claims) (s : Server) : Prop where
   linked : ∀ x ∈ s.log :: s.stored, Linked s.snapshot.lastIncludedIndex x
   indexes : s.snapshot.lastIncludedIndex ≤ s.commitIndex ∧ s.commitIndex ≤ s.log.length
