@@ -3,7 +3,13 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { typeOf } from '../observed/Records.ts'
-import { changeOtherwise, promoteOnResponse, requestOtherwise, startTerm } from './Entries.ts'
+import {
+  appendForRead,
+  changeOtherwise,
+  promoteOnResponse,
+  requestOtherwise,
+  startTerm,
+} from './Entries.ts'
 import { handleOtherwise } from './Handlers.ts'
 import {
   abortTransfer,
@@ -20,12 +26,16 @@ import {
 import {
   adoptLoggedRole,
   adoptLoggedVote,
+  campaignOnLatePreVote,
   campaignOnTimeout,
   campaignWhenTold,
   campaignWithoutQuorum,
+  countLateVotes,
   grantToLeader,
   lapseAgain,
+  leaveTerm,
   preCampaign,
+  skipTerms,
   stepDown,
   yieldToCandidate,
 } from './Roles.ts'
@@ -80,9 +90,11 @@ const handle: Alternative = ({ before, action, args, expected }) => {
   return [
     grantToLeader(before, m),
     expected && inferMatchIndex(expected, m),
-    campaignWhenTold(before, m),
+    skipTerms(before, expected) ?? campaignWhenTold(before, m),
     yieldToCandidate(before, m),
     ...handled,
+    campaignOnLatePreVote(before, m),
+    countLateVotes(before, m),
     ...(expected === undefined ? [] : promoteOnResponse(expected, m)),
   ]
 }
@@ -104,17 +116,21 @@ const ifDisabled =
     expected === undefined ? [extend(before)] : []
 
 const ALTERNATIVES: Partial<Record<ActionName, Alternative>> = {
-  Timeout: ({ before }) => [campaignOnTimeout(before)],
+  Timeout: ({ before, expected }) => [skipTerms(before, expected) ?? campaignOnTimeout(before)],
   BecomePreCandidate: (attempt) => [
     campaignOnTimeout(attempt.before),
     ...ifDisabled(preCampaign)(attempt),
   ],
-  BecomeCandidate: ifDisabled(campaignWithoutQuorum),
+  BecomeCandidate: ({ before, expected }) => [
+    expected === undefined ? campaignWithoutQuorum(before) : skipTerms(before, expected),
+  ],
   BecomeLeader: ({ expected }) => (expected === undefined ? [] : startTerm(expected)),
   UpdateTerm: (attempt) =>
     attempt.before.line.action === 'UpdateTerm' ? ifDisabled(stepDown)(attempt) : [],
   LeaderContactLapsed: ifDisabled(lapseAgain),
   QuorumContactLapsed: ifDisabled(stepDown),
+  StepDown: ({ expected }) => [expected && leaveTerm(expected)],
+  BeginReadRound: ({ expected }) => [expected && appendForRead(expected)],
   ClientRequest: ({ before }) => requestOtherwise(before),
   AdvanceCommitIndex: ({ before, args, expected }) =>
     expected === undefined ? [commitOtherwise(before, args[1] as number)] : [],

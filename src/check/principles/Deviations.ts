@@ -9,7 +9,7 @@
 export interface DeviationDescription {
   /** The number of the principle that allows the step, or 0 if the actions of Raft do. */
   readonly principle: number
-  /** The behavior, as one sentence. */
+  /** The behavior, in one or two sentences. */
   readonly summary: string
   /** The bug that the behavior suggests. Only a suspicious deviation has one. */
   readonly suggests?: string
@@ -130,7 +130,7 @@ export const SAFE_DEVIATIONS = {
   'stepped-down': {
     principle: 3,
     summary:
-      'A candidate gives up after a denied vote, a leader steps down on a timer or gives up its lease for a vote request, or a server adopts the term of a pre-vote from a server that is already in it.',
+      'A candidate gives up after a denied vote, a leader gives up its lease for a vote request, or a server adopts the term of a pre-vote from a server that is already in it. A leader may also step down, in its term or into the next, on a timer, after its own removal, or as it sends TimeoutNow.',
   },
   'stickiness-ignored': {
     principle: 3,
@@ -158,6 +158,23 @@ export const SAFE_DEVIATIONS = {
     summary:
       'With a fixed membership, a candidate follows the leader of its term without stepping down.',
   },
+  'pair-term-chosen': {
+    principle: 4,
+    summary:
+      'A server whose terms are (number, server) pairs campaigns with the next number, which it logs as number × cluster size + its position in the header.',
+  },
+  'terms-skipped': {
+    principle: 4,
+    summary: 'A server has a reason to campaign, but raises its term by more than one.',
+    suggests: 'a term that is incremented twice, or an election that is missing from the trace',
+  },
+  'pre-candidate-elected': {
+    principle: 4,
+    summary:
+      'A candidate starts its next pre-vote, and then wins with real votes of its current term.',
+    suggests:
+      'a single count of votes and pre-votes, which can elect a leader that has no quorum of real votes',
+  },
   'campaigned-without-cause': {
     principle: 4,
     summary:
@@ -168,7 +185,7 @@ export const SAFE_DEVIATIONS = {
   'entry-appended': {
     principle: 5,
     summary:
-      'A leader appends a no-op, repeats its configuration, keeps removed voters as learners, or makes a requested change at another moment than the paper does.',
+      'A leader appends a no-op that replaces no command, repeats its configuration, keeps removed voters as learners, or makes a requested change at another moment than the paper does.',
   },
   'entry-appended-without-cause': {
     principle: 5,

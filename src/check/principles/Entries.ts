@@ -156,16 +156,24 @@ export const changeOtherwise = (
   ]
 }
 
-/** Covers a recorder that sees only the new entry, and so logs a membership request as a ClientRequest. */
+/**
+ * Covers a recorder that sees only the new entry, and so logs a no-op or a membership request as a
+ * ClientRequest. A no-op is unusual if the line has a command, because that command is then lost.
+ */
 export const requestOtherwise = (step: PartialStep): readonly PartialStep[] => {
   const { SingleServerChanges, JointConsensus } = step.context.options
   const shown = nextEntryShown(step)
   if (!hasRole(step, 'Leader') || shown === undefined) return []
-  const mayBeChange = (SingleServerChanges || JointConsensus) && step.line.args?.v === undefined
+  const hasCommand = step.line.args?.v !== undefined
+  const mayBeChange = (SingleServerChanges || JointConsensus) && !hasCommand
   if (shown.configuration !== undefined)
     return append(step, mayBeChange ? [repeatedConfiguration(step)] : [])
-  return append(step, mayBeChange && shown.value === null ? [noOp(step)] : [])
+  return append(step, !hasCommand && shown.value === null ? [noOp(step)] : [])
 }
+
+/** Appends a no-op that the line shows at the start of a read. */
+export const appendForRead = (step: PartialStep): PartialStep | undefined =>
+  nextEntryShown(step)?.value === null ? appendEntry(step, noOp(step)) : undefined
 
 /** Appends an entry that the line shows at the start of a term. */
 export const startTerm = (step: PartialStep): readonly PartialStep[] => {

@@ -103,10 +103,16 @@ export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialSte
   return acknowledgment && take(step, 'match-index-inferred', `Handle${type}`, acknowledgment)
 }
 
+const forget = (step: PartialStep, name: SafeDeviation, n: number, applied: number) =>
+  take(step, name, 'ForgetCommitIndex', step.server, n, applied, replayed(step, applied))
+
 /** Replaces an AdvanceCommitIndex to `n` that is not enabled. */
 export const commitOtherwise = (step: PartialStep, n: number): PartialStep | undefined => {
   const { context, server, state, view } = step
-  if (!hasRole(step, 'Leader') || n <= view.commitIndex || n > lastIndex(view)) return undefined
+  if (!hasRole(step, 'Leader') || n > lastIndex(view)) return undefined
+  if (n < viewAtStart(step).commitIndex)
+    return forget(step, 'commit-index-behind', n, Math.min(view.lastApplied, n))
+  if (n <= view.commitIndex) return undefined
   if (termOfEntry(view, n) !== view.currentTerm) return learn(step, 'earlier-commit-repeated', n)
   const commit = (name: SafeDeviation, asOf: number) =>
     take(step, name, 'CommitByQuorum', server, n, asOf)
@@ -154,9 +160,6 @@ export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefi
   const name = n <= Math.max(own, shown) ? 'commit-index-learned' : 'commit-index-unverified'
   return learn(step, name, n, before)
 }
-
-const forget = (step: PartialStep, name: SafeDeviation, n: number, applied: number) =>
-  take(step, name, 'ForgetCommitIndex', step.server, n, applied, replayed(step, applied))
 
 /** Lowers commitIndex and lastApplied to the logged values. */
 export const adoptLowerCommit: Extension = (step) => {

@@ -1,14 +1,22 @@
 /** Principles 3 and 4: a server may step down or campaign at any time. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { FunctionValue } from '../../tla/Embedding.ts'
+import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { preVoterOf } from '../sent/TermRecords.ts'
-import type { SafeDeviation } from './Deviations.ts'
+import { isSuspicious, type SafeDeviation } from './Deviations.ts'
 import { positionOf } from './Handlers.ts'
 import { asArgument, currentLeader, pastLeader } from './History.ts'
 import { sending, trueMessage } from './Messages.ts'
-import { type Extension, hasRole, named, type PartialStep, take, viewAtStart } from './Step.ts'
+import {
+  after,
+  type Extension,
+  hasRole,
+  named,
+  type PartialStep,
+  take,
+  viewAtStart,
+} from './Step.ts'
 
 const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
   const { context, line, server, view } = step
@@ -19,13 +27,19 @@ const resign = (step: PartialStep, name: SafeDeviation, term: number) => {
 /** The actions during which a timer may end a server's role. */
 const TIMER_ACTIONS: readonly ActionName[] = ['QuorumContactLapsed', 'AbortTransfer', 'LeaseLapsed']
 
+/** Returns true if the server began the line as the leader of the term before `term`. */
+const ledTermBefore = (step: PartialStep, term: number): boolean => {
+  const { role, currentTerm } = viewAtStart(step)
+  return textOf(role) === 'Leader' && currentTerm === term - 1
+}
+
 const hasReasonToResign = (step: PartialStep, term: number): boolean => {
   const { context, line, server, state, view, received } = step
   if (received === undefined) {
     const configuration = context.evaluate('ConfigurationOf', [server], state)
     const alone = context.vocabulary.interner.set([server])
     return (
-      term === view.currentTerm &&
+      (term === view.currentTerm || ledTermBefore(step, term)) &&
       namesOf(line).every((name) => TIMER_ACTIONS.includes(name)) &&
       context.evaluate('IsQuorum', [alone, configuration]) === false
     )
@@ -50,6 +64,23 @@ export const stepDown: Extension = (step) => {
   if (term === step.view.currentTerm && hasRole(step, 'Follower')) return undefined
   const isUsual = hasReasonToResign(step, term)
   return resign(step, isUsual ? 'stepped-down' : 'stepped-down-without-cause', term)
+}
+
+/** Moves a leader that has just stepped down to the next term, if the line logs that term. */
+export const leaveTerm: Extension = (step) => {
+  const next = step.view.currentTerm + 1
+  return step.line.state?.currentTerm === next ? resign(step, 'stepped-down', next) : undefined
+}
+
+/** Makes a leader step down because it has removed itself, or because the line sends TimeoutNow. */
+const endLeadership: Extension = (step) => {
+  const { line, server, view } = step
+  if (!hasRole(step, 'Leader')) return undefined
+  const removed = take(step, 'stepped-down', 'StepDown', server)
+  if (removed !== undefined) return removed
+  if (line.sent?.every(({ type }) => type !== 'TimeoutNowRequest')) return undefined
+  const told = line.sent === undefined ? take(step, 'stepped-down', 'TimeoutNow', server) : step
+  return told && resign(told, 'stepped-down', view.currentTerm)
 }
 
 /**
@@ -90,9 +121,10 @@ export const adoptLoggedRole: Extension = (step) => {
   const hasCampaigned =
     hasRole(step, 'Candidate') && viewAtStart(step).currentTerm < view.currentTerm
   if (role === undefined && hasCampaigned) return undefined
-  // A leader that has removed itself may send its last requests before it steps down.
-  const removed = hasRole(step, 'Leader') && take(step, 'stepped-down', 'StepDown', server)
-  return removed && currentTerm === view.currentTerm ? removed : stepDown(step)
+  // A leader may send its last requests before it steps down.
+  const follower = endLeadership(step)
+  if (follower === undefined) return stepDown(step)
+  return currentTerm === view.currentTerm ? follower : (leaveTerm(follower) ?? stepDown(step))
 }
 
 /** Records the sender of `m` as the server's vote, if the sender has won the server's term. */
@@ -130,12 +162,43 @@ export const grantToLeader = (step: PartialStep, m: FunctionValue): PartialStep 
   return grant && sending(voted, grant)
 }
 
+/**
+ * Returns true if `term` is the server's next one where terms are (number, server) pairs, logged as
+ * number × cluster size + position. Positions may start at 0 or at 1.
+ */
+const isNextPairTerm = ({ context, server, view }: PartialStep, term: number): boolean => {
+  const { servers } = context.vocabulary
+  return [0, 1].some((first) => {
+    const number = Math.floor(Math.max(0, view.currentTerm - first) / servers.length)
+    return term === (number + 1) * servers.length + first + servers.indexOf(server)
+  })
+}
+
+/**
+ * Moves an election to the logged term, if that is later than the next one.
+ *
+ * @param started the step after an action that may have started an election in the next term
+ */
+export const skipTerms = (before: PartialStep, started: PartialStep | undefined) => {
+  const term = before.line.state?.currentTerm ?? 0
+  const next = before.view.currentTerm + 1
+  if (started?.view.currentTerm !== next || term <= next) return undefined
+  const name = isNextPairTerm(before, term) ? 'pair-term-chosen' : 'terms-skipped'
+  const follower = resign(started, name, term - 1)
+  return (
+    follower && take(follower, name, 'Campaign', before.server, started.view.leadershipTransfer)
+  )
+}
+
 /** Starts an election in the logged term, or else in the next one. */
 const campaign = (step: PartialStep, name: SafeDeviation, isTold = false) => {
   const { line, server, view } = step
   const previous = (line.state?.currentTerm ?? view.currentTerm + 1) - 1
-  if (previous === view.currentTerm && !hasRole(step, 'Leader'))
-    return take(step, name, 'Campaign', server, isTold)
+  if (previous >= view.currentTerm && !hasRole(step, 'Leader')) {
+    const started = take(step, name, 'Campaign', server, isTold)
+    if (previous === view.currentTerm) return started
+    if (!isSuspicious(name)) return skipTerms(step, started)
+  }
   const follower = resign(step, 'campaigned-without-cause', previous)
   return follower && take(follower, 'campaigned-without-cause', 'Campaign', server, isTold)
 }
@@ -159,10 +222,57 @@ const hasStaleQuorum = ({ context, line, server, state, view }: PartialStep): bo
 }
 
 /** Replaces a BecomeCandidate that is not enabled. */
-export const campaignWithoutQuorum: Extension = (step) =>
-  hasRole(step, 'PreCandidate')
-    ? campaign(step, hasStaleQuorum(step) ? 'campaigned-early' : 'campaigned-without-cause')
+export const campaignWithoutQuorum: Extension = (step) => {
+  const isUsual = hasRole(step, 'PreCandidate') && hasStaleQuorum(step)
+  return campaign(step, isUsual ? 'campaigned-early' : 'campaigned-without-cause')
+}
+
+/** Starts an election for a pre-vote that arrives when the server is no longer a pre-candidate. */
+export const campaignOnLatePreVote = (step: PartialStep, m: FunctionValue) =>
+  typeOf(m) === 'PreVoteResponse' &&
+  field(m, 'voteGranted') === true &&
+  !hasRole(step, 'PreCandidate')
+    ? campaign(step, 'campaigned-without-cause')
     : undefined
+
+/**
+ * Returns a pre-candidate's last state as a candidate, if only a pre-vote has changed its state since.
+ * No action leads back to that state. Instead, the lines in between are read as those of a server that
+ * remained a candidate, which principle 1 allows to send any pre-vote message.
+ */
+const candidacyBeforePreVote = (step: PartialStep): PartialStep | undefined => {
+  const { context, server, state, view } = step
+  const { asCandidate, asFollower, asLeader } = context.terms.get(server, view.currentTerm) ?? {}
+  // A server that has led the term could otherwise win it twice, and replace its own entries.
+  if (!hasRole(step, 'PreCandidate') || !asCandidate || asFollower || asLeader) return undefined
+  const [then, now] = [asCandidate, state].map((each) => context.run('PreCampaign', [server], each))
+  return then && now && sameState(then.state, now.state)
+    ? after(step, { state: asCandidate, sends: [] })
+    : undefined
+}
+
+/** Counts a pre-candidate's real votes, if vote `m` of its current term lets it become leader. */
+export const countLateVotes = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
+  const { context, server, view } = step
+  const { vocabulary, sent } = context
+  const isVote = typeOf(m) === 'RequestVoteResponse' && field(m, 'voteGranted') === true
+  if (!isVote || field(m, 'term') !== view.currentTerm) return undefined
+  const grant = {
+    type: 'RequestVoteResponse',
+    dest: step.line.server,
+    term: view.currentTerm,
+    voteGranted: true,
+  } as const
+  const counted = vocabulary
+    .peersOf(server)
+    .map((j) => vocabulary.withDefaults({ ...grant, source: textOf(j) ?? '' }))
+    .filter((vote) => vote === m || sent.has(vote))
+    .reduce(
+      (at, vote) => at && take(at, 'pre-candidate-elected', 'HandleRequestVoteResponse', vote),
+      candidacyBeforePreVote(step),
+    )
+  return counted && context.run('BecomeLeader', [server], counted.state) && counted
+}
 
 /** Replaces an election timeout. With PreVote, it is usual for a candidate to skip the pre-vote. */
 export const campaignOnTimeout: Extension = (step) => {

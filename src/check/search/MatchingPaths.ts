@@ -55,8 +55,9 @@ const inferRoleChanges = (search: LineSearch, node: SearchNode): SearchNode => {
   const wanted =
     isPreCandidate(node) &&
     (search.line.state?.role === 'Candidate' || hasUnmatchedSend(node, 'RequestVoteRequest'))
-  const [candidate] = wanted ? attempt(search, node, 'BecomeCandidate') : []
-  return inferLeadership(search, candidate ?? node)
+  const candidates = wanted ? attempt(search, node, 'BecomeCandidate') : []
+  const logged = candidates.find(({ view }) => view.currentTerm === search.line.state?.currentTerm)
+  return inferLeadership(search, logged ?? candidates[0] ?? node)
 }
 
 /** Advances a leader's commitIndex to fit the logged commitIndex, lastApplied or leaderCommit. */

@@ -28,7 +28,7 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'new-server-without-configuration': ['Server.configuration-different'],
   'pre-vote-granted-despite-leader': ['vote-granted-freely'],
   'single-server-commits-no-op': ['entry-appended'],
-  'step-down-increments-term': ['stepped-down-without-cause'],
+  'step-down-increments-term': ['stepped-down'],
   'term-kept-after-denied-pre-vote': ['term-disregarded'],
   'term-starts-with-two-entries': ['HandleRequestVoteResponse.log-longer'],
   'timeout-now-before-catch-up': ['timeout-now-sent-early'],

@@ -9,6 +9,7 @@ import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.
 import { type Behavior, type TraceLines } from './traceLines.ts'
 import { COMMIT_CASES } from './commitCases.ts'
 import { ELECTION_CASES } from './electionCases.ts'
+import { ROLE_CASES } from './roleCases.ts'
 import { JOINT_CASES } from './jointCases.ts'
 import { PROGRESS_CASES } from './progressCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
@@ -16,6 +17,7 @@ import { REQUEST_CASES } from './requestCases.ts'
 
 const BEHAVIORS: Readonly<Record<string, Behavior>> = {
   ...ELECTION_CASES,
+  ...ROLE_CASES,
   ...REQUEST_CASES,
   ...JOINT_CASES,
   ...REPLICATION_CASES,

@@ -260,6 +260,24 @@ export const REQUEST_CASES = {
       },
     ],
   },
+  'no-op during a term': {
+    benign: ['entry-appended'],
+    suspicious: ['entry-appended-without-cause'],
+    cases: [
+      {
+        before: COMMITTED,
+        benign: [requestWithNoOp],
+        nearMiss: [{ ...requestWithNoOp, args: { v: 'x' } }],
+      },
+      {
+        variant: 'for a read',
+        header: { options: ['ReadIndex'] },
+        before: COMMITTED,
+        benign: [{ ...requestWithNoOp, action: 'BeginReadRound' }],
+        nearMiss: [act('s1', 'BeginReadRound', { logTail: { from: 3, entries: [entry(1)] } })],
+      },
+    ],
+  },
   'voter added after catch-up': {
     benign: ['change-postponed', 'entry-appended'],
     cases: [

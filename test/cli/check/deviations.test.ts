@@ -22,12 +22,12 @@ test('an unexplained deviation fails the check unless it is accepted', async (t)
 
 test('a report calls only a suspicious step safe, and ends with every name to accept', async (t) => {
   const { stdout } = await check(traceOf(RUNS.suspicious) + restart)
-  t.regex(stdout, /^run\.ndjson:5: conformance: deviates \(suspicious: campaigned-without-cause\)/)
-  t.regex(stdout, /\n {2}This step is proved safe, but it suggests a missing check /)
+  t.regex(stdout, /^run\.ndjson:5: conformance: deviates \(suspicious: terms-skipped\)/)
   t.regex(
     stdout,
-    /know it to be safe, pass --accept campaigned-without-cause,Restart\.role-Candidate\n/,
+    /\n {2}This step is proved safe, but it suggests a term that is incremented twice/,
   )
+  t.regex(stdout, /know it to be safe, pass --accept terms-skipped,Restart\.role-Candidate\n/)
   t.regex(stdout, /Other failing deviations:\n {4}run\.ndjson:6: Restart\.role-Candidate\n/)
   t.notRegex((await check(omitsOwnVote)).stdout, /proved safe/)
 })
@@ -36,7 +36,7 @@ test('several runs end with one --accept line, unless one of them is unsafe', as
   const runs = { a: omitsOwnVote, b: traceOf(RUNS.suspicious), c: omitsOwnVote }
   const { stdout } = await checkFiles(runs)
   const [, names = ''] = /^3 runs deviate\. .* --accept (\S+)$/m.exec(stdout) ?? []
-  t.is(names, `${name},campaigned-without-cause`)
+  t.is(names, `${name},terms-skipped`)
   t.like(await checkFiles(runs, '--accept', names), { code: 0 })
   const unsafe = readFileSync('traces/libraries/pysyncobj-0.3.11-169.ndjson', 'utf8')
   t.notRegex((await checkFiles({ ...runs, unsafe })).stdout, /runs deviate/)

@@ -69,7 +69,7 @@ export const RUNS = {
       sent: [{ ...response, dest: 's1', voteGranted: false }],
     },
   ],
-  /** `campaigned-without-cause` */
+  /** `terms-skipped` */
   suspicious: [...elected, { server: 's3', action: 'Timeout', state: { currentTerm: 7 } }],
   /** `Timeout.votedFor-cleared` */
   unexplained: [

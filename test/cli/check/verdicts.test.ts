@@ -16,7 +16,7 @@ const EXIT_CODES = [
   ['a suspicious deviation', traceOf(RUNS.suspicious), [1, 1, 0]],
   [
     'an accepted suspicious deviation',
-    traceOf(RUNS.suspicious, { accept: ['campaigned-without-cause'] }),
+    traceOf(RUNS.suspicious, { accept: ['terms-skipped'] }),
     [0, 0, 0],
   ],
   ['an unexplained deviation', traceOf(RUNS.unexplained), [1, 1, 0]],

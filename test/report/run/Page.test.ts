@@ -172,7 +172,7 @@ const FAILURES = [
   [
     'a suspicious deviation',
     RUNS.suspicious,
-    'conformance: deviates (suspicious: campaigned-without-cause)',
+    'conformance: deviates (suspicious: terms-skipped)',
     /^s3 has currentTerm = 7 \(expected 1\)/,
   ],
   [
