@@ -56,22 +56,19 @@ export const configOf = (seed: number, { options }: RequiredOptions): Simulation
 })
 
 /**
- * Yields trace lines until the simulation ends. An exception from the core also ends the trace,
- * like a panic in a real server.
+ * Yields steps until the simulation ends. An exception from the core also ends the run, like a
+ * panic in a real server.
  */
-export function* linesOf(config: SimulationConfig, faulty: Rules): Generator<TraceLine> {
-  const run = simulate(config, faulty)
-  for (;;) {
-    let next: ReturnType<typeof run.next>
-    try {
-      next = run.next()
-    } catch {
-      return
-    }
-    if (next.done === true) return
-    yield next.value.line
+export function* stepsOf(config: SimulationConfig, faulty: Rules) {
+  try {
+    yield* simulate(config, faulty)
+  } catch {
+    return
   }
 }
+
+export const linesOf = (config: SimulationConfig, faulty: Rules): readonly TraceLine[] =>
+  Array.from(stepsOf(config, faulty), ({ line }) => line)
 
 /** Checks one simulated run as `check` does by default. Returns a problem if it is unusable. */
 const checkSimulation = async (config: SimulationConfig, faulty: Rules) => {

@@ -1,0 +1,75 @@
+/** Simulates a short run of each mutant, and logs it with all fields and with fewer. */
+import { isDeepStrictEqual } from 'node:util'
+import { textSource } from '../../../src/check/runs/TraceSources.ts'
+import { termAt } from '../../../src/raft/Log.ts'
+import type { Server } from '../../../src/raft/Server.ts'
+import type { SimulationConfig } from '../../../src/sim/Config.ts'
+import { completeHeaderOf } from '../../../src/sim/Simulation.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { headerText, lineText } from '../../../src/trace/write.ts'
+import { configOf, linesOf, stepsOf } from '../../mutants/killByCheck.ts'
+import type { Mutant } from '../../mutants/Mutant.ts'
+import { mutants } from '../../mutants/mutants.ts'
+import type { PinnedRun } from './pinnedVerdicts.ts'
+
+const SEEDS = 3
+
+/** A run ends soon after the faulty step, so that most runs show a bug before it does damage. */
+const LINES_AFTER_FAULT = 20
+
+const correctRuns = new Map<string, readonly TraceLine[]>()
+
+const correctRun = (config: SimulationConfig): readonly TraceLine[] => {
+  const key = JSON.stringify(config)
+  const lines = correctRuns.get(key) ?? linesOf(config, {})
+  correctRuns.set(key, lines)
+  return lines
+}
+
+/** Returns the first run in which the mutant behaves differently from the core, if there is one. */
+const faultyRun = (mutant: Mutant) => {
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const config = configOf(seed, mutant)
+    const correct = correctRun(config)
+    const steps = [...stepsOf(config, mutant.replaces)]
+    const fault = steps.findIndex(({ line }, k) => !isDeepStrictEqual(line, correct[k]))
+    if (fault === -1) continue
+    const header = completeHeaderOf(config, { name: 'mutant' })
+    return { header, steps: steps.slice(0, fault + 1 + LINES_AFTER_FAULT) }
+  }
+  return undefined
+}
+
+/** Replaces a line's state with the six basic fields of the quick start. */
+const withBasicState = (
+  { digest: _digest, earlierDigests: _earlier, ...line }: TraceLine,
+  { currentTerm, votedFor, role, commitIndex, log }: Server,
+): TraceLine => ({
+  ...line,
+  state: {
+    currentTerm,
+    votedFor,
+    role: role._tag,
+    commitIndex,
+    lastLogIndex: log.length,
+    lastLogTerm: termAt(log, log.length) ?? 0,
+  },
+})
+
+const runOf = (name: string, header: TraceHeader, lines: readonly TraceLine[]): PinnedRun => ({
+  name,
+  sources: [textSource(name, [headerText(header), ...lines.map(lineText), ''].join('\n'))],
+})
+
+/** Yields two traces for each mutant that affects one of the simulations. */
+export function* mutantRuns(): Generator<PinnedRun> {
+  for (const mutant of mutants) {
+    const run = faultyRun(mutant)
+    if (run === undefined) continue
+    const { header, steps } = run
+    const complete = steps.map(({ line }) => line)
+    const basic = steps.map(({ line, server }) => withBasicState(line, server))
+    yield runOf(`${mutant.name}, complete`, header, complete)
+    yield runOf(`${mutant.name}, basic`, { ...header, complete: ['steps', 'received'] }, basic)
+  }
+}
