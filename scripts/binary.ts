@@ -94,7 +94,7 @@ const buildExecutable = async (): Promise<void> => {
   const files = EMBEDDED.flatMap(filesOf).filter((file) => !file.startsWith('spec/proof/'))
   writeFileSync(LIST, JSON.stringify(files))
   const embedded = Object.fromEntries(files.map((file) => [file, file] as const))
-  const assets = { 'files.json': LIST, ...embedded }
+  const assets = { 'files.json': LIST, 'program.cjs': BUNDLE, ...embedded }
   const settings = { main: BUNDLE, output: BLOB, disableExperimentalSEAWarning: true, assets }
   writeFileSync(SETTINGS, JSON.stringify(settings))
   run(process.execPath, '--experimental-sea-config', SETTINGS)

@@ -29,7 +29,8 @@ const originalUrls: Plugin = {
 rmSync(directory, { recursive: true, force: true })
 const { metafile } = await build({
   stdin: {
-    contents: "export { main } from './program.js'; export { nodeIo } from './io/nodeIo.js'",
+    contents:
+      "export { main, workerMain } from './program.js'; export { nodeIo } from './io/nodeIo.js'",
     resolveDir: 'build/src/cli',
   },
   outfile,

@@ -7,10 +7,11 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { Script } from 'node:vm'
 import type { nodeIo } from './io/nodeIo.ts'
-import type { main } from './program.ts'
+import type { main, workerMain } from './program.ts'
 
 export interface Program {
   readonly main: typeof main
+  readonly workerMain: typeof workerMain
   readonly nodeIo: typeof nodeIo
 }
 

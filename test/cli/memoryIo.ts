@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { isRight, left, right } from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import type { Problem } from '../../src/cli/Problem.ts'
 import { sanitizeLines } from '../../src/report/Sanitize.ts'
@@ -68,6 +68,7 @@ export const memoryIo = (
       )
     },
     isFile: (path) => Promise.resolve(files.has(path)),
+    isDirectory: async (path) => isRight(await io.listDirectory(path)),
     realPath: (path) => Promise.resolve(posix.resolve('/', path)),
     writeText: (path, text) => Promise.resolve(right(void files.set(path, text))),
     appendText: (path, text) =>
@@ -86,6 +87,10 @@ export const memoryIo = (
     runCopy: () => {
       throw new Error('memoryIo does not implement runCopy; pass it as an override')
     },
+    startWorker: () => {
+      throw new Error('memoryIo does not implement startWorker; pass it as an override')
+    },
+    maxWorkers: 0,
     stderrIsTerminal: false,
     width: 80,
     now: () => 0,

@@ -1,5 +1,6 @@
 /** Runs `check --follow` in a child process to check a cluster's traces as they are written. */
 import { spawn } from 'node:child_process'
+import { dirname } from 'node:path'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
@@ -37,7 +38,7 @@ export const startLiveChecker = async (
   })
   const ended = Promise.all([text(child.stdout), once(child, 'close')]).then(([report]) => {
     process.off('exit', kill)
-    const summary = report.replaceAll(`${traces.join(' + ')}: `, '').trimEnd()
+    const summary = report.replaceAll(`${dirname(traces[0] ?? '')}: `, '').trimEnd()
     status = {
       passed: child.exitCode === 0,
       // A crash also has exit code 1, but prints no report.

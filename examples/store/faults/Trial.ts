@@ -3,7 +3,7 @@
  * run: a search for lost writes, the Porcupine linearizability checker, and `check --follow`.
  */
 import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { run } from '../../../scripts/running/Process.ts'
@@ -167,7 +167,7 @@ const requireAllRules = async (traces: readonly string[]) => {
     ...args,
     ...traces,
   ])
-  const summary = output.replaceAll(`${traces.join(' + ')}: `, '').trimEnd()
+  const summary = output.replaceAll(`${dirname(traces[0] ?? '')}: `, '').trimEnd()
   return { passed: status === 0, summary, foundAfterSeconds: undefined }
 }
 

@@ -1,8 +1,8 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { TraceProblem } from '../../trace/lines.ts'
-import { type OpenTrace, openTrace } from '../../trace/read.ts'
+import type { Lines, TraceProblem } from '../../trace/lines.ts'
+import { type NumberedLine, type OpenTrace, openTrace } from '../../trace/read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }
@@ -19,6 +19,8 @@ export interface TraceSource {
   readonly open: () => Opened
   /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
   readonly peek?: () => Opened
+  /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
+  readonly decoded?: OpenTrace
 }
 
 const CHUNK_BYTES = 1 << 16
@@ -70,7 +72,9 @@ export const pipeSource = async (
 export const openSource = async ({
   file,
   open,
+  decoded,
 }: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
+  if (decoded !== undefined) return E.right(decoded)
   const bytes = await open()
   if (E.isLeft(bytes)) return bytes
   return pipe(
@@ -79,11 +83,32 @@ export const openSource = async ({
   )
 }
 
+const MAX_DECODED_BYTES = 1 << 19
+
+/**
+ * Decodes a short trace once for all the passes of a check. Returns the source unchanged if it is
+ * long, still growing, or has no valid header.
+ */
+export const decodeIfShort = async (source: TraceSource): Promise<TraceSource> => {
+  const bytes = source.peek === undefined ? await source.open() : undefined
+  if (bytes === undefined || E.isLeft(bytes)) return source
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const chunk of bytes.right) {
+    size += chunk.length
+    if (size > MAX_DECODED_BYTES) return source
+    chunks.push(chunk)
+  }
+  const trace = await openTrace(replay(chunks))
+  if (E.isLeft(trace)) return source
+  const batches: Lines<NumberedLine>[] = []
+  for await (const batch of trace.right.batches) batches.push(batch)
+  return { ...source, decoded: { ...trace.right, batches } }
+}
+
 /** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
-export const forScanning = (source: TraceSource): TraceSource => ({
-  file: source.file,
-  open: source.peek ?? source.open,
-})
+export const forScanning = (source: TraceSource): TraceSource =>
+  source.peek === undefined ? source : { file: source.file, open: source.peek }
 
 /** Yields the lines of a source up to its first error. The check itself reports that error. */
 export async function* scanLines(source: TraceSource) {

@@ -22,7 +22,7 @@ import {
   stopAtObstacle,
 } from './obstacles.ts'
 import { searchInCausalOrder } from './outOfOrder.ts'
-import { locate, type RunFiles } from './perServerRun.ts'
+import { locate, mapFiles, type RunFiles } from './perServerRun.ts'
 import { openRun, readInStep, type RunReader } from './RunReader.ts'
 import {
   createRunSearch,
@@ -31,7 +31,7 @@ import {
   type SearchDetails,
 } from './searchRun.ts'
 import { createTolerantMonitor } from './tolerantMonitor.ts'
-import { type InputProblem, scanLines } from './TraceSources.ts'
+import { decodeIfShort, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
   /** Runs only the safety monitor. */
@@ -66,6 +66,12 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly impossibleAt?: TraceLocation | undefined
   /** The unknown events of etcd logs. */
   readonly skipped: readonly SkippedLine[]
+}
+
+const withShortFilesDecoded = async (run: RunFiles): Promise<RunFiles> => {
+  const decoded = new Map<TraceSource, TraceSource>()
+  for (const { source } of run.files) decoded.set(source, await decodeIfShort(source))
+  return mapFiles(run, (source) => decoded.get(source) ?? source)
 }
 
 /** Returns the header with the options that it and its lines imply, and with the caller's names added. */
@@ -209,7 +215,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
   const second = readsTwice
     ? await readRun(
         run,
-        () => undefined,
+        () => options.onProgress?.(events),
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
     : ignored
@@ -256,8 +262,9 @@ export const checkRun = async (
   given: RunFiles,
   options: RunOptions,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
-  const header = await resolveHeader(given, options)
-  const run = { ...given, header }
+  const decoded = options.waitForMore ? given : await withShortFilesDecoded(given)
+  const header = await resolveHeader(decoded, options)
+  const run = { ...decoded, header }
   const problem = findSetupProblem(run, options)
   if (problem !== undefined) return E.left(problem)
   const { accept = [], waive = [] } = header

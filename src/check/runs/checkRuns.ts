@@ -8,6 +8,7 @@ import { findPolicyError } from '../Verdict.ts'
 import { type CheckedRun, checkRun, type RunOptions } from './checkRun.ts'
 import { groupIntoRuns, type GroupingOptions, type NamedRun } from './grouping.ts'
 import { splitIntoGroups } from './groups.ts'
+import type { RunFiles } from './perServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 
 export type CheckRunsOptions = RunOptions & GroupingOptions
@@ -15,6 +16,8 @@ export type CheckRunsOptions = RunOptions & GroupingOptions
 /** A run that has not been checked yet. */
 export interface PendingRun {
   readonly name: string
+  /** Absent if the files do not form a valid run. */
+  readonly run?: RunFiles
   /** Resolves to the run's result, or to a problem if its input is invalid. */
   readonly check: () => Promise<E.Either<InputProblem, CheckedRun>>
 }
@@ -37,6 +40,7 @@ export const checkRuns = async (
   return E.right(
     runs.map(({ name, run }) => ({
       name,
+      ...(E.isRight(run) && { run: run.right }),
       check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, options)),
     })),
   )

@@ -65,7 +65,7 @@ const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
     ),
   }))
 
-const combine = (files: readonly Previewed[]): E.Either<InputProblem, RunFiles> =>
+const combine = (files: readonly Previewed[]) =>
   pipe(
     files,
     E.traverseArray(({ preview }) => preview),
@@ -114,11 +114,35 @@ const split = (files: readonly Previewed[]): Groups => {
   return [...runs, others.flat()].flatMap(split)
 }
 
-const asOneRun = (files: readonly Previewed[]): Grouped =>
-  pipe(
-    combine(files),
-    E.map((run) => [{ name: run.name, run: E.right(run) }]),
+const directoryOf = (path: string): string => path.replace(/(^|[\\/])[^\\/]*$/, '')
+
+/** Returns the deepest directory that contains all paths, or '' if they name none. */
+const commonDirectory = (paths: readonly string[]): string => {
+  const containsAll = (directory: string): boolean =>
+    paths.every((path) => path.startsWith(`${directory}/`) || path.startsWith(`${directory}\\`))
+  let directory = directoryOf(paths[0] ?? '')
+  while (directory !== '' && !containsAll(directory)) directory = directoryOf(directory)
+  return directory
+}
+
+/** Names a run by its directory, or by its files if that directory also has another run's files. */
+const nameOf = (group: readonly Previewed[], all: readonly Previewed[]): string => {
+  const paths = group.map(({ file }) => file)
+  const directory = commonDirectory(paths)
+  const isShared = all.some(
+    ({ file }) =>
+      file.startsWith(directory) && directoryOf(file) === directory && !paths.includes(file),
   )
+  return paths.length === 1 || directory === '' || isShared ? paths.join(' + ') : directory
+}
+
+const asOneRun = (files: readonly Previewed[]): Grouped => {
+  const name = nameOf(files, files)
+  return pipe(
+    combine(files),
+    E.map((run) => [{ name, run: E.right({ ...run, name }) }]),
+  )
+}
 
 /** Returns the runs in the order of their first files. A problem names the files of its run. */
 const detectRuns = (files: readonly Previewed[]): Grouped => {
@@ -126,13 +150,15 @@ const detectRuns = (files: readonly Previewed[]): Grouped => {
   if (groups.length === 1) return asOneRun(files)
   const runsOf = (group: readonly Previewed[]): readonly NamedRun[] => {
     if (group.length === 1) return asSeparateRuns(group)
-    const name = group.map(({ file }) => file).join(' + ')
-    return [
-      {
-        name,
-        run: E.mapLeft((problem: InputProblem) => ({ file: name, ...problem }))(combine(group)),
-      },
-    ]
+    const name = nameOf(group, files)
+    const run = pipe(
+      combine(group),
+      E.bimap(
+        (problem) => ({ file: name, ...problem }),
+        (combined) => ({ ...combined, name }),
+      ),
+    )
+    return [{ name, run }]
   }
   return E.right(
     files.flatMap((file) => groups.filter(([first]) => first === file).flatMap(runsOf)),

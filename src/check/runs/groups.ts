@@ -9,7 +9,7 @@ import { jsonValue } from '../../trace/Json.ts'
 import { linesOf } from '../../trace/lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { NamedRun } from './grouping.ts'
-import type { RunFile } from './perServerRun.ts'
+import { mapFiles, type RunFile } from './perServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the files are reread for every group. */
@@ -77,7 +77,7 @@ async function* filterGroup(
 }
 
 /** Returns a source in which the lines of every Raft group other than `group` are blank. */
-const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource => ({
+export const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource => ({
   file,
   open: async () =>
     E.map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await open()),
@@ -93,14 +93,7 @@ export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRu
   if (groups.length === 0) return [named]
   return groups.map((group) => {
     const name = `${run.name}, group ${group}`
-    const only = (file: RunFile): RunFile => ({
-      ...file,
-      source: sourceForGroup(file.source, group),
-    })
-    const [first, ...others] = run.files
-    return {
-      name,
-      run: E.right({ ...run, name, group, files: [only(first), ...others.map(only)] }),
-    }
+    const filtered = mapFiles(run, (source) => sourceForGroup(source, group))
+    return { name, run: E.right({ ...filtered, name, group }) }
   })
 }

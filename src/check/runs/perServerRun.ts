@@ -37,19 +37,19 @@ export const previewOf = (
   return { source, file: source.file, header, servers, otherSenders }
 }
 
-export interface RunFile {
-  readonly source: TraceSource
+export interface RunFile<Source = TraceSource> {
+  readonly source: Source
   /** The only server whose lines the file may contain, if each server has its own file. */
   readonly server?: string
 }
 
 /** The files of one run: a single file, or one per server. */
-export interface RunFiles {
-  /** The name for reports, such as `run.ndjson` or `s1.ndjson + s2.ndjson`. */
+export interface RunFiles<Source = TraceSource> {
+  /** The name for reports, such as `run.ndjson`, `traces/run1` or `s1.ndjson + s2.ndjson`. */
   readonly name: string
   /** The header of the single file, or the combined header of the per-server files. */
   readonly header: TraceHeader
-  readonly files: readonly [RunFile, ...RunFile[]]
+  readonly files: readonly [RunFile<Source>, ...RunFile<Source>[]]
   /** The Raft group whose lines the run consists of, if the lines name groups. */
   readonly group?: string
   readonly initialStates?: DeclaredStates
@@ -60,6 +60,13 @@ export interface RunFiles {
  * do, the server's own file is preferred.
  */
 type DeclaredStates = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
+
+/** Returns the run with the source of each file replaced. */
+export const mapFiles = <A, B>(run: RunFiles<A>, replace: (source: A) => B): RunFiles<B> => {
+  const [first, ...others] = run.files
+  const replaced = (file: RunFile<A>): RunFile<B> => ({ ...file, source: replace(file.source) })
+  return { ...run, files: [replaced(first), ...others.map(replaced)] }
+}
 
 /** Returns the file and line of a server's line. Line 1 is the header that declares its state. */
 export const locate = (
@@ -181,7 +188,7 @@ const missingAmong = (absent: readonly string[], files: readonly TracePreview[])
  */
 export const combineIntoRun = (
   given: readonly TracePreview[],
-): E.Either<InputProblem, RunFiles> => {
+): E.Either<InputProblem, Omit<RunFiles, 'name'>> => {
   const completion = etcdHeaderCompletion(given.map(({ header }) => header))
   if (E.isLeft(completion)) return E.left({ message: completion.left })
   const files = withAllServers(
@@ -226,7 +233,6 @@ export const combineIntoRun = (
   const accept = files.flatMap(({ header }) => header.accept ?? [])
   const waive = files.flatMap(({ header }) => header.waive ?? [])
   return E.right({
-    name: files.map(({ file }) => file).join(' + '),
     header: {
       ...withInitial(first.header, declared.right),
       ...(accept.length > 0 && { accept }),

@@ -1,7 +1,7 @@
 /** Checks the runs that are named on the command line, for `check` and `progress`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
+import { checkRuns, type CheckRunsOptions } from '../../check/runs/checkRuns.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { plural } from '../../report/Format.ts'
 import { EXIT_INVALID_INPUT, type ExitCode, mostSevere } from '../ExitCode.ts'
@@ -12,6 +12,7 @@ import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../traceFiles.ts'
 import { validateCauseFile, writeCauseFile } from './causeFile.ts'
 import { follow } from './follow.ts'
+import { createRunPool } from './parallelRuns.ts'
 
 export type CheckFilesOptions = CheckRunsOptions &
   CommonOptions & { readonly cause?: string; readonly follow?: boolean }
@@ -36,24 +37,22 @@ interface Presenter {
 const LINE_NOT_CHECKED =
   'cannot explain this line because it is not an event that the checker processed; choose an event before the line where checking stopped'
 
-/** Checks one run and writes the files that the options request. */
-const checkOne = async (
+/** Writes the files that the options request for a checked run. */
+const finishRun = async (
   io: Io,
-  { name, check }: PendingRun,
+  name: string,
+  checked: E.Either<Problem, ReportedRun>,
   options: CheckFilesOptions,
 ): Promise<E.Either<Problem, ReportedRun>> => {
-  const started = io.now()
-  const checked = await check()
   if (E.isLeft(checked)) return checked
   // In a trace with several Raft groups, the line belongs to only one of the runs.
   const { explanation, run } = checked.right
   if (options.explain !== undefined && explanation === undefined && run.group === undefined)
     return E.left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
-  const seconds = (io.now() - started) / 1000
-  if (options.cause === undefined) return E.right({ ...checked.right, seconds })
+  if (options.cause === undefined) return checked
   return pipe(
     await writeCauseFile(io, options.cause, checked.right, options),
-    E.map((written) => ({ ...checked.right, seconds, written })),
+    E.map((written) => ({ ...checked.right, written })),
   )
 }
 
@@ -77,7 +76,10 @@ export const checkEach = async (
   { exit, show, toJson, summarize, report }: Presenter,
 ): Promise<ExitCode> => {
   const status = statusLine(io)
-  const onProgress = (events: number) => status.update(() => `${plural(events, 'event')} read`)
+  const onProgress = (events: number) => {
+    status.update(() => `${plural(events, 'event')} read`)
+    pool.grow()
+  }
   const runs = await (options.follow
     ? follow(io, paths, options)
     : runsIn(io, paths, { ...options, onProgress }))
@@ -86,11 +88,17 @@ export const checkEach = async (
   if (invalid) return reportProblem(io, options, invalid)
 
   const results: RunOutcome[] = []
-  for (const run of runs.right) {
-    const outcome = await checkOne(io, run, options).finally(status.clear)
-    results.push({ file: run.name, outcome })
-    if (E.isLeft(outcome)) io.stderr(showProblem(outcome.left))
-    else if (!options.json) await io.stdout(show(outcome.right))
+  const pool = await createRunPool(io, runs.right, options)
+  try {
+    for (const [index, run] of runs.right.entries()) {
+      const checked = await pool.resultOf(index).finally(status.clear)
+      const outcome = await finishRun(io, run.name, checked, options)
+      results.push({ file: run.name, outcome })
+      if (E.isLeft(outcome)) io.stderr(showProblem(outcome.left))
+      else if (!options.json) await io.stdout(show(outcome.right))
+    }
+  } finally {
+    await pool.close()
   }
   const documentOf = ({ file, outcome }: RunOutcome) =>
     E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)

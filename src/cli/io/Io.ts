@@ -15,6 +15,7 @@ export type Io = {
   /** Opens a file for reading in chunks, for files that may not fit in memory. */
   readonly openFile: (path: string) => Promise<Either<Problem, AsyncIterable<Uint8Array>>>
   readonly isFile: (path: string) => Promise<boolean>
+  readonly isDirectory: (path: string) => Promise<boolean>
   /** Returns the absolute path without symbolic links. The file does not have to exist. */
   readonly realPath: (path: string) => Promise<string>
   /** Writes a file atomically, so that readers never see partial contents. */
@@ -64,6 +65,10 @@ export type Io = {
    * standard output when it has exited. Aborting `signal` terminates it.
    */
   readonly runCopy: (args: readonly string[], signal: AbortSignal) => Promise<string>
+  /** Starts a thread that runs `workerMain` with a copy of `task`. */
+  readonly startWorker: (task: unknown, onMessage: (message: unknown) => void) => WorkerThread
+  /** The number of such threads for which the machine has cores and memory. */
+  readonly maxWorkers: number
 
   /** The command that invokes this program, for use in messages. */
   readonly program: string
@@ -77,6 +82,12 @@ export type Io = {
   readonly peakMemory: () => number
   /** Returns the used size of the JavaScript heap and the size at which Node aborts, in bytes. */
   readonly heap: () => { readonly used: number; readonly limit: number }
+}
+
+export type WorkerThread = {
+  /** Resolves to the exit code after the last message, even if the thread has failed. */
+  readonly exited: Promise<number>
+  readonly terminate: () => Promise<unknown>
 }
 
 export type Watch = {

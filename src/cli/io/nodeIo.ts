@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from 'node:fs'
 import { appendFile, open, readFile, readdir, realpath, stat } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { basename, dirname, resolve } from 'node:path'
@@ -17,6 +18,7 @@ import { createFiles } from './newFiles.ts'
 import { showProblem, type Problem } from '../Problem.ts'
 import { problemOfSystemError } from './systemError.ts'
 import { watch } from './watch.ts'
+import { maxWorkers, workerStarter } from './workerThread.ts'
 import { notUtf8, decodeUtf8 } from '../../trace/lines.ts'
 
 /** The package's root directory, found from this module's path, `build/src/cli/io/nodeIo.js`. */
@@ -39,13 +41,17 @@ const decode = (file: string, bytes: Uint8Array): E.Either<Problem, string> =>
 
 const CHUNK_BYTES = 1 << 18
 
+async function* asOneChunk(bytes: Uint8Array): AsyncIterable<Uint8Array> {
+  if (bytes.length > 0) yield await Promise.resolve(bytes)
+}
+
 /** Opens a file as a stream of chunks. Throws immediately if it is missing or is a directory. */
 const openChunks = async (path: string): Promise<AsyncIterable<Uint8Array>> => {
+  const stats = statSync(path)
+  if (stats.isDirectory()) throw Object.assign(new Error('is a directory'), { code: 'EISDIR' })
+  // A suite has hundreds of small files, and a stream takes longer to set up than they take to read.
+  if (stats.isFile() && stats.size <= CHUNK_BYTES) return asOneChunk(readFileSync(path))
   const handle = await open(path)
-  if ((await handle.stat()).isDirectory()) {
-    await handle.close()
-    throw Object.assign(new Error('is a directory'), { code: 'EISDIR' })
-  }
   return handle.createReadStream({ highWaterMark: CHUNK_BYTES })
 }
 
@@ -56,6 +62,12 @@ const isFile = async (path: string): Promise<boolean> => {
     return false
   }
 }
+
+const isDirectory = (path: string): Promise<boolean> =>
+  stat(path).then(
+    (stats) => stats.isDirectory(),
+    () => false,
+  )
 
 const realPath = (path: string): Promise<string> =>
   realpath(path)
@@ -105,6 +117,7 @@ const fileOperations = (cwd: string) => {
         E.map((names) => names.toSorted()),
       ),
     isFile: (path: string) => isFile(at(path)),
+    isDirectory: (path: string) => isDirectory(at(path)),
     realPath: (path: string) => realPath(at(path)),
     appendText: (path: string, text: string) => attempt(path, () => appendFile(at(path), text)),
     createText: (path: string) => createText(path, at(path)),
@@ -126,6 +139,8 @@ export const nodeIo = (): Io => {
     ...fileOperations(process.cwd()),
     spawnAdapter,
     runCopy,
+    startWorker: workerStarter(new URL('../worker.js', import.meta.url)),
+    maxWorkers: maxWorkers(),
     watch,
     stdout: (lines) => writeAndWait(sanitizeLines(lines)),
     stderr: (lines) => void process.stderr.write(sanitizeLines(lines)),

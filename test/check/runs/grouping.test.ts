@@ -45,7 +45,7 @@ const groupings = (files: Files) =>
       if (E.isLeft(runs)) return runs.left.message
       return runs.right
         .map(({ name, run }) =>
-          E.isLeft(run) && name.includes(' + ')
+          E.isLeft(run) && !(name in files)
             ? `${sorted(run.left.file ?? '')}: ${run.left.message.replace(/,.*/, '')}`
             : sorted(name),
         )
@@ -131,11 +131,11 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   ],
   'each run has a directory for each server': [
     { '1/a/t': a, '1/b/t': b, '1/c/t': c, '2/a/t': a, '2/b/t': b, '2/c/t': c },
-    ['1/a/t + 1/b/t + 1/c/t', '2/a/t + 2/b/t + 2/c/t'],
+    ['1', '2'],
   ],
   'one directory lacks a file': [
     { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
-    ['1/a + 1/b: no trace file for c', '2/a + 2/b + 2/c'],
+    ['1: no trace file for c', '2'],
   ],
 }
 

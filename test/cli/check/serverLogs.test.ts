@@ -93,8 +93,8 @@ test('per-server files are grouped into runs by directory', async (t) => {
   })
   t.deepEqual(stdout.match(/^\S.*conforms/gm), [
     'sample.ndjson: conformance: conforms',
-    'a/s1.ndjson + a/s2.ndjson: conformance: conforms',
-    'b/s1.ndjson + b/s2.ndjson: conformance: conforms',
+    'a: conformance: conforms',
+    'b: conformance: conforms',
   ])
   t.is(code, 0)
 })
