@@ -3,13 +3,13 @@
  * guards. A leader may refuse such a request, ignore it or queue it. The request is then *withheld*.
  */
 import { observedLastIndex } from '../check/observed/Observation.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, reportedState, type ScheduleView } from './Schedule.ts'
 import { termAt } from './search/Situations.ts'
+import { sameObserved } from './sameObserved.ts'
 
 /** Returns true if the input asks for a membership change that would make sense at another time. */
 const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {
@@ -114,7 +114,7 @@ export const sideEffectsOf = (
   const fields = LASTING_FIELDS.filter((field) => state[field] !== undefined)
   const isUnchanged =
     lastIndexIn(state, before) !== undefined &&
-    fields.every((field) => sameStructure(state[field], before[field]))
+    fields.every((field) => sameObserved(state[field], before[field]))
   return isUnchanged ? undefined : Object.fromEntries(fields.map((field) => [field, state[field]]))
 }
 

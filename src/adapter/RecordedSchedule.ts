@@ -39,6 +39,7 @@ import {
   wasForbidden,
   withheldBefore,
 } from './Transcript.ts'
+import { sameObserved } from './sameObserved.ts'
 
 /** The input for a trace line, or the reason that the line has none. */
 type Translation = AdapterInput | 'automatic' | 'skipped'
@@ -139,7 +140,7 @@ const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): b
   before !== undefined &&
   namesOf(before).join() === 'UpdateTerm' &&
   before.server === line.server &&
-  JSON.stringify(before.message) === JSON.stringify(line.message)
+  sameObserved(before.message, line.message)
 
 /** Repeats the requests that the server withheld before a line. Returns the number that it had to skip. */
 function* repeatWithheld(view: ScheduleView, line: TraceLine, next?: TraceLine): Inputs<number> {

@@ -1,11 +1,11 @@
 /** A schedule chooses the inputs of a run. This module defines its view of the run. */
 import type { ElectionView } from '../check/state/ElectionView.ts'
 import { isPossible } from '../mapping/Correspondence.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { Options, ServerId } from '../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
+import { sameObserved } from './sameObserved.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
 export interface AdapterNetwork {
@@ -33,7 +33,7 @@ export const isSameKind = (a: ObservedMessage, b: ObservedMessage): boolean =>
 export const distance = (a: ObservedMessage, b: ObservedMessage): number => {
   const fields = new Map<string, unknown>(Object.entries(b))
   return Object.entries(a).filter(
-    ([key, value]) => fields.has(key) && !sameStructure(value, fields.get(key)),
+    ([key, value]) => fields.has(key) && !sameObserved(value, fields.get(key)),
   ).length
 }
 

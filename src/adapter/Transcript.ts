@@ -21,6 +21,7 @@ import {
   HEARTBEAT_ACTIONS,
   type ScheduleView,
 } from './Schedule.ts'
+import { sameObserved } from './sameObserved.ts'
 
 /** Returns the header of a run in which every step and every delivery is a request to the adapter. */
 export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHeader => ({
@@ -212,7 +213,7 @@ export const createTranscript = (
 
 /** Returns true if a step sent nothing, and left the state as the previous response reported it. */
 export const hasNoEffect = (before: StepResponse | undefined, after: StepResponse): boolean =>
-  after.sent.length === 0 && JSON.stringify(after.state) === JSON.stringify(before?.state)
+  after.sent.length === 0 && sameObserved(after.state, before?.state)
 
 /** Returns an error message if a response does not make a valid trace line, and undefined if it does. */
 export const findInvalidLine = ({ servers }: TraceHeader, line: TraceLine): string | undefined => {

@@ -16,6 +16,7 @@ import { showRecovery } from './Recovery.ts'
 import { showSection } from './ReportSection.ts'
 import { safetySection } from './Safety.ts'
 import { showTextChart } from './TextChart.ts'
+import { sameObserved } from '../adapter/sameObserved.ts'
 
 export interface SavedFinding extends FuzzFinding {
   /** The trace file that the line numbers refer to. Absent if the process failed in `init`. */
@@ -76,9 +77,7 @@ const showCheckResults = ({ header, lines, results }: RunResult, context: Findin
 const showIgnoredMessage = ({ lines }: RunResult): readonly string[] => {
   const last = lines.at(-1)
   const before = lines.slice(0, -1).findLast(({ server }) => server === last?.server)
-  return last?.message &&
-    last.sent?.length === 0 &&
-    JSON.stringify(last.state) === JSON.stringify(before?.state)
+  return last?.message && last.sent?.length === 0 && sameObserved(last.state, before?.state)
     ? [`${last.server} ignored the message. If that is intended, respond with {"lost":"REASON"}.`]
     : []
 }

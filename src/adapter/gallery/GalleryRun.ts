@@ -24,6 +24,7 @@ import {
   testForBugs,
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
+import { sameObserved } from '../sameObserved.ts'
 
 /** A test that observed its bug's symptom, or in which the process crashed or hung. */
 export interface FailedGalleryTest {
@@ -123,7 +124,7 @@ export const withoutIdleTimeouts = (spec: CompiledSpec, run: RunResult): RunResu
     const before = lines.findLast((line) => line.server === server)?.state
     const context = { reportedState: before ?? state ?? {}, automaticActions: new Set<never>() }
     return (
-      (before === undefined || JSON.stringify(state) === JSON.stringify(before)) &&
+      (before === undefined || sameObserved(state, before)) &&
       checker.enables({ server, action }, context) === 'never'
     )
   }
