@@ -124,6 +124,31 @@ const findMalformed = (
   return requests.length === 1 ? unsent.find(({ reasons }) => reasons.length === 0) : undefined
 }
 
+/** The number of a blocked sender's lines that `isExplainedLater` checks at most. */
+const MAX_TRIAL_LINES = 100
+
+/**
+ * Returns true if a blocked line would match once its sender had taken its next steps, even if those
+ * steps deviate. Leaves the checker unchanged.
+ */
+const isExplainedLater = (
+  checker: Checker,
+  { line: { line } }: BlockedServer,
+  sender: BlockedServer,
+): boolean => {
+  const saved = checker.save()
+  const term = line.message?.term ?? Infinity
+  let isExplained = false
+  for (const next of [sender.line, ...sender.later.slice(0, MAX_TRIAL_LINES - 1)]) {
+    if (lowestTerm(checker, sender.server) > term || checker.advance(next).stop !== undefined) break
+    isExplained = checker.lookAhead(line, 'benign').explained
+    if (isExplained) break
+  }
+  saved.restore()
+  saved.release()
+  return isExplained
+}
+
 /**
  * Chooses the line to report when every server with lines left is blocked. In order of preference:
  *
@@ -133,7 +158,7 @@ const findMalformed = (
  *
  * @param blocked The blocked servers. Must not be empty.
  */
-export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
+export const assignBlame = (checker: Checker, blocked: readonly BlockedServer[]): Blame => {
   const senderOf = ({ line }: BlockedServer): BlockedServer | undefined =>
     blocked.find(({ server }) => server === line.line.message?.source)
   const blamed = ({ server }: BlockedServer): Blame => ({ server, cycle: [] })
@@ -163,7 +188,15 @@ export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
   const [wrong, another] = cycle.filter(({ wasSent }) => wasSent)
   if (wrong !== undefined && another === undefined) return blamed(wrong)
   const malformed = findMalformed(cycle, waits)
-  if (malformed !== undefined) return blamed(malformed)
+  if (malformed !== undefined) {
+    // The request may only look malformed because its sender is blocked before the line that appends
+    // its entry, for example at a vote that was never cast. The fault is then with that vote.
+    const suspects = new Set([malformed, ...cycle])
+    const unexplained = [...suspects].find(
+      (one) => !isExplainedLater(checker, one, senderOf(one) as BlockedServer),
+    )
+    return blamed(unexplained ?? malformed)
+  }
   return {
     server: cycle[0]?.server ?? '',
     cycle: cycle.flatMap((one) => waits.get(one) ?? []),

@@ -10,28 +10,19 @@
  *
  * A line that could have received one of several messages waits until no other server can advance.
  * If several lines are waiting, the merge picks one and checks it against the messages sent so far.
- * If that choice leads to a deviation, the merge backtracks and postpones the line until another
- * matching message has been sent.
+ * If that choice leads to a deviation that fails the run, the merge backtracks and postpones the line
+ * until another matching message has been sent.
  *
  * If every interleaving deviates, the merge continues with the one that matched the most lines.
  */
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { deviationNamesOf } from '../deviations/DeviationNames.ts'
-import { assignBlame, type BlockedServer, describeBlocked } from './Blame.ts'
+import { assignBlame } from './Blame.ts'
 import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
+import { type LogCursor, lookAhead, readHead, type ServerLog } from './LogCursor.ts'
 import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
-
-/** One server's trace file, read lazily. In this module, "log" never means the Raft log. */
-export interface ServerLog {
-  readonly server: string
-  /**
-   * Returns the next line, or undefined at the end. A log that is still being written may return
-   * more lines on later calls.
-   */
-  readonly next: () => Promise<NumberedLine | undefined>
-}
 
 export interface MergeLimits {
   /** Maximum number of backtracks. The count restarts after each deviation. */
@@ -42,18 +33,8 @@ export interface MergeLimits {
 
 export const mergeLimits: MergeLimits = { retries: 1_000, lines: 10_000 }
 
-interface LogCursor {
-  readonly log: ServerLog
-  /** A stack of the lines that were read but not yet checked, with the next line on top. */
-  readonly ahead: NumberedLine[]
-  /** The number of lines of this log that have been checked. */
-  checked: number
-  waiting: {
-    readonly line: NumberedLine
-    readonly sender: LogCursor | undefined
-    since: number
-  } | null
-}
+/** The number of backtracks after which a benign deviation is suspected of causing a failure. */
+const RETRIES_PAST_BENIGN = 20
 
 /** A backtracking point, where one line was checked although another server could also advance. */
 interface ChoicePoint {
@@ -90,7 +71,9 @@ interface MergeState {
   readonly checker: Checker
   readonly onLine: MergeOptions['onLine']
   /** The accepted deviations, and the benign ones that the run is known to have. */
-  readonly expected: Set<string>
+  readonly expected: ReadonlySet<string>
+  /** True if the merge also backtracks at a benign deviation that is not yet expected. */
+  avoidsBenign: boolean
   readonly ended: EndedLogs
   readonly cursors: readonly LogCursor[]
   readonly limits: MergeLimits
@@ -114,12 +97,6 @@ interface MergeState {
   furthest: FailedInterleaving | undefined
 }
 
-const readHead = async ({ log, ahead }: LogCursor): Promise<NumberedLine | undefined> => {
-  const read = await log.next()
-  if (read !== undefined) ahead.push(read)
-  return read
-}
-
 const forgetOldest = (run: MergeState): void => {
   const { choices, taken } = run
   const begin = run.checked - taken.length
@@ -136,10 +113,11 @@ const forgetOldest = (run: MergeState): void => {
 }
 
 const isExpected = (
-  { expected }: MergeState,
+  { expected, avoidsBenign }: MergeState,
   { benign, suspicious, divergence }: CheckedLine,
 ): boolean =>
-  [...benign, ...suspicious].every((name) => expected.has(name)) &&
+  (!avoidsBenign || benign.every((name) => expected.has(name))) &&
+  suspicious.every((name) => expected.has(name)) &&
   (divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
 
 /**
@@ -286,28 +264,6 @@ const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | und
   return checkHead(run, cursor)
 }
 
-/**
- * Describes a blocked server, reading ahead up to `maxLines` lines without checking them. Returns
- * undefined if the log has no lines left.
- */
-const lookAhead = async (
-  checker: Checker,
-  cursor: LogCursor,
-  maxLines: number,
-): Promise<BlockedServer | undefined> => {
-  const { log, ahead } = cursor
-  const line = ahead.at(-1)
-  if (line === undefined) return undefined
-  const read: NumberedLine[] = []
-  let next: NumberedLine | undefined = line
-  while (ahead.length + read.length < maxLines && next !== undefined) {
-    next = await log.next()
-    if (next !== undefined) read.push(next)
-  }
-  ahead.unshift(...read.reverse())
-  return describeBlocked(checker, line, ahead.slice(0, -1).reverse(), next === undefined)
-}
-
 /** Chooses the line at fault when no server can advance, and returns the result of `checkHead`. */
 const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const { checker, cursors, limits } = run
@@ -320,7 +276,10 @@ const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const [first] = waiting
   if (first !== undefined && waiting.length === blocked.length)
     return checkHead(run, cursorOf(first.server), (checked) => run.ended.excuse(first, checked))
-  const { server, cycle } = assignBlame(blocked.filter((one) => !waiting.includes(one)))
+  const { server, cycle } = assignBlame(
+    checker,
+    blocked.filter((one) => !waiting.includes(one)),
+  )
   const reason = { _tag: 'Circle', waits: cycle } as const
   return checkHead(run, cursorOf(server), (checked) => {
     const { divergence } = checked
@@ -354,12 +313,24 @@ const backtrack = (run: MergeState, choice: ChoicePoint): void => {
   run.retries++
 }
 
-/** Replays the interleaving that matched the most lines, and gives up all alternatives to it. */
-const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void => {
+/** Rolls back to the oldest choice point, and discards all choice points. */
+const undoChoices = (run: MergeState): void => {
   const { first } = run
   if (first !== undefined) rollBackTo(run, first)
   for (const choice of [first, ...run.choices.splice(0)]) choice?.saved.release()
   run.first = undefined
+}
+
+/** Forgets the interleavings that have failed. */
+const resetSearch = (run: MergeState): void => {
+  Object.assign(run, { retries: 0, furthest: undefined, postponed: new Map() })
+  for (const cursor of run.cursors) cursor.waiting = null
+}
+
+/** Replays the interleaving that matched the most lines, and gives up all alternatives to it. */
+const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void => {
+  const { first } = run
+  undoChoices(run)
   if (first !== undefined)
     order.forEach((cursor, k) =>
       checkHead(run, cursor, k + 1 < order.length ? undefined : () => last),
@@ -367,9 +338,7 @@ const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void =>
   run.taken.pop()
   flush(run)
   run.onLine(last)
-  for (const name of last.benign) run.expected.add(name)
-  Object.assign(run, { retries: 0, furthest: undefined, postponed: new Map() })
-  for (const cursor of run.cursors) cursor.waiting = null
+  resetSearch(run)
 }
 
 /** Returns the reason why a deviation may be avoidable, or undefined if it is certain. */
@@ -385,11 +354,27 @@ const doubtAbout = ({ limits, forgotten, choices, ended }: MergeState, last: Che
   }
 }
 
+/**
+ * Returns true if a benign deviation may be the first sign of the wrong choice behind a failure. The
+ * merge must then backtrack from that deviation, or it would spend all its retries on later choices.
+ */
+const suspectsBenign = (run: MergeState): boolean =>
+  !run.avoidsBenign &&
+  run.choices.length > 0 &&
+  run.retries >= Math.min(RETRIES_PAST_BENIGN, run.limits.retries) &&
+  run.taken.some(({ line }) => line.benign.some((name) => !run.expected.has(name)))
+
 /** Backtracks after a failed interleaving, or settles on the best one. Returns false to stop. */
 const handleFailure = (run: MergeState, strict: boolean): boolean => {
   const { choices, limits, furthest } = run
   if (furthest === undefined)
     throw new Error('internal error: a line was postponed before any interleaving failed')
+  if (suspectsBenign(run)) {
+    undoChoices(run)
+    resetSearch(run)
+    run.avoidsBenign = true
+    return true
+  }
   const choice = run.retries < limits.retries ? choices.pop() : undefined
   if (choice !== undefined) {
     backtrack(run, choice)
@@ -416,10 +401,15 @@ export const checkLogs = async (
   options: MergeOptions,
 ): Promise<void> => {
   const { onLine, accept, strict = false, limits = mergeLimits, waitForMore } = options
+  const expected = new Set(accept)
   const run: MergeState = {
     checker,
-    onLine,
-    expected: new Set(accept),
+    onLine: (checked) => {
+      for (const name of checked.benign) expected.add(name)
+      onLine(checked)
+    },
+    expected,
+    avoidsBenign: strict,
     ended: createEndedLogs(checker, options.mayEndEarly ?? []),
     cursors: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,

@@ -6,7 +6,8 @@ import { type CheckedLine, createChecker, type MessageStatistics } from '../Chec
 import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
 import { createLeadershipTracker, type Leadership } from '../Leadership.ts'
 import { explainLine, type LineExplanation } from '../LineExplanation.ts'
-import { checkLogs, type ServerLog } from '../merge/Merge.ts'
+import type { ServerLog } from '../merge/LogCursor.ts'
+import { checkLogs } from '../merge/Merge.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 
