@@ -37,7 +37,7 @@ export interface SearchTally {
   runs: number
   events: number
   /** With several seeds, this is the most that one of them reached. */
-  situations: number
+  inputClasses: number
   refused: number
   /** The number of runs since the last new finding. */
   quietRuns: number

@@ -8,8 +8,8 @@ import type { ServerId } from '../raft/Server.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, reportedState, type ScheduleView } from './Schedule.ts'
-import { termAt } from './search/Situations.ts'
 import { sameObserved } from './sameObserved.ts'
+import { termAt } from './search/InputClasses.ts'
 
 /** Returns true if the input asks for a membership change that would make sense at another time. */
 const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {

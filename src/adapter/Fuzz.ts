@@ -35,7 +35,7 @@ import { replayPlan } from './RecordedSchedule.ts'
 import { addRun, addTotals, showsState } from './RunTotals.ts'
 import { createCrashAvoidance } from './search/CrashAvoidance.ts'
 import { probe, searchPlans, type SupportedClusters } from './search/Plans.ts'
-import type { SituationCounts } from './search/Situations.ts'
+import type { InputClassCounts } from './search/InputClasses.ts'
 import { headerOf, replayNoteOf } from './Transcript.ts'
 
 const TOO_LITTLE =
@@ -105,7 +105,7 @@ const testGallery = async (
 const emptyTally = (): SearchTally => ({
   runs: 0,
   events: 0,
-  situations: 0,
+  inputClasses: 0,
   refused: 0,
   quietRuns: 0,
 })
@@ -115,7 +115,7 @@ const MAX_REFUSALS = 1000
 
 const search = async (campaign: Campaign, supported: SupportedClusters): AdapterResult<void> => {
   const { harness, settings, results } = campaign
-  const counts: SituationCounts = new Map()
+  const counts: InputClassCounts = new Map()
   const plans = searchPlans(settings.seed, supported, counts)
   const crashes = createCrashAvoidance()
   const tally = (results.search = emptyTally())
@@ -123,7 +123,7 @@ const search = async (campaign: Campaign, supported: SupportedClusters): Adapter
   while (refusals < MAX_REFUSALS && !campaign.isOver()) {
     if (tally.runs > 0 && !settings.continues(tally.runs, searchedMs)) break
     settings.onProgress(
-      `searching seed ${settings.seed}: ${tally.runs} runs, ${tally.events} events, ${counts.size} situations`,
+      `searching seed ${settings.seed}: ${tally.runs} runs, ${tally.events} events, ${counts.size} input classes`,
     )
     const [plan, startMs] = [plans.next().value, settings.now()]
     const outcome = await executeRun(harness, { ...plan, schedule: crashes.filter(plan.schedule) })
@@ -139,7 +139,7 @@ const search = async (campaign: Campaign, supported: SupportedClusters): Adapter
     Object.assign(tally, {
       runs: tally.runs + 1,
       events: tally.events + run.lines.length,
-      situations: counts.size,
+      inputClasses: counts.size,
       quietRuns: campaign.isNew(run) ? 0 : tally.quietRuns + 1,
     })
     addRun(results.totals, run)
@@ -184,7 +184,7 @@ export const addSearch = (
   if (search === undefined) return
   const tally = (results.search ??= emptyTally())
   for (const key of ['runs', 'events', 'refused', 'quietRuns'] as const) tally[key] += search[key]
-  tally.situations = Math.max(tally.situations, search.situations)
+  tally.inputClasses = Math.max(tally.inputClasses, search.inputClasses)
 }
 
 /** A trace whose inputs are to be replayed. */

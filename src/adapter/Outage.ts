@@ -10,7 +10,7 @@ import {
   reportedState,
   type ScheduleView,
 } from './Schedule.ts'
-import { termAt } from './search/Situations.ts'
+import { termAt } from './search/InputClasses.ts'
 
 export interface Outage {
   /** The servers that take no steps and receive nothing. They keep their state. */

@@ -4,6 +4,7 @@
  */
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
 import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
+import { type Situation, SITUATIONS, SITUATIONS_BY_RULE } from '../safety/situations/Situations.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from './ConformanceResult.ts'
 import { isDeviationName } from './deviations/DeviationNames.ts'
@@ -14,7 +15,7 @@ export type Verdict = 'passed' | 'failed' | 'inconclusive'
 /** The user's choices about which results pass. */
 export interface CheckPolicy extends Pick<TraceHeader, 'accept' | 'waive'> {
   readonly strict?: boolean
-  /** The safety rules that must be fully checked for the run to pass. */
+  /** The safety rules that every run must fully check, and the situations that some run must reach. */
   readonly require?: readonly string[]
 }
 
@@ -47,6 +48,10 @@ export const verdictOf = (
 
 const isRule = (name: string): name is SafetyRule => Object.hasOwn(SAFETY_RULES, name)
 
+/** Returns the situations that some run must reach if `require` has this rule or situation. */
+export const requiredSituations = (name: string): readonly Situation[] =>
+  isRule(name) ? (SITUATIONS_BY_RULE[name] ?? []) : SITUATIONS.filter((each) => each === name)
+
 const WAIVABLE = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 'precaution')
 
 const acceptError = (name: string): string | undefined => {
@@ -68,9 +73,9 @@ const waiveError = (name: string): string | undefined => {
 }
 
 const requireError = (name: string): string | undefined =>
-  isRule(name)
+  isRule(name) || requiredSituations(name).length > 0
     ? undefined
-    : `require has the unknown name ${JSON.stringify(name)}, expected one of ${SAFETY_RULE_NAMES.join(', ')}; correct or remove it`
+    : `require has the unknown name ${JSON.stringify(name)}, expected a safety rule (${SAFETY_RULE_NAMES.join(', ')}) or a situation (${SITUATIONS.join(', ')}); correct or remove it`
 
 /** Returns an error message for the first invalid name in the policy, if there is one. */
 export const findPolicyError = ({

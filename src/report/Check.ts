@@ -8,9 +8,10 @@ import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
 import { showProgressWarnings } from './Progress.ts'
+import { situationsToJson } from './Reach.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
-import { uncheckedAspects } from './UncheckedAspects.ts'
+import { conformanceGaps, uncheckedAspects } from './UncheckedAspects.ts'
 
 /** The trace that `--cause` was asked to write. */
 export interface WrittenTrace {
@@ -69,11 +70,24 @@ const showCoverage = (coverage: CoverageReport): readonly string[] => {
   ]
 }
 
+/** Returns one sentence for each omission in a run's logging that can hide a bug. */
+export const gapsOf = ({
+  safety,
+  conformance,
+}: Pick<CheckedRun, 'safety' | 'conformance'>): readonly string[] => [
+  ...safety.gaps,
+  ...(conformance === undefined ? [] : conformanceGaps(conformance.coverage)),
+]
+
 /** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
-export const sectionsOf = (checked: CheckedRun, verbose = false): readonly ReportSection[] => {
+export const sectionsOf = (
+  checked: CheckedRun,
+  verbose = false,
+  gaps = gapsOf(checked),
+): readonly ReportSection[] => {
   const { violations } = checked.safety
   const violation = violations.find((each) => !isWaived(each, checked.policy))
-  const found = safetySection(checked, verbose)
+  const found = safetySection(checked, verbose, gaps)
   const conformance =
     checked.conformance &&
     conformanceSection(checked.conformance, {
@@ -211,8 +225,12 @@ export const showLineExplanation = (
 }
 
 /** Returns the report for one run. Without `verbose`, it fits on one screen. */
-export const showCheckedRun = (checked: ReportedRun, verbose = false): readonly string[] => [
-  ...sectionsOf(checked, verbose).flatMap((section) =>
+export const showCheckedRun = (
+  checked: ReportedRun,
+  verbose = false,
+  { omitsGaps = false } = {},
+): readonly string[] => [
+  ...sectionsOf(checked, verbose, omitsGaps ? [] : gapsOf(checked)).flatMap((section) =>
     showSection(locationOf(checked, section), section),
   ),
   ...showNotes(checked),
@@ -253,6 +271,8 @@ export const checkedRunToJson = (checked: ReportedRun) => {
       waived: isWaived(violation, policy),
     })),
     ...monitored,
+    gaps: gapsOf(checked),
+    situations: situationsToJson(monitored.situations),
     warnings: checked.progress.warnings,
     ...conformance,
     deviations: conformance?.deviations.map((each) => ({

@@ -12,16 +12,9 @@ import { showAcceptFlag } from './Deviations.ts'
 import { count, plural } from './Format.ts'
 import { type ReportContext, type SavedFinding, showFinding } from './FuzzFinding.ts'
 import { showFindings } from './Gallery.ts'
+import { labeled, notReached, showReach, showReachedSituations, wrapList } from './Reach.ts'
 
 type Counts = Readonly<Partial<Record<string, number>>>
-
-const LABEL_WIDTH = 14
-
-/** Formats one line per text, with the label on the first. */
-const labeled = (label: string, ...texts: readonly string[]): readonly string[] =>
-  texts
-    .filter((text) => text !== '')
-    .map((text, k) => `  ${(k === 0 ? label : '').padEnd(LABEL_WIDTH)}${text}`)
 
 const namesWith = (counts: Counts, isWanted: (n: number) => boolean): readonly string[] =>
   Object.entries(counts).flatMap(([name, n = 0]) => (isWanted(n) ? [name] : []))
@@ -61,7 +54,7 @@ const showReached = (
     ...labeled(
       'search',
       search
-        ? `${plural(search.runs, 'run')}, ${plural(search.events, 'event')}, ${plural(search.situations, 'distinct situation')}`
+        ? `${plural(search.runs, 'run')}, ${plural(search.events, 'event')}, ${plural(search.inputClasses, 'input class', 'input classes')}`
         : '',
     ),
     ...labeled(
@@ -78,7 +71,7 @@ const showReached = (
     ),
     ...labeled('servers', Object.keys(totals.sizes).join(', ')),
     ...labeled('options', OPTIONS.filter((option) => option in totals.options).join(', ')),
-    ...labeled('steps', showCounts(totals.milestones)),
+    ...showReachedSituations(totals.situations),
     ...labeled('actions', verbose ? showCounts(totals.actions) : ''),
     ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
     ...labeled('benign', named('benign')),
@@ -160,7 +153,7 @@ const showNotReached = (results: FuzzResults): readonly string[] => {
       search?.refused ? `${count(search.refused)} were refused by the adapter` : '',
       ...(replay?.gaps ?? []),
     ),
-    ...labeled('steps', never(totals.milestones)),
+    ...labeled('situations', ...wrapList(totals.runs === 0 ? [] : notReached(totals.situations))),
     ...labeled('actions', never(totals.actions)),
     ...labeled('safety rules', rules.join(', ')),
     ...showOffers(results),
@@ -235,10 +228,8 @@ export const showFuzzResults = (
   const { gallery = [], replay } = results
   const table = context.verbose && gallery.length > 0 ? ['', ...showFindings(gallery)] : []
   const drawsAll = context.verbose || replay !== undefined
-  const missed = showNotReached(results)
   const coverage = [
-    ...['Reached:', ...showReached(results, context.verbose)],
-    ...(missed.length === 0 ? [] : ['Not reached:', ...missed]),
+    ...showReach(showReached(results, context.verbose), showNotReached(results)),
     ...table,
   ]
   if (findings.length > 0)

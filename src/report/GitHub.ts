@@ -91,9 +91,12 @@ const row = (outcome: TraceOutcome): string =>
 
 /**
  * Returns a Markdown job summary: a table with one row per trace, failures first, followed by the
- * explanations for traces that did not pass.
+ * explanations for traces that did not pass, and by the `coverage` of all traces.
  */
-export const summaryOf = (outcomes: readonly TraceOutcome[]): string => {
+export const summaryOf = (
+  outcomes: readonly TraceOutcome[],
+  coverage: readonly string[] = [],
+): string => {
   const sorted = mostSeriousFirst(outcomes)
   const explained = sorted.filter(({ verdict }) => verdict !== 'passed').slice(0, MAX_EXPLANATIONS)
   const omitted = sorted.length - MAX_ROWS
@@ -110,6 +113,9 @@ export const summaryOf = (outcomes: readonly TraceOutcome[]): string => {
       '',
       fenced(truncate(outcome.text, EXPLANATION_LIMITS)),
     ]),
+    ...(coverage.length === 0
+      ? []
+      : ['', '#### Coverage', '', fenced(coverage.map(sanitizeLine).join('\n'))]),
     '',
     '',
   ].join('\n')

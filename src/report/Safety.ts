@@ -139,9 +139,13 @@ export const showViolationRemedy = ({ rule, kind }: SafetyViolation): string =>
 type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy'> &
   Partial<Pick<CheckedRun, 'run'>>
 
-/** Returns the safety section of a run's report. */
-export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSection => {
-  const { safety, violations, events, gaps, outOfOrderAt, missing } = checked.safety
+/** Returns the safety section of a run's report, which lists `gaps` unless it has a finding. */
+export const safetySection = (
+  checked: SafetyOfRun,
+  verbose: boolean,
+  gaps = checked.safety.gaps,
+): ReportSection => {
+  const { safety, violations, events, outOfOrderAt, missing } = checked.safety
   const unmet = unmetRequirements(checked.safety, checked.policy)
   const waived = violations.filter((each) => isWaived(each, checked.policy))
   const [first, ...others] = violations.filter((each) => !waived.includes(each))

@@ -8,7 +8,7 @@ import { mostSeriousFirst } from './ReportSection.ts'
 export interface TraceOutcome {
   /** The name of the run. */
   readonly name: string
-  /** The file that the most serious finding is in. */
+  /** The file that the most serious finding is in, or `-` if it is in no file. */
   readonly file: string
   /**
    * The trace line that the verdict refers to. Absent if the verdict applies to the entire file.

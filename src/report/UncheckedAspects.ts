@@ -2,6 +2,12 @@
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 
+/** Returns a sentence for each unlogged field that no safety rule needs, but that conformance does. */
+export const conformanceGaps = ({ actions, fields }: CoverageReport): readonly string[] =>
+  'HandleAppendEntriesResponse' in actions && !('state.matchIndex' in fields)
+    ? ['state.matchIndex is not logged, so stale or miscounted acknowledgments can be missed.']
+    : []
+
 /**
  * Returns one description for each aspect of the run that the checker could not verify, based on
  * the trace's Raft options, actions, and logged fields.

@@ -5,8 +5,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
+import type { ReportedRun } from './Check.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { sanitizeLines } from './Sanitize.ts'
+import { suiteReport } from './Suite.ts'
 import { outcomeOf } from './TraceOutcome.ts'
 
 /** The options of `raft-conformance check` that have the same names. */
@@ -27,7 +29,7 @@ export interface CheckTraceResult {
    * - `passed` (0): no violation was found, and every deviation is benign or accepted.
    * - `failed` (1): the run violates a safety rule or has a suspicious or unexplained deviation.
    * - `unusable` (2): the input is not a valid trace.
-   * - `inconclusive` (3): the trace shows too little, a required rule was not fully checked, or
+   * - `inconclusive` (3): the trace shows too little, `require` was not met, or
    *   the search reached a limit.
    */
   readonly verdict: 'passed' | 'failed' | 'unusable' | 'inconclusive'
@@ -68,20 +70,22 @@ export const checkTrace = async (
     options,
   )
   if (E.isLeft(runs)) return unusable(runs.left)
-  const results: CheckTraceResult[] = []
+  const results: ReportedRun[] = []
   for (const { check } of runs.right) {
     const checked = await check()
     if (E.isLeft(checked)) return unusable(checked.left)
-    const { verdict, safety, conformance } = checked.right
-    const { line, text } = outcomeOf(checked.right, verbose)
-    results.push({
-      ...{ verdict, safety: safety.safety, explanation: sanitizeLines(text) },
-      ...(conformance && { conformance: conformance.conformance }),
-      ...(line !== undefined && { line }),
-    })
+    results.push(checked.right)
   }
-  const [worst = unusable({ message: 'no trace files were given' })] = mostSeriousFirst(results)
-  return results.length < 2
-    ? worst
-    : { ...worst, explanation: results.map(({ explanation }) => explanation).join('\n') }
+  const [worst] = mostSeriousFirst(results)
+  if (worst === undefined) return unusable({ message: 'no trace files were given' })
+  const { verdict, safety, conformance } = worst
+  const { line } = outcomeOf(worst)
+  const { text, unmet } = suiteReport(results, 0, { ...options, verbose })
+  return {
+    verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
+    safety: safety.safety,
+    ...(conformance && { conformance: conformance.conformance }),
+    ...(line !== undefined && { line }),
+    explanation: sanitizeLines(text),
+  }
 }

@@ -98,5 +98,6 @@ export const causeOf = (gap: CoverageGap, logged: LoggedFields): string =>
 export const describeGap = (gap: CoverageGap, logged: LoggedFields): string => {
   const [, faults] = isField(gap) ? MISSING_FIELDS[gap] : OTHER_GAPS[gap]
   const effect = isField(gap) && !logged[gap] ? 'cannot be detected' : 'can be missed'
-  return `${causeOf(gap, logged)}, so ${faults} ${effect}.`
+  const remedy = gap === 'sent' && logged.sent ? ' Log "sent":[] if a step sends nothing.' : ''
+  return `${causeOf(gap, logged)}, so ${faults} ${effect}.${remedy}`
 }

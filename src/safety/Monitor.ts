@@ -9,7 +9,7 @@
  * contradiction then still proves that some rule is violated, but it may be reported under the name
  * of a consequence rather than the cause.
  *
- * Start reading at `checkLine`. LeaderLogs.ts explains how logs are represented.
+ * Start reading at `checkStep`. LeaderLogs.ts explains how logs are represented.
  */
 import type { ObservedState } from '../trace/Observed.ts'
 import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
@@ -36,6 +36,7 @@ import {
   type WitnessReplay,
 } from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
+import { createSituationCounter, type SituationCounter } from './situations/SituationCounter.ts'
 import { checkApplied, countUncomparedDigests } from './StateMachine.ts'
 import { markUnbounded } from './UpperBounds.ts'
 
@@ -96,8 +97,7 @@ const advance = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at
   return step
 }
 
-const checkLine = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
-  const step = advance(monitor, server, line, at)
+const checkStep = (monitor: MonitorState, step: MonitoredStep): void => {
   if (!monitor.initializing) noteOmissions(monitor, step)
   recordMessages(monitor, step)
   checkElections(monitor, step)
@@ -134,7 +134,7 @@ const initialize = (
     snapshot,
     ...initial,
   }
-  checkLine(monitor, server, { server: server.id, state }, at)
+  checkStep(monitor, advance(monitor, server, { server: server.id, state }, at))
   for (const bounds of Object.values(server.may)) markUnbounded(bounds, 0, currentTerm - 1)
   server.hasLogged = false
   server.maxLeaderTerm = currentTerm
@@ -165,7 +165,12 @@ const start = (
   return monitor
 }
 
-const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation): void => {
+const addLine = (
+  monitor: MonitorState,
+  line: TraceLine,
+  location: TraceLocation,
+  situations?: SituationCounter,
+): void => {
   const server = monitor.servers.get(line.server)
   if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
   const at = { file: location.file, line: location.line, content: line }
@@ -180,7 +185,9 @@ const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation
     server.lastApplied = undefined
   }
   monitor.findings.at = at
-  checkLine(monitor, server, line, at)
+  const step = advance(monitor, server, line, at)
+  situations?.add(step)
+  checkStep(monitor, step)
 }
 
 const checkAfterLastLine = (monitor: MonitorState): void => {
@@ -222,11 +229,12 @@ export const createMonitor = (
   logged?: LoggedFields,
 ): SafetyMonitor => {
   const monitor = start(header, order, headerAt, logged)
+  const situations = createSituationCounter(monitor)
   let events = 0
   let violations: readonly SafetyViolation[] = []
   return {
     add: (line, at) => {
-      addLine(monitor, line, at)
+      addLine(monitor, line, at, situations)
       events++
     },
     pick: (lines) => pickLine(monitor, lines),
@@ -242,7 +250,8 @@ export const createMonitor = (
       countUncomparedDigests(monitor)
       countUnconfirmedReads(monitor)
       noteGapsOfRun(monitor, headerAt(header.servers[0] ?? ''))
-      return resultOf(monitor, events, replayIn(monitor, headerAt))
+      const result = resultOf(monitor, events, replayIn(monitor, headerAt))
+      return { ...result, situations: situations.result() }
     },
   }
 }

@@ -9,6 +9,7 @@ import {
 } from './Findings.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule, type SafetyRuleInfo } from './Rules.ts'
+import type { SituationCounts } from './situations/Situations.ts'
 
 /** A header setting, explicit or by default, that the proof of a violation may rely on. */
 export type TraceAssumption = 'no-lost-lines' | 'changes' | FactAssumption
@@ -34,6 +35,7 @@ export interface SafetyResult {
   readonly rules: Readonly<Record<SafetyRule, RuleOutcome>>
   /** One sentence for each reason that a rule was not fully checked, with its consequence. */
   readonly gaps: readonly string[]
+  readonly situations: SituationCounts
   /** The line that disproved the assumed order of lines, if any. */
   readonly outOfOrderAt?: TraceLocation
 }
@@ -104,7 +106,7 @@ export const resultOf = (
   monitor: MonitorState,
   events: number,
   replay: WitnessReplay,
-): SafetyResult => {
+): Omit<SafetyResult, 'situations'> => {
   const { findings, outOfOrderAt } = monitor
   const violations = SAFETY_RULE_NAMES.flatMap((rule) => {
     const evidence = findings.violations.get(rule)

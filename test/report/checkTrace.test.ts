@@ -8,7 +8,7 @@ const sample = readFileSync('integrations/starter/raft-traces/sample.ndjson', 'u
 test('checkTrace returns passed for a valid trace, with coverage only if verbose', async (t) => {
   const { explanation, ...checked } = await checkTrace(sample)
   t.deepEqual(checked, { verdict: 'passed', safety: 'no violation found', conformance: 'conforms' })
-  t.regex(explanation, /\ntrace: conformance: conforms\n$/)
+  t.regex(explanation, /\ntrace: conformance: conforms\nReached/)
   const verbose = await checkTrace(sample, { verbose: true })
   t.regex(verbose.explanation, /\n {2}actions /)
   t.notRegex(verbose.explanation, /lines\/s/)

@@ -110,7 +110,7 @@ for (const [seed, options] of OPTION_SETS.entries()) {
     ]
     for (const trace of traces) {
       const { explanation } = await checkTrace(trace, { safetyOnly: true })
-      t.regex(explanation, /^[^\n]*: safety: no violation found in 600 events\n$/)
+      t.regex(explanation, /^[^\n]*: safety: no violation found in 600 events\nReached/)
     }
   })
 

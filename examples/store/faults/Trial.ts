@@ -162,13 +162,11 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
 /** Requires every safety rule to be fully checked, which is possible only once the traces have ended. */
 const requireAllRules = async (traces: readonly string[]) => {
   const args = ['check', '--safety-only', '--verbose', '--require', SAFETY_RULE_NAMES.join()]
-  const { status, output } = await run(process.execPath, [
-    'build/src/cli/bin.js',
-    ...args,
-    ...traces,
-  ])
+  const { output } = await run(process.execPath, ['build/src/cli/bin.js', ...args, ...traces])
   const summary = output.replaceAll(`${dirname(traces[0] ?? '')}: `, '').trimEnd()
-  return { passed: status === 0, summary, foundAfterSeconds: undefined }
+  // The exit code also depends on the situations that the random faults happened to produce.
+  const passed = /safety: no violation found in [\d,]+ events$/m.test(output)
+  return { passed, summary, foundAfterSeconds: undefined }
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   type ScheduleView,
   shorten,
 } from '../Schedule.ts'
-import { type SituationCounts, situationOf } from './Situations.ts'
+import { type InputClassCounts, inputClassOf } from './InputClasses.ts'
 
 /** The settings that differ from one run to the next. */
 export interface FaultMix {
@@ -64,7 +64,7 @@ export interface Chooser {
   readonly view: ScheduleView
   readonly rng: Rng
   readonly mix: FaultMix
-  readonly counts: SituationCounts
+  readonly counts: InputClassCounts
   /** The actions that may be requested and that receive no message. */
   readonly localActions: readonly ActionName[]
   readonly nextCommand: () => string
@@ -74,7 +74,7 @@ export const createChooser = (
   view: ScheduleView,
   seed: number,
   mix: FaultMix,
-  counts: SituationCounts,
+  counts: InputClassCounts,
 ): Chooser => {
   const localActions = ACTIONS.filter(
     (action) => !actions[action].parameters.includes('m') && isRequestable(view, action),
@@ -96,7 +96,7 @@ export const shuffle = <A>(
     .map(({ item }) => item)
 
 export const timesSeen = ({ view, counts }: Chooser, input: AdapterInput): number =>
-  counts.get(situationOf(view, input)) ?? 0
+  counts.get(inputClassOf(view, input)) ?? 0
 
 /** Returns random arguments for an action, which may not be enabled. */
 const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): ObservedArguments => {
@@ -153,14 +153,14 @@ export const maybeShorten = (
     : sent
 }
 
-/** Returns the message whose delivery would be the least seen situation, and how often that was seen. */
+/** Returns the message whose delivery would be the least seen input class, and how often that was seen. */
 export const findRarest = (chooser: Chooser, messages: readonly AdapterEnvelope[]) =>
   messages
     .map((sent) => maybeShorten(chooser, sent))
     .map((envelope) => ({ envelope, seen: timesSeen(chooser, handlerOf(envelope)) }))
     .toSorted((a, b) => a.seen - b.seen)[0]
 
-/** Returns the input, sometimes with a crash. It favors rare situations in which a follower's log grows. */
+/** Returns the input, sometimes with a crash. It favors rare input classes in which a follower's log grows. */
 const maybeCrash = (chooser: Chooser, input: AdapterInput): AdapterInput => {
   const { view, rng, mix } = chooser
   if (!view.canCrash || mix.crash === 0 || input.action === 'Restart' || input.isForbidden)
@@ -183,13 +183,13 @@ const predecessorOf = ({ network }: ScheduleView, received: AdapterEnvelope) =>
         .findLast(({ message }) => isSameKind(message, received.message))
 
 function* giveCounted({ view, counts }: Chooser, input: AdapterInput): Inputs {
-  const situation = situationOf(view, input)
-  counts.set(situation, (counts.get(situation) ?? 0) + 1)
+  const inputClass = inputClassOf(view, input)
+  counts.set(inputClass, (counts.get(inputClass) ?? 0) + 1)
   yield* give(view, input)
 }
 
 /**
- * Gives an input and counts its situation. A command may start a batch. A message may cause a crash, after
+ * Gives an input and counts its input class. A command may start a batch. A message may cause a crash, after
  * which the previous message arrives and meets whatever the interrupted step has written.
  */
 export function* commitTo(chooser: Chooser, chosen: AdapterInput): Inputs {

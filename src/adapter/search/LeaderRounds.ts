@@ -27,14 +27,14 @@ import {
   maybeShorten,
   shuffle,
 } from './Choices.ts'
-import { termAt } from './Situations.ts'
+import { termAt } from './InputClasses.ts'
 
 const ROUNDS = 8
 /** Ends an exchange in which the servers never stop sending. */
 const MAX_DELIVERIES = 40
 /** A candidate's first attempts may only teach it the current term. */
 const MAX_ATTEMPTS = 3
-/** The number of earlier messages to a server that are examined for a rare situation. */
+/** The number of earlier messages to a server that are examined for a rare input class. */
 const SAMPLE_SIZE = 16
 
 const isLeader = (view: ScheduleView, server: ServerId): boolean =>
@@ -98,7 +98,7 @@ function* exchange(
 const heldMessages = ({ network }: ScheduleView): readonly AdapterEnvelope[] =>
   network.isOrdered ? network.inFlight() : network.history()
 
-/** Delivers earlier messages to a server, the more likely the rarer their situation is. */
+/** Delivers earlier messages to a server, the more likely the rarer their input class is. */
 function* revisit(run: Chooser, server: ServerId): Inputs {
   const { view, rng, mix } = run
   for (let k = 0; k < MAX_ATTEMPTS; k++) {

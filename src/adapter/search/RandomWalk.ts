@@ -1,4 +1,4 @@
-/** A schedule that takes a random walk through the inputs, and prefers unseen situations. */
+/** A schedule that takes a random walk through the inputs, and prefers unseen input classes. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
@@ -32,7 +32,7 @@ const ROLES: Partial<Record<ActionName, RegExp>> = {
 
 /** The number of messages in flight per server, beyond which the oldest is lost. */
 const MAX_IN_FLIGHT = 6
-/** The number of earlier messages that a delivery examines for an unseen situation. */
+/** The number of earlier messages that a delivery examines for an unseen input class. */
 const SAMPLE_SIZE = 4
 
 /** Returns true if the network loses the messages from `source` to `dest`. */

@@ -4,7 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { checkRuns, type CheckRunsOptions } from '../../check/runs/checkRuns.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { plural } from '../../report/Format.ts'
-import { EXIT_INVALID_INPUT, type ExitCode, mostSevere } from '../ExitCode.ts'
+import { EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { type Problem, showProblem } from '../Problem.ts'
 import { statusLine } from '../statusLine.ts'
@@ -23,15 +23,22 @@ export interface RunOutcome {
   readonly outcome: E.Either<Problem, ReportedRun>
 }
 
+/** The part of a command's result that depends on all runs. */
+interface Summary {
+  readonly text: readonly string[]
+  /** The documents that follow those of the runs. */
+  readonly json: readonly unknown[]
+  readonly exit: ExitCode
+  /** Writes the report files. Returns a `Problem` for each write that failed. */
+  readonly write: () => Promise<readonly Problem[]>
+}
+
 /** Defines how a command reports its runs. */
 interface Presenter {
   readonly exit: (run: ReportedRun) => ExitCode
   readonly show: (run: ReportedRun) => readonly string[]
   readonly toJson: (run: ReportedRun) => unknown
-  /** Returns the lines that follow the outcomes of several runs. */
-  readonly summarize?: (results: readonly RunOutcome[]) => readonly string[]
-  /** Writes any reports that cover all runs. Returns a `Problem` for each write that failed. */
-  readonly report?: (results: readonly RunOutcome[]) => Promise<readonly Problem[]>
+  readonly summarize?: (results: readonly RunOutcome[]) => Summary
 }
 
 const LINE_NOT_CHECKED =
@@ -73,7 +80,7 @@ export const checkEach = async (
   paths: readonly string[],
   options: CheckFilesOptions,
   io: Io,
-  { exit, show, toJson, summarize, report }: Presenter,
+  { exit, show, toJson, summarize }: Presenter,
 ): Promise<ExitCode> => {
   const status = statusLine(io)
   const onProgress = (events: number) => {
@@ -102,12 +109,14 @@ export const checkEach = async (
   }
   const documentOf = ({ file, outcome }: RunOutcome) =>
     E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
-  if (options.json) await printJson(io, results.map(documentOf))
-  else if (summarize !== undefined && results.length > 1) await io.stdout(summarize(results))
-  const problems = (await report?.(results)) ?? []
+  const summary = summarize?.(results)
+  if (options.json) await printJson(io, [...results.map(documentOf), ...(summary?.json ?? [])])
+  else if (summary !== undefined) await io.stdout(summary.text)
+  const problems = (await summary?.write()) ?? []
   for (const problem of problems) io.stderr(showProblem(problem))
   if (problems.length > 0) return EXIT_INVALID_INPUT
-  return mostSevere(
-    results.map(({ outcome }) => (E.isLeft(outcome) ? EXIT_INVALID_INPUT : exit(outcome.right))),
-  )
+  return mostSevere([
+    summary?.exit ?? EXIT_OK,
+    ...results.map(({ outcome }) => (E.isLeft(outcome) ? EXIT_INVALID_INPUT : exit(outcome.right))),
+  ])
 }

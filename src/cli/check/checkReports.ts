@@ -3,6 +3,7 @@ import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { junitOf } from '../../report/Junit.ts'
+import type { SuiteReport } from '../../report/Suite.ts'
 import { outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
@@ -81,10 +82,14 @@ export const writeReports = async (
   io: Io,
   { junit, html, verbose }: ReportOptions,
   results: readonly RunOutcome[],
+  { coverage, unmet }: SuiteReport,
 ): Promise<readonly Problem[]> => {
-  const outcomes = results.map((result) => outcomeOfResult(result, verbose))
+  const outcomes = [
+    ...results.map((result) => outcomeOfResult(result, verbose)),
+    ...(unmet === undefined ? [] : [unmet.outcome]),
+  ]
   return RA.lefts([
-    await reportToGitHub(io, outcomes),
+    await reportToGitHub(io, outcomes, coverage),
     junit === undefined
       ? E.right(undefined)
       : await io.writeText(junit, junitOf('raft-conformance', outcomes)),

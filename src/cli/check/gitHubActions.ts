@@ -25,6 +25,7 @@ const pathInRepository = ({ cwd, environment }: Io, file: string): string | unde
 export const reportToGitHub = async (
   io: Io,
   outcomes: readonly TraceOutcome[],
+  coverage: readonly string[],
 ): Promise<E.Either<Problem, void>> => {
   if (!isInGitHubActions(io)) return E.right(undefined)
   const pathOf = (file: string) => pathInRepository(io, file)
@@ -36,5 +37,5 @@ export const reportToGitHub = async (
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
     ? E.right(undefined)
-    : io.appendText(summary, summaryOf(outcomes))
+    : io.appendText(summary, summaryOf(outcomes, coverage))
 }

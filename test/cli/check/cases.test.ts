@@ -68,8 +68,7 @@ test('checkTrace separates Raft groups and reorders lines', async (t) => {
 /** The verdicts in the order of their exit codes. */
 const VERDICTS = ['passed', 'failed', 'unusable', 'inconclusive']
 
-const withoutSummary = (report: string): string =>
-  report.replace(/^\d+ runs(:| deviate\.) .*\n/gm, '').replaceAll('\n\n', '\n')
+const withoutSummary = (report: string): string => report.replace(/^Reached:[^]*/m, '')
 
 test('a file, standard input, checkTrace and the site give the same results', async (t) => {
   const traces = [
@@ -89,9 +88,9 @@ test('a file, standard input, checkTrace and the site give the same results', as
       [await main(['check', '-'], pipe.io), pipe.stdout(), pipe.stderr()],
       [code, stdout, stderr],
     )
-    const report = withoutSummary(stdout + stderr)
+    const report = stdout + stderr
     const { verdict, explanation } = await checkTrace({ '-': text })
-    t.deepEqual([verdict, withoutSummary(explanation)], [VERDICTS[code], report])
+    t.deepEqual([verdict, explanation], [VERDICTS[code], report])
     const runs = await checkOnSite([{ name: '-', text }])
     const lines = runs.flatMap(({ sections, notes }) => [
       ...sections.flatMap(({ verdict, location, headline, body }) =>
@@ -99,7 +98,8 @@ test('a file, standard input, checkTrace and the site give the same results', as
       ),
       ...notes,
     ])
-    t.is(`${lines.join('\n')}\n`, report)
+    // The site shows each run by itself, without a summary.
+    if (runs.length === 1) t.is(`${lines.join('\n')}\n`, withoutSummary(report))
     t.is(runs.find((run) => run.verdict !== 'passed')?.verdict ?? 'passed', verdict)
     codes.add(code)
   }

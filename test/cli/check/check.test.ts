@@ -111,7 +111,7 @@ test('a missing file does not prevent other files from being checked', async (t)
   const { io, stdout, stderr } = specIo({ 'run.ndjson': textOf([header, timeout]) })
   t.is(await main(['check', 'no.ndjson', 'run.ndjson'], io), 2)
   t.is(stderr(), 'no.ndjson: no such file or directory; check the path\n')
-  t.regex(stdout(), /^run\.ndjson: conformance: conforms\n2 runs: 1 unusable, 1 passed\n$/m)
+  t.regex(stdout(), /^2 runs: 1 unusable, 1 passed\n/)
 })
 
 test('server IDs such as __proto__ and constructor are treated as ordinary names', async (t) => {

@@ -48,7 +48,7 @@ test('--junit writes one test case per trace, including unusable traces', async 
   const memory = specIo(files)
   const traces = ['good.ndjson', 'bad.ndjson', 'no.ndjson']
   t.is(await main(['check', ...traces, '--junit', 'report.xml'], memory.io), 2)
-  t.regex(memory.stdout(), /^good\.ndjson: safety: no violation found/)
+  t.regex(memory.stdout(), /^3 runs: 1 failed, 1 unusable, 1 passed$/m)
   const report = memory.files.get('report.xml') ?? ''
   t.true(report.includes('<testsuites tests="3" failures="1" errors="1" skipped="0">'))
   t.true(report.includes('role[i] = &quot;Candidate&quot; is false'))

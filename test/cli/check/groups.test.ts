@@ -17,17 +17,17 @@ test('each Raft group is checked separately and keeps its original line numbers'
   const lines = [timeout('7', 's1', 1), timeout('12', 's1', 1), timeout('7', 's1', 2)]
   const right = await check(lines)
   t.is(right.code, 0)
-  t.regex(right.stdout, /^run\.ndjson, group 7: safety: no violation found in 2 events\n/)
-  t.regex(right.stdout, /\nrun\.ndjson, group 12: safety: no violation found in 1 event\n/)
+  t.regex(right.stdout, /^2 runs: 2 passed\n/)
   const wrong = await check([...lines, timeout('12', 's1', 1)])
   t.is(wrong.code, 1)
-  t.regex(wrong.stdout, /\nrun\.ndjson:5, group 12: conformance: deviates/)
+  t.regex(wrong.stdout, /^run\.ndjson:5, group 12: conformance: deviates/)
+  t.regex(wrong.stdout, /\nrun\.ndjson, group 12: safety: no violation found in 2 events\n/)
 })
 
 test('a blank line after the header does not hide the groups', async (t) => {
   const { code, stdout } = await check(['', timeout('a', 's1', 1), timeout('b', 's1', 1)])
   t.is(code, 0)
-  t.regex(stdout, /\n2 runs: 2 passed\n$/)
+  t.regex(stdout, /^2 runs: 2 passed\n/)
 })
 
 test('a line without a group is rejected if other lines have one', async (t) => {

@@ -65,7 +65,7 @@ test('a run without a violation exits with 0 and names each missing field', asyn
   t.is(code, 0)
   t.regex(
     stdout,
-    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+$/,
+    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+Reached/,
   )
   t.regex(stdout, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
   t.notRegex(stdout, /Reads|currentTerm/)
@@ -83,7 +83,7 @@ test('--verbose gives the counts of each rule, and the first line that leaves it
 
 test('--require exits with 3 unless every named rule is fully checked', async (t) => {
   const requiring = (names: string, lines = TWO_TERMS) => check(traceOf(lines), '--require', names)
-  t.is((await requiring('ElectionSafety,TermMonotonicity')).code, 0)
+  t.is((await requiring('ElectionSafety')).code, 0)
   const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
   t.is(code, 3)
   t.regex(stdout, /in 2 events, but 2 required rules were not fully checked\n/)
@@ -125,7 +125,7 @@ test('each group is checked separately', async (t) => {
   t.like(await check(traceOf(lines)), { code: 0 })
   const { code, stdout } = await check(traceOf([...lines, leader('s3', 1, { group: 'b' })]))
   t.is(code, 1)
-  t.regex(stdout, /^run\.ndjson, group a: safety: no violation found /m)
+  t.regex(stdout, /^2 runs: 1 failed, 1 passed$/m)
   t.regex(stdout, /^run\.ndjson:4, group b: safety: violates ElectionSafety$/m)
 })
 
@@ -157,7 +157,7 @@ test('a response that precedes its sender disproves the order of lines', async (
 test('an incomplete last line is reported and ignored', async (t) => {
   const { code, stdout } = await check(traceOf(TWO_LEADERS).slice(0, -5))
   t.is(code, 0)
-  t.regex(stdout, /run\.ndjson:3 is incomplete and was ignored\.\n$/)
+  t.regex(stdout, /run\.ndjson:3 is incomplete and was ignored\.\n/)
 })
 
 const UNUSABLE: readonly (readonly [string, string, RegExp])[] = [

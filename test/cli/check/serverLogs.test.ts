@@ -41,7 +41,7 @@ test('per-server files that exchange messages are merged into one run', async (t
   t.is(stderr, '')
   t.regex(
     stdout,
-    /^s1\.ndjson \+ s2\.ndjson: safety: .* in 3 events\n( {2}.*\n)+s1\.ndjson \+ s2\.ndjson: conformance: conforms\n$/,
+    /^s1\.ndjson \+ s2\.ndjson: safety: .* in 3 events\n( {2}.*\n)+s1\.ndjson \+ s2\.ndjson: conformance: conforms\nReached/,
   )
   t.is(code, 0)
 })
@@ -78,19 +78,22 @@ test('a shortened request waits for the longer one, even if an equal request was
 test('files with lines from several servers are checked as separate runs', async (t) => {
   const run = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
   const { code, stdout } = await check({ 'a.ndjson': run, 'b.ndjson': run })
-  t.regex(stdout, /^a\.ndjson: conformance: conforms\n[^]*^b\.ndjson: conformance: conforms\n/m)
+  t.regex(stdout, /^2 runs: 2 passed\n/)
   t.is(code, 0)
 })
 
 test('per-server files are grouped into runs by directory', async (t) => {
   const combined = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
-  const { code, stdout } = await check({
-    'sample.ndjson': combined,
-    'a/s1.ndjson': file(s1Lines),
-    'a/s2.ndjson': file(s2Lines),
-    'b/s1.ndjson': file(s1Lines),
-    'b/s2.ndjson': file(s2Lines),
-  })
+  const { code, stdout } = await check(
+    {
+      'sample.ndjson': combined,
+      'a/s1.ndjson': file(s1Lines),
+      'a/s2.ndjson': file(s2Lines),
+      'b/s1.ndjson': file(s1Lines),
+      'b/s2.ndjson': file(s2Lines),
+    },
+    '--verbose',
+  )
   t.deepEqual(stdout.match(/^\S.*conforms/gm), [
     'sample.ndjson: conformance: conforms',
     'a: conformance: conforms',
@@ -132,10 +135,10 @@ test('a directory whose per-server files do not form a run is rejected', async (
 test('--one-run and --separate-runs override the automatic grouping of files', async (t) => {
   const logs = { 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines) }
   const { code, stdout } = await check(logs, '--separate-runs')
-  t.regex(stdout, /^s1\.ndjson:3: .*RequestVoteResponse\.never-sent[^]*\n2 runs: 2 failed\n$/)
+  t.regex(stdout, /^s1\.ndjson:3: .*RequestVoteResponse\.never-sent[^]*\n2 runs: 2 failed\n/)
   t.is(code, 1)
   const same = { 'a.ndjson': file(s1Lines.slice(0, 1)), 'b.ndjson': file(s1Lines.slice(0, 1)) }
-  t.regex((await check(same)).stdout, /\n2 runs: 2 passed\n$/)
+  t.regex((await check(same)).stdout, /^2 runs: 2 passed\n/)
   t.regex((await check(same, '--one-run')).stderr, /^b\.ndjson: both this file and a\.ndjson/)
 })
 

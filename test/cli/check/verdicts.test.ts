@@ -170,7 +170,7 @@ test('several runs end with a summary line and exit with the most severe code', 
     [{ a: passed, b: '', c: failed }, '3 runs: 1 failed, 1 unusable, 1 passed', 2],
   ] as const) {
     const { code, stdout } = await checkFiles(files)
-    t.deepEqual([stdout.trimEnd().split('\n').at(-1), code], [summary, exit])
+    t.deepEqual([/^\d+ runs: .*/m.exec(stdout)?.[0], code], [summary, exit])
   }
 })
 
@@ -183,7 +183,7 @@ test('there is no summary line for one run or with --json', async (t) => {
 
 test('the files of idle servers belong to the run without --one-run', async (t) => {
   const { code, stdout } = await checkFiles(filesOf(RUNS.conforming.slice(0, 1)))
-  t.deepEqual(headlinesOf(stdout), [
+  t.deepEqual(headlinesOf(stdout).slice(0, 2), [
     's1.ndjson + s2.ndjson + s3.ndjson: safety: no violation found in 1 event',
     's1.ndjson + s2.ndjson + s3.ndjson: conformance: conforms',
   ])

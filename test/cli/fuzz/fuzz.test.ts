@@ -83,7 +83,7 @@ test('a pass says what was reached, what was not, and what the adapter could add
   t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
   t.regex(
     stdout,
-    /\nNot reached:\n[^]*\n {2}steps .*snapshot installed[^]*Compaction[^]*report "digest"/,
+    /\nNot reached:\n[^]*\n {2}situations [^]*stale-snapshot[^]*Compaction[^]*report "digest"/,
   )
 })
 

@@ -1,7 +1,7 @@
 /**
- * Names the situation in which a server gets an input. The name records each comparison that the
- * specification's action for that input makes, so two inputs with the same name have the same outcome.
- * The search prefers inputs whose situation it has seen least.
+ * Divides inputs into classes. A class records each comparison that the
+ * specification's action for that input makes, so two inputs of one class have the same outcome.
+ * The search prefers inputs whose class it has seen least.
  */
 import { isJoint, isVoter, membersOf } from '../../raft/Configuration.ts'
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
@@ -9,8 +9,8 @@ import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { reportedState, type ScheduleView } from '../Schedule.ts'
 
-/** How often the search has tried each class of input, keyed by the result of `situationOf`. */
-export type SituationCounts = Map<string, number>
+/** How often the search has tried each class of input, keyed by the result of `inputClassOf`. */
+export type InputClassCounts = Map<string, number>
 
 type Feature = string | number | boolean | undefined
 
@@ -97,8 +97,8 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
   }
 }
 
-/** Returns the name of the situation in which the input's server would get the input now. */
-export const situationOf = (view: ScheduleView, input: AdapterInput): string => {
+/** Returns the class that the input would have if its server got it now. */
+export const inputClassOf = (view: ScheduleView, input: AdapterInput): string => {
   const { server, action, received, crash } = input
   const { role, currentTerm, end, configuration } = view.statusOf(server)
   const common = [action, role, isJoint(configuration), isVoter(configuration, server), crash]

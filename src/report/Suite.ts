@@ -1,0 +1,153 @@
+/** Formats one report for all runs that are checked together. */
+import { failsRun } from '../check/ConformanceResult.ts'
+import { type CheckPolicy, requiredSituations } from '../check/Verdict.ts'
+import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
+import { type SituationCounts, sumSituations } from '../safety/situations/Situations.ts'
+import { gapsOf, type ReportedRun, showCheckedRun, showNotes, showVerdictCounts } from './Check.ts'
+import { showAcceptForAll } from './Deviations.ts'
+import { plural } from './Format.ts'
+import {
+  labeled,
+  notReached,
+  showFaults,
+  showReach,
+  showReachedSituations,
+  situationsToJson,
+  wrapList,
+} from './Reach.ts'
+import { mostSeriousFirst } from './ReportSection.ts'
+import type { TraceOutcome } from './TraceOutcome.ts'
+
+/** The report of a single run with fewer events only names the situations that it did not reach. */
+const SMALL_RUN_EVENTS = 1000
+const MAX_NOTES = 10
+
+interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
+  readonly verbose?: boolean | undefined
+}
+
+export interface SuiteReport {
+  /** The whole report. */
+  readonly text: readonly string[]
+  /** The logging gaps and the situations of all runs. */
+  readonly coverage: readonly string[]
+  /** Present if no run reached some required situation. Reports list it like one more run. */
+  readonly unmet: { readonly outcome: TraceOutcome; readonly json: object } | undefined
+}
+
+/** Lists each distinct line once, with its number of runs unless all runs have it. */
+const showOnce = (title: string, linesByRun: readonly (readonly string[])[], limit = Infinity) => {
+  const runs = new Map<string, number>()
+  for (const line of linesByRun.flat()) runs.set(line, (runs.get(line) ?? 0) + 1)
+  const rows = Array.from(
+    runs,
+    ([line, n]) => `  ${line.trim()}${n === linesByRun.length ? '' : ` (${plural(n, 'run')})`}`,
+  )
+  const more = rows.length > limit ? [`  and ${rows.length - limit} more; --verbose shows all`] : []
+  return rows.length === 0 ? [] : [title, ...rows.slice(0, limit), ...more]
+}
+
+const showToleratedDeviations = (runs: readonly ReportedRun[]): readonly string[] => {
+  const tolerated = runs.flatMap(({ conformance, policy }) =>
+    (conformance?.deviations ?? []).filter((each) => !failsRun(each, policy.strict)),
+  )
+  const names = (isBenign: boolean) =>
+    wrapList([
+      ...new Set(
+        tolerated.flatMap(({ kind, name }) => ((kind === 'benign') === isBenign ? name : [])),
+      ),
+    ])
+  return [...labeled('benign', ...names(true)), ...labeled('accepted', ...names(false))]
+}
+
+/** Returns true if a run has more to report than a pass, such as a waived violation or a stall. */
+const hasFindings = ({ verdict, safety, progress }: ReportedRun): boolean =>
+  verdict !== 'passed' || safety.violations.length > 0 || progress.warnings.length > 0
+
+/** Formats the runs with findings, most serious first, and then counts all runs. */
+const showRuns = (runs: readonly ReportedRun[], unusable: number, verbose: boolean) => {
+  const isShown = (run: ReportedRun): boolean => verbose || hasFindings(run)
+  const verdicts = [
+    ...runs.map(({ verdict }) => verdict),
+    ...Array.from({ length: unusable }, () => 'unusable' as const),
+  ]
+  return [
+    ...mostSeriousFirst(runs.filter(isShown)).flatMap((run) =>
+      showCheckedRun(run, verbose, { omitsGaps: true }),
+    ),
+    ...showAcceptForAll(runs),
+    `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}`,
+    ...showToleratedDeviations(runs),
+    ...showOnce(
+      'Notes:',
+      runs.map((run) => (isShown(run) ? [] : showNotes(run))),
+      MAX_NOTES,
+    ),
+  ]
+}
+
+const showFullReach = (runs: readonly ReportedRun[], situations: SituationCounts) => {
+  const rules = SAFETY_RULE_NAMES.filter((rule) =>
+    runs.every(({ safety }) => safety.rules[rule].status === 'not exercised'),
+  )
+  const isSafetyOnly = runs.every(({ conformance }) => conformance === undefined)
+  return showReach(showReachedSituations(situations), [
+    ...showFaults(situations, notReached(situations)),
+    ...labeled('safety rules', ...wrapList(rules)),
+    ...labeled(
+      'conformance',
+      isSafetyOnly ? 'omit --safety-only, which can miss a bug even in a reached situation' : '',
+    ),
+  ])
+}
+
+const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] => {
+  const { situations, events } = run.safety
+  const report = showCheckedRun(run, verbose)
+  if (!verbose && run.verdict !== 'passed') return report
+  if (verbose || events >= SMALL_RUN_EVENTS) return [...report, ...showFullReach([run], situations)]
+  const missed = notReached(situations)
+  const hint = missed.length === 0 ? '' : '--verbose says how to reach each one'
+  return [
+    ...report,
+    ...showReach(
+      showReachedSituations(situations),
+      labeled('situations', ...wrapList(missed), hint),
+    ),
+  ]
+}
+
+const findUnmet = (situations: SituationCounts, options: SuiteOptions): SuiteReport['unmet'] => {
+  const missedFor = (name: string) =>
+    requiredSituations(name).filter((each) => situations[each].steps === 0)
+  const required = [...new Set(options.require)].filter((name) => missedFor(name).length > 0)
+  if (required.length === 0) return undefined
+  const missed = [...new Set(required.flatMap(missedFor))]
+  const [name, verdict] = ['--require', 'inconclusive'] as const
+  const headline = `${verdict}: no run fully tested ${required.join(', ')}`
+  const text = [`${name}: ${headline}`, ...showFaults(situations, missed)]
+  return {
+    outcome: { name, file: '-', verdict, headline, text, events: 0, seconds: 0 },
+    json: { file: name, verdict, situations: situationsToJson(situations, missed) },
+  }
+}
+
+/** Returns the report for the checked runs, given the number of other runs whose input was invalid. */
+export const suiteReport = (
+  runs: readonly ReportedRun[],
+  unusable: number,
+  options: SuiteOptions,
+): SuiteReport => {
+  const { verbose = false } = options
+  const situations = sumSituations(runs.map(({ safety }) => safety.situations))
+  const coverage =
+    runs.length === 0
+      ? []
+      : [...showOnce('Logging gaps:', runs.map(gapsOf)), ...showFullReach(runs, situations)]
+  const unmet = runs.length === 0 ? undefined : findUnmet(situations, options)
+  const body =
+    runs.length + unusable > 1
+      ? [...showRuns(runs, unusable, verbose), ...coverage]
+      : runs.flatMap((run) => showSingleRun(run, verbose))
+  return { text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet }
+}

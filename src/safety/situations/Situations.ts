@@ -1,0 +1,72 @@
+/**
+ * The situations in which common bugs show (docs/reference/situations.md). A server with one of these
+ * bugs writes the same trace as a correct server until a test puts it in the bug's situation.
+ */
+import type { SafetyRule } from '../Rules.ts'
+
+/** For each situation, the fault that a test can inject to produce it. */
+export const SITUATION_FAULTS = {
+  'shorter-log': 'isolate a follower, commit, and reconnect it as it campaigns',
+  'longer-older-log':
+    'give an isolated leader commands, commit fewer elsewhere, and let it campaign',
+  'second-candidate': 'time out two servers at once',
+  'candidate-loses': 'time out two servers at once, and let one win',
+  'duplicate-vote': 'duplicate vote responses, with four or more servers',
+  'stale-vote': 'delay a vote until its candidate has timed out again',
+  'restart-after-vote': 'crash a voter before it hears from the winner',
+  'restart-after-campaign': 'crash a candidate',
+  'restart-after-new-term': 'crash a server just after it adopts a term without voting',
+  'restart-after-append': 'crash a follower after it stores entries',
+  'restart-after-command': 'crash a leader after it appends a command',
+  'crash-during-step': 'crash a server between its writes and sends, and log "interrupted"',
+  'stale-leader': 'isolate a leader, elect another, and reconnect the first before any command',
+  'mismatched-append': 'give commands to an isolated leader and its successor, and elect a third',
+  'mismatched-heartbeat':
+    'give commands to an isolated leader and its successor, and let a third idle',
+  'conflicting-suffix':
+    'give an isolated leader more commands than its successor, and reconnect it',
+  'delayed-append': 'reorder AppendEntries requests during a burst of commands',
+  'commit-beyond-request': 'limit the entries per request while a deposed leader catches up',
+  'partial-acknowledgment': 'submit a command while a response is in flight',
+  'stale-acknowledgment': 'delay a response until its leader is elected again',
+  'higher-term-response': 'reconnect a deposed leader to a follower only',
+  'old-term-on-majority': 'depose a leader between replication and commit (Figure 8)',
+  'reelected-leader': 'depose a leader that has committed, and elect it again without a restart',
+  'stale-snapshot': 'delay or duplicate a snapshot until its follower has committed more',
+  'matching-snapshot': 'delay a snapshot until its follower has stored later entries',
+  'conflicting-snapshot': "give an isolated leader many commands, and compact its successor's log",
+} as const
+
+export type Situation = keyof typeof SITUATION_FAULTS
+
+export const SITUATIONS = Object.keys(SITUATION_FAULTS) as readonly Situation[]
+
+/** The situations without which a rule holds even in a server that does not implement it. */
+export const SITUATIONS_BY_RULE: Readonly<Partial<Record<SafetyRule, readonly Situation[]>>> = {
+  TermMonotonicity: ['restart-after-new-term'],
+  SingleVote: ['second-candidate'],
+  VoteRetention: ['restart-after-vote'],
+  ElectionRestriction: ['shorter-log', 'longer-older-log'],
+  AcknowledgedEntriesKept: ['restart-after-append'],
+  CommitOwnTerm: ['old-term-on-majority'],
+}
+
+export interface SituationCount {
+  /** The number of steps that are proved to be in the situation. */
+  readonly steps: number
+  /** A field without which some step could not be counted. Present only if `steps` is 0. */
+  readonly missing?: string
+}
+
+export type SituationCounts = Readonly<Record<Situation, SituationCount>>
+
+/** Adds up the counts of several runs. */
+export const sumSituations = (runs: readonly Partial<SituationCounts>[]): SituationCounts => {
+  const sumOf = (name: Situation): SituationCount => {
+    const counts = runs.flatMap((run) => run[name] ?? [])
+    const steps = counts.reduce((sum, count) => sum + count.steps, 0)
+    const { missing } = counts.find((count) => count.missing !== undefined) ?? {}
+    return steps > 0 || missing === undefined ? { steps } : { steps, missing }
+  }
+  return Object.fromEntries(SITUATIONS.map((name) => [name, sumOf(name)])) as SituationCounts
+}

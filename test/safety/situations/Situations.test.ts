@@ -1,0 +1,121 @@
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { SITUATIONS, sumSituations } from '../../../src/safety/situations/Situations.ts'
+import type { ObservedMessage } from '../../../src/trace/Observed.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import {
+  acknowledge,
+  candidate,
+  follower,
+  grantVote,
+  leader,
+  monitorLines,
+} from '../handWritten.ts'
+
+const reachedBy = (...lines: readonly TraceLine[]): readonly string[] => {
+  const { situations } = monitorLines(lines)
+  return SITUATIONS.filter((name) => situations[name].steps > 0)
+}
+
+/** Returns a line, and a step in which its server receives a message and does not change. */
+const receiving = (line: TraceLine, message: ObservedMessage) => [
+  line,
+  { ...line, message, sent: [] },
+]
+
+const outdated = {
+  type: 'RequestVoteRequest',
+  source: 's1',
+  term: 3,
+  lastLogIndex: 2,
+  lastLogTerm: 1,
+} as const
+
+test('a vote request counts only if a single check denies it', (t) => {
+  const voter = (votedFor: string | null) => follower('s2', 3, [2], { votedFor })
+  t.deepEqual(reachedBy(...receiving(voter(null), outdated)), ['longer-older-log'])
+  t.deepEqual(reachedBy(...receiving(voter(null), { ...outdated, term: 2 })), [])
+  t.deepEqual(reachedBy(...receiving(voter('s3'), outdated)), [])
+  t.deepEqual(reachedBy(...receiving(voter('s3'), { ...outdated, lastLogTerm: 2 })), [
+    'second-candidate',
+  ])
+})
+
+test('a step that may be in a situation names the field that would show it', (t) => {
+  const voter = { server: 's2', state: { currentTerm: 3, votedFor: null, lastLogIndex: 1 } }
+  const { situations } = monitorLines(receiving(voter, outdated))
+  t.deepEqual(situations['longer-older-log'], { steps: 0, missing: 'state.lastLogTerm' })
+  t.deepEqual(situations['shorter-log'], { steps: 0 })
+  t.is(monitorLines([voter]).situations['shorter-log'].missing, 'message')
+  t.deepEqual(
+    sumSituations([situations, { 'longer-older-log': { steps: 2 } }])['longer-older-log'],
+    { steps: 2 },
+  )
+})
+
+test('a restart tests only the last change before it', (t) => {
+  const voter = (log: readonly number[]) => follower('s2', 1, log, { votedFor: 's1' })
+  const vote = grantVote(voter([]), 's1')
+  const restart = (log: readonly number[]): TraceLine => ({ ...voter(log), action: 'Restart' })
+  t.deepEqual(reachedBy(vote, restart([])), ['restart-after-vote'])
+  t.deepEqual(reachedBy(vote, acknowledge(voter([]), []), restart([])), [])
+  t.deepEqual(reachedBy(vote, acknowledge(voter([1]), [1]), restart([1])), ['restart-after-append'])
+  t.deepEqual(reachedBy(vote, { ...restart([]), diskLost: true }), [])
+  t.deepEqual(reachedBy({ ...vote, interrupted: true }, restart([])), ['crash-during-step'])
+  t.is(
+    monitorLines([vote, restart([])], { mayLoseLines: true }).situations['restart-after-vote']
+      .steps,
+    0,
+  )
+})
+
+test('a stale vote counts only if it would complete a quorum', (t) => {
+  const lines = receiving(candidate('s1', 2, []), {
+    type: 'RequestVoteResponse',
+    source: 's2',
+    term: 1,
+    voteGranted: true,
+  })
+  t.deepEqual(reachedBy(...lines), ['stale-vote'])
+  t.is(monitorLines(lines, { servers: ['s1', 's2', 's3', 's4'] }).situations['stale-vote'].steps, 0)
+})
+
+test('a stale acknowledgment that could commit nothing needs matchIndex', (t) => {
+  const response = {
+    type: 'AppendEntriesResponse',
+    source: 's2',
+    term: 1,
+    success: true,
+    matchIndex: 1,
+  } as const
+  const countWith = (state: object) =>
+    monitorLines([candidate('s1', 2, [1]), ...receiving(leader('s1', 2, [1], state), response)])
+      .situations['stale-acknowledgment']
+  t.deepEqual(countWith({}), { steps: 0, missing: 'state.matchIndex' })
+  t.deepEqual(countWith({ matchIndex: { s2: 0 } }), { steps: 1 })
+})
+
+test("a snapshot's situation depends on where it ends in the follower's log", (t) => {
+  const reachedAt = (lastIncludedIndex: number, lastIncludedTerm: number) =>
+    reachedBy(
+      ...receiving(follower('s2', 2, [1, 1, 1, 1], { commitIndex: 2, lastLogIndex: 4 }), {
+        type: 'InstallSnapshotRequest',
+        term: 2,
+        lastIncludedIndex,
+        lastIncludedTerm,
+      }),
+    )
+  t.deepEqual(reachedAt(1, 1), ['stale-snapshot'])
+  t.deepEqual(reachedAt(2, 1), [])
+  t.deepEqual(reachedAt(3, 1), ['matching-snapshot'])
+  t.deepEqual(reachedAt(3, 2), ['conflicting-snapshot'])
+  t.deepEqual(reachedAt(5, 2), [])
+})
+
+test('the reference defines every situation', (t) => {
+  const page = readFileSync('docs/reference/situations.md', 'utf8')
+  t.deepEqual(
+    Array.from(page.matchAll(/^\| `([a-z-]+)` \|/gm), ([, name]) => name),
+    [...SITUATIONS],
+  )
+})
