@@ -11,12 +11,13 @@ import type { CheckedLine, Checker } from './Checker.ts'
 import type { ElectionView } from './state/ElectionView.ts'
 import { createReachability, type Reachability } from './Reachability.ts'
 import { isLeaderRequest, receivedType } from './progress/Received.ts'
-import { isUpToDate } from './observed/Records.ts'
+import { createSeenVotes, type SeenVotes } from './progress/SeenVotes.ts'
+import { isUpToDate, textOf } from './observed/Records.ts'
 
 export type Prediction = 'yes' | 'no' | 'unknown'
 
 /** The reason why a server would not grant its vote to a candidate. */
-export type VoteDenialReason = 'NotReached' | 'LogGoesFurther' | 'HearsFromLeader'
+export type VoteDenialReason = 'NotReached' | 'LogGoesFurther' | 'HearsFromLeader' | 'TermIsHigher'
 
 /** A prediction of whether `server` would vote for a given candidate in the next term. */
 export interface PredictedVote {
@@ -39,6 +40,8 @@ export interface ElectionStatus extends Partial<ElectionView> {
   readonly server: ServerId
   /** True if the server appears to be down: it has stayed silent while others sent it messages. */
   readonly isDown: boolean
+  /** True if the server has no lines although lines may be missing, so that its state is unknown. */
+  readonly isUnknown?: true
   /** The number of the server's latest trace line, if it has any. */
   readonly lastLine?: number
   /**
@@ -54,6 +57,8 @@ export interface ElectionStatus extends Partial<ElectionView> {
   readonly followedOnlyBy?: readonly ServerId[]
   /** The servers that received a vote request for this server's term and did not adopt the term. */
   readonly refusedBy: readonly ServerId[]
+  /** The responses to this server's elections since it last had a leader. */
+  readonly seenVotes: readonly SeenVotes[]
   readonly votes: readonly PredictedVote[]
   readonly couldWin: Prediction
 }
@@ -62,6 +67,8 @@ export interface ElectionStatus extends Partial<ElectionView> {
 export interface Leadership {
   /** The number of the last trace line that was read. */
   readonly line: number
+  /** True if the search stopped at that line, so that no later line was read. */
+  readonly hasStopped: boolean
   /** The leader that a quorum still follows. If there are several, the one in the highest term. */
   readonly leader?: { readonly server: ServerId; readonly term: Term | undefined }
   /** Whether the cluster has a leader. */
@@ -105,6 +112,9 @@ interface ClusterKnowledge {
   readonly servers: readonly ServerId[]
   readonly electionViews: ReadonlyMap<ServerId, readonly ElectionView[]>
   readonly reachability: Reachability
+  readonly seenVotes: (candidate: ServerId, voter: ServerId) => SeenVotes | undefined
+  /** The servers without a line, if lines may be missing. They can be in any state. */
+  readonly unknown: readonly ServerId[]
   /** True if servers that hear from a leader refuse to elect another (PreVote or CheckQuorum). */
   readonly isLoyal: boolean
 }
@@ -118,6 +128,9 @@ const canCommunicate = ({ reachability }: ClusterKnowledge, a: ServerId, b: Serv
 
 const viewsIn = ({ electionViews }: ClusterKnowledge, id: ServerId) => electionViews.get(id) ?? []
 
+/** A few denials are normal after a split vote. With more, the trace contradicts a predicted grant. */
+const MAX_USUAL_DENIALS = 3
+
 /** Predicts whether `server` would vote for `candidate` in a new term (§5.4.1). */
 const predictVote = (
   cluster: ClusterKnowledge,
@@ -125,7 +138,12 @@ const predictVote = (
   server: ServerId,
 ): PredictedVote => {
   const [own, others] = [viewsIn(cluster, candidate), viewsIn(cluster, server)]
-  const { isLoyal } = cluster
+  const { isLoyal, unknown } = cluster
+  const seen = cluster.seenVotes(candidate, server)
+  const isBehind = own.every(({ currentTerm }) => currentTerm < (seen?.term ?? 0))
+  if (seen?.isTermIgnored === true && seen.isPreVote && isBehind)
+    return { server, answer: 'no', why: 'TermIsHigher' }
+  if (unknown.includes(candidate) || unknown.includes(server)) return { server, answer: 'unknown' }
   if (!canCommunicate(cluster, candidate, server))
     return { server, answer: 'no', why: 'NotReached' }
   const accepts = own.flatMap(({ end }) => others.map((other) => isUpToDate(end, other.end)))
@@ -133,7 +151,8 @@ const predictVote = (
   if (combine(accepts) === 'no') return { server, answer: 'no', why: 'LogGoesFurther' }
   if (isLoyal && combine(hears) === 'yes') return { server, answer: 'no', why: 'HearsFromLeader' }
   const isCertain = combine(accepts) === 'yes' && (!isLoyal || combine(hears) === 'no')
-  return { server, answer: isCertain ? 'yes' : 'unknown' }
+  const keepsDenying = seen?.isGranted === false && seen.responses > MAX_USUAL_DENIALS
+  return { server, answer: isCertain && !keepsDenying ? 'yes' : 'unknown' }
 }
 
 /**
@@ -177,6 +196,8 @@ const followersOf = (cluster: ClusterKnowledge, server: ServerId): readonly Pred
   return cluster.servers
     .filter((id) => id !== server)
     .map((id): PredictedVote => {
+      if ([server, id].some((one) => cluster.unknown.includes(one)))
+        return { server: id, answer: 'unknown' }
       const follows = combine(
         viewsIn(cluster, id).flatMap((follower) =>
           own.map(({ currentTerm }) => follower.currentTerm <= currentTerm),
@@ -187,7 +208,9 @@ const followersOf = (cluster: ClusterKnowledge, server: ServerId): readonly Pred
 }
 
 const hasLeaderRole = (cluster: ClusterKnowledge, server: ServerId): Prediction =>
-  combine(viewsIn(cluster, server).map(({ role }) => role === 'Leader'))
+  cluster.unknown.includes(server)
+    ? 'unknown'
+    : combine(viewsIn(cluster, server).map(({ role }) => role === 'Leader'))
 
 /**
  * Returns whether `server` has the Leader role and a quorum follows it. A leader that is removing
@@ -265,7 +288,8 @@ const statusOf = (
 ): ElectionStatus => {
   const { reachability } = cluster
   const [lastLine, from] = [reachability.lastLine(server), heard.get(server)]
-  const view = commonFields(viewsIn(cluster, server))
+  const isUnknown = cluster.unknown.includes(server)
+  const view = isUnknown ? {} : commonFields(viewsIn(cluster, server))
   const followedOnlyBy = remainingFollowers(cluster, server)
   const isOutsider =
     leader !== undefined &&
@@ -275,7 +299,8 @@ const statusOf = (
     )
   return {
     server,
-    isDown: reachability.isDown(server),
+    isDown: !isUnknown && reachability.isDown(server),
+    ...(isUnknown && { isUnknown }),
     ...view,
     ...(lastLine !== undefined && { lastLine }),
     ...(from !== undefined && { heard: from }),
@@ -285,17 +310,20 @@ const statusOf = (
     refusedBy: cluster.servers.filter(
       (id) => refused.get(id)?.from === server && refused.get(id)?.term === view.currentTerm,
     ),
+    seenVotes: cluster.servers.flatMap((voter) => cluster.seenVotes(server, voter) ?? []),
     ...predictElection(cluster, server),
   }
 }
 
-const leadershipOf = (cluster: ClusterKnowledge, contacts: Contacts, line: number): Leadership => {
+const leadershipOf = (
+  cluster: ClusterKnowledge,
+  contacts: Contacts,
+): Omit<Leadership, 'line' | 'hasStopped'> => {
   const { servers, reachability, isLoyal } = cluster
   const { leader, isLed } = leaderOf(cluster)
   const statuses = servers.map((server) => statusOf(cluster, contacts, leader?.server, server))
-  const up = servers.filter((id) => !reachability.isDown(id))
+  const up = statuses.filter(({ isDown }) => !isDown).map(({ server }) => server)
   return {
-    line,
     ...(leader !== undefined && { leader }),
     isLed,
     isLoyal,
@@ -313,20 +341,27 @@ const leadershipOf = (cluster: ClusterKnowledge, contacts: Contacts, line: numbe
 /** Returns a reducer over a checker's results that reports the leadership after the last line. */
 export const createLeadershipTracker = (
   checker: Checker,
-  { servers, options = [] }: TraceHeader,
+  { servers, options = [], mayLoseLines = false }: TraceHeader,
 ) => {
   const reachability = createReachability(servers)
   const contacts: Contacts = { heard: new Map(), refused: new Map() }
+  const votes = createSeenVotes()
   let last = 1
+  let hasStopped = false
   return {
-    add: ({ line, number, nodes }: CheckedLine): void => {
+    add: ({ line, number, nodes, stop }: CheckedLine): void => {
       reachability.observe(line, number)
       last = number
+      hasStopped ||= stop !== undefined
+      votes.add(line)
+      if (textOf(nodes[0]?.view.role) === 'Leader') votes.forget(line.server)
       const { source: from, term } = line.message ?? {}
       if (from === undefined || term === undefined) return
       // A request from an earlier term is no contact with the leader.
-      if (term === nodes[0]?.view.currentTerm && isLeaderRequest(receivedType(line)))
+      if (term === nodes[0]?.view.currentTerm && isLeaderRequest(receivedType(line))) {
         contacts.heard.set(line.server, { from, term, line: number })
+        votes.forget(line.server)
+      }
       if (receivedType(line) !== 'RequestVoteRequest') return
       if (term > (line.state?.currentTerm ?? term))
         contacts.refused.set(line.server, { from, term })
@@ -335,7 +370,18 @@ export const createLeadershipTracker = (
     result: (): Leadership => {
       const electionViews = new Map(servers.map((id) => [id, distinct(checker.electionViews(id))]))
       const isLoyal = options.includes('PreVote') || options.includes('CheckQuorum')
-      return leadershipOf({ servers, electionViews, reachability, isLoyal }, contacts, last)
+      const unknown = servers.filter(
+        (id) => mayLoseLines && reachability.lastLine(id) === undefined,
+      )
+      const cluster = {
+        servers,
+        electionViews,
+        reachability,
+        isLoyal,
+        seenVotes: votes.of,
+        unknown,
+      }
+      return { line: last, hasStopped, ...leadershipOf(cluster, contacts) }
     },
   }
 }

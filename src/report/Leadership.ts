@@ -4,7 +4,7 @@ import type { ServerId } from '../raft/Server.ts'
 import { showVoters } from '../safety/Voters.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
-import { count } from './Format.ts'
+import { count, plural } from './Format.ts'
 
 const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
   Follower: 'a follower',
@@ -29,6 +29,7 @@ const DENIAL_PHRASES: Readonly<
   LogGoesFurther: (ids, { server, end }) =>
     `${joinIds(ids)} would deny the vote because ${isSingular(ids) ? 'its log is' : 'their logs are'} more up-to-date than ${server}'s log${end === undefined ? '' : ` (${showLogEnd(end)})`}`,
   HearsFromLeader: (ids) => `${joinIds(ids)} would deny the vote while in contact with a leader`,
+  TermIsHigher: (ids) => `${joinIds(ids)} would deny a pre-vote for so low a term`,
 }
 
 const showDenials = (status: ElectionStatus): readonly string[] =>
@@ -92,6 +93,16 @@ const showRefusals = ({ role, refusedBy }: ElectionStatus): readonly string[] =>
         `     ${joinIds(refusedBy)} received its vote request but did not adopt its term, as if still in contact with a leader.`,
       ]
 
+const showSeenVotes = ({ server: candidate, seenVotes }: ElectionStatus): readonly string[] =>
+  seenVotes.map(({ server, isPreVote, isGranted, responses, term, isTermIgnored }) => {
+    const noun = isPreVote ? 'pre-vote' : 'vote request'
+    const requests = responses === 1 ? noun : plural(responses, noun)
+    const recently = responses === 1 ? '' : ', most recently'
+    const when = term === undefined ? '' : `${recently} in term ${count(term)}`
+    const ignored = isTermIgnored ? `, and ${candidate} did not adopt that term` : ''
+    return `     ${server} ${isGranted ? 'granted' : 'denied'} ${candidate}'s last ${requests}${when}${ignored}.`
+  })
+
 const showLostQuorum = ({ followedOnlyBy: ids, configuration }: ElectionStatus): string => {
   if (ids === undefined) return 'the trace does not show that a majority still follows it'
   const voters = configuration === undefined ? '' : ` of ${showVoters(configuration)}`
@@ -130,12 +141,15 @@ const showStatus = (status: ElectionStatus, leadership: Leadership): readonly st
   const { servers, leader } = leadership
   if (status.server === leader?.server) return []
   if (status.isOutsider) return [`  ${status.server} is not in the leader's configuration.`]
+  if (status.isUnknown)
+    return [`  ${status.server} has no lines, and lines may be missing, so its state is unknown.`]
   if (status.isDown) return [showDown(status)]
   const detail = status.role === 'Leader' ? showLostQuorum(status) : showLastContact(status)
   const summary = `  ${status.server} is ${showRoleAndTerm(status)}; ${detail}.`
   return leader === undefined
     ? [
         `${summary}${showRivalVotes(status, servers)}`,
+        ...showSeenVotes(status),
         ...showRefusals(status),
         `     ${showElectionOutlook(status)}`,
       ]
@@ -169,6 +183,12 @@ const showUnloggedSends = ({ silentAboutSends: silent }: Leadership): readonly s
         `  Partitions may be undetected because ${joinIds(silent)} ${isSingular(silent) ? 'does' : 'do'} not log sent messages.`,
       ]
 
+/** Qualifies the headline of a trace that the search could not check to its end. */
+const caveatOf = ({ hasStopped, isLed }: Leadership): string => {
+  if (hasStopped) return 'the leader at the end of the trace is unknown; at the last line checked, '
+  return isLed === 'unknown' ? '' : 'as far as the logged lines show, '
+}
+
 /**
  * Formats a headline naming the leader, followed by the status of every other server. Returns no
  * lines if the trace's leadership was not collected.
@@ -182,13 +202,15 @@ export const showLeadership = ({
   if (leadership === undefined) return []
   const stop = conformance?.stop
   return [
-    `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : 'the leader at the end of the trace is unknown; at the last line checked, '}${headline(leadership)}`,
+    `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : caveatOf(leadership)}${headline(leadership)}`,
     ...leadership.servers.flatMap((status) => showStatus(status, leadership)),
     ...showUnloggedSends(leadership),
     ...(stop === undefined
       ? []
       : [
-          `  Checking stopped at line ${stop.line} (server ${stop.server}), so later lines were not analyzed.`,
+          leadership.hasStopped
+            ? `  Checking stopped at line ${stop.line} (server ${stop.server}), so later lines were not analyzed.`
+            : `  Line ${stop.line} (server ${stop.server}) could not be checked, so the states after it are uncertain.`,
         ]),
     ...(verdict === 'failed'
       ? ['  The trace fails "raft-conformance check". Run that command for details.']

@@ -81,6 +81,11 @@ const detailsOf = (warning: ProgressWarning): readonly string[] => {
     case 'elections-fail':
       return [
         `${warning.candidate} lost ${spanOf(warning, 'election')}, although a quorum responded.`,
+        ...(warning.ignoredTerm === undefined
+          ? []
+          : [
+              `It received a denial from term ${count(warning.ignoredTerm)}, but did not adopt that term.`,
+            ]),
       ]
   }
 }

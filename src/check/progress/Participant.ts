@@ -7,7 +7,7 @@ import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { repeated } from './Exchanges.ts'
 import type { LeaderTerm, RunTraits } from './LeaderTerm.ts'
 import { type ElectionStall, type Repetition, STALL_EXCHANGES } from './ProgressResult.ts'
-import { isLeaderRequest, receivedType } from './Received.ts'
+import { ignoredTermOn, isLeaderRequest, receivedType } from './Received.ts'
 
 /** The phase of a server's own election, and its term if the trace shows it. */
 interface Candidacy {
@@ -24,6 +24,12 @@ export interface Participant {
   elections: number
   /** The latest election that it has started since then, and the value of `elections` after it. */
   started: { readonly at: TraceLocation; readonly elections: number } | undefined
+  /** The first vote request that it has received since that contact. */
+  firstAsked: TraceLocation | undefined
+  /** True if the server has logged a heartbeat, so that the absence of heartbeats is evidence. */
+  logsHeartbeats: boolean
+  /** The term of the latest denial that the server received without adopting it. */
+  ignoredTerm: Term | undefined
   candidacy: Candidacy | undefined
   /** The servers that have responded to its current election, if it has one. */
   responders: Set<ServerId> | undefined
@@ -36,6 +42,9 @@ export const newParticipant = (): Participant => ({
   leaderTerm: -1,
   elections: 0,
   started: undefined,
+  firstAsked: undefined,
+  logsHeartbeats: false,
+  ignoredTerm: undefined,
   candidacy: undefined,
   responders: undefined,
   failed: undefined,
@@ -64,6 +73,7 @@ const recordContact = (self: Participant, term: Term): void => {
   self.leaderTerm = term
   self.elections = 0
   self.started = undefined
+  self.firstAsked = undefined
   self.candidacy = undefined
   self.responders = undefined
   self.failed = undefined
@@ -110,7 +120,11 @@ const recordElection = (
 ) => {
   const type = receivedType(line)
   const source = line.message?.source
-  if (type === 'RequestVoteRequest' || type === 'PreVoteRequest') self.elections += 1
+  if (type === 'RequestVoteRequest' || type === 'PreVoteRequest') {
+    self.elections += 1
+    self.firstAsked ??= at
+  }
+  self.ignoredTerm = ignoredTermOn(line) ?? self.ignoredTerm
   if (source !== undefined && (type === 'RequestVoteResponse' || type === 'PreVoteResponse'))
     self.responders?.add(source)
   if (line.state?.role === 'Follower') self.candidacy = undefined
@@ -137,6 +151,7 @@ export const recordOwnLine = (
   const { message, state, sent } = line
   const requestTerm = message?.term ?? term
   if (isLeaderRequest(receivedType(line)) && requestTerm >= term) {
+    self.logsHeartbeats ||= message?.entries?.length === 0
     recordLeaderRequest(self, line, requestTerm, at)
     recordContact(self, requestTerm)
   }
@@ -147,17 +162,22 @@ export const recordOwnLine = (
 }
 
 /**
- * Returns true if a server has lost contact with a leader whose term it has not left. A trace may
- * omit heartbeats, so the server must have started a recent election, and not have responded since.
+ * Returns the line since which a server has evidently had no leader. A trace may omit heartbeats,
+ * so silence counts only for a server that logs them. Any other must have started a recent election.
  */
+const leaderlessSince = (run: RunTraits, self: Participant): TraceLocation | undefined => {
+  const { started, elections, logsHeartbeats, firstAsked } = self
+  if (started !== undefined && elections - started.elections < STALL_EXCHANGES) return started.at
+  return logsHeartbeats && !run.mayLoseLines ? firstAsked : undefined
+}
+
+/** Returns true if a server has lost contact with a leader whose term it has not left. */
 const hasLost = (run: RunTraits, leader: LeaderTerm, id: ServerId, self: Participant): boolean => {
-  const { started, elections, leaderTerm } = self
+  const since = leaderlessSince(run, self)
   // A server that has never heard from this leader may be about to.
-  if (started === undefined || leaderTerm < leader.term) return false
+  if (since === undefined || self.leaderTerm < leader.term) return false
   const response = leader.followers.get(id)?.response?.at
-  const hasResponded =
-    run.isOrdered && response?.file === started.at.file && response.line > started.at.line
-  return elections - started.elections < STALL_EXCHANGES && !hasResponded
+  return !(run.isOrdered && response?.file === since.file && response.line > since.line)
 }
 
 /**
@@ -177,11 +197,21 @@ export const findElectionStall = (
         (leader === undefined || term > leader.term || hasLost(run, leader, id, participant)),
     ),
   )
-  return [...leaderless]
-    .flatMap(([candidate, { voters, participant }]): readonly ElectionStall[] =>
-      participant.failed !== undefined && isQuorum(voters, (id) => leaderless.has(id))
-        ? [{ kind: 'elections-fail', candidate, ...participant.failed }]
-        : [],
-    )
-    .toSorted((a, b) => b.exchanges - a.exchanges)[0]
+  const stalls = [...leaderless]
+    .flatMap(([candidate, { term, voters, participant }]): readonly ElectionStall[] => {
+      const { failed, ignoredTerm = 0 } = participant
+      if (failed === undefined || failed.exchanges < STALL_EXCHANGES) return []
+      if (!isQuorum(voters, (id) => leaderless.has(id))) return []
+      return [
+        {
+          kind: 'elections-fail',
+          candidate,
+          ...failed,
+          ...(ignoredTerm > term && { ignoredTerm }),
+        },
+      ]
+    })
+    .toSorted((a, b) => b.exchanges - a.exchanges)
+  // A candidate that ignores a higher term is at fault, even if another one has lost more often.
+  return stalls.find(({ ignoredTerm }) => ignoredTerm !== undefined) ?? stalls[0]
 }

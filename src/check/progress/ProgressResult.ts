@@ -93,6 +93,8 @@ export interface ReadStall extends Stall {
 export interface ElectionStall extends Repetition {
   readonly kind: 'elections-fail'
   readonly candidate: ServerId
+  /** The term of a denial that the candidate received, if its own term is still lower. */
+  readonly ignoredTerm?: Term
 }
 
 export type ProgressWarning =

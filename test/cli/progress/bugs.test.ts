@@ -17,6 +17,21 @@ const CASES: readonly (readonly [string, number, ...(readonly string[])])[] = [
     'It received 20 requests from line 34 to line 129',
   ],
   [fixed('ra-candidate-ignores-snapshot'), 0],
+  // tikv/tikv#16429
+  [
+    'test/check/cases/leaderless-without-warning/buggy.ndjson',
+    1,
+    'warning: the run ends with no leader after repeated failed elections',
+  ],
+  ['test/check/cases/leaderless-without-warning/right.ndjson', 0],
+  // A pre-candidate ignores the term in a denial.
+  [
+    'test/check/cases/progress-predicts-denied-vote/deadlock.ndjson',
+    1,
+    'no server can currently win an election',
+    "s2 denied s1's last 20 pre-votes, most recently in term 3, and s1 did not adopt that term.\n     It cannot win",
+    's1 lost 19 elections',
+  ],
   // scylladb/scylladb#29226
   [
     buggy('scylla-read-barrier-stalls'),

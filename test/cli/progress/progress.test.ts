@@ -118,6 +118,7 @@ test('after a leader crash, progress reports the crashed server and which server
     '  s2 is a follower in term 5; it last heard from a leader (s1, term 1) at line 12.',
     '     It could win the next election: s3 would vote for it; s1 is down or unreachable.',
     '  s3 is a candidate in term 5; it last heard from a leader (s1, term 1) at line 8.',
+    "     s2 denied s3's last 4 vote requests, most recently in term 5.",
     "     It cannot win the next election: s1 is down or unreachable; s2 would deny the vote because its log is more up-to-date than s3's log (empty).",
   ])
 })
@@ -147,7 +148,8 @@ test('after a split vote, progress reports the votes for each candidate', async 
   t.is(code, 1)
   t.is(lines[0], 'run.ndjson:7: there is no leader; any server could win the next election')
   t.regex(lines[1] ?? '', /In this term, s2 and s4 voted for s2[.]$/)
-  t.regex(lines[3] ?? '', /In this term, s1 and s3 voted for s1[.]$/)
+  t.is(lines[2], "     s3 granted s1's last vote request in term 1.")
+  t.regex(lines[4] ?? '', /In this term, s1 and s3 voted for s1[.]$/)
 })
 
 /** Returns a trace in which s1 is the leader, s2 follows it, and s3 is partitioned. */
@@ -192,6 +194,7 @@ test('progress reports a leader that receives no responses but still blocks elec
     '  s2 is a follower in term 1; it last heard from a leader (s1, term 1) at line 36.',
     '     It will not start an election while in contact with a leader.',
     '  s3 is a pre-candidate in term 1; it last heard from a leader (s1, term 1) at line 17.',
+    "     s2 denied s3's last 4 pre-votes, most recently in term 1.",
     '     It cannot win the next election: s1 is down or unreachable; s2 would deny the vote while in contact with a leader.',
   ])
 })
@@ -320,9 +323,19 @@ test('progress explains the deadlock that late configurations allow', async (t) 
     '  s1 is a follower in term 21; the trace does not show it hearing from a leader.',
     '     It will not start an election, because it is not a voter.',
     '  s2 is a candidate in term 21; it last heard from a leader (s1, term 1) at line 11.',
+    "     s1 denied s2's last 20 vote requests, most recently in term 21.",
     "     It cannot win the next election: s1 would deny the vote because its log is more up-to-date than s2's log (last index 2, last term 1).",
     'run.ndjson: progress: stuck',
     'run.ndjson:17: warning: the run ends with no leader after repeated failed elections',
     '  s2 lost 19 elections from line 17 to line 71, although a quorum responded.',
   ])
+})
+
+test('progress assumes nothing about a server without lines if lines may be missing', async (t) => {
+  const file = 'test/check/cases/progress-predicts-denied-vote/one-server.ndjson'
+  const { code, lines } = await runProgress({ 'run.ndjson': readFileSync(file, 'utf8') })
+  t.is(code, 3)
+  t.is(lines[0], 'run.ndjson:6: the trace does not show whether there is a leader')
+  t.true(lines.includes('  s2 has no lines, and lines may be missing, so its state is unknown.'))
+  t.notRegex(lines.join('\n'), /could win|not analyzed/)
 })
