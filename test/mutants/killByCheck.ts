@@ -73,7 +73,7 @@ export const linesOf = (config: SimulationConfig, faulty: Rules): readonly Trace
 /** Checks one simulated run as `check` does by default. Returns a problem if it is unusable. */
 const checkSimulation = async (config: SimulationConfig, faulty: Rules) => {
   const header = headerText(completeHeaderOf(config, { name: 'mutant' }))
-  const text = [header, ...Array.from(linesOf(config, faulty), lineText), ''].join('\n')
+  const text = [header, ...linesOf(config, faulty).map(lineText), ''].join('\n')
   const runs = await checkRuns([textSource('trace', text)])
   if (isLeft(runs)) return runs
   const [run] = runs.right

@@ -1,7 +1,7 @@
 /** Simulates a short run of each mutant, and logs it with all fields and with fewer. */
 import { isDeepStrictEqual } from 'node:util'
 import { textSource } from '../../../src/check/runs/TraceSources.ts'
-import { termAt } from '../../../src/raft/Log.ts'
+import { lastTerm } from '../../../src/raft/Log.ts'
 import type { Server } from '../../../src/raft/Server.ts'
 import type { SimulationConfig } from '../../../src/sim/Config.ts'
 import { completeHeaderOf } from '../../../src/sim/Simulation.ts'
@@ -52,7 +52,7 @@ const withBasicState = (
     role: role._tag,
     commitIndex,
     lastLogIndex: log.length,
-    lastLogTerm: termAt(log, log.length) ?? 0,
+    lastLogTerm: lastTerm(log),
   },
 })
 
