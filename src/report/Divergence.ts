@@ -1,7 +1,7 @@
 /** Formats the explanation of why a trace line does not conform to the specification. */
 import { match } from 'ts-pattern'
 import { actionOf } from '../check/deviations/DeviationNames.ts'
-import { type FieldDifference, LOG_FIELDS } from '../check/observed/Observation.ts'
+import { ABSENT, type FieldDifference, LOG_FIELDS } from '../check/observed/Observation.ts'
 import type { Divergence, Reason, BlockedReceive } from '../check/reasons/Divergence.ts'
 import { sectionOf } from '../mapping/sections.ts'
 import { type ExplainedConjunct, showSpan } from '../tla/Embedding.ts'
@@ -10,8 +10,8 @@ import { abbreviate, count, plural } from './Format.ts'
 import { describeDeviation, showFigure2Rule } from './DivergenceSummary.ts'
 
 /** Formats the expected and observed values of one field as an indented line. */
-const showDifference = ({ field, expected, observed }: FieldDifference): string =>
-  `      ${field}: expected ${expected}, observed ${observed}`
+const showDifference = ({ field, element = field, expected, observed }: FieldDifference): string =>
+  `      ${element}: expected ${expected}, observed ${observed}`
 
 const showBlockedReceive = (wait: BlockedReceive): readonly string[] => {
   const { server, line, message, sentAt, senderWaitsAt, wasSent, reasons } = wait
@@ -106,7 +106,7 @@ const showInitialLogHint = (
   reason: Reason,
 ): readonly string[] => {
   const showsEntries = ({ field, expected, direction }: FieldDifference): boolean =>
-    LOG_FIELDS.includes(field) && ['0', '<<>>'].includes(expected) && direction !== 'different'
+    LOG_FIELDS.includes(field) && ['0', ABSENT].includes(expected) && direction !== 'different'
   const isFirstStep = ['log', 'currentTerm'].every((name) => asAtStart.includes(name))
   return isFirstStep && 'differences' in reason && reason.differences.some(showsEntries)
     ? [
@@ -132,11 +132,8 @@ const showMissingSendHint = (reason: Reason): readonly string[] =>
  */
 const showWitnessHint = (server: string, reason: Reason): readonly string[] => {
   const [only, another] = reason._tag === 'NeverSent' ? (reason.differences ?? []) : []
-  if (only?.field !== 'entries' || another !== undefined || !only.observed.includes('"value"'))
-    return []
-  const termsIn = (entries: string) => entries.match(/(?<=term(":| \|-> ))\d+/g) ?? []
-  const received = termsIn(only.observed)
-  return termsIn(only.expected).every((term, k) => term === received[k])
+  const differsInCommand = only?.direction === 'different' && only.element?.startsWith('value of ')
+  return differsInCommand === true && another === undefined
     ? [
         `If ${server} is a witness that receives entries without their commands, omit "value" from those entries.`,
       ]

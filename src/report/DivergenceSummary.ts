@@ -92,14 +92,21 @@ export const showFigure2Rule = (reason: Reason): readonly string[] => {
 const MAX_VALUE_CHARS = 60
 const MAX_FIELDS = 3
 
+/** The number of shared characters to show before the first one that differs. */
+const CONTEXT_CHARS = 20
+
+const describeField = ({ field, element = field, expected, observed }: FieldDifference): string => {
+  let shared = 0
+  while (shared < expected.length && expected[shared] === observed[shared]) shared++
+  // Two long commands often differ only near the end, which abbreviating them would cut off.
+  const isFarIn = shared > MAX_VALUE_CHARS - CONTEXT_CHARS
+  const excerpt = (value: string): string =>
+    abbreviate(isFarIn ? `... ${value.slice(shared - CONTEXT_CHARS)}` : value, MAX_VALUE_CHARS)
+  return `${element} = ${excerpt(observed)} (expected ${excerpt(expected)})`
+}
+
 const describeFields = (differences: readonly FieldDifference[]): string =>
-  differences
-    .slice(0, MAX_FIELDS)
-    .map(
-      ({ field, expected, observed }) =>
-        `${field} = ${abbreviate(observed, MAX_VALUE_CHARS)} (expected ${abbreviate(expected, MAX_VALUE_CHARS)})`,
-    )
-    .join(' and ')
+  differences.slice(0, MAX_FIELDS).map(describeField).join(' and ')
 
 const withArticle = (type: string): string => `${/^[AI]/.test(type) ? 'an' : 'a'} ${type}`
 

@@ -25,3 +25,11 @@ test('a disabled action is explained by its Figure 2 rule before any TLA+', asyn
   t.regex(rule, /^ {2}Figure 2: a leader commits an index once a majority/)
   t.regex(conjunct, /^ {2}spec\/Commitment\.tla:/)
 })
+
+test('the summary shows the difference, however much the values have in common', async (t) => {
+  const trace = readFileSync('test/check/cases/difference-cut-off/run.ndjson', 'utf8')
+  const short = await checkTrace(trace)
+  t.regex(short.explanation, /with value of entry 3 = "c" \(expected "b"\)/)
+  const long = await checkTrace(trace.replaceAll(/"([bc])"/g, `"${'x'.repeat(100)}$1"`))
+  t.regex(long.explanation, /entry 3 = \.\.\. x+c" \(expected \.\.\. x+b"\)/)
+})

@@ -9,10 +9,11 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import { forEachKind, variables } from '../../trace/Variables.ts'
-import { type FunctionValue, prefix, type SequenceValue, show } from '../../tla/Embedding.ts'
+import { at, type FunctionValue, prefix, type SequenceValue, show } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { numberMappingOf } from '../../mapping/readValue.ts'
-import { field, textOf } from './Records.ts'
+import { toJson } from '../../mapping/toJson.ts'
+import { field, numberAt, textOf } from './Records.ts'
 import {
   durableIndex,
   lastIncluded,
@@ -21,11 +22,17 @@ import {
   termOfEntry,
 } from './ServerView.ts'
 
-/** A field whose logged value differs from the specification's, with both values as strings. */
-export interface FieldDifference {
-  readonly field: string
+/** The first part of a field that differs. Each value is JSON, or else a phrase such as "absent". */
+interface ValueDifference {
+  /** Names the part, such as `term of entry 3` or `matchIndex.s2`. Absent for the whole field. */
+  readonly element?: string
   readonly expected: string
   readonly observed: string
+}
+
+/** A field whose logged value differs from the specification's. */
+export interface FieldDifference extends ValueDifference {
+  readonly field: string
   readonly direction: Direction
 }
 
@@ -176,6 +183,74 @@ const showLog = (log: SequenceValue): string => {
 export const showValue = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Sequence' ? showLog(value) : show(value)
 
+/** Stands for the value of an entry or a field that only the other side has. */
+export const ABSENT = 'absent'
+
+const wholeValues = (value: Value | undefined, given: unknown): ValueDifference => ({
+  expected: value === undefined ? ABSENT : JSON.stringify(toJson(value)),
+  observed: given === undefined ? ABSENT : JSON.stringify(given),
+})
+
+/** Descends into two differing records. Returns the keys that lead to their first difference. */
+const descend = (
+  value: Value | undefined,
+  given: unknown,
+): readonly [keys: readonly string[], values: ValueDifference] => {
+  const isRecord = typeof given === 'object' && given !== null && !Array.isArray(given)
+  if (isRecord && typeof value === 'object' && value.kind === 'Function')
+    for (const [key, part] of Object.entries(given)) {
+      if (matchesField(value, key, part)) continue
+      const [keys, values] = descend(field(value, key), part)
+      return [[key, ...keys], values]
+    }
+  return [[], wholeValues(value, given)]
+}
+
+const firstDifference = (name: string, value: Value | undefined, given: unknown) => {
+  const [keys, values] = descend(value, given)
+  return keys.length === 0 ? values : { element: [name, ...keys].join('.'), ...values }
+}
+
+/**
+ * Returns the first entry in which two lists differ. The expected entries follow the log index
+ * `after`, and the logged ones follow `givenAfter`.
+ */
+const firstDifferentEntry = (
+  entries: SequenceValue,
+  given: readonly ObservedEntry[],
+  after: number,
+  givenAfter = after,
+): ValueDifference => {
+  const [last, givenLast] = [after + entries.length, givenAfter + given.length]
+  for (let index = givenAfter + 1; index <= Math.max(last, givenLast); index++) {
+    const entry = index > after && index <= last ? at(entries, index - after) : undefined
+    const logged = given[index - givenAfter - 1]
+    if (entry === undefined && logged === undefined) break
+    if (entry !== undefined && logged !== undefined && matches(entry, logged)) continue
+    const [keys, values] = descend(entry, logged)
+    const part = keys.length === 0 ? '' : `${keys.join('.')} of `
+    return { element: `${part}entry ${index}`, ...values }
+  }
+  // An empty logTail has no entry to show, but still says where the log ends.
+  return { element: 'last log index', ...wholeValues(last, givenLast) }
+}
+
+const firstStateDifference = (of: Observable, state: ObservedState, key: keyof ObservedState) => {
+  const { view } = of
+  const { log, logTail } = state
+  if (key === 'log' && log) return firstDifferentEntry(view.log, log, lastIncluded(view))
+  if (key === 'logTail' && logTail)
+    return firstDifferentEntry(view.log, logTail.entries, lastIncluded(view), logTail.from - 1)
+  return firstDifference(key, expectedOf[key](of), state[key])
+}
+
+const firstMessageDifference = (message: FunctionValue, key: string, given: unknown) => {
+  const value = field(message, key)
+  if (key !== 'entries' || value === undefined) return firstDifference(key, value, given)
+  const after = numberAt(message, 'prevLogIndex')
+  return firstDifferentEntry(value as SequenceValue, given as readonly ObservedEntry[], after)
+}
+
 const lengthDirection = (expected: number, given: number): Direction => {
   if (given === expected) return 'different'
   return given > expected ? 'longer' : 'shorter'
@@ -247,8 +322,7 @@ export const stateDifferences = (
     .filter((key) => !matchesStateField(of, state, key))
     .map((key) => ({
       field: key,
-      expected: showValue(expectedOf[key](of)),
-      observed: JSON.stringify(state[key]),
+      ...firstStateDifference(of, state, key),
       direction: stateDirection(of, state, key),
     }))
 
@@ -267,8 +341,7 @@ export const messageDifferences = (
       const expected = field(message, key)
       return {
         field: key,
-        expected: expected === undefined ? 'no such field' : showValue(expected),
-        observed: JSON.stringify(given),
+        ...firstMessageDifference(message, key, given),
         direction: expected === undefined ? 'set' : directionOf(expected, given),
       }
     })

@@ -16,12 +16,17 @@ export interface FalseCondition extends Omit<ExplainedConjunct, 'span'> {
   readonly place?: string
 }
 
-/** Matches an expectation in words, such as "at least 1". No TLA+ value starts with two words. */
+/** Matches an expectation in words, such as "at least 1". No JSON value starts with two words. */
 const IN_WORDS = /^[a-z]+ [a-z]/
 
-const equationOf = ({ field, expected, observed }: FieldDifference): FalseCondition => ({
-  text: IN_WORDS.test(expected) ? `${field}: ${expected}` : `${field} = ${expected}`,
-  values: [{ text: field, shown: observed }],
+const equationOf = ({
+  field,
+  element = field,
+  expected,
+  observed,
+}: FieldDifference): FalseCondition => ({
+  text: IN_WORDS.test(expected) ? `${element}: ${expected}` : `${element} = ${expected}`,
+  values: [{ text: element, shown: observed }],
 })
 
 const MAX_MESSAGE_CHARS = 200

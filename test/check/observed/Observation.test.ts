@@ -130,7 +130,7 @@ test('message differences include expected and observed values, even for a nonex
     messageDifferences(vocabulary.withDefaults(append), { dest: 's3', voteGranted: true }),
     [
       { field: 'dest', expected: '"s2"', observed: '"s3"', direction: 'different' },
-      { field: 'voteGranted', expected: 'no such field', observed: 'true', direction: 'set' },
+      { field: 'voteGranted', expected: 'absent', observed: 'true', direction: 'set' },
     ],
   )
 })
@@ -212,4 +212,17 @@ test('an unknown server ID converts to a TLA+ string but has no peers', (t) => {
     vocabulary.server('s2'),
     vocabulary.server('s3'),
   ])
+})
+
+test('a difference names the first element that differs, with both values in JSON', (t) => {
+  const first = (state: ObservedState) =>
+    stateDifferences(leader, state).flatMap((each) => [each.element, each.expected, each.observed])
+  const tail = (from: number, ...entries: readonly ObservedEntry[]) =>
+    first({ logTail: { from, entries } })
+  t.deepEqual(first({ log: [{}, { value: 'y' }, {}] }), ['value of entry 2', 'null', '"y"'])
+  t.deepEqual(first({ log: [{}] }), ['entry 2', '{"term":2,"value":null}', 'absent'])
+  t.deepEqual(tail(2, { term: 2 }, { term: 3 }), ['term of entry 3', '2', '3'])
+  t.deepEqual(tail(3, {}, { term: 2 }), ['entry 4', 'absent', '{"term":2}'])
+  t.deepEqual(tail(9), ['last log index', '3', '8'])
+  t.deepEqual(first({ snapshot: { lastIncludedTerm: 1 } }), ['snapshot.lastIncludedTerm', '0', '1'])
 })

@@ -98,7 +98,7 @@ test('a logged message without a type is compared on the fields that it has', as
   const [reason] = await reasonsOf(campaigns, line)
   t.like(reason, {
     _tag: 'SendsOther',
-    differences: [{ field: 'leaderCommit', expected: 'no such field', observed: '0' }],
+    differences: [{ field: 'leaderCommit', expected: 'absent', observed: '0' }],
   })
 })
 
@@ -149,7 +149,7 @@ test('a long log is abbreviated to its last entries', async (t) => {
   t.regex(new Map(before).get('log') ?? '', /^<<\.\.\. 1 entries, \[/)
   const [reason] = reasons
   if (reason?._tag !== 'OtherState') return t.fail(JSON.stringify(reasons))
-  t.regex(reason.differences[0]?.expected ?? '', /^<<\.\.\. 2 entries, .*"y"\]>>$/)
+  t.like(reason.differences, [{ element: 'entry 2', observed: 'absent' }])
 })
 
 test('a leader that shortens its log violates LeaderAppendOnly even if commands are not logged', async (t) => {
