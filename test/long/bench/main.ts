@@ -11,17 +11,21 @@ import { count, megabytes } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory, run } from '../../../scripts/running/Process.ts'
+import { compareWithBaseline } from './baseline.ts'
 import type { Measured } from './measured.ts'
 import { writeVariant, variants } from './Variants.ts'
 
-const USAGE = `npm run verify -- bench [--lines N] [--seed N]
+const USAGE = `npm run verify -- bench [--lines N] [--seed N] [--baseline DIRECTORY]
 
 Simulate one trace, derive variants that log less detail, and measure how fast each is checked,
 both in full and with --safety-only.
 Requires 2 GB of free space in the system's temporary directory.
 
-  --lines N   length of the trace (default: 1000000)
+  --lines N   length of the trace (default: 1000000, or 50000 with --baseline)
   --seed N    seed for the simulation (default: 1)
+  --baseline DIRECTORY
+              instead, compare elapsed times with another built checkout: for a run with benign
+              deviations, a suite of 50 runs that have N lines in all, and one trace of N lines
 
 Exit code: 0 if no variant fails, 1 if a variant violates a safety rule or deviates, 2 if the benchmark could not run.
 `
@@ -115,7 +119,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
       args: [...args],
       options: {
         help: { type: 'boolean', short: 'h' },
-        lines: { type: 'string', default: '1000000' },
+        lines: { type: 'string' },
+        baseline: { type: 'string' },
         seed: { type: 'string', default: '1' },
       },
     })
@@ -123,10 +128,12 @@ export const main = async (args: readonly string[]): Promise<number> => {
       printLine(USAGE)
       return 0
     }
-    return await bench(
-      parseIntegerOption('lines', values.lines, 1),
-      parseIntegerOption('seed', values.seed, 0),
-    )
+    const { baseline, lines = baseline === undefined ? '1000000' : '50000' } = values
+    const length = parseIntegerOption('lines', lines, 1)
+    const seed = parseIntegerOption('seed', values.seed, 0)
+    return await (baseline === undefined
+      ? bench(length, seed)
+      : compareWithBaseline(baseline, length, seed))
   } catch (error) {
     return reportError(error)
   }
