@@ -106,7 +106,7 @@ const ambiguous = without(validTrace(5), ['term', 'source'])
 
 test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {
   const { checker, count } = counting(ambiguous)
-  t.like(await merged(ambiguous, { checker }), { conformance: 'conforms' })
+  t.like(await merged(ambiguous, { checker, strict: true }), { conformance: 'conforms' })
   t.true(count.restored > 0)
 })
 
@@ -114,7 +114,7 @@ test('partially logged received messages cause no false deviations', async (t) =
   for (const fields of [['term', 'source'], ['matchIndex'], ['type', 'success'], ['prevLogIndex']])
     for (const seed of seeds.slice(0, 12))
       t.is(
-        (await merged(without(validTrace(seed), fields))).conformance,
+        (await merged(without(validTrace(seed), fields), { strict: true })).conformance,
         'conforms',
         `without ${fields.join()}, seed ${String(seed)}`,
       )

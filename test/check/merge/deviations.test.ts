@@ -107,6 +107,7 @@ test('a line is reported once and in the order of its log, even after backtracki
     const { checker, count } = counting(trace)
     const { lines, stop } = await merged(trace, {
       checker,
+      strict: true,
       limits: { ...mergeLimits, retries: 20 },
     })
     restored += count.restored
