@@ -12,10 +12,16 @@ import type { ReportedRun } from '../../report/Check.ts'
 import type { Io, WorkerThread } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
-/** No worker starts before the main thread has checked for this long. */
-const START_AFTER_MS = 500
+/** The time between decisions to start workers, and before the first one. */
+const GROW_INTERVAL_MS = 500
 /** The remaining work that justifies one worker, which has to compile the checker for itself. */
 const WORK_PER_WORKER_MS = 1500
+/**
+ * For about this long, V8 keeps a second core busy with optimizing a thread's code. Threads on more
+ * than half of the cores therefore slow each other down, unless the remaining work is long.
+ */
+const WARM_UP_MS = 3000
+const LONG_WORK_MS = 8000
 
 /** The owners of a run, other than the workers, whose IDs are positive. */
 const UNCLAIMED = 0
@@ -78,10 +84,17 @@ const toPosted = async (io: Io, { run }: PendingRun): Promise<PostedRun | undefi
 }
 
 /** Returns the number of workers that are worth starting, given the pace so far. */
-const workersWanted = (owners: Int32Array, elapsedMs: number, threads: number): number => {
+const workersWanted = (
+  { maxWorkers }: Io,
+  owners: Int32Array,
+  elapsedMs: number,
+  threads: number,
+): number => {
   const unclaimed = owners.filter((owner) => owner === UNCLAIMED).length
   const remainingMs = (elapsedMs * threads * unclaimed) / (owners.length - unclaimed)
-  return Math.min(unclaimed, Math.floor(remainingMs / WORK_PER_WORKER_MS))
+  const usesAllCores = elapsedMs >= WARM_UP_MS && remainingMs >= LONG_WORK_MS
+  const limit = usesAllCores ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
+  return Math.min(limit, unclaimed, Math.floor(remainingMs / WORK_PER_WORKER_MS))
 }
 
 /**
@@ -137,10 +150,10 @@ export const createRunPool = async (
   }
   const grow = (): void => {
     if (workers.length >= Math.min(io.maxWorkers, runs.length - 1)) return
-    if (io.now() - grownAt < START_AFTER_MS) return
+    if (io.now() - grownAt < GROW_INTERVAL_MS) return
     grownAt = io.now()
-    const wanted = workersWanted(owners, grownAt - startedAt, workers.length + 1)
-    for (let id = workers.length + 1; id <= Math.min(wanted, io.maxWorkers); id++) {
+    const wanted = workersWanted(io, owners, grownAt - startedAt, workers.length + 1)
+    for (let id = workers.length + 1; id <= wanted; id++) {
       const worker = io.startWorker({ id, runs, options, owners } satisfies WorkerTask, onMessage)
       workers.push(worker)
       running.add(id)
