@@ -73,7 +73,7 @@ const runInitRecorder = async (
   const copied = await copy(io, copiesOf(join('recorders', language), files, directory))
   if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
   const pagePath = await docsPath(io, page)
-  const next = `${io.program} check raft-traces/run1/*.ndjson`
+  const next = `${io.program} check raft-traces/run1`
   if (options.json) await printJson(io, { wrote: copied.right, page: pagePath, next })
   else
     await io.stdout([

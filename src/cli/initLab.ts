@@ -167,7 +167,7 @@ export const runInitLab = async (
   if (wrote._tag === 'Left') return reportProblem(io, options, wrote.left)
   const next = [
     `(cd ${tests} && RAFT_TRACE=traces go test -timeout 30m)`,
-    `${io.program} check ${join(tests, 'traces')}/*/*.ndjson`,
+    `${io.program} check ${join(tests, 'traces')}`,
   ]
   if (options.json) await printJson(io, { wrote: wrote.right, change, next })
   else

@@ -111,7 +111,7 @@ test('init --recorder --json prints the files, the page, and the next command as
   t.deepEqual(JSON.parse(stdout), {
     wrote: [`${directory}/raft_trace.rs`, `${directory}/raft_rs_trace.rs`],
     page: join(packageRoot, 'docs/check/libraries.md'),
-    next: 'npx raft-conformance check raft-traces/run1/*.ndjson',
+    next: 'npx raft-conformance check raft-traces/run1',
   })
 })
 

@@ -16,5 +16,5 @@ jobs:
           node-version: 22
       - run: npm ci
       # Add a step here that runs your tests and writes their traces to raft-traces/. If each server
-      # writes its own file, use one subdirectory per run and check raft-traces/*/*.ndjson instead.
-      - run: npx --no raft-conformance check raft-traces/*.ndjson
+      # writes its own file, use one subdirectory per run.
+      - run: npx --no raft-conformance check raft-traces
