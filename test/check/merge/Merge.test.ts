@@ -120,6 +120,13 @@ test('partially logged received messages cause no false deviations', async (t) =
       )
 })
 
+test('a wrong guess does not fail a run if benign deviations pass', async (t) => {
+  for (const seed of seeds.slice(0, 6)) {
+    const trace = without(validTrace(seed), ['term', 'source'])
+    t.like(await merged(trace), { divergence: undefined, stop: undefined }, `seed ${String(seed)}`)
+  }
+})
+
 test('reaching a backtracking limit in strict mode is inconclusive instead of a benign deviation', async (t) => {
   const limited = await merged(ambiguous, { strict: true, limits: { ...mergeLimits, retries: 0 } })
   t.like(limited, {

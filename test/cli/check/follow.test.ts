@@ -127,7 +127,7 @@ test.serial('--follow starts over when a header gains a server, and finds its fi
   }
   const { code, stdout, stderr } = await follow([run], [addServer])
   t.regex(stderr, /s1\.ndjson: the header lists a new server; starting over\n/)
-  t.regex(stdout, /s3\.ndjson: safety: .* 3 events/)
+  t.regex(stdout, /run-\w+: safety: .* 3 events/)
   t.not(code, 2)
 })
 
