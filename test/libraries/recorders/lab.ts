@@ -51,6 +51,13 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     seed: 1,
   },
   {
+    name: 'vote-not-recorded',
+    what: 'a server grants a vote without setting votedFor',
+    errors: [['\t\trf.votedFor = args.CandidateId\n', '']],
+    pattern: /VoteRetention|HandleRequestVoteRequest.votedFor/,
+    seed: 1,
+  },
+  {
     name: 'match-kept',
     what: 'a reelected leader does not reset matchIndex',
     errors: [['\t\t\trf.matchIndex[j] = 0\n', '']],
@@ -177,6 +184,9 @@ export const lab: RecorderSuite = {
           'a snapshot that a server takes': /"TakeSnapshot"/,
           'a snapshot that a leader sends': /"HandleInstallSnapshotResponse".*"done":true/,
           'a restart from a snapshot': /"Restart".*"lastIncludedIndex":[1-9]/,
+          'the reply to a vote request': /"sent":.*"RequestVoteResponse"/,
+          'the reply to entries': /"sent":.*"AppendEntriesResponse"/,
+          'the reply to a snapshot': /"sent":.*"InstallSnapshotResponse"/,
           'a no-op': /"ClientRequest".*"value":"\\u003cnil/,
           'a vote that a helper goroutine receives': /"HandleRequestVoteResponse"/,
         },

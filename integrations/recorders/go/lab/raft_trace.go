@@ -10,7 +10,7 @@
 //
 // Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each test
 // gets a subdirectory with one trace file per server. A server writes a line whenever it unlocks
-// its mutex after changing its state or handling a message.
+// its mutex after changing its state or handling a message. The line for a request has its reply.
 
 package labrpc
 
@@ -74,6 +74,7 @@ type server struct {
 
 	mu      sync.Mutex
 	replies []*message // replies whose effect has not shown yet, oldest first
+	delayed []Object   // a request's line that awaits its reply, and the lines after it
 }
 
 // message is an RPC request or reply that a server has received.
@@ -81,6 +82,9 @@ type message struct {
 	fields  Object // the message in the trace format
 	unknown Object // the fields that the trace format lacks
 	term    int64
+
+	// For a request whose step has been recorded, this function adds the reply to the step's line.
+	recordReply func(reply *message)
 
 	// These fields are set only for a reply.
 	source       int
@@ -117,7 +121,7 @@ func MakeNetwork() *Network {
 }
 
 // MakeService creates a service whose Raft handlers save each request for the recorder before they
-// handle it.
+// handle it, and record their reply when they return.
 func MakeService(receiver interface{}) *Service {
 	service, found := makeService(receiver), map[string]bool{}
 	for name, method := range service.methods {
@@ -129,10 +133,16 @@ func MakeService(receiver interface{}) *Service {
 			log.Fatal("RAFT_TRACE: no server is being recorded; call rf.mu.Record(rf) in Make")
 		}
 		method.Func = reflect.MakeFunc(handle.Type(), func(in []reflect.Value) []reflect.Value {
-			id := goroutineID()
-			requests.Store(id, newRequest(kind, in[1]))
+			id, request := goroutineID(), newRequest(kind, in[1])
+			requests.Store(id, request)
 			defer requests.Delete(id)
-			return handle.Call(in)
+			// A handler may modify its arguments, for example to skip entries that it has compacted.
+			args := shallowCopy(in[1])
+			out := handle.Call(in)
+			if request.recordReply != nil {
+				request.recordReply(newReply(kind, args, in[2]))
+			}
+			return out
 		})
 		service.methods[name], found[kind] = method, true
 	}
@@ -150,6 +160,9 @@ func MakeService(receiver interface{}) *Service {
 // still run, and it could then win an election with steps that are neither persisted nor recorded.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	caller, isRecorded := callers.Load(e)
+	if isRecorded {
+		caller.(*server).flush()
+	}
 	if isRecorded && caller.(*server).hasCrashed() {
 		time.Sleep(100 * time.Millisecond) // like a lost request, so that a retry loop does not spin
 		return false
@@ -187,6 +200,12 @@ func (rn *Network) DeleteServer(name interface{}) {
 func goroutineID() string {
 	text := make([]byte, 32)
 	return strings.Fields(string(text[:runtime.Stack(text, false)]))[1]
+}
+
+func shallowCopy(args reflect.Value) reflect.Value {
+	copied := reflect.New(pointee(args.Type()))
+	copied.Elem().Set(reflect.Indirect(args))
+	return copied
 }
 
 func newRequest(kind string, args reflect.Value) *message {
@@ -345,9 +364,9 @@ func encodeSnapshot(bounds logBounds) Object {
 	return Object{"lastIncludedIndex": bounds.snapshotIndex, "lastIncludedTerm": bounds.snapshotTerm}
 }
 
-// write appends a line to the trace. A line with a message is named after the message's handler.
+// encodeLine returns a step's line. A line with a message is named after the message's handler.
 // The action may be empty, and m and logTail may be nil.
-func (s *server) write(action string, m *message, now state, logTail Object) {
+func (s *server) encodeLine(action string, m *message, now state, logTail Object) Object {
 	fields := s.encodeState(now)
 	if action == "Restart" {
 		fields["snapshot"] = encodeSnapshot(now.log)
@@ -357,15 +376,62 @@ func (s *server) write(action string, m *message, now state, logTail Object) {
 	}
 	line := Object{"state": fields}
 	if m != nil {
-		m.fields["dest"] = serverID(s.me)
-		line["action"], line["message"] = fmt.Sprint("Handle", m.fields["type"]), m.fields
+		line["action"] = fmt.Sprint("Handle", m.fields["type"])
+		line["message"] = with(Object{"dest": serverID(s.me)}, m.fields)
 		if len(m.unknown) > 0 {
 			line["note"] = m.unknown
 		}
 	} else if action != "" {
 		line["action"] = action
 	}
+	return line
+}
+
+// write appends a step's line to the trace, after any delayed lines.
+func (s *server) write(action string, m *message, now state, logTail Object) {
+	line := s.encodeLine(action, m, now, logTail)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.delayed) > 0 {
+		s.delayed = append(s.delayed, line)
+		return
+	}
 	s.trace.Record(line)
+	s.trace.Flush()
+}
+
+// writeWithReply delays a request's line until the handler returns, because a handler may fill in
+// its reply after it unlocks the mutex.
+func (s *server) writeWithReply(request *message, now state, logTail Object) {
+	line := s.encodeLine("", request, now, logTail)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.delayed = append(s.delayed, line)
+	request.recordReply = func(reply *message) {
+		defer s.flush()
+		// With CondInstallSnapshot, the snapshot is installed later, so this step acknowledges nothing.
+		if reply.fields["done"] == true && reply.acknowledged > larger(now.log.snapshotIndex, now.commitIndex) {
+			return
+		}
+		reply.fields["source"] = serverID(s.me)
+		if sender, isKnown := request.fields["source"]; isKnown {
+			reply.fields["dest"] = sender
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		line["sent"] = []Object{reply.fields}
+	}
+}
+
+// flush writes the delayed lines, which must be in the file before the server sends any message. If
+// a handler is still running, its line has no "sent", and the checker treats the reply as unknown.
+func (s *server) flush() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, line := range s.delayed {
+		s.trace.Record(line)
+	}
+	s.delayed = nil
 	s.trace.Flush()
 }
 
@@ -406,9 +472,10 @@ func (s *server) record() {
 	switch {
 	case now.role != "Follower" && now.role != "Candidate" && now.role != "Leader" && s.isKilled():
 		// In some solutions, Kill sets the role field to a fourth value. Treat that as a crash.
+		s.flush()
 		s.trace.Close()
 	case request != nil:
-		s.write("", request, now, tail)
+		s.writeWithReply(request, now, tail)
 		if request.fields["type"] == "InstallSnapshotRequest" {
 			s.snapshot = request
 		}

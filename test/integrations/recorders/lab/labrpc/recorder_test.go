@@ -4,7 +4,9 @@ package labrpc
 // `init --lab` has added the recorder to this package.
 
 import (
+	"os"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -130,5 +132,71 @@ func TestCrashedServerCannotCall(t *testing.T) {
 	caller.trace.Close()
 	if after := end.Call("Echo.Ping", &plain{1}, &plain{}); !before || after {
 		t.Errorf("Call returned %v before the crash and %v after it, want true and false", before, after)
+	}
+}
+
+type appendArgs struct {
+	Term, LeaderId, PrevLogIndex, PrevLogTerm, LeaderCommit int
+	Entries                                                 []plain
+}
+
+type snapshotArgs struct{ Term, LeaderId, LastIncludedIndex, LastIncludedTerm int }
+
+type appendReply struct {
+	Term    int
+	Success bool
+}
+
+// LateReplier fills in its replies after it unlocks the mutex, and installs no snapshot in a handler.
+type LateReplier struct {
+	mu                                     Mutex
+	peers                                  []*ClientEnd
+	me, currentTerm, votedFor, commitIndex int
+	isLeader                               bool
+	log                                    []plain
+}
+
+func (*LateReplier) RequestVote(args, reply *plain) {}
+
+func (rf *LateReplier) AppendEntries(args *appendArgs, reply *appendReply) {
+	rf.mu.Lock()
+	rf.log, args.Entries = append(rf.log, args.Entries...), nil
+	rf.mu.Unlock()
+	rf.mu.Lock()
+	rf.commitIndex = args.LeaderCommit
+	rf.mu.Unlock()
+	reply.Success = true
+}
+
+func (rf *LateReplier) InstallSnapshot(args *snapshotArgs, reply *plain) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+}
+
+func TestReplyIsRecordedWhenTheHandlerReturns(t *testing.T) {
+	t.Setenv("RAFT_TRACE", t.TempDir())
+	recording = true
+	defer func() { recording = false }()
+	rf := &LateReplier{peers: make([]*ClientEnd, 2), currentTerm: 1, votedFor: -1}
+	rf.mu.Record(rf)
+	network, host := makeNetwork(), MakeServer()
+	host.AddService(MakeService(rf))
+	network.AddServer(0, host)
+	end := network.MakeEnd(0)
+	network.Enable(end, true)
+	end.Call("LateReplier.AppendEntries", &appendArgs{1, 1, 0, 0, 1, []plain{{1}}}, &appendReply{})
+	end.Call("LateReplier.InstallSnapshot", &snapshotArgs{1, 1, 5, 1}, &plain{})
+
+	text, err := os.ReadFile(tracePath(currentRun(), "s0"))
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	if err != nil || len(lines) != 4 {
+		t.Fatalf("got %s and error %v, want a header and three steps", text, err)
+	}
+	want := `"sent":[{"dest":"s1","matchIndex":1,"source":"s0","success":true,"term":1,`
+	if !strings.Contains(lines[1], want) {
+		t.Errorf("the first step is %s, want %s", lines[1], want)
+	}
+	if strings.Contains(lines[3], `"sent"`) {
+		t.Errorf("%s acknowledges a snapshot that is not installed", lines[3])
 	}
 }
