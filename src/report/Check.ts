@@ -94,13 +94,14 @@ export const sectionsOf = (
       strict: checked.policy.strict === true,
       verbose,
       isUnsafe: violation !== undefined,
+      loggingMistake: checked.loggingMistake,
       locate: (at) => locate(checked.run, at),
     })
   // A failing deviation gives the next step for both sections.
   const safety =
     violation === undefined || conformance?.verdict === 'failed'
       ? found
-      : { ...found, body: [...found.body, showViolationRemedy(violation)] }
+      : { ...found, body: [...found.body, showViolationRemedy(checked, violation)] }
   if (conformance === undefined) return [safety]
   // The first line of a report always shows a waived violation.
   const hasWaiver = violations.some((each) => isWaived(each, checked.policy))

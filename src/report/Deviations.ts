@@ -7,12 +7,14 @@ import {
 } from '../check/ConformanceResult.ts'
 import type { SearchStop } from '../check/reasons/InconclusiveReasons.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
+import type { LoggingMistake } from '../check/runs/LoggingMistakes.ts'
 import { isWaived } from '../check/Verdict.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LineLocation } from '../trace/RaftTrace.ts'
 import { showDivergence } from './Divergence.ts'
 import { describeDeviation } from './DivergenceSummary.ts'
 import { plural } from './Format.ts'
+import { LOGGING_REMEDY, showLoggingMistake } from './LoggingMistakes.ts'
 import type { ReportSection } from './ReportSection.ts'
 import { showLocation } from './Safety.ts'
 
@@ -21,6 +23,8 @@ export interface DeviationContext {
   readonly verbose: boolean
   /** True if the run violates a safety rule, in which case accepting its deviations is bad advice. */
   readonly isUnsafe: boolean
+  /** The mistake that fits the violation if `isUnsafe`, or else the first failing deviation. */
+  readonly loggingMistake?: LoggingMistake | undefined
   readonly locate: (at: LineLocation) => TraceLocation
 }
 
@@ -82,11 +86,14 @@ export const showAssessment = ({ name, kind }: DeviationGroup): string => {
     : `This step is proved safe, but it suggests ${describe(name).suggests ?? 'a bug'}.`
 }
 
-const showFailure = (first: DeviationGroup, { verbose }: DeviationContext): readonly string[] => [
+const showFailure = (
+  first: DeviationGroup,
+  { verbose, isUnsafe, loggingMistake }: DeviationContext,
+): readonly string[] => [
   ...(first.divergence
     ? showDivergence(first.divergence, verbose, first.name)
     : [sentenceFor(first)]),
-  showAssessment(first),
+  ...(loggingMistake && !isUnsafe ? showLoggingMistake(loggingMistake) : [showAssessment(first)]),
 ]
 
 const MOST_SERIOUS_FIRST: readonly DeviationGroup['kind'][] = [
@@ -112,8 +119,9 @@ export const showAcceptFlag = (failures: readonly DeviationGroup[]): string => {
 
 const showNextStep = (
   failures: readonly DeviationGroup[],
-  { isUnsafe, verbose }: DeviationContext,
+  { isUnsafe, verbose, loggingMistake }: DeviationContext,
 ): string => {
+  if (loggingMistake) return LOGGING_REMEDY
   const details = verbose ? '' : ' Add --verbose for details.'
   return isUnsafe
     ? `Next: fix the safety violation. ${failures.length > 1 ? 'One of these deviations' : 'This deviation'} may be its cause.${details}`
@@ -123,6 +131,7 @@ const showNextStep = (
 /** Returns one `--accept` line for all runs if several deviate, unless one of them is also unsafe. */
 export const showAcceptForAll = (runs: readonly CheckedRun[]): readonly string[] => {
   const failures = runs
+    .filter(({ loggingMistake }) => loggingMistake === undefined)
     .map(({ conformance, policy }) => rankFailures(conformance?.deviations ?? [], policy.strict))
     .filter((ranked) => ranked.length > 0)
   const isUnsafe = runs.some(({ safety, policy }) =>

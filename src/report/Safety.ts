@@ -6,6 +6,7 @@ import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
 import type { SafetyViolation, TraceAssumption } from '../safety/SafetyResult.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { abbreviate, count, plural } from './Format.ts'
+import { LOGGING_REMEDY, showLoggingMistake } from './LoggingMistakes.ts'
 import type { ReportSection } from './ReportSection.ts'
 
 const ASSUMPTIONS: Readonly<Record<TraceAssumption, string>> = {
@@ -133,10 +134,15 @@ const showUnmet = ({ length }: readonly SafetyRule[]): string =>
     : `, but ${plural(length, 'required rule')} ${length === 1 ? 'was' : 'were'} not fully checked`
 
 /** Returns the next step for a violation. */
-export const showViolationRemedy = ({ rule, kind }: SafetyViolation): string =>
-  `Next: fix the server or its logging.${kind === 'precaution' ? ` To tolerate a known bug, pass --waive ${rule}.` : ''}`
+export const showViolationRemedy = (
+  { loggingMistake }: SafetyOfRun,
+  { rule, kind }: SafetyViolation,
+): string =>
+  loggingMistake
+    ? LOGGING_REMEDY
+    : `Next: fix the server or its logging.${kind === 'precaution' ? ` To tolerate a known bug, pass --waive ${rule}.` : ''}`
 
-type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy'> &
+type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy' | 'loggingMistake'> &
   Partial<Pick<CheckedRun, 'run'>>
 
 /** Returns the safety section of a run's report, which lists `gaps` unless it has a finding. */
@@ -172,16 +178,17 @@ export const safetySection = (
         ...notes,
       ],
     }
+  const { loggingMistake } = checked
   return {
     verdict: 'failed',
     at: first.witness.at(-1),
     headline: `safety: violates ${first.rule}${waivers === '' ? '' : `, and ${waivers}`}`,
     body: [
       first.message,
-      CONSEQUENCES[first.kind],
+      ...(loggingMistake ? showLoggingMistake(loggingMistake) : [CONSEQUENCES[first.kind]]),
       ...showWitness(checked, first, verbose),
       ...showAssumptions(first),
-      ...(first.rule === 'ElectionSafety' ? [PAIRED_TERMS_HINT] : []),
+      ...(first.rule === 'ElectionSafety' && !loggingMistake ? [PAIRED_TERMS_HINT] : []),
       ...showOthers('Also violated', others, verbose),
       ...notes,
     ],

@@ -14,6 +14,7 @@ import { createProgressTracker } from '../progress/ProgressTracker.ts'
 import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
+import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
 import {
   missingLines,
   type Obstacle,
@@ -58,6 +59,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly conformance?: ConformanceResult
   /** The contents of the lines that prove the most serious violation, if they could be reread. */
   readonly witness: readonly (TraceLocation & { readonly content: TraceLine })[]
+  /** A known logging mistake that fits the most serious failure. It does not affect the verdict. */
+  readonly loggingMistake?: LoggingMistake | undefined
   /** The first line that receives a message before it is sent, if the lines had to be reordered. */
   readonly reorderedAt?: LineLocation
   /** Incomplete last lines, which were ignored. */
@@ -298,5 +301,6 @@ export const checkRun = async (
     impossibleAt: monitor.firstImpossible(),
     verdict: verdictOf(safety, conformance, policy),
     witness: await readWitness(run, safety, policy),
+    loggingMistake: await findLoggingMistake(run, safety, conformance, policy),
   })
 }

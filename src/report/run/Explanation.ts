@@ -8,6 +8,7 @@ import { showAssessment } from '../Deviations.ts'
 import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
 import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
+import { showLoggingMistake } from '../LoggingMistakes.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { type FalseCondition, falseConditionsOf, reasonFor } from './FalseCondition.ts'
 
@@ -66,9 +67,12 @@ export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
         : [sentence(summary), ...(rest.length === 0 ? [] : [details(rest)])]),
     ])
   const conditions = falseConditionsOf(checked).map(condition)
+  const hints = checked.loggingMistake
+    ? showLoggingMistake(checked.loggingMistake).map(sentence)
+    : []
   return {
     at: first.at,
     summary: first.headline,
-    explanation: element('div', { class: 'explanation' }, ...conditions, ...parts),
+    explanation: element('div', { class: 'explanation' }, ...conditions, ...hints, ...parts),
   }
 }

@@ -1,0 +1,26 @@
+/** Formats the advice for a failure that a known logging mistake explains. */
+import { match } from 'ts-pattern'
+import type { LoggingMistake } from '../check/runs/LoggingMistakes.ts'
+
+const PREFIX = 'This looks like a logging mistake:'
+
+/** Returns the evidence for a mistake, and then its correction. */
+export const showLoggingMistake = ({ kind, server }: LoggingMistake): readonly string[] =>
+  match(kind)
+    .with('pre-vote-role', () => [
+      `${PREFIX} ${server} starts a pre-vote, but its role is never "PreCandidate".`,
+      'Log "role":"PreCandidate" while a pre-vote is open, even if the implementation has no such role.',
+    ])
+    .with('pre-vote-in-voted-for', () => [
+      `${PREFIX} ${server} names itself in votedFor for a pre-vote, and does not campaign in that term.`,
+      'A pre-vote is not a vote, so keep logging the real vote of the current term, or null.',
+    ])
+    .with('starts-alone', () => [
+      `${PREFIX} ${server} is not a voter, and elects itself before it has received any message.`,
+      `If ${server} starts as a cluster of one by design, begin its trace when it joins, and declare its state at that point in the header's "initial".`,
+    ])
+    .exhaustive()
+
+/** Replaces the offers of `--accept` and `--waive`, which would also hide real bugs. */
+export const LOGGING_REMEDY =
+  'Next: correct the logging and check again. If the logging is already right, fix the server.'
