@@ -19,6 +19,7 @@ class Server:
         self.name, self.has_bug = name, has_bug
         self.peers = [peer for peer in SERVERS if peer != name]
         self.currentTerm, self.votedFor, self.log = 0, None, []  # persistent state
+        self.traced_log = []  # a copy of the log as of the last trace line
         self.restart()
 
     def restart(self):
@@ -104,44 +105,60 @@ class Server:
 def log(server, action, sent, **details):
     """Writes one trace line. Call this after each step, before sending the step's messages."""
     state = {"currentTerm": server.currentTerm, "votedFor": server.votedFor, "role": server.role,
-             "logLength": len(server.log), "commitIndex": server.commitIndex}
+             "commitIndex": server.commitIndex,
+             "lastLogIndex": len(server.log), "lastLogTerm": server.term_at(len(server.log))}
+    if server.role == "Leader":
+        state["matchIndex"] = server.matchIndex
+    if server.log != server.traced_log:
+        kept = common_prefix_length(server.log, server.traced_log)
+        state["logTail"] = {"from": kept + 1, "entries": server.log[kept:]}
+        server.traced_log = list(server.log)
     line = {"server": server.name, "action": action, **details, "state": state, "sent": sent}
     print(json.dumps(line))
 
 
-def run(steps, seed, has_bug):
-    """Runs random steps with message loss, message reordering, timeouts, and crashes."""
-    rng = random.Random(seed)
-    servers = {name: Server(name, has_bug) for name in SERVERS}
-    network = []
-    print(json.dumps({"format": "raft-trace", "version": 1, "servers": SERVERS}))
-    for step in range(steps):
-        server, roll = servers[rng.choice(SERVERS)], rng.random()
-        if network and roll < 0.6:
-            m = network.pop(rng.randrange(len(network)))
-            if roll < 0.03:
-                continue  # the message is lost
-            server, action, details = servers[m["dest"]], "Handle" + m["type"], {"message": m}
-            sent = server.receive(m)
-        elif server.role == "Leader" and roll < 0.7:
-            action, details = "ClientRequest", {"args": {"v": f"x = {step}"}}
-            sent = server.client_request(f"x = {step}")
-        elif server.role == "Leader" and roll < 0.98:
-            action, details, sent = "AppendEntries", {}, server.append_entries()
-        elif server.role != "Leader" and roll > 0.97:
-            action, details, sent = "Timeout", {}, server.timeout()
-        elif roll > 0.96:
-            action, details, sent = "Restart", {}, server.restart()
-        else:
-            continue
+def common_prefix_length(a, b):
+    return next((k for k, (x, y) in enumerate(zip(a, b)) if x != y), min(len(a), len(b)))
+
+
+# #region random_test
+def random_test(servers, rng, steps):
+    network, isolated = [], None
+
+    def finish(server, action, sent, **details):
         log(server, action, sent, **details)
-        network += sent
+        network.extend(m for m in sent if isolated not in (m["source"], m["dest"]))
+
+    weights = {"deliver": 60, "heartbeat": 18, "propose": 12, "timeout": 4, "crash": 3, "isolate": 2}
+    for step, event in enumerate(rng.choices(list(weights), weights.values(), k=steps)):
+        server = servers[rng.choice(SERVERS)]
+        if event == "deliver" and network:
+            m = rng.choice(network)  # in any order
+            if rng.random() < 0.8:  # otherwise, it arrives again later
+                network.remove(m)
+            server = servers[m["dest"]]
+            finish(server, "Handle" + m["type"], server.receive(m), message=m)
+        elif event == "heartbeat" and server.role == "Leader":
+            finish(server, "AppendEntries", server.append_entries())
+        elif event == "propose" and server.role == "Leader":
+            command = f"x = {step}"
+            finish(server, "ClientRequest", server.client_request(command), args={"v": command})
+        elif event == "timeout" and server.role != "Leader":
+            finish(server, "Timeout", server.timeout())
+        elif event == "crash":
+            finish(server, "Restart", server.restart())
+        elif event == "isolate":
+            isolated = rng.choice([server.name, None])
+# #endregion
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description="Run a toy Raft cluster and print its trace.")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--steps", type=int, default=1000)
+    parser.add_argument("--steps", type=int, default=3000)
     parser.add_argument("--bug", action="store_true", help="omit one rule from the Raft paper")
     args = parser.parse_args()
-    run(args.steps, args.seed, args.bug)
+    print(json.dumps({"format": "raft-trace", "version": 1, "servers": SERVERS,
+                      "complete": ["steps", "received", "changes"]}))
+    cluster = {name: Server(name, args.bug) for name in SERVERS}
+    random_test(cluster, random.Random(args.seed), args.steps)
