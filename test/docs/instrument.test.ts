@@ -1,0 +1,98 @@
+/** Follows the advice of the quick start, and the mapping table in docs/check/instrument.md. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkTrace } from '../../src/report/checkTrace.ts'
+import {
+  accepted,
+  act,
+  append,
+  campaign,
+  ELECTED,
+  receive,
+  type TraceLines,
+  voteRequest,
+} from '../check/principles/traceLines.ts'
+
+const QUICK_START = readFileSync('docs/check/quick-start.md', 'utf8')
+const GUIDE = readFileSync('docs/check/instrument.md', 'utf8')
+const [HEADER = ''] = /^\{"format".*/m.exec(QUICK_START) ?? []
+
+/** Reads a trace, and gives it the declarations that the quick start recommends. */
+const read = (name: string): string =>
+  readFileSync(`test/check/cases/${name}.ndjson`, 'utf8').replace(
+    /"complete":\[.*?\]/,
+    /"complete":\[.*?\]/.exec(HEADER)?.[0] ?? '',
+  )
+
+const traceOf = (lines: TraceLines, header: object = {}): string =>
+  [{ ...(JSON.parse(HEADER) as object), ...header }, ...lines]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('')
+
+test("logTail with the quick start's header reveals a conflicting entry that was kept", async (t) => {
+  t.regex((await checkTrace(read('conflict-kept/log-tail'))).explanation, /violates LogMatching/)
+})
+
+test('an empty sent closes the gap that a missing sent leaves', async (t) => {
+  const trace = read('empty-sent/run')
+  const gap = /Sent messages/
+  t.regex((await checkTrace(trace)).explanation, gap)
+  const { verdict, explanation } = await checkTrace(trace.replaceAll('}}\n', '},"sent":[]}\n'))
+  t.is(verdict, 'passed')
+  t.notRegex(explanation, gap)
+})
+
+const silentRejections = (): string => {
+  const request = voteRequest('s3', 's2', 1)
+  return traceOf([...ELECTED, campaign(request), receive(request, [], { currentTerm: 1 })], {
+    complete: ['steps', 'received'],
+  })
+}
+
+/** s2 has elected itself in term 1 of its own cluster, and keeps that term and vote when it joins. */
+const joinsLater = (): string => {
+  const entries = [
+    { term: 1, value: 'x' },
+    { term: 1, configuration: { voters: ['s1', 's2'] } },
+  ]
+  const request = append('s2', [0, 0], entries, 1)
+  const logTail = { from: 1, entries }
+  return traceOf(
+    [
+      act('s1', 'Timeout', { currentTerm: 1, votedFor: 's1', role: 'Leader' }),
+      act('s1', 'ClientRequest', {
+        logTail: { from: 1, entries: entries.slice(0, 1) },
+        commitIndex: 1,
+      }),
+      { ...act('s1', 'AddServer', { logTail }, [request]), args: { j: 's2' } },
+      receive(request, [accepted(request, 2)], { logTail, commitIndex: 1 }),
+      receive(accepted(request, 2), [], { commitIndex: 2 }),
+    ],
+    {
+      initialVoters: ['s1'],
+      initial: { s2: { currentTerm: 1, votedFor: 's2', role: 'Follower', log: [] } },
+    },
+  )
+}
+
+/** The start of each row of the mapping table, with a trace that follows the row. */
+const ROWS = {
+  'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
+    '"Follower"',
+    '"PreCandidate"',
+  ),
+  'Names itself in `votedFor`': read('pre-vote-overwrites-vote/run').replace(
+    '"votedFor":"s2"',
+    '"votedFor":"s1"',
+  ),
+  'Starts each server as a cluster of one': joinsLater(),
+  'Rejects a request by not responding': silentRejections(),
+  'Uses (number, server) pairs as terms': read('pair-terms/run'),
+}
+
+for (const [row, trace] of Object.entries(ROWS))
+  test(`following the row "${row}" gives a pass`, async (t) => {
+    t.true(GUIDE.includes(`\n| ${row}`))
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'passed', explanation)
+  })
