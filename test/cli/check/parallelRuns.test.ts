@@ -73,7 +73,7 @@ const runWith = async (args: readonly string[], start?: Io['startWorker']) => {
   )
   const code = await main(args, io)
   const texts = [stdout(), stderr(), ...files.values()].map((text) =>
-    text.replace(/"seconds": \d+|time="[\d.]+"|[\d,]+ lines\/s/g, ''),
+    text.replace(/"seconds": [\d.]+|time="[\d.]+"|[\d,]+ lines\/s/g, ''),
   )
   return { output: { code, texts }, posted, workerExit: await exited }
 }
