@@ -5,6 +5,11 @@ import { configurationsIn } from './Configurations.ts'
 import { committedEarlier } from './EarlierCommits.ts'
 import { check, count, recordGap, type Witness } from './Findings.ts'
 import {
+  checkLeaderCompleteness,
+  latestKnownTerm,
+  requireInLaterLeaders,
+} from './LeaderCompleteness.ts'
+import {
   commonPrefix,
   logOf,
   noteConfiguration,
@@ -45,41 +50,6 @@ const COMMIT_RULES: readonly SafetyRule[] = [
 const SNAPSHOT_RULES: readonly SafetyRule[] = [...COMMIT_RULES, 'SnapshotConfiguration']
 
 /**
- * Checks that the leader of `term` has the entries that an earlier leader committed (§5.4.3). Later
- * lines may reveal more of its log, so an unknown result is recorded only if `atEnd` is true.
- */
-export const checkLeaderCompleteness = (
-  monitor: MonitorState,
-  committed: LogPrefix | undefined,
-  term: number,
-  atEnd = false,
-): void => {
-  const leader = monitor.terms.get(term)?.leader
-  if (committed === undefined || committed.term >= term || leader === undefined) return
-  const common = commonPrefix(monitor.logs, committed.term, term)
-  const holds = reaches(common, committed.index)
-  if (holds === undefined) {
-    if (atEnd) recordGap(monitor.findings, ['LeaderCompleteness'], 'ancestry', leader.at)
-    return
-  }
-  check(monitor.findings, 'LeaderCompleteness', holds, () => [
-    `${leader.id} is the leader in term ${term}, but it lacks entry ${common.most + 1}, which was committed in term ${committed.term}.`,
-    committed.at,
-    ...common.witness,
-    leader.at,
-  ])
-}
-
-/** Checks Leader Completeness for every term after the last line, whatever the order of lines. */
-export const checkAllLeaders = (monitor: MonitorState): void => {
-  let longest: LogPrefix | undefined
-  for (const [term, { committed }] of [...monitor.terms].sort(([a], [b]) => a - b)) {
-    checkLeaderCompleteness(monitor, longest, term, true)
-    if ((committed?.index ?? 0) > (longest?.index ?? 0)) longest = committed
-  }
-}
-
-/**
  * Checks that these entries agree with all other committed entries. Returns true if they do and
  * include an entry that no line has treated as committed before.
  */
@@ -107,10 +77,12 @@ const recordCommitted = (monitor: MonitorState, entries: CommittedEntries, link?
  * earlier line commits them, checks that a quorum can have stored them in some term.
  */
 const recordLearnedCommit = (monitor: MonitorState, entries: CommittedEntries, link?: Witness) => {
-  if (!recordCommitted(monitor, entries, link) || monitor.initializing) return
+  if (!recordCommitted(monitor, entries, link)) return
+  requireInLaterLeaders(monitor, entries)
+  if (monitor.initializing) return
   const { logs } = monitor
   const { term, index, at } = entries
-  // Both rules depend on the term in which the entries were committed, which is unknown.
+  // Both rules depend on the term in which the entries were committed, which may be before `byTerm`.
   recordGap(monitor.findings, ['LeaderCompleteness', 'CommitOwnTerm'], 'unseenCommit')
   const since = termAt(logs, term, index) ?? 0
   checkQuorum(monitor, {
@@ -145,7 +117,7 @@ export const recordSnapshot = (
     lastIncludedTerm: term,
     configuration,
   }: Pick<LoggedMessage, keyof ObservedSnapshot>,
-  at: Witness,
+  { at, byTerm }: Pick<CommittedEntries, 'at' | 'byTerm'>,
   isStored: boolean,
 ): void => {
   const { logs, findings } = monitor
@@ -157,7 +129,7 @@ export const recordSnapshot = (
   const voters = votersOf(logs, configuration)
   noteConfiguration(logs, voters)
   recordEntry(logs, term, { index, term, at })
-  recordLearnedCommit(monitor, { term, index, at })
+  recordLearnedCommit(monitor, { term, index, at, byTerm })
   const expected = logs.votersMayChange
     ? voters && configurationsIn(logs, term, index)?.at(-1)
     : logs.initialConfiguration
@@ -265,7 +237,7 @@ const checkCommitQuorum = (
 
 const recordOwnCommit = (monitor: MonitorState, facts: TermFacts, commit: LeaderCommit): void => {
   const { term, index, at } = commit
-  const entries = { term, index, at }
+  const entries = { term, index, at, byTerm: term }
   recordCommitted(monitor, entries)
   if (index > (facts.committed?.index ?? 0)) facts.committed = entries
   if (index > (monitor.committedByLeader?.index ?? 0)) monitor.committedByLeader = entries
@@ -293,7 +265,7 @@ export const recordLeaderCommit = (monitor: MonitorState, commit: LeaderCommit):
   // A new leader may have learned its commitIndex before it was elected.
   if (advances || index >= logOf(monitor.logs, term).firstOwn)
     recordOwnCommit(monitor, facts, commit)
-  else recordLearnedCommit(monitor, { term, index, at })
+  else recordLearnedCommit(monitor, { term, index, at, byTerm: term })
 }
 
 const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void => {
@@ -324,7 +296,7 @@ const recordOwnSnapshot = (monitor: MonitorState, step: MonitoredStep): void => 
   const { logOwner, logLength = 0 } = server
   if (term !== undefined && logOwner !== undefined && logLength >= index)
     recordEntry(monitor.logs, logOwner, { index, term, at })
-  recordSnapshot(monitor, state.snapshot, at, true)
+  recordSnapshot(monitor, state.snapshot, { at, byTerm: latestKnownTerm(step) }, true)
 }
 
 /** Checks that a follower commits only entries that the leader of its term has. */
@@ -415,14 +387,19 @@ export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): voi
   countUnjustified(monitor, step, index)
   if (known === undefined || index === 0) return
   const { at } = step
+  const byTerm = latestKnownTerm(step)
   const prefix = step.server.mismatchedPrefix
   if (prefix !== undefined)
     recordLearnedCommit(
       monitor,
-      { term: prefix.term, index: Math.min(index, prefix.index), at },
+      { term: prefix.term, index: Math.min(index, prefix.index), at, byTerm },
       prefix.at,
     )
   if (index > (prefix?.index ?? 0))
-    recordLearnedCommit(monitor, { term: known.term, index, at, after: prefix?.index }, known.at)
+    recordLearnedCommit(
+      monitor,
+      { term: known.term, index, at, byTerm, after: prefix?.index },
+      known.at,
+    )
   checkFollowerCommit(monitor, step, index)
 }

@@ -1,9 +1,10 @@
 /** The safety rules for a leader's log and its membership changes (§5.3, §6, dissertation §4). */
 import { recordCountedReplica } from './Acknowledgments.ts'
-import { acknowledgmentsOf, checkLeaderCompleteness } from './Commitment.ts'
+import { acknowledgmentsOf } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
 import { assuming, check, count, type Evidence, recordGap } from './Findings.ts'
+import { checkLeaderCompleteness } from './LeaderCompleteness.ts'
 import { type ConfigurationFact, contentOf, logOf, recordOwnFrom, votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
@@ -182,6 +183,7 @@ export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: nu
     checkAppendOnly(monitor, step, term)
     recordLeader(monitor, server, { term, at, logged: true, step })
     checkLeaderCompleteness(monitor, monitor.committedByLeader, term)
+    checkLeaderCompleteness(monitor, monitor.learned, term)
   }
   if (monitor.initializing) return
   checkMatchIndexes(monitor, step, term)

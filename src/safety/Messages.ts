@@ -1,6 +1,7 @@
 /** Records the facts that a message proves about its sender, whichever server logged it. */
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
+import { latestKnownTerm } from './LeaderCompleteness.ts'
 import { isCandidateIn, recordLeader, recordLogClaim, recordVote } from './Elections.ts'
 import { assuming, check, count, type Witness } from './Findings.ts'
 import {
@@ -209,7 +210,11 @@ const recordMessage = (
 ): MessageFact | undefined => {
   const { at } = step
   const m = evidenceIn(step, logged)
-  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at, false)
+  // A deposed leader with several threads can send a later leader's snapshot with its own old term.
+  if (m.type === 'InstallSnapshotRequest') {
+    const byTerm = sender === step.server ? latestKnownTerm(step) : Infinity
+    recordSnapshot(monitor, m, { at, byTerm }, false)
+  }
   for (const { configuration } of m.entries ?? []) noteConfiguration(monitor.logs, configuration)
   if (m.term === undefined) return undefined
   const fact = { m, term: m.term, sender, at }

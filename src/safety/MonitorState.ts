@@ -29,6 +29,8 @@ export type LogPrefix = EntryFact
 
 /** Entries that a server treats as committed. */
 export interface CommittedEntries extends LogPrefix {
+  /** The entries were committed in this term or before it. Infinity if no bound is known. */
+  readonly byTerm: number
   /** If set, the server's entries through this index are from another log (`mismatchedPrefix`). */
   readonly after?: number | undefined
 }
@@ -194,7 +196,9 @@ export interface TermFacts {
   /** The commitIndex on the leader's latest line that showed it. */
   shownCommitIndex?: number
   /** The longest prefix that the leader has committed itself, by counting replicas. */
-  committed?: LogPrefix
+  committed?: CommittedEntries
+  /** The longest prefix that a server in this term treated as committed before a leader was seen to commit it. */
+  learned?: CommittedEntries
 }
 
 /**
@@ -272,7 +276,9 @@ export interface MonitorState {
   /** The longest prefix that any server has treated as committed. */
   committed?: CommittedEntries
   /** The longest prefix that a leader has committed itself. */
-  committedByLeader?: LogPrefix
+  committedByLeader?: CommittedEntries
+  /** The longest `learned` prefix of any term. */
+  learned?: CommittedEntries
   readonly omissions: Omissions
   /** The number of commitIndex changes for which the committed entry is known and unknown. */
   readonly commits: { identified: number; unidentified: number }
