@@ -35,8 +35,7 @@ import {
   pendingInternalActions,
   type ProposedInput,
 } from './search/Enabled.ts'
-import { mayBeUndone, searchInterruptedStep } from './search/InterruptedStep.ts'
-import { missingRestartField, searchLostLines } from './search/LostLines.ts'
+import { missingRestartField } from './search/LostLines.ts'
 import type { Mismatch, SearchNode } from './search/Path.ts'
 import { type Readiness, readinessOf } from './search/Readiness.ts'
 import { mayContinueSnapshot, mayReceivePreTraceMessage } from './search/Received.ts'
@@ -61,6 +60,7 @@ import {
   viewsOf,
 } from './state/CheckerState.ts'
 import { completeCountedWrites } from './state/CountedWrites.ts'
+import { search } from './state/CurrentSearch.ts'
 import { type ElectionView, electionViewsOf } from './state/ElectionView.ts'
 import { inferFirstEntry } from './state/FirstEntry.ts'
 import { loadInitialStates } from './state/InitialStates.ts'
@@ -88,6 +88,8 @@ export interface CheckedLine extends NumberedLine {
   readonly mismatches: readonly Mismatch[]
   /** True if the received message was assumed to have been sent before the trace began. */
   readonly predatesTrace: boolean
+  /** True if the line matches only because a crash prevented some of a step's writes. */
+  readonly isPartial: boolean
 }
 
 /** The result of searching for action sequences that match a line, without advancing past it. */
@@ -144,25 +146,6 @@ const learnFrom = (checkerState: CheckerState, line: TraceLine): void => {
   learnCommands(checkerState, line)
   narrowLeaderStates(checkerState, line)
   completeCountedWrites(checkerState, line)
-}
-
-/** Searches for paths that match a line, starting from the server's possible states. */
-const search = (
-  checkerState: CheckerState,
-  line: TraceLine,
-  tolerates: Tolerance,
-): LineSearchResult => {
-  const { context, limits, lookaheadCache } = checkerState
-  const cached = tolerates === 'nothing' ? lookaheadCache.get(line) : undefined
-  const searchStep = mayBeUndone(line) ? searchInterruptedStep : searchLine
-  const searchFrom = mayFollowLostLines(checkerState, line) ? searchLostLines : searchStep
-  return (
-    cached ??
-    searchFrom(context, statesOf(checkerState, line.server), line, {
-      limit: limits.perLine,
-      tolerates,
-    })
-  )
 }
 
 /** Returns the paths that match a line with benign deviations, or undefined if there are none. */
@@ -293,7 +276,13 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
   advanceFallbackState(checkerState, line, found.nodes)
   const { actions, isComplete } = acceptLine(checkerState, numbered, found)
   return isComplete
-    ? { ...findings, nodes: found.nodes, actions, predatesTrace: found.unchecked }
+    ? {
+        ...findings,
+        nodes: found.nodes,
+        actions,
+        predatesTrace: found.unchecked,
+        isPartial: found.isPartial === true,
+      }
     : { stop: stop('tooManySends') }
 }
 
@@ -359,6 +348,7 @@ const advance = (
     actions: outcome.actions ?? NONE,
     mismatches: outcome.mismatches ?? NONE,
     predatesTrace: outcome.predatesTrace ?? false,
+    isPartial: outcome.isPartial ?? false,
     divergence: outcome.divergence,
     stop: outcome.stop,
   }

@@ -66,13 +66,13 @@ const ONLY_PARTIAL_STEPS = {
 
 /**
  * Returns true if a crash explains everything about a line that the specification does not match.
- * The specification has atomic steps and no disk loss, so only the safety monitor can check such a line.
+ * The specification has atomic steps and no disk loss, so the proof does not cover such a line.
  */
-const isPartial = ({ line, divergence, benign, suspicious }: CheckedLine): boolean =>
+const isDueToFault = ({ line, divergence, benign, suspicious, isPartial }: CheckedLine): boolean =>
   (line.interrupted === true || line.diskLost === true) &&
   suspicious.length === 0 &&
   (divergence === undefined
-    ? benign.length > 0 && namesOf(line).includes('Restart')
+    ? isPartial || (benign.length > 0 && namesOf(line).includes('Restart'))
     : divergence.unexplained.length === 0)
 
 /** Returns a reducer over the lines of a trace, which must be added in the order of checking. */
@@ -107,7 +107,7 @@ export const createTally = (
     add: (checked) => {
       last = checked
       const { line, divergence, benign, suspicious } = checked
-      if (isPartial(checked)) {
+      if (isDueToFault(checked)) {
         partialSteps++
         return
       }

@@ -198,7 +198,7 @@ export const showNotes = ({
     ...(partialSteps === 0
       ? []
       : [
-          `Checked only against the safety rules: ${plural(partialSteps, 'step')} with a crash or a lost disk`,
+          `Not covered by the safety proof: ${plural(partialSteps, 'step')} with a crash or a lost disk`,
         ]),
     ...showSkipped(skipped),
     ...(conformance === undefined ? showImpossible(impossibleAt) : []),

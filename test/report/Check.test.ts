@@ -74,7 +74,7 @@ test('the report mentions messages sent before the trace, interrupted steps and 
   t.true(
     shown(given, false).endsWith(`
   Assumed to have been sent before the trace began: 3 received messages
-  Checked only against the safety rules: 2 steps with a crash or a lost disk
+  Not covered by the safety proof: 2 steps with a crash or a lost disk
   run.ndjson:4 is incomplete and was ignored.
 `),
   )

@@ -11,7 +11,12 @@ import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { LOG_FIELDS, stateDifferences } from '../observed/Observation.ts'
+import {
+  endsWith,
+  LOG_FIELDS,
+  observedLastIndex,
+  stateDifferences,
+} from '../observed/Observation.ts'
 import {
   type Divergence,
   type Reason,
@@ -20,12 +25,13 @@ import {
   showView,
 } from '../reasons/Divergence.ts'
 import { createLineSearch, observable, rootNode } from '../search/CheckContext.ts'
+import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
-import { actionOf, deviationNamesOf } from './DeviationNames.ts'
+import { deviationNamesOf } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { resynchronize } from './Resynchronize.ts'
 
@@ -43,10 +49,15 @@ const distance = (line: TraceLine, { actions, mismatches }: SearchNode): number 
 
 /** Returns the path with the fewest mismatches, or undefined if the line's input is not enabled. */
 const closestStep = (checkerState: CheckerState, line: TraceLine): SearchNode | undefined => {
-  const { context, limits } = checkerState
+  const { context, limits, interruptedSteps } = checkerState
   const options = { limit: limits.perLine, tolerates: 'anything' } as const
-  const [closest] = searchLine(context, statesOf(checkerState, line.server), line, options)
-    .nodes.map((node) => ({ node, distance: distance(line, node) }))
+  const states = statesOf(checkerState, line.server)
+  const restarts = endsInterruptedStep(line)
+    ? searchInterruptedStep(context, states, line, options, interruptedSteps.get(line.server)).nodes
+    : []
+  const paths = restarts.length > 0 ? restarts : searchLine(context, states, line, options).nodes
+  const [closest] = paths
+    .map((node) => ({ node, distance: distance(line, node) }))
     .toSorted(
       (a, b) => a.distance - b.distance || a.node.deviations.length - b.node.deviations.length,
     )
@@ -117,20 +128,9 @@ const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchN
 const hasOtherRole = (reason: Reason): boolean =>
   reason._tag === 'OtherState' && reason.differences.some(({ field }) => field === 'role')
 
-/**
- * Returns true if a crash explains why a line does not match. A crash can prevent a send or a write,
- * but it cannot produce a message or enable the line's action.
- */
-const isDueToCrash = (line: TraceLine, reason: Reason): boolean => {
-  if (line.interrupted !== true) return false
-  if (reason._tag === 'SendsOther') return reason.differences.length === 0
-  const names: readonly string[] = namesOf(line)
-  // The search tries unnamed actions, such as ApplyEntry, only to reach the logged state.
-  const isAboutState =
-    reason._tag === 'OtherState' ||
-    (reason._tag === 'NotEnabled' && !names.includes(actionOf(reason.action)))
-  return isAboutState && names.includes('Restart')
-}
+/** Returns true if `reason` is a message that the line's step did not send because of a crash. */
+const isPreventedSend = (line: TraceLine, reason: Reason): boolean =>
+  line.interrupted === true && reason._tag === 'SendsOther' && reason.differences.length === 0
 
 /**
  * Returns true if a line declares that a server lost its disk after its removal was committed. That is how
@@ -178,6 +178,24 @@ const isLoss = (reason: Reason): boolean =>
     ({ field, direction }) => field === 'configuration' || LOSSES.includes(direction),
   )
 
+/** Returns true if the server already had every entry that the line shows. A shorter log can have new ones. */
+const showsOnlyOldEntries = (
+  { context }: CheckerState,
+  { state = {} }: TraceLine,
+  node: SearchNode,
+): boolean => {
+  const old = context.fullLogOf(node)
+  const { log = [], logTail, lastLogTerm, snapshot = {} } = state
+  const last = observedLastIndex(state) ?? old.length
+  const hadEntry = (index: number, term: number | undefined): boolean =>
+    index === 0 || (index <= old.length && (term === undefined || term === termAt(old, index)))
+  return (
+    hadEntry(snapshot.lastIncludedIndex ?? 0, snapshot.lastIncludedTerm) &&
+    (lastLogTerm === 0 || hadEntry(last, lastLogTerm)) &&
+    endsWith(prefix(old, Math.min(last, old.length)), logTail?.entries ?? log)
+  )
+}
+
 /** A line's differences from the closest valid step, and the end of that step. */
 export interface Comparison {
   readonly divergence: Divergence
@@ -208,13 +226,17 @@ export const compareWithClosest = (
     differences: [],
   }
   const all = differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)]
-  const isWiped = wipesRemovedServer(checkerState, line)
+  const isWiped =
+    wipesRemovedServer(checkerState, line) && showsOnlyOldEntries(checkerState, line, closest)
+  // Without a closest step, nothing has been compared with the logged state, so a crash excuses nothing.
+  const isExcused = (reason: Reason): boolean =>
+    (differences.length > 0 && isPreventedSend(line, reason)) || (isWiped && isLoss(reason))
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
-    all.filter((reason) => !isDueToCrash(line, reason) && !(isWiped && isLoss(reason))),
+    all.filter((reason) => !isExcused(reason)),
   )
   return { divergence, closest }
 }

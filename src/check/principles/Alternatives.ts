@@ -3,6 +3,7 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { typeOf } from '../observed/Records.ts'
+import { durableIndex } from '../observed/ServerView.ts'
 import {
   appendForRead,
   changeOtherwise,
@@ -102,7 +103,10 @@ const handle: Alternative = ({ before, action, args, expected }) => {
 const restart: Alternative = ({ before, expected }) => [
   ...withAnyOf(
     [expected],
-    [(step) => repairLog(step, before.view), (step) => learnCommit(step, before.view.commitIndex)],
+    [
+      (step) => repairLog(step, before.view),
+      (step) => learnCommit(step, Math.min(before.view.commitIndex, durableIndex(before.view))),
+    ],
   ),
   expected && resumeLeading(before, expected.view),
 ]

@@ -70,7 +70,7 @@ export const followerState = (
  * for that leader with the entries that are known to be committed, or with its log if it has just
  * restarted and a crash cannot have changed that log.
  *
- * @param beforeRestart the server's commitIndex before a restart in this step, or else 0
+ * @param beforeRestart the last index that was committed and durable before a restart in this step, or else 0
  */
 export const leadersThatCommitted = (
   step: PartialStep,
@@ -78,7 +78,7 @@ export const leadersThatCommitted = (
   beforeRestart: number,
 ): readonly LeaderState[] => {
   const { context, line, server, view } = step
-  const { options, terms, vocabulary } = context
+  const { terms, vocabulary } = context
   const standIn = (log: SequenceValue) => ({
     server,
     term: view.currentTerm,
@@ -86,8 +86,7 @@ export const leadersThatCommitted = (
     commitIndex: n,
     readRound: 0,
   })
-  if (n <= beforeRestart && !options.AsynchronousStorage && line.diskLost !== true)
-    return [standIn(context.fullLogOf(step))]
+  if (n <= beforeRestart && line.diskLost !== true) return [standIn(context.fullLogOf(step))]
   const committed = context.committed()
   if (n <= Math.min(terms.highestCommit(server), committed.length)) return [standIn(committed)]
   return vocabulary.servers.flatMap((leader) =>

@@ -43,6 +43,8 @@ export interface LineSearchResult {
   /** The reasons why paths failed to match. */
   readonly mismatches: readonly Mismatch[]
   readonly limitReached: boolean
+  /** True if the paths include only some of the writes of an interrupted step. */
+  readonly isPartial?: boolean
   /** The unused part of the budget, in action instances and messages. */
   readonly left: number
   /** The number of messages sent so far that the line could have received. */
@@ -170,14 +172,14 @@ export interface LineSearchOptions {
   /** The maximum number of action instances and messages to try. */
   readonly limit: number
   readonly tolerates?: Tolerance
-  /** Given when the line is a placeholder for a lost line. */
+  /** Given when the line is a placeholder for a lost line, or for an interrupted step. */
   readonly unlogged?: UnloggedStep
 }
 
-/** Describes a step whose trace line was lost. */
+/** Describes a step whose outcome the trace does not show. */
 interface UnloggedStep {
-  /** The messages that the step may have handled. */
-  readonly messages: readonly CandidateMessage[]
+  /** The messages that the step may have handled, if not those that its line allows. */
+  readonly messages?: readonly CandidateMessage[]
   /** A later line whose log reveals the commands that the step may have appended. */
   readonly commandSource: TraceLine
 }

@@ -7,6 +7,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { trackLease } from '../search/HeartbeatLeases.ts'
+import { endsInterruptedStep } from '../search/InterruptedStep.ts'
 import { isLeader } from '../search/Moves.ts'
 import { mayHideEntries } from '../search/NextIndex.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -54,9 +55,10 @@ const recordSent = (
   terms.recordResponse(i, line)
   for (const node of nodes) {
     const log = fullLogOrPlaceholders(checkerState, node)
+    const isOrdinary = node.deviations.length === 0 && !endsInterruptedStep(line)
     const take = (message: FunctionValue): void => {
       // A row can represent only a request whose sender is still the leader with this log.
-      if (node.deviations.length === 0 || isCurrentSend(node, message)) sent.add(message, log)
+      if (isOrdinary || isCurrentSend(node, message)) sent.add(message, log)
       else if (!sent.has(message)) sent.addDivergent(message)
       links?.sent(message, number)
       terms.recordSend(message, line.message?.term)
@@ -109,6 +111,15 @@ const actionsToCount = (
   return counted ?? []
 }
 
+/** Keeps the states from before an interrupted step until the server's next line, its Restart. */
+const recordInterruption = (checkerState: CheckerState, line: TraceLine): void => {
+  const { context, interruptedSteps } = checkerState
+  const { server } = line
+  if (line.interrupted === true && !endsInterruptedStep(line))
+    context.undo.set(interruptedSteps, server, { line, before: statesOf(checkerState, server) })
+  else if (interruptedSteps.has(server)) context.undo.set(interruptedSteps, server, undefined)
+}
+
 export interface AcceptedLine {
   /** The actions to count as covered. */
   readonly actions: readonly ActionName[]
@@ -136,6 +147,7 @@ export const acceptLine = (
       checkerState.unknownCommands.record(view.log, lastIncluded(view))
     if (mayFollowLostLines(checkerState, line)) registerUnknownCommands(checkerState, view)
   }
+  recordInterruption(checkerState, line)
   updateAmbiguousTerms(checkerState, nodes)
   const logs = nodes.map((node) => ({ view: node.view, log: fullLogAt(checkerState, node) }))
   recordFullLogs(checkerState, i, logs)

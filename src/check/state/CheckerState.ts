@@ -5,6 +5,7 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { ServerInLine } from '../principles/Step.ts'
+import type { InterruptedStep } from '../search/InterruptedStep.ts'
 import type { LineSearchResult } from '../search/Search.ts'
 import { createCheckContext, type CheckContext } from '../search/CheckContext.ts'
 import { field } from '../observed/Records.ts'
@@ -45,6 +46,8 @@ export interface CheckerState {
   readonly states: ReadonlyMap<Value, readonly State[]>
   /** Each server's alternative state after a deviation (see `searchFromFallback`). */
   readonly fallbackStates: ReadonlyMap<ServerId, State>
+  /** The interrupted steps whose Restart is on their server's next line. */
+  readonly interruptedSteps: ReadonlyMap<ServerId, InterruptedStep>
   /** Each server's variables and full log in each state that was possible after its last line. */
   readonly fullLogs: ReadonlyMap<Value, readonly ViewWithFullLog[]>
   readonly unknownCommands: UnknownCommands
@@ -98,6 +101,7 @@ export const createCheckerState = (
     initial,
     states: new Map(vocabulary.servers.map((i) => [i, initial])),
     fallbackStates: new Map(),
+    interruptedSteps: new Map(),
     fullLogs: new Map(),
     unknownCommands: createUnknownCommands(context.undo, vocabulary, logsStartAtOne(header)),
     withPlaceholderPrefix: createPlaceholderLogs(interner, vocabulary),
@@ -160,6 +164,7 @@ const rootsOf = (checkerState: CheckerState): readonly Value[] => {
     ...initial.flat(),
     ...[...states.values()].flat(2),
     ...[...checkerState.fallbackStates.values()].flat(),
+    ...[...checkerState.interruptedSteps.values()].flatMap(({ before }) => before.flat()),
     ...[...fullLogs.values()]
       .flat()
       .flatMap(({ view, log }) => [view.snapshot, view.log, log ?? view.log]),
@@ -184,7 +189,7 @@ export const sweep = (checkerState: CheckerState): void => {
 
 /** Replaces placeholders with newly learned commands in the logs that the checker stores. */
 const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCommand[]): void => {
-  const { spec, states, fullLogs, context, committed } = checkerState
+  const { spec, states, interruptedSteps, fullLogs, context, committed } = checkerState
   const { interner } = spec
   const { undo } = context
   const rewrite = createRewrite(interner, learned)
@@ -194,12 +199,18 @@ const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCom
     const [log, stored] = [known(view.log), interner.sequence(items(view.stored).map(known))]
     return log === view.log && stored === view.stored ? undefined : { log, stored }
   }
-  for (const [i, ofServer] of states) {
-    const changed = ofServer.map((state) => {
+  const filledIn = (i: Value, ofServer: readonly State[]): readonly State[] =>
+    ofServer.map((state) => {
       const logs = logsOf(context.viewOf(state, i))
       return logs === undefined ? state : context.put(state, i, logs)
     })
-    undo.set(states, i, changed)
+  for (const [id, { line, before }] of interruptedSteps)
+    undo.set(interruptedSteps, id, {
+      line,
+      before: filledIn(context.vocabulary.server(id), before),
+    })
+  for (const [i, ofServer] of states) {
+    undo.set(states, i, filledIn(i, ofServer))
     const known = fullLogs.get(i)?.map(({ view, log }) => ({
       view: { ...view, log: rewrite(view.log, lastIncluded(view)) },
       log: log && rewrite(log),

@@ -81,8 +81,8 @@ test('a crash does not excuse the messages that a step sent', async (t) => {
   })
 })
 
-test('conformance is inconclusive if only the safety monitor checks every line', async (t) => {
-  const line = { ...act('s1', 'Restart', { currentTerm: 7 }), interrupted: true }
+test('conformance is inconclusive if every line is a partial step', async (t) => {
+  const line = { ...act('s1', 'Restart', { currentTerm: 1, votedFor: null }), interrupted: true }
   t.like(await check(line), { conformance: 'inconclusive', partialSteps: 1 })
 })
 

@@ -9,7 +9,6 @@ import {
   finalStatesOf,
   laggingFollowersOf,
   lastIndexOf,
-  type RunStep,
   snapshotIndexOf,
   stepsOf,
 } from '../runner/RunSteps.ts'
@@ -80,24 +79,12 @@ export const reappliesChange = atLastStep(({ before, after }) =>
     .some((index) => index > (before.lastApplied ?? 0) && index <= (after.lastApplied ?? 0)),
 )
 
-const restartsWithChange = ({ action, hasCrashed, after }: RunStep): boolean =>
-  (action === 'Restart' || hasCrashed) &&
-  changeIndexesOf(after).some((index) => index > (after.lastApplied ?? 0))
-
-const hasUncheckedRestart = (steps: readonly RunStep[]): boolean =>
-  steps.slice(steps.findLastIndex((step) => !step.hasCrashed) + 1).some(restartsWithChange)
-
-/**
- * Returns true if a server restarted with a change that it had not applied. A step that crashes is not
- * compared with the specification, so the server's next step shows the wrong voters. If the recovery
- * comes first, it finds no enabled input for that server, and the run ends as `stuck`.
- */
-export const ignoresChangesAtRestart = (run: RunResult): boolean =>
-  run.failure?.kind === 'stuck'
-    ? run.header.servers.some((id) =>
-        hasUncheckedRestart(stepsOf(run).filter(({ server }) => server === id)),
-      )
-    : atLastStep((last, earlier) => restartsWithChange(last) || hasUncheckedRestart(earlier))(run)
+/** Returns true if a server restarted with a change that it had not applied. */
+export const ignoresChangesAtRestart = atLastStep(
+  ({ action, hasCrashed, after }) =>
+    (action === 'Restart' || hasCrashed) &&
+    changeIndexesOf(after).some((index) => index > (after.lastApplied ?? 0)),
+)
 
 export const snapshotsLaterChange = atLastStep(
   ({ action, before, after }) =>

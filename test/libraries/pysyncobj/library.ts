@@ -100,7 +100,7 @@ const bugs: readonly LibraryBug[] = [
       'A server that stops after it writes a snapshot, and before it has trimmed its journal, restarts without the later entries. We observed a lost write after the leader failed as well.',
     code: 'syncobj.py:1489-1495, journal.py:252-256',
     status: NO_REPORT,
-    pattern: /^AcknowledgedEntriesKept$/,
+    pattern: /^(AcknowledgedEntriesKept|TakeSnapshot\.log-shorter)$/,
     condition: conditions.crashesInCompaction,
     galleryTests: ['CrashInCompactionLosesTheLog'],
     report: 'pysyncobj-compaction-crash',

@@ -9,6 +9,7 @@ import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import { type CheckFailures, failuresOf, linesThrough } from './CheckOutput.ts'
 import type { Library, LibraryBug } from './Library.ts'
+import { stepsOf } from './RunSteps.ts'
 
 const HARMLESS = 'harmless-'
 const OTHER_CAUSE = 'other-cause-of-'
@@ -37,6 +38,12 @@ const firstUnaccepted = ({ acceptedIf = {} }: Library, run: RunResult, spec: Com
   return undefined
 }
 
+/** Names a failure after the interrupted step, whose wrong write shows only in the Restart that follows. */
+const nameWithoutCrash = (name: string, run: RunResult): string => {
+  const { action = 'Restart', hasCrashed = false } = stepsOf(run).at(-1) ?? {}
+  return hasCrashed ? name.replace(/^Restart\./, `${action}.`) : name
+}
+
 /** Returns the name for a run of an adapter, or undefined if the run did not fail. */
 export const attributedFailure = (
   library: Library,
@@ -49,10 +56,10 @@ export const attributedFailure = (
   }
   if (name === undefined) return undefined
   if (library.isCausedByHarness?.(run) === true) return HARMLESS + name
-  const bugs = bugsMatching(library, name)
-  return bugs.length === 0 || bugs.some(({ condition }) => condition?.(run) ?? true)
-    ? name
-    : OTHER_CAUSE + name
+  const known = [name, nameWithoutCrash(name, run)].find((each) =>
+    bugsMatching(library, each).some(({ condition }) => condition?.(run) ?? true),
+  )
+  return known ?? (bugsMatching(library, name).length === 0 ? name : OTHER_CAUSE + name)
 }
 
 /** Returns true if the first failure in a recorder's trace meets the `traceCondition` of a known bug. */

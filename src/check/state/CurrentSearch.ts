@@ -1,0 +1,29 @@
+/** Chooses the search for a line, which depends on whether a crash came before it. */
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { Tolerance } from '../search/CheckContext.ts'
+import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
+import { searchLostLines } from '../search/LostLines.ts'
+import { type LineSearchResult, searchLine } from '../search/Search.ts'
+import { type CheckerState, mayFollowLostLines, statesOf } from './CheckerState.ts'
+
+/** Searches for paths that match a line, starting from the server's possible states. */
+export const search = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  tolerates: Tolerance,
+): LineSearchResult => {
+  const { context, limits, lookaheadCache, interruptedSteps, fallbackStates } = checkerState
+  const cached = tolerates === 'nothing' ? lookaheadCache.get(line) : undefined
+  if (cached !== undefined) return cached
+  const states = statesOf(checkerState, line.server)
+  const options = { limit: limits.perLine, tolerates }
+  const mayHaveLostLines = mayFollowLostLines(checkerState, line)
+  if (endsInterruptedStep(line)) {
+    const fallback = tolerates === 'nothing' ? undefined : fallbackStates.get(line.server)
+    const starts = fallback === undefined ? states : [...states, fallback]
+    const previous = interruptedSteps.get(line.server)
+    const found = searchInterruptedStep(context, starts, line, options, previous)
+    if (found.nodes.length > 0 || !mayHaveLostLines) return found
+  }
+  return (mayHaveLostLines ? searchLostLines : searchLine)(context, states, line, options)
+}
