@@ -232,7 +232,10 @@ test("acknowledgments tie a follower's commits to entries if its log is not logg
     acknowledge({ server, state: { currentTerm, commitIndex: 1 } }, [currentTerm]),
   ]
   t.is(monitorLines([...commit('s2', 1), ...commit('s3', 1)]).safety, 'no violation found')
-  t.deepEqual(violated([...commit('s2', 1), ...commit('s3', 2)]), ['StateMachineSafety'])
+  t.deepEqual(violated([...commit('s2', 1), ...commit('s3', 2)]), [
+    'StateMachineSafety',
+    'LeaderCompleteness',
+  ])
 })
 
 test('a leader can count a fetching follower only up to its lastLogIndex', (t) => {
