@@ -251,19 +251,17 @@ const createVerdict = (header: TraceHeader, { strict, known = new Set() }: RunPo
       const [safety, conformance] = [monitor.finish(), tally.result()]
       // The monitor finds some violations only at the end of the trace.
       const failure = findFailure(safety.violations)
-      const extend = (list: readonly string[] = [], names: readonly string[]) =>
-        list.concat(names.filter((name) => tolerated.has(name)))
-      const accept = extend(
-        header.accept,
-        conformance.deviations.map(({ name }) => name),
+      const accept = (header.accept ?? []).concat(
+        conformance.deviations.flatMap((it) =>
+          !it.accepted && tolerated.has(it.name) ? it.acceptAs : [],
+        ),
       )
-      const waive = extend(
-        header.waive,
-        safety.violations.map(({ rule }) => rule),
+      const waive = (header.waive ?? []).concat(
+        safety.violations.map(({ rule }) => rule).filter((rule) => tolerated.has(rule)),
       )
       const deviations = conformance.deviations.map((it) => ({
         ...it,
-        accepted: accept.includes(it.name),
+        accepted: it.accepted || tolerated.has(it.name),
       }))
       return {
         header: { ...header, accept, ...(waive.length > 0 && { waive }) },

@@ -43,7 +43,10 @@ const add = (counts: Partial<Counts>, name: string, n = 1): void => {
 const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGroup[]): void => {
   for (const group of groups) {
     const known = deviations[group.name]
-    deviations[group.name] = known ? { ...known, lines: known.lines + group.lines } : group
+    const acceptAs = [...new Set([...(known?.acceptAs ?? []), ...group.acceptAs])]
+    deviations[group.name] = known
+      ? { ...known, acceptAs, lines: known.lines + group.lines }
+      : group
   }
 }
 

@@ -2,11 +2,12 @@
 import { optionsNamed } from '../raft/Server.ts'
 import { type LineLocation, namesOf, type TraceHeader } from '../trace/RaftTrace.ts'
 import type { CheckedLine } from './Checker.ts'
+import { isAccepted, narrowName } from './deviations/Acceptance.ts'
 import { type CoverageReport, createCoverageTracker } from './observed/Coverage.ts'
 import type { Divergence } from './reasons/Divergence.ts'
 import type { SearchStop } from './reasons/InconclusiveReasons.ts'
 
-/** The lines that share one deviation. */
+/** The lines that share one deviation. If only some of them are accepted, they form two groups. */
 export interface DeviationGroup {
   readonly name: string
   /**
@@ -16,6 +17,8 @@ export interface DeviationGroup {
   readonly kind: 'benign' | 'suspicious' | 'unexplained'
   /** True if `accept` lists the deviation. */
   readonly accepted: boolean
+  /** The names to accept for these lines. A suspicious deviation has one name per action. */
+  readonly acceptAs: readonly string[]
   readonly lines: number
   readonly first: LineLocation
   /** The evidence for the first line, unless the deviation is benign. */
@@ -81,27 +84,36 @@ export const createTally = (
   strict = false,
 ): ConformanceTally => {
   const coverage = createCoverageTracker(optionsNamed(options))
+  const acceptedNames = new Set(accept)
   const groups = new Map<string, DeviationGroup>()
   let [messagesBeforeTrace, partialSteps, mostStates] = [0, 0, 1]
   let [hasCheckedLine, namesActions] = [false, false]
   const failures: DeviationGroup[] = []
   let last: CheckedLine | undefined
   const count = (
-    { line, number }: CheckedLine,
+    checked: CheckedLine,
     name: string,
     kind: DeviationGroup['kind'],
     divergence?: Divergence,
   ): void => {
-    const known = groups.get(name) ?? {
+    const { line, number } = checked
+    const accepted = isAccepted(acceptedNames, checked, name)
+    const key = accepted ? `accepted ${name}` : name
+    const offered = kind === 'suspicious' ? narrowName(checked, name) : name
+    const known = groups.get(key) ?? {
       name,
       kind,
-      accepted: accept.includes(name),
+      accepted,
+      acceptAs: [offered],
       lines: 0,
       first: { server: divergence?.server ?? line.server, line: divergence?.line ?? number },
       ...(divergence && { divergence }),
     }
-    if (!groups.has(name) && failsRun(known, strict)) failures.push(known)
-    groups.set(name, { ...known, lines: known.lines + 1 })
+    if (!groups.has(key) && failsRun(known, strict)) failures.push(known)
+    const acceptAs = known.acceptAs.includes(offered)
+      ? known.acceptAs
+      : [...known.acceptAs, offered]
+    groups.set(key, { ...known, acceptAs, lines: known.lines + 1 })
   }
   return {
     add: (checked) => {

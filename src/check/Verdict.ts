@@ -8,6 +8,7 @@ import { type Situation, SITUATIONS, SITUATIONS_BY_RULE } from '../safety/situat
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from './ConformanceResult.ts'
 import { isDeviationName } from './deviations/DeviationNames.ts'
+import { isSafeDeviation } from './principles/Deviations.ts'
 
 /** The overall result of a run, which determines the exit code. */
 export type Verdict = 'passed' | 'failed' | 'inconclusive'
@@ -56,6 +57,9 @@ const WAIVABLE = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 
 
 const acceptError = (name: string): string | undefined => {
   if (isDeviationName(name)) return undefined
+  const deviation = name.split(/[^\w-]/).find(isSafeDeviation)
+  if (deviation !== undefined)
+    return `accept has the unknown name ${JSON.stringify(name)}, expected ${deviation} or ACTION.${deviation}, with an action such as Timeout or HandleRequestVoteResponse; copy the name from the end of the report`
   if (!isRule(name))
     return `accept has the unknown name ${JSON.stringify(name)}, expected the name of a deviation as a report prints it; correct or remove it`
   const remedy = WAIVABLE.includes(name) ? 'move it to "waive" if it is a known bug' : 'remove it'

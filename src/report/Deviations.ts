@@ -43,11 +43,12 @@ const showGroups = (
   context: DeviationContext,
 ) => {
   if (groups.length === 0) return []
-  if (!context.verbose) return [`${title}: ${groups.map(({ name }) => name).join(', ')}`]
+  if (!context.verbose)
+    return [`${title}: ${groups.flatMap(({ acceptAs }) => acceptAs).join(', ')}`]
   return [
     `${title}:`,
     ...groups.flatMap((group) => [
-      `  ${group.name}: ${plural(group.lines, 'line')}, first at ${showLocation(context.locate(group.first))}`,
+      `  ${group.acceptAs.join(', ')}: ${plural(group.lines, 'line')}, first at ${showLocation(context.locate(group.first))}`,
       `    ${sentenceFor(group)}`,
     ]),
   ]
@@ -113,7 +114,7 @@ const rankFailures = (deviations: readonly DeviationGroup[], strict = false) => 
 export const showAcceptFlag = (failures: readonly DeviationGroup[]): string => {
   const isProved = failures.every(({ kind }) => kind !== 'unexplained')
   const condition = isProved ? 'intended' : 'intended and you know it to be safe'
-  const names = [...new Set(failures.map(({ name }) => name))].join(',')
+  const names = [...new Set(failures.flatMap(({ acceptAs }) => acceptAs))].join(',')
   return `If the behavior is ${condition}, pass --accept ${names}`
 }
 

@@ -48,7 +48,7 @@ const showReached = (
 ) => {
   const deviations = Object.values(totals.deviations)
   const named = (...kinds: readonly string[]): string =>
-    deviations.flatMap((group) => (kinds.includes(group.kind) ? [group.name] : [])).join(', ')
+    deviations.flatMap((group) => (kinds.includes(group.kind) ? group.acceptAs : [])).join(', ')
   return [
     ...(gallery ? showGallery(gallery) : []),
     ...labeled(

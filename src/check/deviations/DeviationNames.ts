@@ -132,8 +132,13 @@ const CAUSES: ReadonlySet<string> = new Set([
   ...FIELDS.flatMap((field) => DIRECTIONS.map((direction) => `${field}-${direction}`)),
 ])
 
-/** Returns true if `name` is a safe deviation or has the form of an unexplained deviation's name. */
+/**
+ * Returns true if `name` is a safe deviation, with or without an action, or has the form of an
+ * unexplained deviation's name.
+ */
 export const isDeviationName = (name: string): boolean => {
   const [subject = '', cause = '', ...rest] = name.split('.')
-  return isSafeDeviation(name) || (SUBJECTS.has(subject) && CAUSES.has(cause) && rest.length === 0)
+  if (rest.length > 0) return false
+  if (isSafeDeviation(cause)) return [...ACTIONS, 'Server'].includes(subject)
+  return isSafeDeviation(name) || (SUBJECTS.has(subject) && CAUSES.has(cause))
 }

@@ -17,6 +17,7 @@
  */
 import type { NumberedLine } from '../../trace/read.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
+import { isAccepted } from '../deviations/Acceptance.ts'
 import { deviationNamesOf } from '../deviations/DeviationNames.ts'
 import { assignBlame } from './Blame.ts'
 import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
@@ -112,13 +113,10 @@ const forgetOldest = (run: MergeState): void => {
   for (const { line } of taken.splice(0, (run.first?.at ?? run.checked) - begin)) run.onLine(line)
 }
 
-const isExpected = (
-  { expected, avoidsBenign }: MergeState,
-  { benign, suspicious, divergence }: CheckedLine,
-): boolean =>
-  (!avoidsBenign || benign.every((name) => expected.has(name))) &&
-  suspicious.every((name) => expected.has(name)) &&
-  (divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
+const isExpected = ({ expected, avoidsBenign }: MergeState, checked: CheckedLine): boolean =>
+  (!avoidsBenign || checked.benign.every((name) => isAccepted(expected, checked, name))) &&
+  checked.suspicious.every((name) => isAccepted(expected, checked, name)) &&
+  (checked.divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
 
 /**
  * Checks the next line of a log. Returns the result if the checker has stopped or if another

@@ -342,6 +342,8 @@ test('untried interleavings make a deviation inconclusive unless the deviation i
     stop: { nearest: { server: 's2', line: 3 } },
   })
   t.like(await accepting('Restart.currentTerm-lower'), { conformance: 'inconclusive' })
+  t.like(await accepting('Timeout.stepped-down-without-cause'), { conformance: 'inconclusive' })
+  t.like(await accepting('Restart.stepped-down-without-cause'), { conformance: 'deviates' })
   t.like(await accepting('stepped-down-without-cause'), {
     conformance: 'deviates',
     stop: undefined,

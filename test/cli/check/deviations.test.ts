@@ -27,7 +27,10 @@ test('a report calls only a suspicious step safe, and ends with every name to ac
     stdout,
     /\n {2}This step is proved safe, but it suggests a term that is incremented twice/,
   )
-  t.regex(stdout, /know it to be safe, pass --accept terms-skipped,Restart\.role-Candidate\n/)
+  t.regex(
+    stdout,
+    /know it to be safe, pass --accept Timeout\.terms-skipped,Restart\.role-Candidate\n/,
+  )
   t.regex(stdout, /Other failing deviations:\n {4}run\.ndjson:6: Restart\.role-Candidate\n/)
   t.notRegex((await check(omitsOwnVote)).stdout, /proved safe/)
 })
@@ -36,7 +39,7 @@ test('several runs end with one --accept line, unless one of them is unsafe', as
   const runs = { a: omitsOwnVote, b: traceOf(RUNS.suspicious), c: omitsOwnVote }
   const { stdout } = await checkFiles(runs)
   const [, names = ''] = /^3 runs deviate\. .* --accept (\S+)$/m.exec(stdout) ?? []
-  t.is(names, `${name},terms-skipped`)
+  t.is(names, `${name},Timeout.terms-skipped`)
   t.like(await checkFiles(runs, '--accept', names), { code: 0 })
   const unsafe = readFileSync('traces/libraries/pysyncobj-0.3.11-169.ndjson', 'utf8')
   t.notRegex((await checkFiles({ ...runs, unsafe })).stdout, /runs deviate/)

@@ -4,6 +4,7 @@ import { left } from 'fp-ts/lib/Either.js'
 import { none } from 'fp-ts/lib/Option.js'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
+import { Timeout } from '../../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts'
 import { taken } from '../../../src/raft/Rule.ts'
 import type { StepResponse } from '../../../src/trace/Adapter.ts'
@@ -365,6 +366,22 @@ test('a benign deviation is a finding only with --strict, unless it is accepted'
   t.regex((await understates()).stdout, /: no bug found\n[^]*benign +entries-sent-freely\n/)
   t.regex((await understates('--strict')).stdout, /\(benign: entries-sent-freely\)[^]* --strict /)
   t.like(await understates('--strict', '--accept', 'entries-sent-freely'), { code: 0 })
+})
+
+test('a suspicious deviation is offered and accepted for one action', async (t) => {
+  const skipsTerm = (...flags: readonly string[]) => {
+    const respond = basic({
+      rules: {
+        Timeout: (constants, server, argument) =>
+          Timeout(constants, { ...server, currentTerm: server.currentTerm + 8 }, argument),
+      },
+    })
+    const given = traceOf({ servers: ['s1', 's2'] }, { server: 's1', action: 'Timeout' })
+    return fuzzOn(respond, ['run.ndjson', ...flags], given)
+  }
+  const { stdout } = await skipsTerm('--accept', 'Restart.terms-skipped')
+  t.regex(stdout, /pass --accept Timeout\.terms-skipped\n/)
+  t.like(await skipsTerm('--accept', 'Timeout.terms-skipped'), { code: 0 })
 })
 
 test('accepting a deviation does not hide a violation, and --json describes the finding', async (t) => {
