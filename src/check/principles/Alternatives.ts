@@ -58,11 +58,12 @@ export const beforeLine = (step: PartialStep): readonly PartialStep[] =>
   withAnyOf([step], [learnCommit, abortTransfer]).slice(1)
 
 const AT_END: readonly Extension[] = [
+  // The role comes first, because a leader that steps down also resets its matchIndex.
+  adoptLoggedRole,
   adoptLoggedProgress,
   adoptLowerCommit,
   adoptLoggedSnapshot,
   (step) => (step.line.state?.transferTarget === null ? abortTransfer(step) : undefined),
-  adoptLoggedRole,
   adoptLoggedVote,
 ]
 

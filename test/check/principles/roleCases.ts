@@ -25,7 +25,7 @@ const POLLED = [preCampaign(poll), receive(poll, [preVote(poll, true)])]
 const TRANSFER = { options: ['LeadershipTransfer'] } as const
 const timeoutNow = { type: 'TimeoutNowRequest', source: 's1', dest: 's2', term: 1 } as const
 const transfer = { server: 's1', action: 'TransferLeadership', args: { j: 's2' } } as const
-const resigns = { ...transfer, state: followerIn(1) }
+const resigns = { ...transfer, state: { ...followerIn(1), matchIndex: { s2: 0 } } }
 
 const REMOVING = [
   ...COMMITTED,
