@@ -54,7 +54,9 @@ const showToleratedDeviations = (runs: readonly ReportedRun[]): readonly string[
   const names = (isBenign: boolean) =>
     wrapList([
       ...new Set(
-        tolerated.flatMap(({ kind, name }) => ((kind === 'benign') === isBenign ? name : [])),
+        tolerated.flatMap(({ kind, acceptAs }) =>
+          (kind === 'benign') === isBenign ? acceptAs : [],
+        ),
       ),
     ])
   return [...labeled('benign', ...names(true)), ...labeled('accepted', ...names(false))]
