@@ -18,8 +18,9 @@ import {
 import { mostSeriousFirst } from './ReportSection.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
 
-/** The report of a single run with fewer events only names the situations that it did not reach. */
+/** A single run with fewer events gets a report that fits on one screen. */
 const SMALL_RUN_EVENTS = 1000
+const SCREEN_LINES = 24
 const MAX_NOTES = 10
 
 interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
@@ -109,13 +110,14 @@ const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] =>
   if (!verbose && run.verdict !== 'passed') return report
   if (verbose || events >= SMALL_RUN_EVENTS) return [...report, ...showFullReach([run], situations)]
   const missed = notReached(situations)
-  const hint = missed.length === 0 ? '' : '--verbose says how to reach each one'
+  const reached = showReachedSituations(situations)
+  const hint =
+    missed.length === 0 ? '' : `--verbose lists all ${missed.length}, and how to reach each one`
+  // The two headings and the hint take three lines.
+  const room = Math.max(0, SCREEN_LINES - report.length - reached.length - 3)
   return [
     ...report,
-    ...showReach(
-      showReachedSituations(situations),
-      labeled('situations', ...wrapList(missed), hint),
-    ),
+    ...showReach(reached, labeled('situations', ...wrapList(missed).slice(0, room), hint)),
   ]
 }
 
