@@ -11,8 +11,14 @@ type FieldName = 'sent' | `${'state' | 'message'}.${string}`
 export type LoggedTruth = boolean | FieldName
 
 /** Returns false if any condition is false, and otherwise the first missing field, if any. */
-export const all = (...conditions: readonly LoggedTruth[]): LoggedTruth =>
-  !conditions.includes(false) && (conditions.find((each) => each !== true) ?? true)
+export const all = (...conditions: readonly LoggedTruth[]): LoggedTruth => {
+  let result: LoggedTruth = true
+  for (const condition of conditions) {
+    if (condition === false) return false
+    if (result === true) result = condition
+  }
+  return result
+}
 
 /** Returns true if the value is known, and otherwise the field that would show it. */
 export const shown = (value: unknown, field: FieldName): LoggedTruth => value !== undefined || field

@@ -109,13 +109,10 @@ const recognizeShortRequest = (
 }
 
 const recognizeAppendRequest: RequestRecognizer = (context, step, m) => {
-  const { count, logOwner } = context
+  const { count } = context
   const { before, state, server, lengthBefore } = step
   const { prevLogIndex = 0, entries = [] } = m
   const last = prevLogIndex + entries.length
-  // Almost every request extends a log that came from the same leader, or is a heartbeat for it.
-  const followsLeader = knownEqual(logOwner, m.term) && step.term === m.term
-  if (followsLeader && (m.entries?.length === 0 || m.prevLogIndex === lengthBefore)) return
   count(
     'candidate-loses',
     equal(before.role, 'Candidate', 'state.role'),
@@ -175,11 +172,26 @@ const recognizeSnapshot: RequestRecognizer = (context, step, m) => {
   count('conflicting-snapshot', endsInLog, not(matches))
 }
 
+/**
+ * Returns true if a request extends a log that came from the same leader, or is a heartbeat for it.
+ * Almost all requests do, and they are in no situation.
+ */
+const isRoutine = (
+  { logOwner }: RecognizerContext,
+  { term, lengthBefore = Infinity }: MonitoredStep,
+  m: LoggedMessage,
+): boolean =>
+  knownEqual(logOwner, m.term) &&
+  term === m.term &&
+  m.entries !== undefined &&
+  (m.entries.length === 0 || (m.prevLogIndex ?? 0) + m.entries.length >= lengthBefore)
+
 export const recognizeRequest = (context: RecognizerContext, step: MonitoredStep): void => {
   const { message: m, actions, previousAt } = step
   const onlyAdoptsTerm = actions.length === 1 && actions[0] === 'UpdateTerm'
   if (m === undefined || previousAt === undefined || onlyAdoptsTerm) return
-  if (m.type === 'AppendEntriesRequest') recognizeAppendRequest(context, step, m)
+  if (m.type === 'AppendEntriesRequest' && !isRoutine(context, step, m))
+    recognizeAppendRequest(context, step, m)
   else if (m.type === 'RequestVoteRequest') recognizeVoteRequest(context, step, m)
   else if (m.type === 'InstallSnapshotRequest') recognizeSnapshot(context, step, m)
 }
