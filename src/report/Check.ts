@@ -167,6 +167,7 @@ export const showNotes = ({
   header,
   conformance,
   safety,
+  undeclaredOption,
   reorderedAt,
   tornLines,
   skipped,
@@ -180,6 +181,11 @@ export const showNotes = ({
           `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
         ]
       : []),
+    ...(undeclaredOption === undefined || safety.violations.length > 0
+      ? []
+      : [
+          `Declaring ${undeclaredOption} explains this line. If your servers have that feature, add it to "options" in the header.`,
+        ]),
     ...(reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [

@@ -54,6 +54,7 @@ function* inState(state: ObservedState): Iterable<Evidence> {
   const entries = log ?? logTail?.entries ?? []
   yield* inEntries(entries)
   if ((snapshot?.lastIncludedIndex ?? 0) > 0) yield 'Compaction'
+  if (state.role === 'PreCandidate') yield 'PreVote'
   if (hasPendingWrite(state)) yield 'AsynchronousStorage'
   if (state.heardFromLeader === true) yield optionsFor('LeaderContactLapsed')
   if ((transferTarget ?? null) !== null) yield 'LeadershipTransfer'

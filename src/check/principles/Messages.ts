@@ -45,11 +45,23 @@ const isAddressed = (m: ObservedMessage): m is Addressed =>
 const slice = (log: SequenceValue, start: number, length: number): readonly Value[] =>
   Array.from({ length }, (_, k) => at(log, start + k + 1))
 
-const trueEntries = ({ context, state }: PartialStep, m: Addressed, leader: LeaderState) => {
+/** Returns true if a request shows no entry and no position in the log, like a heartbeat in etcd. */
+export const mayBeSeparateHeartbeat = (m: ObservedMessage): boolean =>
+  m.type === 'AppendEntriesRequest' &&
+  m.prevLogIndex === undefined &&
+  m.prevLogTerm === undefined &&
+  (m.entries ?? []).length === 0
+
+const trueEntriesAfter = (
+  { context, state }: PartialStep,
+  m: Addressed,
+  leader: LeaderState,
+  prevLogIndex: number,
+) => {
   const { log } = leader
-  const { prevLogIndex, leaderCommit = leader.commitIndex, readRound = leader.readRound } = m
+  const { leaderCommit = leader.commitIndex, readRound = leader.readRound } = m
   const count = m.entries?.length ?? 0
-  if (prevLogIndex === undefined || prevLogIndex + count > log.length) return undefined
+  if (prevLogIndex + count > log.length) return undefined
   if (isUnknownAt(leader, prevLogIndex) || (count > 0 && isUnknownAt(leader, prevLogIndex + 1)))
     return undefined
   // An unknown entry may be a membership change, which leaderCommit would have to cover.
@@ -67,6 +79,24 @@ const trueEntries = ({ context, state }: PartialStep, m: Addressed, leader: Lead
   return matchesMessage(request, m)
     ? context.run('SendEntries', [request, asArgument(context, leader)], state)
     : undefined
+}
+
+/** The number of positions to try for a request without a prevLogIndex. */
+const MAX_POSITIONS = 100
+
+/**
+ * Sends a request at its logged position, or else at the last one that fits. A separate heartbeat has the
+ * effect of an empty request at leaderCommit: the follower commits that index and acknowledges no more.
+ */
+const trueEntries = (step: PartialStep, m: Addressed, leader: LeaderState) => {
+  const position = mayBeSeparateHeartbeat(m) ? (m.leaderCommit ?? 0) : m.prevLogIndex
+  if (position !== undefined) return trueEntriesAfter(step, m, leader, position)
+  const last = leader.log.length - (m.entries?.length ?? 0)
+  for (let index = last; index >= Math.max(0, last - MAX_POSITIONS); index--) {
+    const outcome = trueEntriesAfter(step, m, leader, index)
+    if (outcome !== undefined) return outcome
+  }
+  return undefined
 }
 
 /** The offsets and lengths of the ranges of a snapshot's two chunks. */
@@ -253,6 +283,37 @@ export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
   const leader = pastLeader(context, source, term)
   const outcome = leader && trueSnapshot(step, m, leader)
   return outcome && named(after(step, outcome), 'snapshot-sent-freely')
+}
+
+/**
+ * Sends a separate heartbeat in place of `request`, which matches the logged fields too. A follower obeys
+ * such a heartbeat without checking its log, so leaderCommit must not exceed what it has acknowledged.
+ */
+export const heartbeatInstead = (
+  step: PartialStep,
+  logged: ObservedMessage,
+  request: FunctionValue,
+) => {
+  const { context, line, server } = step
+  const source = fieldOf(request, 'source')
+  const term = numberAt(request, 'term')
+  const leader = pastLeader(context, source, term)
+  const { sendsHeartbeats, unloggedSender } = context.terms.get(source, term) ?? {}
+  if (leader === undefined || (!sendsHeartbeats && !unloggedSender)) return undefined
+  const acknowledged = Math.max(0, context.terms.get(server, term)?.acknowledged ?? 0)
+  const limit = Math.min(acknowledged, leader.commitIndex)
+  const leaderCommit = logged.leaderCommit ?? Math.min(line.state?.commitIndex ?? 0, limit)
+  if (leaderCommit > limit) return undefined
+  const readRound = numberAt(request, 'readRound')
+  const heartbeat = {
+    ...logged,
+    source: textOf(source),
+    term,
+    leaderCommit,
+    readRound,
+  } as Addressed
+  const outcome = trueEntries(step, heartbeat, leader)
+  return outcome && named(after(step, outcome), 'entries-sent-freely')
 }
 
 /** Names an unlogged request by a leader that has kept the entries that its snapshot covers. */

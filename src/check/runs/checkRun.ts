@@ -1,5 +1,6 @@
 /** Checks one run: feeds its lines to the safety monitor, the progress tracker and the search. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { OptionName } from '../../raft/Server.ts'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'
@@ -22,6 +23,7 @@ import {
   type SkippedLine,
   stopAtObstacle,
 } from './obstacles.ts'
+import { omissionAt } from './omissions.ts'
 import { searchInCausalOrder } from './outOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './perServerRun.ts'
 import { openRun, readInStep, type RunReader } from './RunReader.ts'
@@ -33,6 +35,7 @@ import {
 } from './searchRun.ts'
 import { createTolerantMonitor } from './tolerantMonitor.ts'
 import { decodeIfShort, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
+import { findUndeclaredOption } from './undeclaredOption.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
   /** Runs only the safety monitor. */
@@ -63,6 +66,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly loggingMistake?: LoggingMistake | undefined
   /** The first line that receives a message before it is sent, if the lines had to be reordered. */
   readonly reorderedAt?: LineLocation
+  /** An option that the header lacks, and with which the first failing line would not fail. */
+  readonly undeclaredOption?: OptionName | undefined
   /** Incomplete last lines, which were ignored. */
   readonly tornLines: readonly TraceLocation[]
   /** The first line with an impossible value, such as a negative index. */
@@ -260,6 +265,24 @@ const resultOfSearch = async (
   return header.order === 'per-server' ? reordered.result() : result
 }
 
+/** Makes a search inconclusive if an obstacle or an omitted field may have caused its first failure. */
+const reviewFailure = async (
+  run: RunFiles,
+  { failing, conformance: found, ...details }: Awaited<ReturnType<typeof resultOfSearch>>,
+  obstacle: Obstacle | undefined,
+  strict: boolean,
+) => {
+  const omission = failing && omissionAt(failing, found.coverage)
+  const conformance = stopAtObstacle(
+    stopAtObstacle(found, run, obstacle, strict),
+    run,
+    omission,
+    strict,
+  )
+  const undeclaredOption = failing && (await findUndeclaredOption(run.header, failing))
+  return { ...details, conformance, undeclaredOption }
+}
+
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
 export const checkRun = async (
   given: RunFiles,
@@ -294,13 +317,12 @@ export const checkRun = async (
   if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
-  const conformance = searched && stopAtObstacle(searched.conformance, run, obstacle, policy.strict)
+  const reviewed = searched && (await reviewFailure(run, searched, obstacle, policy.strict))
   return E.right({
-    ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...searched },
-    ...(conformance && { conformance }),
+    ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...reviewed },
     impossibleAt: monitor.firstImpossible(),
-    verdict: verdictOf(safety, conformance, policy),
+    verdict: verdictOf(safety, reviewed?.conformance, policy),
     witness: await readWitness(run, safety, policy),
-    loggingMistake: await findLoggingMistake(run, safety, conformance, policy),
+    loggingMistake: await findLoggingMistake(run, safety, reviewed?.conformance, policy),
   })
 }

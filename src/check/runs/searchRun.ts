@@ -10,6 +10,8 @@ import type { ServerLog } from '../merge/LogCursor.ts'
 import { checkLogs } from '../merge/Merge.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
+import type { FailingLine } from './omissions.ts'
+import { MAX_RECHECKED_LINES } from './undeclaredOption.ts'
 
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
 export const MAX_SHOWN_STEPS = 200
@@ -47,7 +49,10 @@ export interface RunSearch {
     logs: readonly ServerLog[],
     waitForMore?: () => Promise<boolean>,
   ) => Promise<void>
-  readonly result: () => { readonly conformance: ConformanceResult } & SearchDetails
+  readonly result: () => {
+    readonly conformance: ConformanceResult
+    readonly failing?: FailingLine
+  } & SearchDetails
 }
 
 /** Returns the limits of the search, with defaults for those that are not given. */
@@ -77,7 +82,9 @@ export const createRunSearch = (
   const leaders = collect.includes('leadership')
     ? createLeadershipTracker(checker, header)
     : undefined
-  const prefix: TraceLine[] | undefined = collect.includes('prefix') ? [] : undefined
+  const prefix: TraceLine[] = []
+  const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
+  let failing: FailingLine | undefined
   let explanation: LineExplanation | undefined
   let showsViolation = false
   const onLine = (checked: CheckedLine): void => {
@@ -85,8 +92,9 @@ export const createRunSearch = (
     tally.add(checked)
     leaders?.add(checked)
     if (checked.number === explain) explanation = explainLine(checked)
-    if (prefix !== undefined && !hadFailed && prefix.length <= MAX_PREFIX_LINES)
-      prefix.push(checked.line)
+    if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
+    if (!hadFailed && tally.firstFailure() !== undefined)
+      failing = { checked, names: tally.failures().map(({ name }) => name), prefix }
     if (history === undefined) return
     history.add(checked)
     const violates = isViolationAt({ server: checked.line.server, line: checked.number })
@@ -112,7 +120,8 @@ export const createRunSearch = (
       messages: checker.messages(),
       ...(history && { recent: history.result() }),
       ...(leaders && { leadership: leaders.result() }),
-      ...(prefix && { prefix }),
+      ...(collect.includes('prefix') && { prefix }),
+      ...(failing && { failing }),
       ...(explanation && { explanation }),
     }),
   }

@@ -19,7 +19,8 @@ import type { SearchNode } from './Path.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { attempt } from './Take.ts'
 import { fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
-import { durableIndex, lastIndex } from '../observed/ServerView.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { durableIndex, lastIncluded, lastIndex } from '../observed/ServerView.ts'
 
 type Message = FunctionValue | undefined
 
@@ -173,6 +174,18 @@ const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): bo
   context.options.ConfigurationAppliedLate ||
   isPreCandidate(node) ||
   (context.options.JointConsensus && isLeader(node) && isJointIn(context, node))
+
+/**
+ * Returns true if the line shows an entry that may end the leader's joint configuration and still be
+ * pending. If the search appended it only before the line's input, a CompleteWrite that commits the joint
+ * configuration would be taken for the write of the new entry.
+ */
+export const mayEndChange = ({ context, line }: LineSearch, node: SearchNode): boolean =>
+  context.options.AsynchronousStorage &&
+  context.options.JointConsensus &&
+  isLeader(node) &&
+  (observedLastIndex(line.state, lastIncluded(node.view)) ?? 0) > lastIndex(node.view) &&
+  isJointIn(context, node)
 
 /**
  * Returns true if the line's outcome can depend on which pending writes have completed. This

@@ -30,6 +30,7 @@ import {
   closure,
   contactVariants,
   hasHigherTerm,
+  mayEndChange,
 } from './InternalActions.ts'
 
 type Message = FunctionValue | undefined
@@ -286,7 +287,9 @@ const takeInferredActions = (
   all: boolean,
 ): readonly SearchNode[] => {
   const afterInput = takeInput(search, start, m)
-  const reached = all ? chain(afterInput, (node) => closure(search, node)) : afterInput
+  const reached = chain(afterInput, (node) =>
+    all || mayEndChange(search, node) ? closure(search, node) : [node],
+  )
   const settled = chain(reached, (node) => inferInternalActions(search, node))
   const sent = chain(settled, (node) => matchSends(search, node))
   return all && sent.length === 0 && committedBetweenSends(search)

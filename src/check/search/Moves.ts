@@ -3,6 +3,8 @@
  * with parameters inferred from the line.
  */
 import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
   ACTIONS,
@@ -16,11 +18,11 @@ import {
 import { mappingOf } from '../../mapping/readValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
-import { afterEntries, beforeEntries, beforeSnapshot } from './NextIndex.ts'
-import type { SearchNode } from './Path.ts'
+import { afterEntries, beforeEntries, beforeSnapshot, withNextIndexOf } from './NextIndex.ts'
+import { mergeEquivalent, type SearchNode } from './Path.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, sendDeviating } from './Take.ts'
-import { textOf } from '../observed/Records.ts'
+import { field, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 
@@ -217,14 +219,37 @@ const destinations = ({ context, line, i }: LineSearch, { dest }: ObservedMessag
  */
 const entryCounts = (
   { line }: LineSearch,
-  node: SearchNode,
+  { view, unmatchedSends }: SearchNode,
+  j: Value,
   to: ObservedMessage,
 ): readonly number[] => {
   const logged = sendCount(line) ?? to.entries?.length
   if (logged !== undefined) return [logged]
-  return node.unmatchedSends === undefined
-    ? [0]
-    : Array.from({ length: node.view.log.length + 1 }, (_, n) => n)
+  if (unmatchedSends === undefined) return [0]
+  const next = (field(view.nextIndex as FunctionValue, textOf(j) ?? '') ?? 0) as number
+  const unsent = Math.min(view.log.length, Math.max(0, lastIndex(view) + 1 - next))
+  return Array.from({ length: unsent + 1 }, (_, n) => n)
+}
+
+/**
+ * Takes AppendEntries in every way that fits the logged send `to`. Paths that differ only in the request
+ * are merged, because their number would otherwise grow exponentially with the number of peers.
+ */
+const sendEntries = (
+  search: LineSearch,
+  node: SearchNode,
+  j: Value,
+  to: ObservedMessage,
+): readonly SearchNode[] => {
+  const reached = chain(beforeEntries(search, node, j, to), (before) =>
+    chain(entryCounts(search, before, j, to), (n) =>
+      afterEntries(search, before, attempt(search, before, 'AppendEntries', j, n)),
+    ),
+  )
+  if (reached.length < 2) return reached
+  return mergeEquivalent(
+    to.prevLogIndex === undefined ? withNextIndexOf(search, node, reached) : reached,
+  )
 }
 
 /**
@@ -249,11 +274,7 @@ const takeSend = (
   return chain(destinations(search, to), (j) => {
     switch (name) {
       case 'AppendEntries':
-        return chain(beforeEntries(search, node, j, to), (before) =>
-          chain(entryCounts(search, before, to), (n) =>
-            afterEntries(search, before, attempt(search, before, name, j, n)),
-          ),
-        )
+        return sendEntries(search, node, j, to)
       case 'InstallSnapshot':
         return chain(beforeSnapshot(search, node, j), (before) =>
           chain(chunkCounts(search, to), (n) => attempt(search, before, name, j, n)),

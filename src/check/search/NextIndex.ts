@@ -120,6 +120,8 @@ export const beforeEntries = (
     // report shows the request that the specification would send.
     return there.length === 0 ? [node] : there
   }
+  // No nextIndex lets Raft understate leaderCommit, as a heartbeat to a lagging follower may.
+  if ((to.leaderCommit ?? Infinity) < node.view.commitIndex) return [node]
   if (node.unmatchedSends !== undefined) return anyNextIndex(search, node, j)
   // Unlogged sends need no branching here, because every possible send is recorded later. However,
   // this request shows that earlier requests have advanced nextIndex past the snapshot.
@@ -138,6 +140,19 @@ export const afterEntries = (
   context.options.Pipelining && hidesEntryCount(line)
     ? reached.map((node) => context.assign(node, { nextIndex: before.view.nextIndex }))
     : reached
+
+/**
+ * Returns the nodes after a request whose position is unknown. If a later line can move nextIndex to their
+ * values again, they keep the nextIndex of `before`, so that all positions share one state.
+ */
+export const withNextIndexOf = (
+  search: LineSearch,
+  before: SearchNode,
+  reached: readonly SearchNode[],
+): readonly SearchNode[] =>
+  mayDeviate(search)
+    ? reached.map((node) => search.context.assign(node, { nextIndex: before.view.nextIndex }))
+    : afterEntries(search, before, reached)
 
 /**
  * Returns the node with nextIndex[j] lowered, if allowed, so that the leader can send its snapshot.

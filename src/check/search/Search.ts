@@ -20,8 +20,13 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { lastChunkInstead } from '../principles/Messages.ts'
+import {
+  heartbeatInstead,
+  lastChunkInstead,
+  mayBeSeparateHeartbeat,
+} from '../principles/Messages.ts'
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
@@ -161,6 +166,27 @@ const withLastChunks = (
       : [candidate]
   })
 
+/**
+ * Adds the separate heartbeat that the line may have received. One with a logged leaderCommit is added even
+ * if a request of Raft fits the line, because the leader's next line may fit only the heartbeat's response.
+ */
+const withHeartbeat = (
+  search: LineSearch,
+  [start]: readonly SearchNode[],
+  observed: ObservedMessage,
+  candidates: readonly CandidateMessage[],
+): readonly CandidateMessage[] => {
+  const [latest] = candidates
+  if (!start || !latest || !search.line.message || !mayBeSeparateHeartbeat(observed))
+    return candidates
+  if (search.tolerates === 'nothing' && observed.leaderCommit === undefined) return candidates
+  const step = heartbeatInstead(stepFrom(search, start), observed, latest.message)
+  const [message] = step?.sends ?? []
+  return step && message && candidates.every((known) => known.message !== message)
+    ? [...candidates, { ...latest, message, deviations: step.deviations }]
+    : candidates
+}
+
 /** Returns the start node with the deviations that receiving `candidate` implies. */
 const receiving = (
   start: SearchNode,
@@ -200,7 +226,10 @@ export const searchLine = (
   const observed = receivedBy(line)
   const starts = states.map((state) => rootNode(search, state))
   const views = starts.map(({ view }) => view)
-  const sent = observed === undefined ? [] : candidateMessages(search, observed, views)
+  const sent =
+    observed === undefined
+      ? []
+      : withHeartbeat(search, starts, observed, candidateMessages(search, observed, views))
   const found = tolerates === 'nothing' ? sent : withLastChunks(search, starts, sent)
   const messages: readonly (CandidateMessage | undefined)[] =
     observed === undefined

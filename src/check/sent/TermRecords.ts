@@ -19,6 +19,8 @@ export interface TermRecord {
   readonly counted: number
   /** True if the server has accepted or rejected a request from the leader of the term. */
   readonly hasResponded: boolean
+  /** True if the server has logged a send that may be a separate heartbeat. */
+  readonly sendsHeartbeats: boolean
   /** The prevLogIndex of the last two requests, if the server has rejected them. */
   readonly rejections: readonly number[]
   /** The server's latest state after a line that does not log its sends, if there is such a line. */
@@ -56,6 +58,7 @@ export interface TermRecords {
   readonly recordState: (reached: ServerState, omitsSends: boolean) => void
   /** Records that a leader may have pipelined its whole log without the trace showing it. */
   readonly recordPipelined: (leader: ServerState) => void
+  readonly recordHeartbeat: (leader: ServerState) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
   readonly recordCounted: (server: Value, term: number, matchIndex: number) => void
   /** Call this once per line. */
@@ -99,6 +102,7 @@ const EMPTY_RECORD: TermRecord = {
   acknowledged: -1,
   counted: 0,
   hasResponded: false,
+  sendsHeartbeats: false,
   unloggedSender: undefined,
   lastIndex: 0,
   lastSendableIndex: 0,
@@ -158,6 +162,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     },
     recordPipelined: ({ server, view }) => {
       raise(recordOf(server, view.currentTerm), 'lastPipelinedIndex', lastIndex(view))
+    },
+    recordHeartbeat: ({ server, view }) => {
+      undo.assign(recordOf(server, view.currentTerm), 'sendsHeartbeats', true)
     },
     recordReceive: (server, view, line) => {
       const voter = preVoterOf(line, view)

@@ -6,6 +6,7 @@ import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
 import { trackLease } from '../search/HeartbeatLeases.ts'
 import { endsInterruptedStep } from '../search/InterruptedStep.ts'
 import { isLeader } from '../search/Moves.ts'
@@ -52,6 +53,7 @@ const recordSent = (
   for (const node of byLength) terms.recordState(node, line.sent === undefined)
   if (context.options.Pipelining && mayHideEntries(line))
     nodes.filter(isLeader).forEach(terms.recordPipelined)
+  if (line.sent?.some(mayBeSeparateHeartbeat)) nodes.forEach(terms.recordHeartbeat)
   terms.recordResponse(i, line)
   for (const node of nodes) {
     const log = fullLogOrPlaceholders(checkerState, node)

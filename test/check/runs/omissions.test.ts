@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { checkedRunOf, failuresOf } from '../testTraces.ts'
+import { fromMessages, readLines, REMOVALS } from './removals.ts'
+
+const fileOf = (name: string): string => `test/check/cases/${name}.ndjson`
+
+for (const name of [
+  'omitted-field-fails/without',
+  'omitted-field-guessed/no-prev-log-index',
+  'option-not-inferred/pre-vote-no-action',
+  'write-completed-twice/run',
+])
+  test(`${name} passes`, async (t) => {
+    t.is((await checkedRunOf(readLines(fileOf(name)))).verdict, 'passed')
+  })
+
+for (const [file, field] of [
+  [fileOf('omitted-field-guessed/base'), 'entries'],
+  [fileOf('omitted-field-guessed/base'), 'leaderCommit'],
+  ['traces/deviations/lower-leader-commit.ndjson', 'term'],
+  ['traces/deviations/commit-on-pre-vote-response.ndjson', 'commitIndex'],
+  ['traces/deviations/timeout-now-before-catch-up.ndjson', 'sent'],
+  ['traces/monitor/safe/snapshot-before-last-applied.ndjson', 'snapshot'],
+  ['traces/monitor/safe/term-starts-with-configuration.ndjson', 'message'],
+] as const)
+  test(`a deviation that an omitted ${field} can cause is inconclusive`, async (t) => {
+    const { verdict, conformance } = await checkedRunOf(REMOVALS[field](readLines(file)))
+    t.is(verdict, 'inconclusive')
+    t.true(conformance?.stop?.remedy.includes(`"${field}"`))
+  })
+
+test('an omitted field does not excuse an unrelated deviation', async (t) => {
+  const trace = fromMessages(
+    'entries',
+    'leaderCommit',
+  )(readLines(fileOf('option-not-inferred/async-cut')))
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), ['response-missing at 7'])
+})
+
+test('the report names an undeclared option that explains the line', async (t) => {
+  const { verdict, explanation } = await checkTrace(
+    readFileSync(fileOf('option-not-inferred/async-cut'), 'utf8'),
+  )
+  t.is(verdict, 'failed')
+  t.regex(explanation, /Declaring AsynchronousStorage explains/)
+})
+
+test('an option that does not explain the line is not named', async (t) => {
+  const [header, timeout, vote] = readLines(fileOf('option-not-inferred/async-cut'))
+  const run = await checkedRunOf([header, { ...timeout }, { ...vote, sent: [] }])
+  t.deepEqual(failuresOf(run), ['response-missing at 3'])
+  t.is(run.undeclaredOption, undefined)
+})
+
+/** Leader a has committed entry 1 with b. Follower c has that entry too, but a does not know that yet. */
+const committed = readLines(fileOf('omitted-field-guessed/base'))
+
+const heartbeat = (follower: string, leaderCommit: number, commitIndex = leaderCommit) => {
+  const request = {
+    type: 'AppendEntriesRequest',
+    source: 'a',
+    dest: follower,
+    term: 1,
+    leaderCommit,
+  }
+  const response = { type: 'AppendEntriesResponse', source: follower, dest: 'a', term: 1 }
+  return [
+    { server: 'a', action: 'AppendEntries', sent: [request] },
+    {
+      server: follower,
+      message: request,
+      state: { commitIndex, lastLogIndex: 1 },
+      sent: [response],
+    },
+    { server: 'a', message: response, state: { matchIndex: { b: 1, c: 0 } }, sent: [] },
+  ]
+}
+
+test("separate heartbeats in etcd's style pass", async (t) => {
+  const run = await checkedRunOf([...committed, ...heartbeat('b', 1), ...heartbeat('c', 0)])
+  t.is(run.verdict, 'passed')
+})
+
+test('a follower that commits more than a separate heartbeat allows fails', async (t) => {
+  const run = await checkedRunOf([...committed, ...heartbeat('c', 0, 1)])
+  t.is(failuresOf(run)[0], 'commit-index-unverified at 12')
+})
