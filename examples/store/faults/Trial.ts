@@ -159,13 +159,22 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
   }
 }
 
+/** Returns true if the report of `check --json` has exactly one run, which passed. */
+const hasOnePassedRun = (json: string): boolean => {
+  const results = JSON.parse(json) as readonly { file: string; verdict: string }[]
+  const [only, another] = results.filter(({ file }) => file !== '--require')
+  return only?.verdict === 'passed' && another === undefined
+}
+
 /** Requires every safety rule to be fully checked, which is possible only once the traces have ended. */
 const requireAllRules = async (traces: readonly string[]) => {
-  const args = ['check', '--safety-only', '--verbose', '--require', SAFETY_RULE_NAMES.join()]
-  const { output } = await run(process.execPath, ['build/src/cli/bin.js', ...args, ...traces])
+  const args = ['check', '--safety-only', '--require', SAFETY_RULE_NAMES.join()]
+  const check = (format: string) =>
+    run(process.execPath, ['build/src/cli/bin.js', ...args, format, ...traces])
+  const { status, output } = await check('--verbose')
   const summary = output.replaceAll(`${dirname(traces[0] ?? '')}: `, '').trimEnd()
-  // The exit code also depends on the situations that the random faults happened to produce.
-  const passed = /safety: no violation found in [\d,]+ events$/m.test(output)
+  // Exit code 3 can also mean that the random faults missed a situation, which is not the store's fault.
+  const passed = status === 0 || (status === 3 && hasOnePassedRun((await check('--json')).stdout))
   return { passed, summary, foundAfterSeconds: undefined }
 }
 
