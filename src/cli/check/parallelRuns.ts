@@ -115,6 +115,20 @@ const withRecentSteps = (
   }
 }
 
+/**
+ * Returns a function that removes the recent steps from all but the first run with each verdict.
+ * Otherwise, `--html` would keep the states of every run in memory.
+ */
+const createStepsFilter = (): ((checked: Checked) => Checked) => {
+  const verdicts = new Set<CheckedRun['verdict']>()
+  return E.map((run: ReportedRun) => {
+    const { recent: _recent, ...rest } = run
+    if (verdicts.has(run.verdict)) return rest
+    verdicts.add(run.verdict)
+    return run
+  })
+}
+
 export interface RunPool {
   /** Returns the result of a run. While a worker has that run, checks later ones. */
   readonly resultOf: (index: number) => Promise<Checked>
@@ -137,6 +151,7 @@ export const createRunPool = async (
   const results = new Map<number, Promise<Checked>>()
   const workers: WorkerThread[] = []
   const running = new Set<number>()
+  const dropUnusedSteps = createStepsFilter()
   const startedAt = io.now()
   let grownAt = startedAt
   let wake = (): void => undefined
@@ -164,7 +179,7 @@ export const createRunPool = async (
     }
   }
   const checkHere = async (index: number): Promise<void> => {
-    const result = timed(io, (pending[index] as PendingRun).check)
+    const result = timed(io, (pending[index] as PendingRun).check).then(dropUnusedSteps)
     results.set(index, result)
     // An exception must wait for its turn, after the results of the earlier runs.
     await Promise.allSettled([result])

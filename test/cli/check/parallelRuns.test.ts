@@ -2,7 +2,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
+import { textSource } from '../../../src/check/runs/TraceSources.ts'
+import { createRunPool } from '../../../src/cli/check/parallelRuns.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { workerStarter } from '../../../src/cli/io/workerThread.ts'
@@ -101,6 +105,21 @@ for (let list; ; ) list = { list }`
     t.is(workerExit, 1)
     t.deepEqual(output, (await runWith(['check', suite])).output)
   }))
+
+test('only the first run with each verdict keeps its steps for the HTML report', async (t) => {
+  const options = { collect: ['recent'], separateRuns: true } as const
+  const sources = [RUNS.benign, RUNS.benign, RUNS.unexplained].map((lines, k) =>
+    textSource(`${k}`, traceOf(lines)),
+  )
+  const runs = await checkRuns(sources, options)
+  if (E.isLeft(runs)) return t.fail()
+  const pool = await createRunPool(memoryIo({}).io, runs.right, options)
+  for (const [index, keepsSteps] of [true, false, true].entries()) {
+    const checked = await pool.resultOf(index)
+    t.is(E.isRight(checked) && 'recent' in checked.right, keepsSteps)
+  }
+  await pool.close()
+})
 
 test('a single run starts no worker', (t) =>
   withSuite(async (suite) => {
