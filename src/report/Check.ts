@@ -161,8 +161,8 @@ const showImpossible = (at: ReportedRun['impossibleAt']): readonly string[] =>
 const showWritten = ({ file, events, note }: WrittenTrace): string =>
   `${file}: ${events === 0 ? 'not written:' : `wrote ${plural(events, 'event')}`} ${note}`
 
-/** Formats the ways in which the input was adjusted, and the file that was written. */
-export const showNotes = ({
+/** Formats the ways in which the input was adjusted, and the file that was written, in one list per kind. */
+export const notesByKind = ({
   run,
   header,
   conformance,
@@ -173,20 +173,20 @@ export const showNotes = ({
   skipped,
   impossibleAt,
   written,
-}: ReportedRun): readonly string[] => {
+}: ReportedRun): readonly (readonly string[])[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
   return [
-    ...(run.header.options === undefined && header.options !== undefined
+    run.header.options === undefined && header.options !== undefined
       ? [
           `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
         ]
-      : []),
-    ...(undeclaredOption === undefined || safety.violations.length > 0
+      : [],
+    undeclaredOption === undefined || safety.violations.length > 0
       ? []
       : [
           `Declaring ${undeclaredOption} explains this line. If your servers have that feature, add it to "options" in the header.`,
-        ]),
-    ...(reorderedAt === undefined || header.order === 'per-server'
+        ],
+    reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [
           `Line ${reorderedAt.line} receives a message before it is sent, so the search reordered the lines of different servers.`,
@@ -195,23 +195,26 @@ export const showNotes = ({
                 'The violation assumes causal order, so it may be false. Add "order":"per-server" to the header and check again.',
               ]
             : []),
-        ]),
-    ...(before === 0
+        ],
+    before === 0
       ? []
-      : [
-          `Assumed to have been sent before the trace began: ${plural(before, 'received message')}`,
-        ]),
-    ...(partialSteps === 0
+      : [`Assumed to have been sent before the trace began: ${plural(before, 'received message')}`],
+    partialSteps === 0
       ? []
       : [
           `Not covered by the safety proof: ${plural(partialSteps, 'step')} with a crash or a lost disk`,
-        ]),
-    ...showSkipped(skipped),
-    ...(conformance === undefined ? showImpossible(impossibleAt) : []),
-    ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
-    ...(written === undefined ? [] : [showWritten(written)]),
-  ].map((line) => `  ${line}`)
+        ],
+    showSkipped(skipped),
+    conformance === undefined ? showImpossible(impossibleAt) : [],
+    tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
+    written === undefined ? [] : [showWritten(written)],
+  ]
 }
+
+export const showNotes = (run: ReportedRun): readonly string[] =>
+  notesByKind(run)
+    .flat()
+    .map((line) => `  ${line}`)
 
 /** Formats the checker's interpretation of one trace line, for `--explain`. */
 export const showLineExplanation = (

@@ -10,6 +10,7 @@ import { count } from './Format.ts'
 const LABEL_WIDTH = 14
 const LIST_WIDTH = 84
 const NAME_WIDTH = Math.max(...SITUATIONS.map(({ length }) => length)) + 2
+const MAX_NAMES_PER_FIELD = 3
 
 /** Formats one line per nonempty text, with the label on the first. */
 export const labeled = (label: string, ...texts: readonly string[]): readonly string[] =>
@@ -41,15 +42,96 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
   )
 }
 
-/** Formats one line per situation, with the fault that produces it and any field that it needs. */
+/** The situations that a short report prefers as its examples, in words. */
+const EXAMPLES: readonly (readonly [Situation, string])[] = [
+  ['longer-older-log', 'a candidate with a longer but older log'],
+  ['restart-after-vote', 'a restart just after a vote'],
+  ['reelected-leader', 'a reelected leader'],
+  ['stale-vote', 'a vote from an earlier term'],
+  ['delayed-append', 'a delayed AppendEntries request'],
+]
+
+/** Formats both sections on one line each, with counts and two examples. */
+export const showShortReach = (counts: SituationCounts): readonly string[] => {
+  const missed = notReached(counts)
+  const described = EXAMPLES.filter(([name]) => missed.includes(name)).map(([, words]) => words)
+  const examples = (described.length > 0 ? described : missed).slice(0, 2)
+  const others = missed.length - examples.length
+  const more = others > 0 ? `, and ${others} more` : ''
+  return [
+    `Reached: ${SITUATIONS.length - missed.length} of the ${SITUATIONS.length} situations in which common bugs show (--verbose lists them)`,
+    ...(missed.length === 0 ? [] : [`Not reached: ${examples.join(', ')}${more}`]),
+  ]
+}
+
+/** Similar situations, which can share one line if all of them are missing. */
+export interface SituationFamily {
+  readonly label: string
+  readonly members: readonly Situation[]
+  readonly fault: string
+}
+
+export const RESTART_FAMILY: SituationFamily = {
+  label: 'restart-after-*',
+  members: SITUATIONS.filter((name) => name.startsWith('restart-after-')),
+  fault: 'crash servers just after a vote, a campaign, a new term, an append, and a command',
+}
+
+export const SNAPSHOT_FAMILY: SituationFamily = {
+  label: '*-snapshot',
+  members: SITUATIONS.filter((name) => name.endsWith('-snapshot')),
+  fault: 'if the servers have snapshots, compact a log while a follower is behind',
+}
+
+/** Formats one line per situation or family, with the fault that produces it. */
 export const showFaults = (
+  names: readonly Situation[],
+  families: readonly SituationFamily[] = [],
+): readonly string[] => {
+  const whole = families.filter(({ members }) => members.every((name) => names.includes(name)))
+  const rows = names.map((name) => {
+    const family = whole.find(({ members }) => members.includes(name))
+    return `  ${(family?.label ?? name).padEnd(NAME_WIDTH)}${family?.fault ?? SITUATION_FAULTS[name]}`
+  })
+  return [...new Set(rows)]
+}
+
+const showHidden = (names: readonly Situation[]): string =>
+  names.length > MAX_NAMES_PER_FIELD ? `${names.length} of these situations` : names.join(', ')
+
+const showLoggingRemedy = (missing: string): string => {
+  if (missing === 'lines') return 'Log every step, without "mayLoseLines",'
+  return missing === 'message' ? 'Log received messages' : `Log ${missing}`
+}
+
+/** Formats one line per omission that may hide some of the named situations. */
+export const showMissingFields = (
   counts: SituationCounts,
   names: readonly Situation[],
 ): readonly string[] =>
-  names.map((name) => {
-    const { missing } = counts[name]
-    return `  ${name.padEnd(NAME_WIDTH)}${missing === undefined ? '' : `log ${missing}; `}${SITUATION_FAULTS[name]}`
+  Array.from(new Set(names.flatMap((name) => counts[name].missing ?? [])), (missing) => {
+    const hidden = names.filter((name) => counts[name].missing === missing)
+    return `  ${showLoggingRemedy(missing)} to show whether the tests reach ${showHidden(hidden)}.`
   })
+
+/** Replaces `showMissingFields` for etcd's trace log, to which a user cannot add fields. */
+export const showEtcdLimits = (
+  counts: SituationCounts,
+  names: readonly Situation[],
+): readonly string[] => {
+  // The log has every received message, but no interrupted step. Its snapshots are read as appends.
+  const isHidden = (name: Situation): boolean =>
+    name === 'crash-during-step' ||
+    SNAPSHOT_FAMILY.members.includes(name) ||
+    ![undefined, 'message'].includes(counts[name].missing)
+  const hidden = names.filter(isHidden)
+  return hidden.length === 0
+    ? []
+    : [
+        "  etcd's trace log does not show whether the tests reach these:",
+        ...wrapList(hidden).map((line) => `    ${line}`),
+      ]
+}
 
 /** Puts the rows of both sections under their headings. */
 export const showReach = (

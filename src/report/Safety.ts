@@ -142,6 +142,14 @@ export const showViolationRemedy = (
     ? LOGGING_REMEDY
     : `Next: fix the server or its logging.${kind === 'precaution' ? ` To tolerate a known bug, pass --waive ${rule}.` : ''}`
 
+/** Formats the note on the line that disproved the assumed order of lines, if there is one. */
+export const showOutOfOrder = (at: TraceLocation | undefined): readonly string[] =>
+  at === undefined
+    ? []
+    : [
+        `${showLocation(at)} receives a response before it can have been sent, so the order of later lines was not relied on.`,
+      ]
+
 type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy' | 'loggingMistake'> &
   Partial<Pick<CheckedRun, 'run'>>
 
@@ -158,11 +166,7 @@ export const safetySection = (
   const waivers = waived.length === 0 ? '' : `${waived.map(({ rule }) => rule).join(', ')} (waived)`
   const notes = [
     ...(verbose ? showOthers('Waived', waived, true) : []),
-    ...(outOfOrderAt === undefined
-      ? []
-      : [
-          `${showLocation(outOfOrderAt)} receives a response before it can have been sent, so the order of later lines was not relied on.`,
-        ]),
+    ...showOutOfOrder(outOfOrderAt),
     ...(verbose || (first ?? missing) === undefined ? gaps : []),
     ...(verbose ? showRules(checked) : []),
   ]

@@ -2,26 +2,42 @@
 import { failsRun } from '../check/ConformanceResult.ts'
 import { type CheckPolicy, requiredSituations } from '../check/Verdict.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
-import { type SituationCounts, sumSituations } from '../safety/situations/Situations.ts'
-import { gapsOf, type ReportedRun, showCheckedRun, showNotes, showVerdictCounts } from './Check.ts'
+import {
+  type Situation,
+  type SituationCounts,
+  sumSituations,
+} from '../safety/situations/Situations.ts'
+import { ETCD_NOTE } from '../trace/EtcdHeader.ts'
+import {
+  gapsOf,
+  notesByKind,
+  type ReportedRun,
+  showCheckedRun,
+  showVerdictCounts,
+} from './Check.ts'
 import { showAcceptForAll } from './Deviations.ts'
 import { plural } from './Format.ts'
 import {
   labeled,
   notReached,
+  RESTART_FAMILY,
+  showEtcdLimits,
   showFaults,
+  showMissingFields,
   showReach,
   showReachedSituations,
+  showShortReach,
   situationsToJson,
+  SNAPSHOT_FAMILY,
   wrapList,
 } from './Reach.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
+import { showOutOfOrder } from './Safety.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
 
 /** A single run with fewer events gets a report that fits on one screen. */
 const SMALL_RUN_EVENTS = 1000
-const SCREEN_LINES = 24
-const MAX_NOTES = 10
+const MAX_NOTES_PER_KIND = 3
 
 interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
   readonly verbose?: boolean | undefined
@@ -36,16 +52,33 @@ export interface SuiteReport {
   readonly unmet: { readonly outcome: TraceOutcome; readonly json: object } | undefined
 }
 
+const titled = (title: string, rows: readonly string[]) =>
+  rows.length === 0 ? [] : [title, ...rows]
+
 /** Lists each distinct line once, with its number of runs unless all runs have it. */
-const showOnce = (title: string, linesByRun: readonly (readonly string[])[], limit = Infinity) => {
+const showOnce = (linesByRun: readonly (readonly string[])[], limit = Infinity) => {
   const runs = new Map<string, number>()
   for (const line of linesByRun.flat()) runs.set(line, (runs.get(line) ?? 0) + 1)
   const rows = Array.from(
     runs,
-    ([line, n]) => `  ${line.trim()}${n === linesByRun.length ? '' : ` (${plural(n, 'run')})`}`,
+    ([line, n]) => `  ${line}${n === linesByRun.length ? '' : ` (${plural(n, 'run')})`}`,
   )
   const more = rows.length > limit ? [`  and ${rows.length - limit} more; --verbose shows all`] : []
-  return rows.length === 0 ? [] : [title, ...rows.slice(0, limit), ...more]
+  return [...rows.slice(0, limit), ...more]
+}
+
+/** Formats the notes of the runs that are not shown. Many notes of one kind do not displace another kind. */
+const showOtherNotes = (runs: readonly ReportedRun[], isShown: (run: ReportedRun) => boolean) => {
+  const notes = runs.map((run) =>
+    isShown(run) ? [] : [showOutOfOrder(run.safety.outOfOrderAt), ...notesByKind(run)],
+  )
+  const kinds = notes.find(({ length }) => length > 0) ?? []
+  return kinds.flatMap((_, kind) =>
+    showOnce(
+      notes.map((ofRun) => ofRun[kind] ?? []),
+      MAX_NOTES_PER_KIND,
+    ),
+  )
 }
 
 const showToleratedDeviations = (runs: readonly ReportedRun[]): readonly string[] => {
@@ -81,21 +114,34 @@ const showRuns = (runs: readonly ReportedRun[], unusable: number, verbose: boole
     ...showAcceptForAll(runs),
     `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}`,
     ...showToleratedDeviations(runs),
-    ...showOnce(
-      'Notes:',
-      runs.map((run) => (isShown(run) ? [] : showNotes(run))),
-      MAX_NOTES,
-    ),
+    ...titled('Notes:', showOtherNotes(runs, isShown)),
   ]
 }
 
-const showFullReach = (runs: readonly ReportedRun[], situations: SituationCounts) => {
+const showOmissions = (
+  runs: readonly ReportedRun[],
+  situations: SituationCounts,
+  names: readonly Situation[],
+) =>
+  runs.every(({ header }) => header.note === ETCD_NOTE)
+    ? showEtcdLimits(situations, names)
+    : showMissingFields(situations, names)
+
+const showFullReach = (
+  runs: readonly ReportedRun[],
+  situations: SituationCounts,
+  verbose: boolean,
+) => {
+  const missed = notReached(situations)
+  const hasSnapshots = runs.some(({ header }) => header.options?.includes('Compaction'))
+  const families = hasSnapshots ? [RESTART_FAMILY] : [RESTART_FAMILY, SNAPSHOT_FAMILY]
   const rules = SAFETY_RULE_NAMES.filter((rule) =>
     runs.every(({ safety }) => safety.rules[rule].status === 'not exercised'),
   )
   const isSafetyOnly = runs.every(({ conformance }) => conformance === undefined)
   return showReach(showReachedSituations(situations), [
-    ...showFaults(situations, notReached(situations)),
+    ...showFaults(missed, verbose ? [] : families),
+    ...showOmissions(runs, situations, missed),
     ...labeled('safety rules', ...wrapList(rules)),
     ...labeled(
       'conformance',
@@ -108,20 +154,18 @@ const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] =>
   const { situations, events } = run.safety
   const report = showCheckedRun(run, verbose)
   if (!verbose && run.verdict !== 'passed') return report
-  if (verbose || events >= SMALL_RUN_EVENTS) return [...report, ...showFullReach([run], situations)]
-  const missed = notReached(situations)
-  const reached = showReachedSituations(situations)
-  const hint =
-    missed.length === 0 ? '' : `--verbose lists all ${missed.length}, and how to reach each one`
-  // The two headings and the hint take three lines.
-  const room = Math.max(0, SCREEN_LINES - report.length - reached.length - 3)
+  const isShort = !verbose && events < SMALL_RUN_EVENTS
   return [
     ...report,
-    ...showReach(reached, labeled('situations', ...wrapList(missed).slice(0, room), hint)),
+    ...(isShort ? showShortReach(situations) : showFullReach([run], situations, verbose)),
   ]
 }
 
-const findUnmet = (situations: SituationCounts, options: SuiteOptions): SuiteReport['unmet'] => {
+const findUnmet = (
+  runs: readonly ReportedRun[],
+  situations: SituationCounts,
+  options: SuiteOptions,
+): SuiteReport['unmet'] => {
   const missedFor = (name: string) =>
     requiredSituations(name).filter((each) => situations[each].steps === 0)
   const required = [...new Set(options.require)].filter((name) => missedFor(name).length > 0)
@@ -129,7 +173,11 @@ const findUnmet = (situations: SituationCounts, options: SuiteOptions): SuiteRep
   const missed = [...new Set(required.flatMap(missedFor))]
   const [name, verdict] = ['--require', 'inconclusive'] as const
   const headline = `${verdict}: no run fully tested ${required.join(', ')}`
-  const text = [`${name}: ${headline}`, ...showFaults(situations, missed)]
+  const text = [
+    `${name}: ${headline}`,
+    ...showFaults(missed),
+    ...showOmissions(runs, situations, missed),
+  ]
   return {
     outcome: { name, file: '-', verdict, headline, text, events: 0, seconds: 0 },
     json: { file: name, verdict, situations: situationsToJson(situations, missed) },
@@ -147,8 +195,11 @@ export const suiteReport = (
   const coverage =
     runs.length === 0
       ? []
-      : [...showOnce('Logging gaps:', runs.map(gapsOf)), ...showFullReach(runs, situations)]
-  const unmet = runs.length === 0 ? undefined : findUnmet(situations, options)
+      : [
+          ...titled('Logging gaps:', showOnce(runs.map(gapsOf))),
+          ...showFullReach(runs, situations, verbose),
+        ]
+  const unmet = runs.length === 0 ? undefined : findUnmet(runs, situations, options)
   const body =
     runs.length + unusable > 1
       ? [...showRuns(runs, unusable, verbose), ...coverage]

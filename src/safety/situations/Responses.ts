@@ -38,7 +38,7 @@ export const createCandidateRecognizer = (context: RecognizerContext): Recognize
       count('stale-vote', isLogged)
       return count('duplicate-vote', isLogged)
     }
-    if (m.source === server.id) return
+    if (m.source === server.id || knownLess(term, m.term)) return
     if (m.term !== term) staleVotes.add(m.source)
     else if (votes.has(m.source)) election.duplicates++
     else votes.add(m.source)

@@ -66,9 +66,13 @@ const createServerRecognizer = (
 }
 
 /** Returns the omission that keeps a whole run from showing a situation, if there is one. */
-const missingInRun = ({ header, logged }: MonitorState, name: Situation): string | undefined => {
-  if (header.mayLoseLines === true) return 'every step (no "mayLoseLines")'
-  return logged.message || /^(restart|crash)-/.test(name) ? undefined : 'message'
+const missingInRun = (
+  { header, logged, complete }: MonitorState,
+  name: Situation,
+): string | undefined => {
+  if (header.mayLoseLines === true) return 'lines'
+  const showsMessages = logged.message || complete.has('received')
+  return showsMessages || /^(restart|crash)-/.test(name) ? undefined : 'message'
 }
 
 export const createSituationCounter = (monitor: MonitorState): SituationCounter => {

@@ -18,7 +18,7 @@ export const SITUATION_FAULTS = {
   'restart-after-new-term': 'crash a server just after it adopts a term without voting',
   'restart-after-append': 'crash a follower after it stores entries',
   'restart-after-command': 'crash a leader after it appends a command',
-  'crash-during-step': 'crash a server between its writes and sends, and log "interrupted"',
+  'crash-during-step': 'crash a server between its writes and sends (an "interrupted" line)',
   'stale-leader': 'isolate a leader, elect another, and reconnect the first before any command',
   'mismatched-append': 'give commands to an isolated leader and its successor, and elect a third',
   'mismatched-heartbeat':
@@ -54,18 +54,31 @@ export const SITUATIONS_BY_RULE: Readonly<Partial<Record<SafetyRule, readonly Si
 export interface SituationCount {
   /** The number of steps that are proved to be in the situation. */
   readonly steps: number
-  /** A field without which some step could not be counted. Present only if `steps` is 0. */
+  /**
+   * A field without which some step could not be counted, or `lines` if the trace may lose lines.
+   * Present only if `steps` is 0.
+   */
   readonly missing?: string
 }
 
 export type SituationCounts = Readonly<Record<Situation, SituationCount>>
+
+/**
+ * Returns the omission that hides a situation in several runs. A run without messages, or with lost
+ * lines, gives no sign of the situation, so it is to blame only if no other run could have shown it.
+ */
+const missingInAll = (counts: readonly SituationCount[]): string | undefined => {
+  const omissions = counts.flatMap(({ missing }) => missing ?? [])
+  const inStep = omissions.find((missing) => missing !== 'message' && missing !== 'lines')
+  return inStep ?? (omissions.length === counts.length ? omissions[0] : undefined)
+}
 
 /** Adds up the counts of several runs. */
 export const sumSituations = (runs: readonly Partial<SituationCounts>[]): SituationCounts => {
   const sumOf = (name: Situation): SituationCount => {
     const counts = runs.flatMap((run) => run[name] ?? [])
     const steps = counts.reduce((sum, count) => sum + count.steps, 0)
-    const { missing } = counts.find((count) => count.missing !== undefined) ?? {}
+    const missing = missingInAll(counts)
     return steps > 0 || missing === undefined ? { steps } : { steps, missing }
   }
   return Object.fromEntries(SITUATIONS.map((name) => [name, sumOf(name)])) as SituationCounts

@@ -1,8 +1,12 @@
 /** Tests the summary of all runs, and `--require` over them. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
+import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import { main } from '../../../src/cli/program.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { suiteReport } from '../../../src/report/Suite.ts'
 import { specIo } from '../specIo.ts'
 import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './runCheck.ts'
 
@@ -14,10 +18,13 @@ const RESTARTED = [
   { server: 's2', action: 'Restart', state: { currentTerm: 1, votedFor: 's1' } },
 ]
 
-test('a small pass names the situations that it did not reach', async (t) => {
+test('a small pass counts the situations that it did not reach, and gives two examples', async (t) => {
   const { code, stdout } = await checkText(calm)
   t.is(code, 0)
-  t.regex(stdout, /\nNot reached:\n.*longer-older-log[^]*restart-after-vote/)
+  t.regex(
+    stdout,
+    /\nReached: \d+ of the 26 .*\nNot reached: .*older log, a restart just after a vote, and \d+ more\n$/,
+  )
   t.true(stdout.split('\n').length < 20)
 })
 
@@ -35,7 +42,7 @@ test('a pass without matchIndex names that field and the situation that needs it
   t.is(code, 0)
   t.regex(
     stdout,
-    /state\.matchIndex is not logged, so [^]*reelected-leader +log state\.matchIndex;/,
+    /state\.matchIndex is not logged, so [^]*Log state\.matchIndex to show .*reelected-leader/,
   )
   t.is((await checkText(caseOf('match-index-gap-unnamed/with'))).code, 1)
 })
@@ -55,6 +62,59 @@ test('a suite shows its failures, counts its passes, and states each gap once', 
   )
   t.is(stdout.match(/state\.lastApplied is not logged/g)?.length, 1)
   t.regex(stdout, /state\.matchIndex is not logged.* \(2 runs\)\n/)
+})
+
+test('a suite asks for messages once, and only if no run has them', async (t) => {
+  const silent = traceOf([{ server: 's1', action: 'Timeout', state: { currentTerm: 1 } }])
+  const hintsFor = async (b: string) =>
+    (await checkFiles({ a: silent, b }, '--separate-runs')).stdout.match(/Log received.*/g)
+  t.deepEqual(await hintsFor(silent), [
+    'Log received messages to show whether the tests reach 20 of these situations.',
+  ])
+  t.is(await hintsFor(calm), null)
+})
+
+test('similar situations share a line if all of them are missing', async (t) => {
+  const rowsFor = async (b: string, ...args: readonly string[]) =>
+    (await checkFiles({ a: calm, b }, ...args)).stdout.match(
+      /(?<=^ {2})(restart-\S+|\S+-snapshot)/gm,
+    )
+  t.deepEqual(await rowsFor(calm), ['restart-after-*', '*-snapshot'])
+  t.is((await rowsFor(calm, '--verbose'))?.length, 8)
+  t.is((await rowsFor(traceOf(RESTARTED, { options: ['Compaction'] })))?.length, 7)
+})
+
+test("no hint asks for a field that etcd's trace log cannot have", async (t) => {
+  const log = (name: string) => readFileSync(`test/trace/etcd/etcd-${name}.ndjson`, 'utf8')
+  const files = { a: log('restart-before-apply'), b: log('snapshot') }
+  const { stdout } = await checkFiles(
+    files,
+    '--safety-only',
+    '--separate-runs',
+    '--require=mismatched-append',
+  )
+  t.notRegex(stdout, /Log .* to show/)
+  t.regex(
+    stdout,
+    /etcd's trace log does not show whether the tests reach these:\n +mismatched-append\n$/,
+  )
+  t.regex(stdout, /reach these:\n +crash-during-step, [\w\s,-]*stale-snapshot/)
+})
+
+test('a suite shows every kind of note on its passing runs', async (t) => {
+  const runs = await checkRuns([textSource('a', calm)])
+  const checked = E.isRight(runs) ? await runs.right[0]?.check() : undefined
+  if (checked === undefined || E.isLeft(checked)) return t.fail()
+  const passed = checked.right
+  const at = { file: 'a', line: 7 }
+  const torn = Array.from({ length: 20 }, (_, line) => ({
+    ...passed,
+    tornLines: [{ ...at, line }],
+  }))
+  const unordered = { ...passed, safety: { ...passed.safety, outOfOrderAt: at } }
+  const text = suiteReport([...torn, unordered], 0, {}).text.join('\n')
+  t.regex(text, /a:7 receives a response before/)
+  t.regex(text, /is incomplete.*\n {2}and 17 more/)
 })
 
 test('a suite still shows a waived violation', async (t) => {

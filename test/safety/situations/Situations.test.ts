@@ -80,6 +80,11 @@ test('a stale vote counts only if it would complete a quorum', (t) => {
   t.is(monitorLines(lines, { servers: ['s1', 's2', 's3', 's4'] }).situations['stale-vote'].steps, 0)
 })
 
+test('an ignored vote from a later term is not stale', (t) => {
+  const vote = { type: 'RequestVoteResponse', source: 's2', term: 3, voteGranted: true } as const
+  t.deepEqual(reachedBy(...receiving(candidate('s1', 2, []), vote)), [])
+})
+
 test('a stale acknowledgment that could commit nothing needs matchIndex', (t) => {
   const response = {
     type: 'AppendEntriesResponse',
