@@ -180,7 +180,8 @@ const isNextPairTerm = ({ context, server, view }: PartialStep, term: number): b
  * @param started the step after an action that may have started an election in the next term
  */
 export const skipTerms = (before: PartialStep, started: PartialStep | undefined) => {
-  const term = before.line.state?.currentTerm ?? 0
+  const { state, sent } = before.line
+  const term = state?.currentTerm ?? sent?.find((m) => m.type === 'RequestVoteRequest')?.term ?? 0
   const next = before.view.currentTerm + 1
   if (started?.view.currentTerm !== next || term <= next) return undefined
   const name = isNextPairTerm(before, term) ? 'pair-term-chosen' : 'terms-skipped'

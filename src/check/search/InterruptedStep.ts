@@ -10,7 +10,7 @@ import { LOG_FIELDS } from '../observed/Observation.ts'
 import { isSuspicious } from '../principles/Deviations.ts'
 import { type CheckContext, createLineSearch, rootNode } from './CheckContext.ts'
 import { missingRestartField } from './LostLines.ts'
-import { partialWrites } from './PartialWrites.ts'
+import { mayHaveSent, partialWrites } from './PartialWrites.ts'
 import { type SearchNode, withDeviations } from './Path.ts'
 import { type LineSearchOptions, type LineSearchResult, searchLine } from './Search.ts'
 
@@ -129,8 +129,12 @@ const searchRestart = (
   for (const path of mildestFirst(completed.nodes))
     for (const state of partialWrites(context, step, path, line.state ?? {})) {
       if (paths.length > MAX_PARTIAL_STATES) return { ...whole, limitReached: true }
-      if (!paths.some((known) => sameState(known.state, state)))
-        paths.push({ ...path, state, view: context.viewOf(state, path.server) })
+      if (paths.some((known) => sameState(known.state, state))) continue
+      const view = context.viewOf(state, path.server)
+      const sent = path.sent.filter(
+        (m) => step.sent !== undefined || mayHaveSent(m, view, path.view),
+      )
+      paths.push({ ...path, state, view, sent })
     }
   const { nodes, limitReached } = restartAfter(search, paths)
   return {

@@ -16,8 +16,8 @@ import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
-import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex, type ServerView, termOfEntry } from '../observed/ServerView.ts'
 import type { CheckContext } from './CheckContext.ts'
 import type { SearchNode } from './Path.ts'
 import { receivedBy } from './Received.ts'
@@ -64,7 +64,7 @@ const logsThrough = (versions: readonly SequenceValue[]): ReadonlySet<SequenceVa
 }
 
 /** Returns the server's variables with each snapshot and log that can be on disk. */
-const storedLogs = ({ context, before, after, recovered }: Crash): readonly ServerView[] => {
+const storedLogs = ({ context, step, before, after, recovered }: Crash): readonly ServerView[] => {
   const { interner } = context.vocabulary
   const through = (view: ServerView, others: readonly SequenceValue[]): readonly ServerView[] => {
     const versions = context.options.AsynchronousStorage
@@ -83,7 +83,11 @@ const storedLogs = ({ context, before, after, recovered }: Crash): readonly Serv
     }))
   }
   if (after.snapshot === before.snapshot) return through(before, [after.log])
-  if (after.log.length > 0 || observedLastIndex(recovered) === undefined)
+  // A server that compacts its own log must save the snapshot first, or it loses committed entries.
+  const compacts =
+    termOfEntry(before, lastIncluded(after)) === termOfEntry(after, lastIncluded(after)) &&
+    receivedBy(step)?.type !== 'InstallSnapshotRequest'
+  if (compacts || after.log.length > 0 || observedLastIndex(recovered) === undefined)
     return [...through(before, []), ...through(after, [])]
   // The snapshot replaces the whole log, which the server may delete before or after it saves the snapshot.
   const undeleted = items(before.log).slice(lastIncluded(after) - lastIncluded(before))
@@ -94,11 +98,36 @@ const storedLogs = ({ context, before, after, recovered }: Crash): readonly Serv
 const sharedIndex = (disk: ServerView, view: ServerView): number =>
   lastIncluded(disk) + (disk.snapshot === view.snapshot ? commonLength(disk.log, view.log) : 0)
 
+/** Returns the last index through which the disk has the entries of the completed step. */
+const heldIndex = (disk: ServerView, after: ServerView): number => {
+  if (disk.snapshot === after.snapshot) return sharedIndex(disk, after)
+  const last = Math.min(lastIndex(disk), lastIndex(after))
+  return termOfEntry(disk, last) === termOfEntry(after, last) ? last : lastIncluded(disk)
+}
+
 /** Returns true if the disk has the entries that the step has acknowledged. */
 const holdsAcknowledged = ({ context, step, before, after }: Crash, disk: ServerView): boolean => {
-  const held = after.snapshot === before.snapshot ? sharedIndex(disk, after) : lastIndex(disk)
+  const held = heldIndex(disk, after)
+  const hasInstalled =
+    after.snapshot !== before.snapshot &&
+    step.sent?.some((m) => m.type === 'InstallSnapshotResponse' && m.done)
+  if (hasInstalled && held < lastIncluded(after)) return false
   const ifOmitted = context.options.AsynchronousStorage ? 0 : lastIndex(after)
   return (step.sent ?? []).every((m) => m.success !== true || (m.matchIndex ?? ifOmitted) <= held)
+}
+
+/**
+ * Returns false for a vote or an acknowledgment that is not on disk. If the step does not log its sends,
+ * the crash must have prevented such a response, so no server may receive it.
+ */
+export const mayHaveSent = (m: FunctionValue, disk: ServerView, after: ServerView): boolean => {
+  const hasTerm = disk.currentTerm >= Number(field(m, 'term'))
+  const holds = (index: string) => hasTerm && Number(field(m, index)) <= heldIndex(disk, after)
+  if (typeOf(m) === 'RequestVoteResponse' && field(m, 'voteGranted') === true)
+    return hasTerm && disk.votedFor === after.votedFor
+  if (typeOf(m) === 'InstallSnapshotResponse' && field(m, 'done') === true)
+    return holds('lastIncludedIndex')
+  return field(m, 'success') !== true || holds('matchIndex')
 }
 
 /** Returns the values of commitIndex that can be on disk. Each covers only committed entries. */

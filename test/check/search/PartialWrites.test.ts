@@ -14,6 +14,7 @@ import {
   ELECTED,
   entry,
   FIRST_REQUEST,
+  installed,
   propose,
   PROPOSED,
   receive,
@@ -174,6 +175,64 @@ test('a follower recovers the old snapshot or the received one', recovers, {
     { snapshot: { lastIncludedIndex: 2, configuration: { voters: ['s3'] } } },
   ],
 })
+
+test('a server saves its own snapshot before it deletes the entries', recovers, {
+  header: { options: ['Compaction'] },
+  before: COMMITTED,
+  step: act('s1', 'TakeSnapshot'),
+  possible: [
+    { snapshot: { lastIncludedIndex: 0 }, log: TWO_ENTRIES },
+    { snapshot: { lastIncludedIndex: 2 }, log: [] },
+  ],
+  impossible: [{ snapshot: { lastIncludedIndex: 0 }, log: [] }],
+})
+
+test('a follower keeps the snapshot that it acknowledged in the step', recovers, {
+  header: { options: ['Compaction'] },
+  before: [...COMPACTED, sendSnapshot(snapshot('s3', 2))],
+  step: receive(snapshot('s3', 2), [installed(snapshot('s3', 2))]),
+  possible: [{ snapshot: { lastIncludedIndex: 2 } }],
+  impossible: [{ snapshot: { lastIncludedIndex: 0 } }],
+})
+
+test('a candidate whose terms are pairs may crash after it asks for a vote', recovers, {
+  before: ELECTED,
+  step: campaign(voteRequest('s2', 's1', 4)),
+  possible: [{ currentTerm: 4, votedFor: 's2' }],
+  impossible: [{ currentTerm: 7, votedFor: 's2' }],
+})
+
+const UNLOGGED_RESPONSES = [
+  {
+    before: [campaign(FIRST_REQUEST)],
+    message: FIRST_REQUEST,
+    response: vote(FIRST_REQUEST, true),
+    written: { votedFor: 's1' },
+  },
+  {
+    before: STORING.before,
+    message: REQUEST,
+    response: accepted(REQUEST, 2),
+    written: { log: TWO_ENTRIES },
+  },
+  {
+    before: [...COMPACTED, sendSnapshot(snapshot('s3', 2))],
+    message: snapshot('s3', 2),
+    response: installed(snapshot('s3', 2)),
+    written: { snapshot: { lastIncludedIndex: 2 } },
+  },
+]
+
+for (const { before, message, response, written } of UNLOGGED_RESPONSES)
+  test(`an unlogged ${response.type} can arrive only if its write survived`, async (t) => {
+    const header = { ...HEADER, options: ['Compaction'] }
+    const crash = { server: message.dest, action: 'Restart', message, interrupted: true }
+    const failuresAfter = async (state: ObservedState) =>
+      failuresOf(await checkedRunOf([header, ...before, { ...crash, state }, receive(response)]))
+    const lost = { currentTerm: 1, votedFor: null, log: [], snapshot: { lastIncludedIndex: 0 } }
+    t.deepEqual(await failuresAfter({ ...lost, ...written }), [])
+    t.regex((await failuresAfter(lost)).join(), /(never-sent|message-unusual) at/)
+  })
 
 test('a later line may reveal a partial write that the restart does not show', async (t) => {
   for (const lines of formsOf(STORING.step, {})) {
