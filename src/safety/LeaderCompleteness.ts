@@ -50,12 +50,17 @@ const followsUnknownStep = ({ line, restarts, inputUnknown, previousAt }: Monito
   return step.message?.type === undefined && namesOf(step).every((name) => name === 'Restart')
 }
 
+/** Returns true from a crash in an unknown step through the next line that shows commitIndex. */
+export const mayRecoverUnseenCommit = (step: MonitoredStep): boolean =>
+  followsUnknownStep(step) ||
+  (step.server.mayHaveUnseenCommit && step.before.commitIndex === undefined)
+
 /**
  * Returns the latest term whose commits a server can know of, or Infinity if that is unknown. This can
  * exceed its own term: it may save a request's leaderCommit, and crash before it saves the request's term.
  */
 export const latestKnownTerm = (step: MonitoredStep): number =>
-  step.term === undefined || followsUnknownStep(step)
+  step.term === undefined || mayRecoverUnseenCommit(step)
     ? Infinity
     : Math.max(
         step.term,

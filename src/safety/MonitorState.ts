@@ -129,6 +129,8 @@ export interface ServerFacts {
   followedTerm: number
   /** The highest term of a leader's request during which the server may have crashed. */
   unsavedLeaderTerm: number
+  /** True if a crash may have left a commitIndex from a leader whose term is unknown. */
+  mayHaveUnseenCommit: boolean
   /** A term whose leader's log has this server's log as a prefix, or undefined if none is known. */
   logOwner: number | undefined
   logOwnerAt: Witness | undefined
@@ -306,6 +308,7 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
   maxLeaderTerm: 0,
   followedTerm: 0,
   unsavedLeaderTerm: 0,
+  mayHaveUnseenCommit: false,
   logOwner: 0,
   logOwnerAt: undefined,
   logLength: 0,

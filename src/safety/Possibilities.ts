@@ -2,6 +2,7 @@
  * Records the votes that a step may have cast, the entries that it may have stored, and the
  * messages that it may have received. Quorums.ts rules out a quorum if even these are too few.
  */
+import { mayRecoverUnseenCommit } from './LeaderCompleteness.ts'
 import { commonPrefix } from './LeaderLogs.ts'
 import {
   interruptedLeaderTerm,
@@ -92,6 +93,7 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordStored(monitor, step, step)
   raise(server.may.committed, step, step.state.commitIndex ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
+  server.mayHaveUnseenCommit = mayRecoverUnseenCommit(step)
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
   // If the previous line showed the same term, there are no steps with an unknown term to resolve.

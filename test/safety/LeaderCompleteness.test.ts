@@ -54,3 +54,14 @@ test('a follower may save a commitIndex and crash before it saves the term', (t)
     [],
   )
 })
+
+test('a commitIndex that survived such a crash may first show on a later line', (t) => {
+  const violatedAfter = (state: ObservedState) =>
+    rulesViolated(
+      EMPTY_LEADER,
+      { ...followerIn(1, state), action: 'Restart', interrupted: true },
+      followerIn(1),
+    )
+  t.deepEqual(violatedAfter({ log: COMMIT.log }), [])
+  t.deepEqual(violatedAfter({ log: COMMIT.log, commitIndex: 0 }), ['LeaderCompleteness'])
+})
