@@ -191,25 +191,54 @@ const wholeValues = (value: Value | undefined, given: unknown): ValueDifference 
   observed: given === undefined ? ABSENT : JSON.stringify(given),
 })
 
+type KeyedDifference = readonly [keys: readonly string[], values: ValueDifference]
+
+/** Returns the first session that differs, keyed by its client. */
+const firstDifferentSession = (
+  value: Value,
+  given: readonly ObservedSession[],
+): KeyedDifference => {
+  const { domain, images } = numberMappingOf(value)
+  for (const { clientId, ...session } of given) {
+    if (clientId === undefined) continue
+    const known = images[domain.indexOf(clientId)]
+    if (known !== undefined && matchesRecord(known, session)) continue
+    const [keys, values] = descend(known, session)
+    return [[String(clientId), ...keys], values]
+  }
+  const sessions = domain.map((clientId, k) => ({
+    clientId,
+    ...(toJson(images[k] as Value) as object),
+  }))
+  const missing = domain.findIndex((id) => given.every(({ clientId = id }) => clientId !== id))
+  return missing < 0
+    ? [[], { expected: JSON.stringify(sessions), observed: JSON.stringify(given) }]
+    : [[String(domain[missing])], wholeValues(images[missing], undefined)]
+}
+
 /** Descends into two differing records. Returns the keys that lead to their first difference. */
-const descend = (
-  value: Value | undefined,
-  given: unknown,
-): readonly [keys: readonly string[], values: ValueDifference] => {
+const descend = (value: Value | undefined, given: unknown, name?: string): KeyedDifference => {
+  if (name === 'sessions' && value !== undefined && Array.isArray(given))
+    return firstDifferentSession(value, given)
   const isRecord = typeof given === 'object' && given !== null && !Array.isArray(given)
   if (isRecord && typeof value === 'object' && value.kind === 'Function')
     for (const [key, part] of Object.entries(given)) {
       if (matchesField(value, key, part)) continue
-      const [keys, values] = descend(field(value, key), part)
+      const [keys, values] = descend(field(value, key), part, key)
       return [[key, ...keys], values]
     }
   return [[], wholeValues(value, given)]
 }
 
 const firstDifference = (name: string, value: Value | undefined, given: unknown) => {
-  const [keys, values] = descend(value, given)
+  const [keys, values] = descend(value, given, name)
   return keys.length === 0 ? values : { element: [name, ...keys].join('.'), ...values }
 }
+
+const differentStarts = (after: number, givenAfter: number): ValueDifference => ({
+  element: 'first log index',
+  ...wholeValues(after + 1, givenAfter + 1),
+})
 
 /**
  * Returns the first entry in which two lists differ. The expected entries follow the log index
@@ -221,6 +250,8 @@ const firstDifferentEntry = (
   after: number,
   givenAfter = after,
 ): ValueDifference => {
+  // Only one side still has a compacted entry, so there is nothing to compare it with.
+  if (givenAfter < after && given.length > 0) return differentStarts(after, givenAfter)
   const [last, givenLast] = [after + entries.length, givenAfter + given.length]
   for (let index = givenAfter + 1; index <= Math.max(last, givenLast); index++) {
     const entry = index > after && index <= last ? at(entries, index - after) : undefined
@@ -238,6 +269,9 @@ const firstDifferentEntry = (
 const firstStateDifference = (of: Observable, state: ObservedState, key: keyof ObservedState) => {
   const { view } = of
   const { log, logTail } = state
+  const compacted = state.snapshot?.lastIncludedIndex ?? lastIncluded(view)
+  if (key === 'log' && compacted !== lastIncluded(view))
+    return differentStarts(lastIncluded(view), compacted)
   if (key === 'log' && log) return firstDifferentEntry(view.log, log, lastIncluded(view))
   if (key === 'logTail' && logTail)
     return firstDifferentEntry(view.log, logTail.entries, lastIncluded(view), logTail.from - 1)

@@ -9,7 +9,7 @@ import {
 } from '../../../src/check/observed/Observation.ts'
 import { viewOfValues } from '../../../src/check/observed/ServerView.ts'
 import { createVocabulary, isComplete } from '../../../src/check/observed/Vocabulary.ts'
-import { createInterner } from '../../../src/tla/Embedding.ts'
+import { createInterner, type FunctionValue } from '../../../src/tla/Embedding.ts'
 import type {
   ObservedEntry,
   ObservedMessage,
@@ -225,4 +225,38 @@ test('a difference names the first element that differs, with both values in JSO
   t.deepEqual(tail(3, {}, { term: 2 }), ['entry 4', 'absent', '{"term":2}'])
   t.deepEqual(tail(9), ['last log index', '3', '8'])
   t.deepEqual(first({ snapshot: { lastIncludedTerm: 1 } }), ['snapshot.lastIncludedTerm', '0', '1'])
+})
+
+test('a log that starts at another index is not compared entry by entry', (t) => {
+  const snapshot = interner.record([['lastIncludedIndex', 2]])
+  const compacted = { ...leader, view: { ...leader.view, snapshot } }
+  for (const state of [
+    { snapshot: { lastIncludedIndex: 1 }, log: [{}, ...entries] },
+    { logTail: { from: 2, entries: [{}, ...entries] } },
+  ])
+    t.like(stateDifferences(compacted, state)[0], {
+      element: 'first log index',
+      expected: '3',
+      observed: '2',
+    })
+})
+
+test('a difference in sessions names the client', (t) => {
+  const session = interner.record([['sequenceNum', 1]])
+  const sessions = interner.fn(interner.set([4, 7]), [session, session])
+  const differenceTo = (...given: readonly object[]) =>
+    messageDifferences(
+      interner.record([['sessions', sessions]]) as FunctionValue,
+      {
+        sessions: given,
+      } as ObservedMessage,
+    )[0]
+  t.like(differenceTo({ clientId: 4 }, { clientId: 7, sequenceNum: 2 }), {
+    element: 'sessions.7.sequenceNum',
+    expected: '1',
+    observed: '2',
+  })
+  t.like(differenceTo({ clientId: 4 }), { element: 'sessions.7', observed: 'absent' })
+  t.like(differenceTo({ clientId: 5 }), { element: 'sessions.5', expected: 'absent' })
+  t.regex(differenceTo({})?.expected ?? '', /^\[\{"clientId":4,/)
 })
