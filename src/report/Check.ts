@@ -8,6 +8,7 @@ import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
 import { showProgressWarnings } from './Progress.ts'
+import { showLoggingMistake } from './LoggingMistakes.ts'
 import { situationsToJson } from './Reach.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
@@ -282,6 +283,10 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     })),
     ...monitored,
     gaps: gapsOf(checked),
+    loggingMistake: checked.loggingMistake && {
+      ...checked.loggingMistake,
+      advice: showLoggingMistake(checked.loggingMistake).join(' '),
+    },
     situations: situationsToJson(monitored.situations),
     warnings: checked.progress.warnings,
     ...conformance,
@@ -293,6 +298,12 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     ...(checked.skipped.length > 0 && { skipped: checked.skipped }),
     files: run.files.map(({ source }) => source.file),
     options: header.options ?? [],
-    ...{ group: run.group, messages, explanation, reorderedAt, tornLines, written, seconds },
+    group: run.group,
+    messages,
+    explanation,
+    reorderedAt,
+    tornLines,
+    written,
+    seconds,
   }
 }

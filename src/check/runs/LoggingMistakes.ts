@@ -54,9 +54,9 @@ function* realVotes(line: TraceLine): Iterable<string> {
   if (role === 'Leader' || (role === 'Candidate' && !asksForPreVotes(line))) yield server
   if (typeof votedFor === 'string' && votedFor !== server) yield votedFor
   for (const message of sent) {
+    const candidate = message.dest ?? line.message?.source
     if (message.type === 'RequestVoteRequest') yield server
-    if (message.type === 'RequestVoteResponse' && message.voteGranted && message.dest)
-      yield message.dest
+    if (message.type === 'RequestVoteResponse' && message.voteGranted && candidate) yield candidate
   }
 }
 
@@ -68,6 +68,8 @@ const logsPreVoteAsVote = async (cited: CitedLine): Promise<boolean> => {
   const { server, state: { votedFor, currentTerm } = {} } = cited.line
   if (!asksForPreVotes(cited.line) || votedFor !== server) return false
   const votes = new Set<string>()
+  const initial = cited.header.initial?.[server]
+  if (initial?.votedFor && initial.currentTerm === currentTerm) votes.add(initial.votedFor)
   for await (const { line, number, termBefore } of linesOfServer(cited)) {
     if (number === cited.number && currentTerm !== termBefore) return false
     if ((line.state?.currentTerm ?? termBefore) === currentTerm)

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { checkedRunToJson } from '../../../src/report/Check.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { showAcceptForAll } from '../../../src/report/Deviations.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
@@ -59,6 +60,12 @@ test('a logging mistake is not offered for --accept after several runs', async (
   t.deepEqual(showAcceptForAll([checked, checked]), [])
 })
 
+test('the JSON has the logging mistake', async (t) => {
+  const { loggingMistake } = checkedRunToJson(await checkedRun(AS_FOLLOWER))
+  t.like(loggingMistake, { kind: 'pre-vote-role', server: 's1' })
+  t.regex(loggingMistake?.advice ?? '', /Log "role":"PreCandidate"/)
+})
+
 const FROM_S2 = voteRequest('s2', 's3', 1)
 const FROM_S3 = voteRequest('s3', 's2', 1)
 
@@ -75,6 +82,23 @@ const BUGS = {
   ),
   'a second real vote after the overwritten one': followedBy(
     OVERWRITES,
+    campaign(FROM_S3),
+    receive(FROM_S3, [vote(FROM_S3, true)]),
+  ),
+  'a second vote that shows only in a response without dest': followedBy(
+    OVERWRITES,
+    campaign(FROM_S3),
+    {
+      ...receive(FROM_S3),
+      sent: [{ type: 'RequestVoteResponse', voteGranted: true }],
+    },
+  ),
+  'a second vote after the one in the header': followedBy(
+    OVERWRITES.replace(
+      /\}\n.*/s,
+      ',"initial":{"s2":{"currentTerm":1,"votedFor":"s1","role":"Follower","log":[]}}}\n',
+    ),
+    act('s2', 'BecomePreCandidate', { currentTerm: 1, votedFor: 's2' }),
     campaign(FROM_S3),
     receive(FROM_S3, [vote(FROM_S3, true)]),
   ),
