@@ -141,7 +141,10 @@ const predictVote = (
   const { isLoyal, unknown } = cluster
   const seen = cluster.seenVotes(candidate, server)
   const isBehind = own.every(({ currentTerm }) => currentTerm < (seen?.term ?? 0))
-  if (seen?.isTermIgnored === true && seen.isPreVote && isBehind)
+  // Some voters deny a pre-vote with the term that it proposes, although they are not in that term.
+  const isEcho =
+    !unknown.includes(server) && others.every(({ currentTerm }) => currentTerm < (seen?.term ?? 0))
+  if (seen?.isTermIgnored === true && seen.isPreVote && isBehind && !isEcho)
     return { server, answer: 'no', why: 'TermIsHigher' }
   if (unknown.includes(candidate) || unknown.includes(server)) return { server, answer: 'unknown' }
   if (!canCommunicate(cluster, candidate, server))

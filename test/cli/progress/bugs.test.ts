@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
+import { preCampaign, preVote, preVoteRequest, receive } from '../../check/principles/traceLines.ts'
 import { specIo } from '../specIo.ts'
 
 const buggy = (name: string): string => `test/check/progress/${name}.ndjson`
@@ -81,4 +82,20 @@ test('progress is inconclusive if a server drops requests without logging them',
   const { io, stdout } = specIo({ 'run.ndjson': logged.join('\n') })
   t.is(await main(['progress', 'run.ndjson'], io), 3)
   t.regex(stdout(), /s3 has no logged response in this term\.\n.* drops them without logging them/)
+})
+
+test('a denial that repeats the proposed term does not put the voter in a higher term', async (t) => {
+  const poll = preVoteRequest('s1', 's2', 1)
+  const lines = [
+    { format: 'raft-trace', version: 1, servers: ['s1', 's2'], options: ['PreVote'] },
+    preCampaign(poll),
+    receive(poll, [preVote(poll, false)], { currentTerm: 0 }),
+    receive(preVote(poll, false), [], { currentTerm: 0, role: 'PreCandidate' }),
+  ]
+  const { io, stdout } = specIo({
+    'run.ndjson': lines.map((line) => JSON.stringify(line)).join('\n'),
+  })
+  await main(['progress', 'run.ndjson'], io)
+  t.regex(stdout(), /s2 denied s1's last pre-vote in term 1/)
+  t.notRegex(stdout(), /so low a term/)
 })
