@@ -8,6 +8,9 @@ import {
   append,
   campaign,
   ELECTED,
+  preCampaign,
+  preVote,
+  preVoteRequest,
   receive,
   type TraceLines,
   voteRequest,
@@ -96,3 +99,17 @@ for (const [row, trace] of Object.entries(ROWS))
     const { verdict, explanation } = await checkTrace(trace)
     t.is(verdict, 'passed', explanation)
   })
+
+test('with terms that are pairs, a pre-vote for the logged term + 1 passes', async (t) => {
+  const poll = preVoteRequest('s2', 's1', 1)
+  const lines = [
+    preCampaign(poll),
+    receive(poll, [preVote(poll, true)]),
+    receive(preVote(poll, true), [voteRequest('s2', 's1', 4)], {
+      currentTerm: 4,
+      role: 'Candidate',
+    }),
+  ]
+  const { verdict, explanation } = await checkTrace(traceOf(lines, { complete: ['steps'] }))
+  t.is(verdict, 'passed', explanation)
+})
