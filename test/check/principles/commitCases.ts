@@ -93,6 +93,27 @@ export const COMMIT_CASES = {
     benign: [],
     cases: [{ before: inherit(STORED_BY_ALL), benign: [], nearMiss: COMMITTED_BY_ALL }],
   },
+  'leader lowers its commitIndex': {
+    benign: [],
+    suspicious: ['commit-index-behind'],
+    cases: [
+      {
+        before: COMMITTED,
+        benign: [],
+        nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 1 })],
+      },
+    ],
+  },
+  'leader lowers its commitIndex and drops the entry': {
+    benign: [],
+    cases: [
+      {
+        before: COMMITTED,
+        benign: [],
+        nearMiss: [act('s1', 'AdvanceCommitIndex', { commitIndex: 1, lastLogIndex: 1 })],
+      },
+    ],
+  },
   'earlier term committed again': {
     benign: [],
     suspicious: ['earlier-commit-repeated'],
