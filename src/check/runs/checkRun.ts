@@ -272,14 +272,14 @@ const reviewFailure = async (
   obstacle: Obstacle | undefined,
   strict: boolean,
 ) => {
-  const omission = failing && omissionAt(failing, found.coverage)
+  const omission = omissionAt(failing, found.coverage)
   const conformance = stopAtObstacle(
     stopAtObstacle(found, run, obstacle, strict),
     run,
     omission,
     strict,
   )
-  const undeclaredOption = failing && (await findUndeclaredOption(run.header, failing))
+  const undeclaredOption = failing[0] && (await findUndeclaredOption(run.header, failing[0]))
   return { ...details, conformance, undeclaredOption }
 }
 

@@ -12,16 +12,19 @@ import { LOG_FIELDS } from '../observed/Observation.ts'
 import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Obstacle } from './obstacles.ts'
+import type { ServerHistory } from './ServerHistory.ts'
 
-/** The first line with deviations that fail a run. */
+/** A line, with the failing deviations that no earlier line has. */
 export interface FailingLine {
   readonly checked: CheckedLine
   readonly names: readonly string[]
-  /** The lines through this one, in the order of checking. A long prefix is cut off. */
+  /** The lines through the run's first failing line, in the order of checking. A long prefix is cut off. */
   readonly prefix: readonly TraceLine[]
+  /** What each server has logged through this line. */
+  readonly histories: ReadonlyMap<string, ServerHistory>
 }
 
-interface Evidence extends Pick<FailingLine, 'prefix'> {
+interface Evidence extends Pick<FailingLine, 'histories'>, Pick<CheckedLine, 'before'> {
   readonly line: TraceLine
   /** Returns true if no line of the run has the field, which is named as in the coverage report. */
   readonly neverLogs: (field: string) => boolean
@@ -44,22 +47,22 @@ const messageOmits = (
   const m = line.message && receivedBy(line)
   if (m?.type !== type || m[field] !== undefined) return false
   // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
-  return !mayBeSeparateHeartbeat(m) || neverLogs(`message.${field}`)
+  return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
 }
 
 const omitsMessages = ({ line, neverLogs }: Evidence): boolean =>
   line.message === undefined &&
   neverLogs('message.term') &&
-  (receivedBy(line) !== undefined || namesOf(line).length === 0)
+  (receivedBy(line) !== undefined || (namesOf(line).length === 0 && neverLogs('message.type')))
 
 /** Returns true if neither a response nor any request shows the index that a follower acknowledged. */
-const omitsAcknowledgments = ({ neverLogs, prefix }: Evidence): boolean =>
+const omitsAcknowledgments = ({ neverLogs, histories }: Evidence): boolean =>
   neverLogs('sent.matchIndex') &&
   ['prevLogIndex', 'entries'].some(
     (field) => neverLogs(`message.${field}`) && neverLogs(`sent.${field}`),
   ) &&
   neverLogs('message.matchIndex') &&
-  prefix.some((line) => receivedBy(line)?.type === 'AppendEntriesResponse')
+  [...histories.values()].some(({ hasReceivedResponse }) => hasReceivedResponse)
 
 const omitsLog = ({ neverLogs }: Evidence): boolean =>
   LOG_FIELDS.every((field) => neverLogs(`state.${field}`))
@@ -120,10 +123,10 @@ const OMISSIONS: readonly Omission[] = [
   {
     // etcd ignores a request that starts below commitIndex, and acknowledges commitIndex instead.
     remedy: '"matchIndex" in each AppendEntriesResponse',
-    applies: ({ line: { message, state, sent }, neverLogs }) =>
-      sent !== undefined &&
+    applies: ({ line: { message, sent = [] }, before, neverLogs }) =>
+      sent.some(({ success }) => success !== false) &&
       neverLogs('sent.matchIndex') &&
-      (message?.prevLogIndex ?? Infinity) < (state?.commitIndex ?? 0),
+      before().some(({ commitIndex }) => (message?.prevLogIndex ?? Infinity) < commitIndex),
     causes: [/^(commit-index-behind|message-ignored)$/],
   },
   {
@@ -150,9 +153,8 @@ const OMISSIONS: readonly Omission[] = [
   {
     // Only its role shows that a leader has kept leading after a restart.
     remedy: '"role" in "state"',
-    applies: ({ line, prefix, neverLogs }) =>
-      neverLogs('state.role') &&
-      prefix.some((each) => each.server === line.server && namesOf(each).includes('Restart')),
+    applies: ({ line, histories, neverLogs }) =>
+      neverLogs('state.role') && histories.get(line.server)?.hasRestarted === true,
     causes: [/^AppendEntriesRequest\.sent-unexpectedly$/, ...WRONG_LEADER_COMMIT],
   },
   {
@@ -168,7 +170,8 @@ const OMISSIONS: readonly Omission[] = [
   },
   {
     remedy: 'the "action" of each line',
-    applies: ({ prefix }) => prefix.every((line) => namesOf(line).length === 0),
+    applies: ({ histories }) =>
+      [...histories.values()].every(({ hasNamedAction }) => !hasNamedAction),
     causes: [/\.readRound-higher$/],
   },
   {
@@ -200,12 +203,54 @@ const exceedsLeaderCommit = ({ line: { message, state }, before }: CheckedLine):
       (state?.commitIndex ?? 0) > Math.max(commitIndex, message?.leaderCommit ?? Infinity),
   )
 
-/** Returns an obstacle if omitted fields can have caused every failing deviation of the line. */
+const commitsBeyondLog = ({ state }: TraceLine): boolean =>
+  (state?.commitIndex ?? 0) > (state?.lastLogIndex ?? Infinity)
+
+const BASIC_FIELDS = ['currentTerm', 'votedFor', 'role', 'lastLogIndex', 'lastLogTerm'] as const
+
+/** The deviations that depend on no state other than the server's own `BASIC_FIELDS`. */
+const LOCAL_DEVIATIONS = [
+  /\.(disabled-by-role|currentTerm-lower)$/,
+  /^(Restart|Timeout)\.(currentTerm|votedFor)-/,
+]
+
+/** These are local too, but only on the sender's line. */
+const WRONG_VOTE_REQUEST = /^RequestVoteRequest\.lastLog/
+
+/**
+ * Returns true if a deviation cannot be the consequence of a wrong guess on an earlier line, because the
+ * server has logged the values that it depends on.
+ */
+const isSelfEvident = ({ checked: { line }, names, histories }: FailingLine): boolean => {
+  if (commitsBeyondLog(line)) return true
+  const states = [histories.get(line.server)?.previous?.state, line.state]
+  const patterns = receivedBy(line) ? LOCAL_DEVIATIONS : [...LOCAL_DEVIATIONS, WRONG_VOTE_REQUEST]
+  return (
+    namesOf(line).length > 0 &&
+    states.every((state) => BASIC_FIELDS.every((field) => state?.[field] !== undefined)) &&
+    names.some((name) => patterns.some((pattern) => pattern.test(name)))
+  )
+}
+
+/** Returns true if the line and the server's previous one log a commitIndex that no request justifies. */
+const showsWrongCommit = ({ checked, histories }: FailingLine): boolean =>
+  histories.get(checked.line.server)?.previous?.state?.commitIndex !== undefined &&
+  (lowersCommitIndex(checked) || exceedsLeaderCommit(checked))
+
+/**
+ * Returns an obstacle if omitted fields can have caused every deviation of the first failing line, and the
+ * later failures may be its consequences.
+ */
 export const omissionAt = (
-  { checked, names, prefix }: FailingLine,
+  failing: readonly FailingLine[],
   { fields }: CoverageReport,
 ): Obstacle | undefined => {
-  const evidence = { line: checked.line, prefix, neverLogs: (field: string) => !(field in fields) }
+  const [first] = failing
+  if (first === undefined || failing.some(isSelfEvident) || failing.some(showsWrongCommit))
+    return undefined
+  const { checked, names, histories } = first
+  const { line, before } = checked
+  const evidence = { line, before, histories, neverLogs: (field: string) => !(field in fields) }
   const omitted = OMISSIONS.filter(({ applies }) => applies(evidence))
   const causes = names.map((name) =>
     omitted.filter(({ causes }) => causes.some((pattern) => pattern.test(name))),

@@ -11,6 +11,7 @@ import { checkLogs } from '../merge/Merge.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 import type { FailingLine } from './omissions.ts'
+import { extendHistory, type ServerHistory } from './ServerHistory.ts'
 import { MAX_RECHECKED_LINES } from './undeclaredOption.ts'
 
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
@@ -51,7 +52,7 @@ export interface RunSearch {
   ) => Promise<void>
   readonly result: () => {
     readonly conformance: ConformanceResult
-    readonly failing?: FailingLine
+    readonly failing: readonly FailingLine[]
   } & SearchDetails
 }
 
@@ -84,20 +85,27 @@ export const createRunSearch = (
     : undefined
   const prefix: TraceLine[] = []
   const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
-  let failing: FailingLine | undefined
+  const failing: FailingLine[] = []
+  const histories = new Map<string, ServerHistory>()
   let explanation: LineExplanation | undefined
   let showsViolation = false
   const onLine = (checked: CheckedLine): void => {
-    const hadFailed = tally.firstFailure() !== undefined
+    const knownFailures = tally.failures().length
+    const hadFailed = knownFailures > 0
     tally.add(checked)
     leaders?.add(checked)
     if (checked.number === explain) explanation = explainLine(checked)
     if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
-    if (!hadFailed && tally.firstFailure() !== undefined)
-      failing = { checked, names: tally.failures().map(({ name }) => name), prefix }
+    const { server } = checked.line
+    histories.set(server, extendHistory(histories.get(server), checked.line))
+    const added = tally.failures().slice(knownFailures)
+    if (added.length > 0) {
+      const names = added.map(({ name }) => name)
+      failing.push({ checked, names, prefix, histories: new Map(histories) })
+    }
     if (history === undefined) return
     history.add(checked)
-    const violates = isViolationAt({ server: checked.line.server, line: checked.number })
+    const violates = isViolationAt({ server, line: checked.number })
     showsViolation ||= violates
     if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
   }
@@ -121,7 +129,7 @@ export const createRunSearch = (
       ...(history && { recent: history.result() }),
       ...(leaders && { leadership: leaders.result() }),
       ...(collect.includes('prefix') && { prefix }),
-      ...(failing && { failing }),
+      failing,
       ...(explanation && { explanation }),
     }),
   }

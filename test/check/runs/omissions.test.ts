@@ -87,3 +87,48 @@ test('a follower that commits more than a separate heartbeat allows fails', asyn
   const run = await checkedRunOf([...committed, ...heartbeat('c', 0, 1)])
   t.is(failuresOf(run)[0], 'commit-index-unverified at 12')
 })
+
+const stateOfB = committed[6]?.state
+
+for (const [bug, line] of Object.entries({
+  'accepts a command': { action: 'ClientRequest', state: { ...stateOfB, lastLogIndex: 2 } },
+  'overstates its log': {
+    action: 'Timeout',
+    state: { ...stateOfB, currentTerm: 2, role: 'Candidate', votedFor: 'b' },
+    sent: [{ type: 'RequestVoteRequest', dest: 'c', term: 2, lastLogIndex: 7 }],
+  },
+  'commits beyond leaderCommit': {
+    message: { type: 'AppendEntriesRequest', source: 'a', term: 1, leaderCommit: 0 },
+    state: { ...stateOfB, commitIndex: 1 },
+  },
+}))
+  test(`a follower that ${bug} fails, even after an inconclusive line`, async (t) => {
+    const run = await checkedRunOf([...REMOVALS.entries(committed), { server: 'b', ...line }])
+    t.deepEqual([run.verdict, run.conformance?.conformance], ['failed', 'deviates'])
+  })
+
+test('no omitted field excuses a commitIndex beyond the log', async (t) => {
+  const run = await checkedRunOf([
+    ...REMOVALS.sent(REMOVALS.message(committed)).slice(0, -1),
+    {
+      server: 'c',
+      action: 'HandleAppendEntriesRequest',
+      state: { currentTerm: 1, commitIndex: 1, lastLogIndex: 0 },
+    },
+  ])
+  t.is(run.verdict, 'failed')
+})
+
+test('an omitted matchIndex does not excuse a follower that sends no response', async (t) => {
+  const request = { ...committed[6]?.message, leaderCommit: 1 }
+  const delivery = { server: 'b', message: request, state: { commitIndex: 1, lastLogIndex: 1 } }
+  const longer = { ...request, entries: [{ term: 1 }, { term: 1 }] }
+  const run = await checkedRunOf([
+    ...REMOVALS.matchIndex(committed),
+    { server: 'a', action: 'AppendEntries', sent: [request] },
+    delivery,
+    { server: 'a', action: 'ClientRequest', args: { v: 'y' }, sent: [longer] },
+    { ...delivery, message: longer, sent: [] },
+  ])
+  t.deepEqual(failuresOf(run), ['message-ignored at 14'])
+})
