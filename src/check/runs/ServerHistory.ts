@@ -1,6 +1,9 @@
 /** Summarizes what each server has logged so far, in a space that does not grow with the run. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { MessageType } from '../../trace/Variables.ts'
 import { receivedBy } from '../search/Received.ts'
+
+type FieldsByType = Readonly<Partial<Record<MessageType, readonly string[]>>>
 
 export interface ServerHistory {
   readonly latest: TraceLine
@@ -9,11 +12,23 @@ export interface ServerHistory {
   readonly hasNamedAction: boolean
   /** True if the server has received an AppendEntriesResponse. */
   readonly hasReceivedResponse: boolean
+  /** The fields that all sent messages of a type have. Undefined if the server may have sent others. */
+  readonly sentFields: FieldsByType | undefined
 }
+
+const commonFields = (past: FieldsByType | undefined, { sent }: TraceLine) =>
+  sent?.reduce((common, message) => {
+    const { type } = message
+    if (common === undefined || type === undefined) return undefined
+    const isLogged = (field: string): boolean => field in message
+    if (common[type]?.every(isLogged)) return common
+    return { ...common, [type]: common[type]?.filter(isLogged) ?? Object.keys(message) }
+  }, past)
 
 export const extendHistory = (past: ServerHistory | undefined, line: TraceLine): ServerHistory => ({
   latest: line,
   previous: past?.latest,
+  sentFields: commonFields(past ? past.sentFields : {}, line),
   hasRestarted: past?.hasRestarted === true || namesOf(line).includes('Restart'),
   hasNamedAction: past?.hasNamedAction === true || namesOf(line).length > 0,
   hasReceivedResponse:

@@ -38,14 +38,15 @@ interface Omission {
   readonly causes: readonly RegExp[]
 }
 
-/** Returns true if the line logs a received message of the given type, but not one of its fields. */
+/** Returns true if the line logs a received message of the given type, and neither end logs its field. */
 const messageOmits = (
-  { line, neverLogs }: Evidence,
+  { line, histories, neverLogs }: Evidence,
   type: MessageType,
   field: keyof ObservedMessage,
 ): boolean => {
   const m = line.message && receivedBy(line)
   if (m?.type !== type || m[field] !== undefined) return false
+  if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
   // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
   return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
 }

@@ -132,3 +132,13 @@ test('an omitted matchIndex does not excuse a follower that sends no response', 
   ])
   t.deepEqual(failuresOf(run), ['message-ignored at 14'])
 })
+
+test('a field that only the sender logs is not omitted', async (t) => {
+  const trace = REMOVALS['received fields'](committed)
+  const last = trace[9]
+  const run = await checkedRunOf([
+    ...trace.slice(0, -1),
+    { ...last, state: { ...last?.state, commitIndex: 1 } },
+  ])
+  t.deepEqual(failuresOf(run), ['commit-index-unverified at 10'])
+})

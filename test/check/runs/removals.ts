@@ -47,6 +47,11 @@ export const REMOVALS = {
   commitIndex: fromState('commitIndex'),
   snapshot: fromState('snapshot'),
   log: fromState(...LOG_FIELDS),
+  'received fields': fromLines((line) =>
+    line.message
+      ? { ...line, message: without(line.message, 'entries', 'leaderCommit', 'voteGranted') }
+      : line,
+  ),
   term: fromMessages('term'),
   prevLogIndex: fromMessages('prevLogIndex'),
   entries: fromMessages('entries'),
