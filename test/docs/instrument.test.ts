@@ -78,6 +78,30 @@ const joinsLater = (): string => {
   )
 }
 
+/** s2 has the committed entry, and s3 does not. Each heartbeat commits only what its recipient has. */
+const separateHeartbeats = (): string => {
+  const exchange = (dest: string, leaderCommit: number): TraceLines => {
+    const request = {
+      type: 'AppendEntriesRequest',
+      source: 's1',
+      dest,
+      term: 1,
+      entries: [],
+      leaderCommit,
+    } as const
+    const response = { type: 'AppendEntriesResponse', source: dest, dest: 's1', term: 1 } as const
+    return [
+      act('s1', 'AppendEntries', {}, [request]),
+      receive(request, [response], { currentTerm: 1, commitIndex: leaderCommit }),
+      receive(response, [], { matchIndex: { s2: 1, s3: 0 } }),
+    ]
+  }
+  const lines = [...exchange('s2', 1), ...exchange('s3', 0)]
+  return (
+    read('omitted-field-fails/without') + lines.map((line) => `${JSON.stringify(line)}\n`).join('')
+  )
+}
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
@@ -90,6 +114,7 @@ const ROWS = {
   ),
   'Starts each server as a cluster of one': joinsLater(),
   'Rejects a request by not responding': silentRejections(),
+  'Has separate heartbeat messages': separateHeartbeats(),
   'Uses (number, server) pairs as terms': read('pair-terms/run'),
 }
 
