@@ -4,12 +4,12 @@ import test from 'ava'
 
 const sources = new URL('../src/', import.meta.url)
 
-/** The entry point, which runs the program when it is imported. */
-const PROGRAM = 'cli/bin.js'
+/** The entry points, which start running when they are imported. */
+const PROGRAMS = ['cli/bin.js', 'cli/worker.js']
 
 const modules = readdirSync(fileURLToPath(sources), { recursive: true, encoding: 'utf8' })
   .map((name) => name.replaceAll('\\', '/'))
-  .filter((name) => name.endsWith('.js') && name !== PROGRAM)
+  .filter((name) => name.endsWith('.js') && !PROGRAMS.includes(name))
   .sort()
 
 /** This test also makes modules that no other test imports appear in the coverage report. */

@@ -56,7 +56,7 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.votedFor-cleared': [restarts({ votedFor: null })],
   'Restart.votedFor-different': [restarts({ votedFor: 's3' })],
   'Restart.role-Candidate': [restarts({ role: 'Candidate' })],
-  'Restart.role-Leader': [restarts({ role: 'Leader' })],
+  'Restart.role-Leader': [restarts({ role: 'Leader', commitIndex: 0 })],
   'Restart.heardFromLeader-true': [restarts({ heardFromLeader: true })],
   'AppendEntries.matchIndex-higher': [sends({}, { matchIndex: { s2: 2, s3: 1 } })],
   'match-index-forgotten': [sends({}, { matchIndex: { s2: 0, s3: 0 } })],
@@ -65,7 +65,10 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'AppendEntriesResponse.matchIndex-higher': [sends(), responds({ matchIndex: 3 })],
   'response-missing': [sends(), { ...receives, sent: [] }],
   'AppendEntriesRequest.sent-unexpectedly': [
-    { ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] },
+    {
+      ...restarts({ role: 'Follower', lastLogIndex: 2 }),
+      sent: [{ ...heartbeat, source: 's2', dest: 's3' }],
+    },
   ],
   'RequestVoteRequest.never-sent': [
     {
@@ -281,7 +284,11 @@ test('a witness conforms if it logs entries without commands, and the report sug
     checkTrace(
       [
         { format: 'raft-trace', version: 1, servers: ['s1', 's2'], initial: { s1 } },
-        { server: 's1', action: 'AppendEntries' },
+        {
+          server: 's1',
+          action: 'AppendEntries',
+          sent: [{ ...request, dest: 's2', entries: leader.log }],
+        },
         {
           server: 's2',
           action: 'HandleAppendEntriesRequest',

@@ -249,7 +249,7 @@ for (const [name, trace, condition, value] of [
 const TWO_CAUSES = readFileSync('traces/deviations/leader-truncates-log-and-votes.ndjson', 'utf8')
 
 test('the explanation covers only the deviation that its headline names', async (t) => {
-  t.deepEqual(textsOf(await pageOfTrace(TWO_CAUSES), 'false'), ['votedFor = Nil'])
+  t.deepEqual(textsOf(await pageOfTrace(TWO_CAUSES), 'false'), ['votedFor = null'])
   const page = await pageOfTrace(TWO_CAUSES, { accept: ['HandleRequestVoteRequest.votedFor-set'] })
   t.deepEqual(textsOf(page, 'false'), ['lastLogIndex = 2'])
   t.regex(textsOf(page, 'property').join('\n'), /^s1 has lastLogIndex = 1 .*\n.* only appends .*$/)
