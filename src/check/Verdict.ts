@@ -5,6 +5,7 @@
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
 import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
 import { type Situation, SITUATIONS, SITUATIONS_BY_RULE } from '../safety/situations/Situations.ts'
+import { findIntendedName } from '../trace/explain.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from './ConformanceResult.ts'
 import { isDeviationName } from './deviations/DeviationNames.ts'
@@ -66,11 +67,16 @@ const acceptError = (name: string): string | undefined => {
   return `accept names the safety rule ${name}, expected only deviations; ${remedy}`
 }
 
+const remedyFor = (wrong: string, names: readonly string[]): string => {
+  const intended = findIntendedName(wrong, names)
+  return intended === undefined ? 'correct or remove it' : `you may have meant ${intended}`
+}
+
 const waiveError = (name: string): string | undefined => {
   if (isDeviationName(name))
     return `waive names the deviation ${name}, expected only safety rules; move it to "accept"`
   if (!isRule(name))
-    return `waive has the unknown name ${JSON.stringify(name)}, expected one of ${WAIVABLE.join(', ')}; correct or remove it`
+    return `waive has the unknown name ${JSON.stringify(name)}, expected one of ${WAIVABLE.join(', ')}; ${remedyFor(name, WAIVABLE)}`
   return WAIVABLE.includes(name)
     ? undefined
     : `waive names ${name}, a safety property whose violation means that damage was done, expected only precautions; remove it`
@@ -79,7 +85,7 @@ const waiveError = (name: string): string | undefined => {
 const requireError = (name: string): string | undefined =>
   isRule(name) || requiredSituations(name).length > 0
     ? undefined
-    : `require has the unknown name ${JSON.stringify(name)}, expected a safety rule (${SAFETY_RULE_NAMES.join(', ')}) or a situation (${SITUATIONS.join(', ')}); correct or remove it`
+    : `require has the unknown name ${JSON.stringify(name)}, expected a safety rule or a situation, as check --verbose lists them; ${remedyFor(name, [...SAFETY_RULE_NAMES, ...SITUATIONS])}`
 
 /** Returns an error message for the first invalid name in the policy, if there is one. */
 export const findPolicyError = ({

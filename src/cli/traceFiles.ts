@@ -8,6 +8,9 @@ import type { Problem } from './Problem.ts'
 export const runsArgument =
   'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft. A directory stands for all .ndjson files in it and in its subdirectories'
 
+const NOT_A_FILE =
+  'expected a regular file; remove it, or name it instead of its directory if it is a pipe'
+
 const isIgnored = (name: string): boolean => name.startsWith('.') || name === 'node_modules'
 
 /** Orders `run2` before `run10`. */
@@ -39,7 +42,11 @@ const tracesUnder = async (io: Io, root: string): Promise<E.Either<Problem, read
         if (target === real + sep + name) subdirectories.push(path)
         // A link to an ancestor would add everything that surrounds the suite.
         else if (!contains(target, real)) links.push(path)
-      } else if (name.endsWith('.ndjson')) files.push(path)
+      } else if (name.endsWith('.ndjson')) {
+        // Opening a named pipe would block until it has a writer.
+        if (!(await io.isFile(path))) return E.left({ file: path, message: NOT_A_FILE })
+        files.push(path)
+      }
     }
     for (const path of subdirectories.toSorted(byNumber).reverse()) stack.push(path)
   }

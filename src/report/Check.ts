@@ -162,9 +162,15 @@ const showImpossible = (at: ReportedRun['impossibleAt']): readonly string[] =>
 const showWritten = ({ file, events, note }: WrittenTrace): string =>
   `${file}: ${events === 0 ? 'not written:' : `wrote ${plural(events, 'event')}`} ${note}`
 
+export const showInferredOptions = ({ run, header }: ReportedRun): readonly string[] =>
+  run.header.options === undefined && header.options !== undefined
+    ? [
+        `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
+      ]
+    : []
+
 /** Formats the ways in which the input was adjusted, and the file that was written, in one list per kind. */
 export const notesByKind = ({
-  run,
   header,
   conformance,
   safety,
@@ -177,11 +183,6 @@ export const notesByKind = ({
 }: ReportedRun): readonly (readonly string[])[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
   return [
-    run.header.options === undefined && header.options !== undefined
-      ? [
-          `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
-        ]
-      : [],
     undeclaredOption === undefined || safety.violations.length > 0
       ? []
       : [
@@ -212,10 +213,8 @@ export const notesByKind = ({
   ]
 }
 
-export const showNotes = (run: ReportedRun): readonly string[] =>
-  notesByKind(run)
-    .flat()
-    .map((line) => `  ${line}`)
+export const showNotes = (run: ReportedRun, isInSuite = false): readonly string[] =>
+  [isInSuite ? [] : showInferredOptions(run), ...notesByKind(run)].flat().map((line) => `  ${line}`)
 
 /** Formats the checker's interpretation of one trace line, for `--explain`. */
 export const showLineExplanation = (
@@ -235,16 +234,19 @@ export const showLineExplanation = (
   ]
 }
 
-/** Returns the report for one run. Without `verbose`, it fits on one screen. */
+/**
+ * Returns the report for one run. Without `verbose`, it fits on one screen. A suite states the logging
+ * gaps and the inferred options once for all runs.
+ */
 export const showCheckedRun = (
   checked: ReportedRun,
   verbose = false,
-  { omitsGaps = false } = {},
+  { isInSuite = false } = {},
 ): readonly string[] => [
-  ...sectionsOf(checked, verbose, omitsGaps ? [] : gapsOf(checked)).flatMap((section) =>
+  ...sectionsOf(checked, verbose, isInSuite ? [] : gapsOf(checked)).flatMap((section) =>
     showSection(locationOf(checked, section), section),
   ),
-  ...showNotes(checked),
+  ...showNotes(checked, isInSuite),
   ...(verbose ? showStatistics(checked) : []),
   ...showProgressWarnings(checked.progress.warnings),
 ]

@@ -91,28 +91,31 @@ const row = (outcome: TraceOutcome): string =>
 
 /**
  * Returns a Markdown job summary: a table with one row per trace, failures first, followed by the
- * explanations for traces that did not pass, and by the `coverage` of all traces.
+ * explanations for traces that did not pass, by any `unmet` requirement, and by the `coverage` of all traces.
  */
 export const summaryOf = (
   outcomes: readonly TraceOutcome[],
   coverage: readonly string[] = [],
+  unmet?: TraceOutcome,
 ): string => {
   const sorted = mostSeriousFirst(outcomes)
   const explained = sorted.filter(({ verdict }) => verdict !== 'passed').slice(0, MAX_EXPLANATIONS)
   const omitted = sorted.length - MAX_ROWS
   return [
-    `### Raft traces: ${showVerdictCounts(sorted.map(({ verdict }) => verdict))}`,
+    `### Raft traces: ${showVerdictCounts(sorted.map(({ verdict }) => verdict))}${unmet === undefined ? '' : '; `--require` was not met'}`,
     '',
     '| trace | verdict | events |',
     '|---|---|---:|',
     ...sorted.slice(0, MAX_ROWS).map(row),
     ...(omitted > 0 ? ['', `and ${plural(omitted, 'more trace')}`] : []),
-    ...explained.flatMap((outcome) => [
-      '',
-      `#### ${escapeMarkdown(showPlace(outcome))}`,
-      '',
-      fenced(truncate(outcome.text, EXPLANATION_LIMITS)),
-    ]),
+    ...explained
+      .concat(unmet ?? [])
+      .flatMap((outcome) => [
+        '',
+        `#### ${escapeMarkdown(showPlace(outcome))}`,
+        '',
+        fenced(truncate(outcome.text, EXPLANATION_LIMITS)),
+      ]),
     ...(coverage.length === 0
       ? []
       : ['', '#### Coverage', '', fenced(coverage.map(sanitizeLine).join('\n'))]),

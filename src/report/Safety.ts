@@ -40,7 +40,8 @@ const SHOWN_FIELDS = [
 /** Summarizes a trace line, as in `s1 Timeout: role=Candidate currentTerm=2`. */
 const showLine = (line: TraceLine): string => {
   const { server, message = {}, state = {} } = line
-  const step = namesOf(line)[0] ?? ('type' in message ? `receives ${message.type}` : undefined)
+  const [first, ...later] = namesOf(line)
+  const step = first ?? ('type' in message ? `receives ${message.type}` : undefined)
   const from = message.source && `from ${message.source}`
   const { logTail, log } = state
   const terms = (logTail?.entries ?? log ?? []).map(({ term }) => term ?? '?')
@@ -50,7 +51,8 @@ const showLine = (line: TraceLine): string => {
       ? []
       : [`terms${logTail ? ` from index ${logTail.from}` : ''}=[${terms.join()}]`]),
   ]
-  const subject = [server, step, from].filter((part) => part !== undefined).join(' ')
+  const start = [server, step, from].filter((part) => part !== undefined).join(' ')
+  const subject = [start, ...later].join(', then ')
   return abbreviate(fields.length === 0 ? subject : `${subject}: ${fields.join(' ')}`, 160)
 }
 

@@ -10,9 +10,12 @@ import {
 import { ETCD_NOTE } from '../trace/EtcdHeader.ts'
 import {
   gapsOf,
+  locationOf,
   notesByKind,
   type ReportedRun,
+  sectionsOf,
   showCheckedRun,
+  showInferredOptions,
   showVerdictCounts,
 } from './Check.ts'
 import { showAcceptForAll } from './Deviations.ts'
@@ -100,21 +103,55 @@ const showToleratedDeviations = (runs: readonly ReportedRun[]): readonly string[
 const hasFindings = ({ verdict, safety, progress }: ReportedRun): boolean =>
   verdict !== 'passed' || safety.violations.length > 0 || progress.warnings.length > 0
 
+/** Returns a key that is equal for runs with the same findings and the same advice. */
+const findingsKey = (run: ReportedRun): string =>
+  JSON.stringify([
+    run.safety.violations.map(({ rule, assumptions }) => [rule, assumptions]),
+    run.conformance?.conformance,
+    run.conformance?.deviations
+      .filter((each) => failsRun(each, run.policy.strict))
+      .map(({ acceptAs }) => acceptAs),
+    run.policy.waive,
+    run.loggingMistake,
+  ])
+
+/** Returns the failed runs whose full report would add nothing to that of an earlier run. */
+const findRepeats = (runs: readonly ReportedRun[]): ReadonlySet<ReportedRun> => {
+  const seen = new Set<string>()
+  const repeats = new Set<ReportedRun>()
+  for (const run of runs.filter(({ verdict }) => verdict === 'failed')) {
+    const key = findingsKey(run)
+    const hasOwnAdvice = run.progress.warnings.length > 0 || run.undeclaredOption !== undefined
+    if (seen.has(key) && !hasOwnAdvice) repeats.add(run)
+    seen.add(key)
+  }
+  return repeats
+}
+
+const showRepeat = (run: ReportedRun): readonly string[] =>
+  mostSeriousFirst(sectionsOf(run))
+    .slice(0, 1)
+    .map((section) => `${locationOf(run, section)}: ${section.headline} (as above; see --verbose)`)
+
 /** Formats the runs with findings, most serious first, and then counts all runs. */
 const showRuns = (runs: readonly ReportedRun[], unusable: number, verbose: boolean) => {
   const isShown = (run: ReportedRun): boolean => verbose || hasFindings(run)
+  const repeats = findRepeats(verbose ? [] : runs)
   const verdicts = [
     ...runs.map(({ verdict }) => verdict),
     ...Array.from({ length: unusable }, () => 'unusable' as const),
   ]
   return [
     ...mostSeriousFirst(runs.filter(isShown)).flatMap((run) =>
-      showCheckedRun(run, verbose, { omitsGaps: true }),
+      repeats.has(run) ? showRepeat(run) : showCheckedRun(run, verbose, { isInSuite: true }),
     ),
     ...showAcceptForAll(runs),
     `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}`,
     ...showToleratedDeviations(runs),
-    ...titled('Notes:', showOtherNotes(runs, isShown)),
+    ...titled('Notes:', [
+      ...showOnce(runs.map(showInferredOptions), verbose ? Infinity : MAX_NOTES_PER_KIND),
+      ...showOtherNotes(runs, (run) => isShown(run) && !repeats.has(run)),
+    ]),
   ]
 }
 
@@ -142,11 +179,15 @@ const showFullReach = (
   return showReach(showReachedSituations(situations), [
     ...showFaults(missed, verbose ? [] : families),
     ...showOmissions(runs, situations, missed),
-    ...labeled('safety rules', ...wrapList(rules)),
-    ...labeled(
-      'conformance',
-      isSafetyOnly ? 'omit --safety-only, which can miss a bug even in a reached situation' : '',
+    ...titled(
+      '  No run exercised these safety rules:',
+      wrapList(rules).map((line) => `    ${line}`),
     ),
+    ...(isSafetyOnly
+      ? [
+          '  To check conformance, omit --safety-only, which can miss a bug even in a reached situation.',
+        ]
+      : []),
   ])
 }
 

@@ -59,6 +59,13 @@ const isOneEditAway = (a: string, b: string): boolean => {
   )
 }
 
+/** Returns the name that `wrong` misspells, ignoring case, hyphens, and underscores. */
+export const findIntendedName = (wrong: string, names: readonly string[]): string | undefined => {
+  const plain = (name: string): string => name.toLowerCase().replace(/[-_ ]/g, '')
+  const given = plain(wrong)
+  return names.find((name) => plain(name) === given || isOneEditAway(plain(name), given))
+}
+
 const suggestion = (wrong: unknown, expected: string): string => {
   if (typeof wrong !== 'string' || !expected.startsWith('one of ')) return ''
   const meant = (expected.match(/\w+/g) ?? []).find(

@@ -84,15 +84,15 @@ export const writeReports = async (
   results: readonly RunOutcome[],
   { coverage, unmet }: SuiteReport,
 ): Promise<readonly Problem[]> => {
-  const outcomes = [
-    ...results.map((result) => outcomeOfResult(result, verbose)),
-    ...(unmet === undefined ? [] : [unmet.outcome]),
-  ]
+  const outcomes = results.map((result) => outcomeOfResult(result, verbose))
   return RA.lefts([
-    await reportToGitHub(io, outcomes, coverage),
+    await reportToGitHub(io, outcomes, coverage, unmet?.outcome),
     junit === undefined
       ? E.right(undefined)
-      : await io.writeText(junit, junitOf('raft-conformance', outcomes)),
+      : await io.writeText(
+          junit,
+          junitOf('raft-conformance', outcomes.concat(unmet?.outcome ?? [])),
+        ),
     html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, results),
   ])
 }

@@ -26,16 +26,19 @@ export const reportToGitHub = async (
   io: Io,
   outcomes: readonly TraceOutcome[],
   coverage: readonly string[],
+  unmet: TraceOutcome | undefined,
 ): Promise<E.Either<Problem, void>> => {
   if (!isInGitHubActions(io)) return E.right(undefined)
   const pathOf = (file: string) => pathInRepository(io, file)
-  const annotations = outcomes.map(
-    (outcome) =>
-      annotationOf(outcome, pathOf(outcome.file)) + progressAnnotationsOf(outcome, pathOf),
-  )
+  const annotations = outcomes
+    .concat(unmet ?? [])
+    .map(
+      (outcome) =>
+        annotationOf(outcome, pathOf(outcome.file)) + progressAnnotationsOf(outcome, pathOf),
+    )
   io.control(annotations.join(''))
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
     ? E.right(undefined)
-    : io.appendText(summary, summaryOf(outcomes, coverage))
+    : io.appendText(summary, summaryOf(outcomes, coverage, unmet))
 }

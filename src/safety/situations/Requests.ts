@@ -54,6 +54,7 @@ const recognizeVoteRequest: RequestRecognizer = ({ monitor, logOwner, count }, s
   const mayVote =
     knownLess(before.currentTerm, m.term) || equal(before.votedFor, null, 'state.votedFor')
   const isOlder = less(m.lastLogTerm, lastTerm, 'state.lastLogTerm')
+  // An equal length would not expose a voter that grants if the log is newer or strictly longer.
   const isLonger = less(length, m.lastLogIndex, 'state.lastLogIndex')
   const isShorter = all(
     equal(m.lastLogTerm, lastTerm, 'state.lastLogTerm'),

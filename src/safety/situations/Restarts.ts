@@ -9,22 +9,39 @@ import { less, not, type Recognizer, type RecognizerContext } from './Recognizer
 
 type Change = 'vote' | 'campaign' | 'term' | 'entries' | 'command' | 'other'
 
-/** Returns the step's change to the persistent state, or undefined if it shows none. */
-const changeIn = (step: MonitoredStep): Change | undefined => {
-  const { before, state, server, lengthBefore, leaderTerm, minTerm, term } = step
+/** Returns true if a follower may have stepped down or truncated its log before it appended. */
+const mayDoMoreThanAppend = ({
+  before,
+  message,
+  lengthBefore,
+  ownerBefore,
+  term,
+}: MonitoredStep): boolean =>
+  before.role === 'Candidate' ||
+  (knownLess(message?.prevLogIndex, lengthBefore) && ownerBefore !== term)
+
+/**
+ * Returns the step's change to the persistent state, or undefined if it shows none. Two changes in one
+ * step test neither. For example, the write of a new term may include a vote that is otherwise not saved.
+ */
+const changeIn = (step: MonitoredStep, followsUpdateTerm: boolean): Change | undefined => {
+  const { before, state, server, message, lengthBefore, leaderTerm, minTerm, term } = step
   const isNewTerm = knownLess(minTerm, term)
-  if (knownLess(lengthBefore, server.logLength)) {
-    if (leaderTerm !== undefined) return before.role === 'Leader' ? 'command' : 'other'
-    // The write of a new term may include the entries.
-    return isNewTerm ? 'other' : 'entries'
-  }
+  const writesTerm = isNewTerm || followsUpdateTerm
   if (
+    message?.type === 'InstallSnapshotRequest' ||
     knownLess(server.logLength, lengthBefore) ||
     knownLess(before.snapshot?.lastIncludedIndex, state.snapshot?.lastIncludedIndex)
   )
     return 'other'
-  if (typeof state.votedFor === 'string' && (isNewTerm || before.votedFor === null))
-    return state.votedFor === server.id ? 'campaign' : 'vote'
+  if (knownLess(lengthBefore, server.logLength)) {
+    if (leaderTerm !== undefined) return before.role === 'Leader' ? 'command' : 'other'
+    return writesTerm || mayDoMoreThanAppend(step) ? 'other' : 'entries'
+  }
+  if (typeof state.votedFor === 'string' && (isNewTerm || before.votedFor === null)) {
+    if (state.votedFor === server.id) return 'campaign'
+    return writesTerm ? 'other' : 'vote'
+  }
   if (!isNewTerm) return undefined
   return state.votedFor === null ? 'term' : 'other'
 }
@@ -55,12 +72,16 @@ const recognizeRestart = (
 
 export const createRestartRecognizer = (context: RecognizerContext): Recognizer => {
   let last: Change = 'other'
+  // A handler may log UpdateTerm on a line of its own, and still write only once.
+  let followsUpdateTerm = false
   return (step) => {
-    const { line, restarts } = step
+    const { line, restarts, actions } = step
     if (line.interrupted === true) context.count('crash-during-step')
     else if (restarts && line.diskLost !== true) recognizeRestart(context, step, last)
     // The handler for AppendEntries may save the term and the vote even if nothing has changed.
     if (last !== 'entries' && mayReceiveEntries(step)) last = 'other'
-    last = restarts || line.interrupted === true ? 'other' : (changeIn(step) ?? last)
+    last =
+      restarts || line.interrupted === true ? 'other' : (changeIn(step, followsUpdateTerm) ?? last)
+    followsUpdateTerm = actions.length === 1 && actions[0] === 'UpdateTerm'
   }
 }

@@ -13,7 +13,8 @@ export const SITUATION_FAULTS = {
   'candidate-loses': 'time out two servers at once, and let one win',
   'duplicate-vote': 'duplicate vote responses, with four or more servers',
   'stale-vote': 'delay a vote until its candidate has timed out again',
-  'restart-after-vote': 'crash a voter before it hears from the winner',
+  'restart-after-vote':
+    'crash a voter just after it denies one candidate and grants another in that term',
   'restart-after-campaign': 'crash a candidate',
   'restart-after-new-term': 'crash a server just after it adopts a term without voting',
   'restart-after-append': 'crash a follower after it stores entries',

@@ -14,8 +14,9 @@ const caseOf = (path: string): string => readFileSync(`test/check/cases/${path}.
 
 const calm = caseOf('pass-without-reach/run')
 const RESTARTED = [
-  ...RUNS.conforming,
-  { server: 's2', action: 'Restart', state: { currentTerm: 1, votedFor: 's1' } },
+  { server: 's1', action: 'Timeout', state: { currentTerm: 1, role: 'Candidate', votedFor: 's1' } },
+  ...RUNS.conforming.slice(1, 2),
+  { server: 's1', action: 'Restart', state: { currentTerm: 1, votedFor: 's1' } },
 ]
 
 test('a small pass counts the situations that it did not reach, and gives two examples', async (t) => {
@@ -128,7 +129,7 @@ test('a suite still shows a waived violation', async (t) => {
 })
 
 test('one run that reaches a required situation is enough', async (t) => {
-  const require = ['restart-after-vote']
+  const require = ['restart-after-campaign']
   for (const [files, code, verdict] of [
     [{ a: calm, b: calm }, 3, 'inconclusive'],
     [{ a: calm, b: traceOf(RESTARTED) }, 0, 'passed'],
@@ -161,6 +162,47 @@ test('every report shows an unmet requirement', async (t) => {
   )
   t.regex(
     String(files.get('job.md')),
-    /no run fully tested stale-vote[^]*\nNot reached:\n {2}shorter-log/,
+    /traces: 1 passed; `--require` was not met\n[^]*no run fully tested stale-vote[^]*\nNot reached:\n {2}shorter-log/,
   )
+})
+
+test('a suite shows each finding in full once', async (t) => {
+  const lost = traceOf(RUNS.lostVote, { options: undefined })
+  const files = { a: lost, b: lost, c: traceOf(RUNS.unexplained) }
+  const { stdout } = await checkFiles(files)
+  t.regex(stdout, /\nb:5: safety: violates VoteRetention \(as above.*\nc:.*\n {2}/)
+  t.regex(stdout, /No run exercised these safety rules:\n {4}\w/)
+  t.notRegex((await checkFiles(files, '--verbose')).stdout, /as above/)
+})
+
+test('a suite states inferred options once', async (t) => {
+  const preVote = { server: 's3', action: 'BecomePreCandidate' }
+  const a = traceOf([...RUNS.lostVote, preVote], { options: undefined })
+  t.is((await checkFiles({ a, b: a })).stdout.match(/were inferred/g)?.length, 1)
+})
+
+test('evidence names every action of a line', async (t) => {
+  const crash = {
+    server: 's2',
+    actions: ['Timeout', 'Restart'],
+    interrupted: true,
+    state: { currentTerm: 1, votedFor: null },
+  }
+  t.regex(
+    (await checkText(traceOf([...RUNS.conforming, crash]))).stdout,
+    /line 5: s2 Timeout, then Restart: /,
+  )
+})
+
+test('a misspelled name gets a suggestion', async (t) => {
+  t.regex((await checkText(calm, '--require=Stale_votes')).stderr, /meant stale-vote\./)
+  t.regex((await checkText(calm, '--waive=vote-retention')).stderr, /meant VoteRetention\./)
+})
+
+test('a pipe in a directory is rejected', async (t) => {
+  const { io, stderr } = specIo({})
+  const isDirectory = (path: string) => Promise.resolve(path === 'runs')
+  const listDirectory = () => Promise.resolve(E.right(['a.ndjson']))
+  t.is(await main(['check', 'runs'], { ...io, isDirectory, listDirectory }), 2)
+  t.regex(stderr(), /runs\/a\.ndjson: expected a regular file/)
 })

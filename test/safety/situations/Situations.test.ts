@@ -35,6 +35,7 @@ test('a vote request counts only if a single check denies it', (t) => {
   const voter = (votedFor: string | null) => follower('s2', 3, [2], { votedFor })
   t.deepEqual(reachedBy(...receiving(voter(null), outdated)), ['longer-older-log'])
   t.deepEqual(reachedBy(...receiving(voter(null), { ...outdated, term: 2 })), [])
+  t.deepEqual(reachedBy(...receiving(voter(null), { ...outdated, lastLogIndex: 1 })), [])
   t.deepEqual(reachedBy(...receiving(voter('s3'), outdated)), [])
   t.deepEqual(reachedBy(...receiving(voter('s3'), { ...outdated, lastLogTerm: 2 })), [
     'second-candidate',
@@ -57,14 +58,27 @@ test('a restart tests only the last change before it', (t) => {
   const voter = (log: readonly number[]) => follower('s2', 1, log, { votedFor: 's1' })
   const vote = grantVote(voter([]), 's1')
   const restart = (log: readonly number[]): TraceLine => ({ ...voter(log), action: 'Restart' })
-  t.deepEqual(reachedBy(vote, restart([])), ['restart-after-vote'])
-  t.deepEqual(reachedBy(vote, acknowledge(voter([]), []), restart([])), [])
+  const adopt = follower('s2', 1, [], { votedFor: null })
+  t.deepEqual(reachedBy(adopt, vote, restart([])), ['restart-after-vote'])
+  t.deepEqual(reachedBy(vote, restart([])), [])
+  t.deepEqual(reachedBy({ ...adopt, action: 'UpdateTerm' }, vote, restart([])), [])
+  t.deepEqual(
+    reachedBy(vote, { ...voter([1]), action: 'HandleInstallSnapshotRequest' }, restart([1])),
+    [],
+  )
+  t.false(
+    reachedBy(candidate('s2', 1, []), acknowledge(voter([1]), [1]), restart([1])).includes(
+      'restart-after-append',
+    ),
+  )
+  t.deepEqual(reachedBy(adopt, vote, acknowledge(voter([]), []), restart([])), [])
   t.deepEqual(reachedBy(vote, acknowledge(voter([1]), [1]), restart([1])), ['restart-after-append'])
-  t.deepEqual(reachedBy(vote, { ...restart([]), diskLost: true }), [])
+  t.deepEqual(reachedBy(adopt, vote, { ...restart([]), diskLost: true }), [])
   t.deepEqual(reachedBy({ ...vote, interrupted: true }, restart([])), ['crash-during-step'])
   t.is(
-    monitorLines([vote, restart([])], { mayLoseLines: true }).situations['restart-after-vote']
-      .steps,
+    monitorLines([adopt, vote, restart([])], { mayLoseLines: true }).situations[
+      'restart-after-vote'
+    ].steps,
     0,
   )
 })

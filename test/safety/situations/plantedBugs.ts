@@ -25,7 +25,10 @@ const createServer = (id: string, ids: readonly string[], bug: Situation | undef
     ...fields,
   })
 
-  const vote = ({ source = '', term, lastLogIndex = 0, lastLogTerm = 0 }: ObservedMessage) => {
+  const vote = (
+    { source = '', term, lastLogIndex = 0, lastLogTerm = 0 }: ObservedMessage,
+    isNewTerm: boolean,
+  ) => {
     const isLongEnough = lastLogIndex >= log.length || bug === 'shorter-log'
     const isUpToDate =
       lastLogTerm > termAt(log.length) ||
@@ -35,7 +38,8 @@ const createServer = (id: string, ids: readonly string[], bug: Situation | undef
     const voteGranted = term === currentTerm && isFree && isUpToDate
     if (voteGranted) {
       votedFor = source
-      saveUnless('restart-after-vote')
+      if (isNewTerm) disk = { currentTerm, votedFor, log }
+      else saveUnless('restart-after-vote')
     }
     return [to(source, { type: 'RequestVoteResponse', voteGranted })]
   }
@@ -118,12 +122,13 @@ const createServer = (id: string, ids: readonly string[], bug: Situation | undef
     receive: (message: ObservedMessage) => {
       const { type, term = 0 } = message
       const ignoresTerm = bug === 'higher-term-response' && type === 'AppendEntriesResponse'
-      if (term > currentTerm && !ignoresTerm) {
+      const isNewTerm = term > currentTerm
+      if (isNewTerm && !ignoresTerm) {
         ;[currentTerm, votedFor, role] = [term, null, 'Follower']
         saveUnless('restart-after-new-term')
       }
       const input = { message, ...(type && { action: `Handle${type}` as const }) }
-      if (type === 'RequestVoteRequest') return line(input, vote(message))
+      if (type === 'RequestVoteRequest') return line(input, vote(message, isNewTerm))
       if (type === 'AppendEntriesRequest') return line(input, append(message))
       if (type === 'RequestVoteResponse') countVote(message)
       else countReplica(message)
