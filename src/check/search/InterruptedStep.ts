@@ -59,9 +59,18 @@ const emptyPaths = ({ context, line }: RestartSearch, states: readonly State[]) 
 
 const suspicions = ({ deviations }: SearchNode): number => deviations.filter(isSuspicious).length
 
+const skipsStep = ({ actions }: SearchNode): number => Number(actions.length === 0)
+
+/**
+ * Sorts paths by preference. A step that writes nothing, such as a rejection, ends in the same state as
+ * no step at all. Taking the step comes first, because its unlogged response may still arrive.
+ */
 const mildestFirst = (paths: readonly SearchNode[]): readonly SearchNode[] =>
   paths.toSorted(
-    (a, b) => suspicions(a) - suspicions(b) || a.deviations.length - b.deviations.length,
+    (a, b) =>
+      suspicions(a) - suspicions(b) ||
+      skipsStep(a) - skipsStep(b) ||
+      a.deviations.length - b.deviations.length,
   )
 
 /** Extends each path with a Restart that leads to the line's state. */

@@ -234,6 +234,22 @@ for (const { before, message, response, written } of UNLOGGED_RESPONSES)
     t.regex((await failuresAfter(lost)).join(), /(never-sent|message-unusual) at/)
   })
 
+test('an unlogged response that needs no write can arrive after a crash', async (t) => {
+  // The request has a benign deviation: its leaderCommit is lower than the leader's commitIndex.
+  const message = append('s2', [2, 1], [], 1)
+  const state = { currentTerm: 2, votedFor: 's2', log: TWO_ENTRIES }
+  const run = await checkedRunOf([
+    HEADER,
+    ...COMMITTED,
+    { server: 's1', action: 'AppendEntries' },
+    act('s2', 'Timeout'),
+    { server: 's2', action: 'Restart', message, interrupted: true, state },
+    receive({ ...accepted(message, 0), term: 2, success: false }),
+  ])
+  t.is(run.conformance?.stop, undefined)
+  t.deepEqual(failuresOf(run), [])
+})
+
 test('a later line may reveal a partial write that the restart does not show', async (t) => {
   for (const lines of formsOf(STORING.step, {})) {
     const later = act('s3', 'Timeout', { lastLogIndex: 1 })
