@@ -9,6 +9,7 @@ import type { MessageType } from '../../trace/Variables.ts'
 import type { CheckedLine } from '../Checker.ts'
 import type { CoverageReport } from '../observed/Coverage.ts'
 import { LOG_FIELDS } from '../observed/Observation.ts'
+import { termOfEntry } from '../observed/ServerView.ts'
 import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Obstacle } from './obstacles.ts'
@@ -68,6 +69,13 @@ const omitsAcknowledgments = ({ neverLogs, histories }: Evidence): boolean =>
 const omitsLog = ({ neverLogs }: Evidence): boolean =>
   LOG_FIELDS.every((field) => neverLogs(`state.${field}`))
 
+/** Returns true if the log ends with an entry that it did not have, which truncation alone cannot cause. */
+const endsWithNewEntry = ({ line: { state = {} }, before }: Evidence): boolean => {
+  const { lastLogIndex, lastLogTerm } = state
+  if (lastLogIndex === undefined || lastLogTerm === undefined) return false
+  return before().every((view) => termOfEntry(view, lastLogIndex) !== lastLogTerm)
+}
+
 const WRONG_REQUEST = [/^AppendEntriesRequest\.(?!term-)/]
 
 const WRONG_VOTE = [/^(campaigned|stepped-down)-without-cause$/, /^PreVoteResponse\./]
@@ -100,6 +108,13 @@ const inMessage = (
 const OMISSIONS: readonly Omission[] = [
   inMessage('AppendEntriesRequest', 'prevLogIndex', WRONG_ENTRIES),
   inMessage('AppendEntriesRequest', 'entries', WRONG_ENTRIES),
+  {
+    // A short batch of entries can replace a longer, conflicting suffix.
+    remedy: '"entries" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      messageOmits(evidence, 'AppendEntriesRequest', 'entries') && endsWithNewEntry(evidence),
+    causes: [/^HandleAppendEntriesRequest\.log-(shorter|lower)$/],
+  },
   inMessage('AppendEntriesRequest', 'leaderCommit', WRONG_FOLLOWER_COMMIT),
   inMessage('AppendEntriesRequest', 'term', WRONG_REQUEST),
   {
@@ -213,6 +228,7 @@ const BASIC_FIELDS = ['currentTerm', 'votedFor', 'role', 'lastLogIndex', 'lastLo
 const LOCAL_DEVIATIONS = [
   /\.(disabled-by-role|currentTerm-lower)$/,
   /^(Restart|Timeout)\.(currentTerm|votedFor)-/,
+  /^Timeout\.log-(longer|shorter)$/,
 ]
 
 /** These are local too, but only on the sender's line. */

@@ -1,6 +1,14 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
+import {
+  ANNOUNCED,
+  append,
+  elect,
+  propose,
+  receive,
+  voteRequest,
+} from '../principles/traceLines.ts'
 import { checkedRunOf, failuresOf } from '../testTraces.ts'
 import { fromMessages, readLines, REMOVALS } from './removals.ts'
 
@@ -92,6 +100,10 @@ const stateOfB = committed[6]?.state
 
 for (const [bug, line] of Object.entries({
   'accepts a command': { action: 'ClientRequest', state: { ...stateOfB, lastLogIndex: 2 } },
+  'gains an entry in a timeout': {
+    action: 'Timeout',
+    state: { ...stateOfB, currentTerm: 2, role: 'Candidate', votedFor: 'b', lastLogIndex: 2 },
+  },
   'overstates its log': {
     action: 'Timeout',
     state: { ...stateOfB, currentTerm: 2, role: 'Candidate', votedFor: 'b' },
@@ -141,4 +153,23 @@ test('a field that only the sender logs is not omitted', async (t) => {
     { ...last, state: { ...last?.state, commitIndex: 1 } },
   ])
   t.deepEqual(failuresOf(run), ['commit-index-unverified at 10'])
+})
+
+test('omitted entries can have replaced a longer, conflicting suffix', async (t) => {
+  const request = { ...append('s1', [2, 1]), source: 's2', term: 2 }
+  const trace = REMOVALS.entries([
+    { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], order: 'causal' },
+    ...ANNOUNCED,
+    propose('s1'),
+    { ...propose('s1'), state: { lastLogIndex: 4 } },
+    ...elect(voteRequest('s2', 's3', 2, [2, 1]), { commitIndex: 2, lastLogIndex: 2 }),
+    { ...propose('s2'), state: { lastLogIndex: 3 } },
+    { server: 's2', action: 'AppendEntries' },
+    { ...propose('s2'), state: { lastLogIndex: 4 } },
+    { server: 's2', action: 'Restart' },
+    receive(request, [], { lastLogIndex: 3, lastLogTerm: 2 }),
+  ])
+  const run = await checkedRunOf(REMOVALS.sent(trace))
+  t.is(run.verdict, 'inconclusive')
+  t.regex(run.conformance?.stop?.reason ?? '', /log-shorter/)
 })
