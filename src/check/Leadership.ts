@@ -128,6 +128,14 @@ const canCommunicate = ({ reachability }: ClusterKnowledge, a: ServerId, b: Serv
 
 const viewsIn = ({ electionViews }: ClusterKnowledge, id: ServerId) => electionViews.get(id) ?? []
 
+const seenVotesOf = (cluster: ClusterKnowledge, candidate: ServerId, voter: ServerId) => {
+  const seen = cluster.seenVotes(candidate, voter)
+  if (seen?.isPreVote !== true || cluster.unknown.includes(voter)) return seen
+  // Some voters deny a pre-vote with the term that it proposes, although they are not in that term.
+  const isEcho = viewsIn(cluster, voter).every(({ currentTerm }) => currentTerm < (seen.term ?? 0))
+  return isEcho ? { ...seen, isTermIgnored: false } : seen
+}
+
 /** A few denials are normal after a split vote. With more, the trace contradicts a predicted grant. */
 const MAX_USUAL_DENIALS = 3
 
@@ -139,12 +147,9 @@ const predictVote = (
 ): PredictedVote => {
   const [own, others] = [viewsIn(cluster, candidate), viewsIn(cluster, server)]
   const { isLoyal, unknown } = cluster
-  const seen = cluster.seenVotes(candidate, server)
+  const seen = seenVotesOf(cluster, candidate, server)
   const isBehind = own.every(({ currentTerm }) => currentTerm < (seen?.term ?? 0))
-  // Some voters deny a pre-vote with the term that it proposes, although they are not in that term.
-  const isEcho =
-    !unknown.includes(server) && others.every(({ currentTerm }) => currentTerm < (seen?.term ?? 0))
-  if (seen?.isTermIgnored === true && seen.isPreVote && isBehind && !isEcho)
+  if (seen?.isTermIgnored === true && seen.isPreVote && isBehind)
     return { server, answer: 'no', why: 'TermIsHigher' }
   if (unknown.includes(candidate) || unknown.includes(server)) return { server, answer: 'unknown' }
   if (!canCommunicate(cluster, candidate, server))
@@ -313,7 +318,7 @@ const statusOf = (
     refusedBy: cluster.servers.filter(
       (id) => refused.get(id)?.from === server && refused.get(id)?.term === view.currentTerm,
     ),
-    seenVotes: cluster.servers.flatMap((voter) => cluster.seenVotes(server, voter) ?? []),
+    seenVotes: cluster.servers.flatMap((voter) => seenVotesOf(cluster, server, voter) ?? []),
     ...predictElection(cluster, server),
   }
 }

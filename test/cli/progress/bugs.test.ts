@@ -97,5 +97,5 @@ test('a denial that repeats the proposed term does not put the voter in a higher
   })
   await main(['progress', 'run.ndjson'], io)
   t.regex(stdout(), /s2 denied s1's last pre-vote in term 1/)
-  t.notRegex(stdout(), /so low a term/)
+  t.notRegex(stdout(), /so low a term|did not adopt/)
 })
