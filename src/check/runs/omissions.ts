@@ -202,6 +202,23 @@ const OMISSIONS: readonly Omission[] = [
       receivedBy(line)?.type === 'PreVoteResponse' && neverLogs('sent.type'),
     causes: [/^message-unusual$/, /^PreVoteResponse\./],
   },
+  {
+    // Neither does a vote that a server denies in its old term because it still trusts its leader.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) => line.message?.voteGranted === false && neverLogs('sent.type'),
+    causes: [/^message-unusual$/],
+  },
+  {
+    // A busy follower may reject a valid request. Without the rejection, it seems to drop the entries.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) =>
+      receivedBy(line)?.type === 'AppendEntriesRequest' &&
+      line.sent === undefined &&
+      neverLogs('sent.type') &&
+      line.message?.term === line.state?.currentTerm &&
+      line.state?.role === 'Follower',
+    causes: [/^message-ignored$/],
+  },
 ]
 
 const mayRestart = (line: TraceLine): boolean =>

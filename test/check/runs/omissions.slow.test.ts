@@ -15,9 +15,8 @@ const FILES = ['traces/deviations', 'traces/monitor/safe', 'test/check/principle
 
 const MAX_LINES = 30
 
-/** These look just like common bugs, such as a follower that ignores entries or a commit without a quorum. */
+/** These look just like common bugs, such as a log that shrinks or a commit without a quorum. */
 const EXCEPTIONS = [
-  'busy-follower without sent',
   'crash-after-truncation without action',
   'digest-never-compared without sent',
   'response-after-write without sent',
