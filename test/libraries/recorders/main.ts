@@ -43,7 +43,7 @@ const directoryOf = ({ name }: RecordedCluster, run: number | string): string =>
 const findProblems = (cluster: RecordedCluster, outputs: readonly CheckOutput[]): string[] => {
   const { bug, scenarios = {} } = cluster
   const isIn = (run: number | string) => (output: CheckOutput) =>
-    output.file.includes(directoryOf(cluster, run) + sep)
+    (output.file + sep).includes(directoryOf(cluster, run) + sep)
   const violating = Object.entries(scenarios).filter(([, { violates }]) => violates !== undefined)
   const missed = violating
     .filter(

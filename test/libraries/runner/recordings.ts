@@ -39,7 +39,9 @@ export const checkRecordings = async (
   if (runs.length === 0) return ['no passing run was recorded']
   const failed = (await checkFiles(runs.flat(), accept)).filter((it) => it.verdict === 'failed')
   // A bug in the library can look like a missing line, so only passing runs are audited.
-  const passed = runs.filter(([first = '']) => !failed.some(({ file }) => file.includes(first)))
+  const passed = runs.filter(
+    ([first = '']) => !failed.some(({ file }) => file === first || file === dirname(first)),
+  )
   return [
     ...failed
       .filter((output) => !showsKnownBug(library, output))
