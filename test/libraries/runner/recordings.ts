@@ -1,5 +1,6 @@
 /** Checks the traces that a library's recorder writes while its adapter runs. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
 import { showsKnownBug } from './attribution.ts'
