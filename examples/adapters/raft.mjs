@@ -38,6 +38,9 @@ const follower = (s) => ({
   matchIndex: fillWith(s.peers, 0),
 })
 
+/** Stands in for choosing a new random deadline. The adapter reports and clears the flag. */
+const resetTimer = (s) => ({ ...s, electionTimerReset: true })
+
 const termAt = ({ log }, index) => (index === 0 ? 0 : log[index - 1].term)
 const isMajority = ({ peers }, count) => 2 * count > peers.length + 1
 const message = (s, type, dest, fields) => ({
@@ -51,7 +54,7 @@ const message = (s, type, dest, fields) => ({
 /** Starts an election for the next term (§5.2). */
 const timeout = (s) =>
   leadIfElected({
-    ...follower(s),
+    ...resetTimer(follower(s)),
     role: 'Candidate',
     currentTerm: s.currentTerm + 1,
     votedFor: s.name,
@@ -87,7 +90,7 @@ const handlers = {
         : m.lastLogTerm > last
     const canVote = s.votedFor === null || s.votedFor === m.source
     const voteGranted = m.term === s.currentTerm && upToDate && canVote
-    const after = voteGranted ? { ...s, votedFor: m.source } : s
+    const after = voteGranted ? resetTimer({ ...s, votedFor: m.source }) : s
     return [after, message(after, 'RequestVoteResponse', m.source, { voteGranted })]
   },
   RequestVoteResponse: (s, m) => {
@@ -100,7 +103,7 @@ const handlers = {
       message(after, 'AppendEntriesResponse', m.source, { success, matchIndex }),
     ]
     if (m.term < s.currentTerm) return respond(s, false, 0)
-    const asFollower = follower(s)
+    const asFollower = resetTimer(follower(s))
     if (m.prevLogIndex > s.log.length || termAt(s, m.prevLogIndex) !== m.prevLogTerm)
       return respond(asFollower, false, 0)
     const lastNew = m.prevLogIndex + m.entries.length
@@ -124,7 +127,8 @@ const handlers = {
 const receive = (s, m) => {
   const hasHigherTerm = m.term > s.currentTerm
   const current = hasHigherTerm ? { ...follower(s), currentTerm: m.term, votedFor: null } : s
-  return handlers[m.type](current, m)
+  const stepsDown = hasHigherTerm && s.role === 'Leader'
+  return handlers[m.type](stepsDown ? resetTimer(current) : current, m)
 }
 
 // Request builders. The sender for peer j calls one on a RequestVote or AppendEntries event.
@@ -147,7 +151,7 @@ const appendEntries = (s, j, n) => {
 
 const restart = (s) => {
   const votedFor = BUG === 'VoteNotOnDisk' ? null : s.votedFor
-  return follower({ ...s, ...volatile, votedFor })
+  return resetTimer(follower({ ...s, ...volatile, votedFor }))
 }
 
 // The adapter. The rest of this file connects the implementation to `raft-conformance fuzz`.
@@ -199,11 +203,11 @@ const stateOf = (s) => ({
 const respond = ({ init, event }) => {
   settings = init ?? settings
   if (event === undefined) return initialize()
-  const result = handleEvent(cluster.get(event.server), event)
+  const result = handleEvent({ ...cluster.get(event.server), electionTimerReset: false }, event)
   if (result === undefined) return { refused: `${event.action} is not implemented` }
   const [after, ...sent] = result
   cluster.set(event.server, after)
-  return { state: stateOf(after), sent }
+  return { state: stateOf(after), sent, electionTimerReset: after.electionTimerReset }
 }
 
 for await (const line of createInterface({ input: process.stdin }))

@@ -37,6 +37,11 @@ class Server:
         self.commit_index = 0
         self.last_applied = 0
         self.become_follower()
+        self.reset_election_timer()
+
+    def reset_election_timer(self):
+        """Stands in for choosing a new random deadline. The adapter reports and clears the flag."""
+        self.timer_was_reset = True
 
     def become_follower(self):
         self.role = "Follower"
@@ -55,6 +60,7 @@ class Server:
         self.current_term += 1
         self.voted_for = self.name
         self.votes = {self.name}
+        self.reset_election_timer()
         return self.lead_if_elected() or [self.request_vote(peer) for peer in self.peers]
 
     def client_request(self, command):
@@ -67,6 +73,8 @@ class Server:
 
     def receive(self, m):
         if m["term"] > self.current_term:
+            if self.role == "Leader":
+                self.reset_election_timer()
             self.current_term = m["term"]
             self.voted_for = None
             self.become_follower()
@@ -93,6 +101,7 @@ class Server:
         grant = m["term"] == self.current_term and up_to_date and can_vote
         if grant:
             self.voted_for = m["source"]
+            self.reset_election_timer()
         return [self.message("RequestVoteResponse", m["source"], voteGranted=grant)]
 
     def handle_vote_response(self, m):
@@ -127,6 +136,7 @@ class Server:
         current = m["term"] == self.current_term
         if current:
             self.become_follower()
+            self.reset_election_timer()
         log_matches = previous <= len(self.log) and self.term_at(previous) == m["prevLogTerm"]
         success = current and log_matches
         last_new = previous + len(entries)
@@ -214,8 +224,13 @@ def main():
         request = json.loads(line)
         if "event" in request:
             server = cluster[request["event"]["server"]]
+            server.timer_was_reset = False
             sent = handle_event(server, request["event"])
-            response = {"state": state_of(server), "sent": sent}
+            response = {
+                "state": state_of(server),
+                "sent": sent,
+                "electionTimerReset": server.timer_was_reset,
+            }
             if sent is None:
                 response = {"refused": f"{request['event']['action']} is not implemented"}
         else:

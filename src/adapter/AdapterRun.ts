@@ -24,6 +24,7 @@ import type { AdapterClient, AdapterFailure, AdapterResult } from './Client.ts'
 import type { RunFailure } from './Failure.ts'
 import { recover } from './Recovery.ts'
 import type { Inputs, Schedule } from './Schedule.ts'
+import { acceptedInTrace, type JudgedReset } from './TimerResets.ts'
 import { headerOf } from './Transcript.ts'
 
 /** Everything that the runs of one implementation share. */
@@ -53,6 +54,8 @@ export interface RunResult {
   readonly failure?: RunFailure | undefined
   /** The keys of the known findings that the run continued after. */
   readonly tolerated: readonly string[]
+  /** The outcomes of comparing `electionTimerReset`. Absent if the run was not checked. */
+  readonly resets?: readonly JudgedReset[]
   /** Absent if the run was not checked, for example because the process crashed in `init`. */
   readonly results?: { readonly safety: SafetyResult; readonly conformance?: ConformanceResult }
 }
@@ -102,7 +105,7 @@ const headerFor = (plan: RunPlan, ready: ReadyResponse, policy: CheckPolicy): Tr
   const header = headerOf(plan.cluster, ready)
   return {
     ...header,
-    accept: [...new Set([...(header.accept ?? []), ...accept])],
+    accept: [...new Set([...(header.accept ?? []), ...acceptedInTrace(accept)])],
     ...(waive.length > 0 && { waive }),
   }
 }
@@ -131,6 +134,7 @@ const runCluster = async (
     checked.failure ?? (end?.kind === 'recovered' || end?.kind === 'unknown' ? undefined : end)
   return E.right({
     ...checked,
+    resets: steps.resets,
     ...(failure?.kind === 'stuck' && { header: { ...checked.header, note: { scheduled } } }),
     ...{ lines: steps.lines, scheduled, skipped, failure },
     hasRecovered: end?.kind === 'recovered',

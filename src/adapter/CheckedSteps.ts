@@ -23,6 +23,7 @@ import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { failureKey, type ResponseFailure } from './Failure.ts'
 import { isCarriedOut, sideEffectsOf } from './ForbiddenRequests.ts'
 import { electionAction, reportedState, type ScheduleView, timerOf } from './Schedule.ts'
+import { createResetCheck, type JudgedReset } from './TimerResets.ts'
 import {
   createTranscript,
   findInvalidLine,
@@ -67,6 +68,8 @@ export interface CheckedSteps {
   readonly view: ScheduleView
   /** The trace so far, without its header. */
   readonly lines: readonly TraceLine[]
+  /** The outcome of each step that has an expected value for `electionTimerReset`. */
+  readonly resets: readonly JudgedReset[]
   /** Ends the trace with an input that got no response. */
   readonly addUnanswered: (input: AdapterInput) => void
   /** Checks the response to an input. Returns undefined if the run can continue. */
@@ -142,7 +145,7 @@ const createModel = (
   observed: Transcript['view'] & Pick<ScheduleView, 'hasPostponed'>,
 ) => {
   const checker = createChecker(spec, header)
-  const statuses = new Map<ServerId, ElectionView>()
+  const statuses = new Map<ServerId, readonly ElectionView[]>()
   const enabledness = (input: AdapterInput, does = observed.does, assumesApplied = false) =>
     checker.enables(proposalOf(input), {
       reportedState: reportedState(view, input.server),
@@ -152,14 +155,13 @@ const createModel = (
   const appliesItself = observed.does.has('ApplyEntry')
   const leaseOf = (server: ServerId) =>
     enabledness({ server, action: 'ServeLeaseRead' }, observed.does, appliesItself)
-  const statusOf = (server: ServerId): ElectionView => {
-    const status =
-      statuses.get(server) ??
-      checker.electionViews(server)[0] ??
-      invariantViolated(`${server} has no possible state`)
-    statuses.set(server, status)
-    return status
+  const possibleStatuses = (server: ServerId): readonly ElectionView[] => {
+    const possible = statuses.get(server) ?? checker.electionViews(server)
+    statuses.set(server, possible)
+    return possible
   }
+  const statusOf = (server: ServerId): ElectionView =>
+    possibleStatuses(server)[0] ?? invariantViolated(`${server} has no possible state`)
   const inferredLapses = createInferredLapses(statusOf)
   const isRequired = (input: AdapterInput, does = observed.does): boolean =>
     enabledness(input, does) === 'always' &&
@@ -190,6 +192,7 @@ const createModel = (
   return {
     view,
     isRequired,
+    possibleStatuses,
     advance: (line: TraceLine, number: number) => {
       inferredLapses.add(line)
       const checked = checker.advance({ line, number })
@@ -287,6 +290,7 @@ export const createCheckedSteps = (
     hasPostponed: () => hasPostponed,
   })
   const verdict = createVerdict(header, policy)
+  const resets = createResetCheck([...(ready.accept ?? []), ...(policy.accept ?? [])])
   /** The forbidden requests that were not carried out, and that no line mentions yet. */
   let withheld: readonly AdapterInput[] = []
   /** Adds a line to the trace, and returns its number. The header is line 1. */
@@ -309,26 +313,31 @@ export const createCheckedSteps = (
     if (why !== undefined) return { kind: 'invalid', why }
     return verdict.add(model.advance(line, record(line)))
   }
-  const findOmission = (server: ServerId, response: StepResponse): ResponseFailure | undefined => {
+  const omissionsOf = (server: ServerId, response: StepResponse): readonly ResponseFailure[] => {
     const timer = model.findMissingTimer(server, response)
     return [
       ...model
         .pendingActions(server, response)
         .map((action) => ({ kind: 'omitted', server, action }) as const),
       ...(timer === undefined ? [] : [{ kind: 'timer', server, timer } as const]),
-    ].find(counts)
+    ]
   }
   const checkStep = (input: AdapterInput, response: StepResponse): StepEnding | undefined => {
     const ignoresStaleTimer =
       timerOf(view, input.action) !== undefined &&
       hasNoEffect(view.latest(input.server), response) &&
       !isRequired(input)
+    const { server } = input
+    const before = model.possibleStatuses(server)
     const step = observe(input, response)
-    for (const line of ignoresStaleTimer ? [] : step) {
+    if (ignoresStaleTimer) return omissionsOf(server, response).find(counts)
+    for (const line of step) {
       const ending = checkLine(line)
       if (ending !== undefined) return ending
     }
-    return findOmission(input.server, response)
+    const mistake = resets.add({ input, response, before, after: model.possibleStatuses(server) })
+    const wrongReset = mistake === undefined ? [] : [{ kind: 'reset', server, mistake } as const]
+    return [...omissionsOf(server, response), ...wrongReset].find(counts)
   }
   const checkWithheld = (input: AdapterInput, response: EventResponse): StepEnding | undefined => {
     withheld = [...withheld, input]
@@ -341,6 +350,7 @@ export const createCheckedSteps = (
   return {
     view,
     lines,
+    resets: resets.judged,
     addUnanswered: (input) => void record(lineOf(input, view.network)),
     check: (input, response) => {
       const isWithheld = input.isForbidden === true && !isCarriedOut(view, input, response)

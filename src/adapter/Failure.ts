@@ -5,6 +5,7 @@ import type { ServerId } from '../raft/Server.ts'
 import type { AdapterTimer } from '../trace/Adapter.ts'
 import { crashSignature } from './CrashReport.ts'
 import type { Recovery } from './Recovery.ts'
+import type { ResetMistake } from './TimerResets.ts'
 
 /** A bug that one response reveals. */
 export type ResponseFailure =
@@ -21,6 +22,8 @@ export type ResponseFailure =
   | { readonly kind: 'omitted'; readonly server: ServerId; readonly action: ActionName }
   /** The server needs a timer that is not pending. */
   | { readonly kind: 'timer'; readonly server: ServerId; readonly timer: AdapterTimer }
+  /** The server left out a reset of its election timer, or made a harmful one. */
+  | { readonly kind: 'reset'; readonly server: ServerId; readonly mistake: ResetMistake }
 
 /** The bug that ended a run. */
 export type RunFailure =
@@ -37,6 +40,7 @@ export type RunFailure =
 /** Returns a short name for a failure, such as the violated rule, `rejected-Timeout` or `crash`. */
 export const failureName = (failure: RunFailure): string => {
   if (failure.kind === 'checked') return failure.names[0] ?? failure.kind
+  if (failure.kind === 'reset') return failure.mistake
   return 'action' in failure ? `${failure.kind}-${failure.action}` : failure.kind
 }
 
@@ -51,7 +55,7 @@ export const failureKey = (failure: RunFailure): string =>
     .with({ kind: 'hang' }, ({ during = 'init' }) => `hang in ${during}`)
     .with({ kind: 'timer' }, ({ timer }) => `${timer}-timer`)
     .with({ kind: 'stuck' }, ({ symptom }) => `stuck: ${symptom}`)
-    .with({ kind: P.union('checked', 'rejected', 'omitted') }, failureName)
+    .with({ kind: P.union('checked', 'rejected', 'omitted', 'reset') }, failureName)
     .exhaustive()
 
 /** Returns the keys of everything that a failure shows. One step can violate a rule and also deviate. */

@@ -42,7 +42,7 @@ export const severityOf = ({ failure, results }: RunResult): Severity =>
     .with(undefined, () => 'known bug')
     .with({ kind: P.union('crash', 'hang') }, () => 'crash')
     .with({ kind: 'stuck' }, () => 'stuck')
-    .with({ kind: P.union('rejected', 'omitted', 'timer') }, () => 'unexplained')
+    .with({ kind: P.union('rejected', 'omitted', 'timer', 'reset') }, () => 'unexplained')
     .with({ kind: 'checked' }, ({ names: [first] }) => {
       const violation = results?.safety.violations.find(({ rule }) => rule === first)
       const deviation = results?.conformance?.deviations.find(({ name }) => name === first)

@@ -26,6 +26,9 @@ export interface RunTotals {
   /** The number of times that each safety rule held, and the number of runs that violated a waived rule. */
   readonly rules: Partial<Record<SafetyRule, number>>
   readonly waived: Counts
+  /** The number of steps by the outcome of their `electionTimerReset`, and the extra resets by action. */
+  readonly resets: Counts
+  readonly extraResets: Counts
   /** The benign and accepted deviations, with their total numbers of lines. */
   readonly deviations: Record<string, DeviationGroup>
 }
@@ -34,6 +37,8 @@ export const emptyTotals = (): RunTotals => ({
   ...{ runs: 0, events: 0, recovered: 0, stopped: 0, monitored: 0, sizes: {}, options: {} },
   ...{ actions: {}, fields: {}, rules: {}, waived: {}, deviations: {} },
   situations: sumSituations([]),
+  resets: {},
+  extraResets: {},
 })
 
 const add = (counts: Partial<Counts>, name: string, n = 1): void => {
@@ -53,13 +58,17 @@ const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGrou
 /** Adds a run to the totals. */
 export const addRun = (
   totals: RunTotals,
-  { header, lines, hasRecovered, results }: RunResult,
+  { header, lines, hasRecovered, resets = [], results }: RunResult,
 ): void => {
   totals.runs++
   totals.events += lines.length
   if (hasRecovered) totals.recovered++
   add(totals.sizes, String(header.servers.length))
   for (const option of header.options ?? []) add(totals.options, option)
+  for (const { action, outcome } of resets) {
+    add(totals.resets, outcome)
+    if (outcome === 'extra') add(totals.extraResets, action)
+  }
   if (results?.conformance === undefined) return
   const { safety, conformance } = results
   const { coverage, stop, deviations } = conformance
@@ -83,7 +92,16 @@ export const addTotals = (totals: RunTotals, others: RunTotals): void => {
   for (const key of ['runs', 'events', 'recovered', 'stopped', 'monitored'] as const)
     totals[key] += others[key]
   if (others.stopReason !== undefined) totals.stopReason ??= others.stopReason
-  const counted = ['sizes', 'options', 'actions', 'fields', 'rules', 'waived'] as const
+  const counted = [
+    'sizes',
+    'options',
+    'actions',
+    'fields',
+    'rules',
+    'waived',
+    'resets',
+    'extraResets',
+  ] as const
   for (const key of counted)
     for (const [name, n] of Object.entries(others[key])) add(totals[key], name, n)
   totals.situations = sumSituations([totals.situations, others.situations])

@@ -22,6 +22,7 @@ import {
   type ScheduleView,
 } from './Schedule.ts'
 import { sameObserved } from './sameObserved.ts'
+import { acceptedInTrace } from './TimerResets.ts'
 
 /** Returns the header of a run in which every step and every delivery is a request to the adapter. */
 export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHeader => ({
@@ -30,7 +31,7 @@ export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHead
   ...cluster,
   ...(ready?.implementation && { implementation: ready.implementation }),
   options: ready?.options ?? cluster.options,
-  ...(ready?.accept && { accept: ready.accept }),
+  ...(ready?.accept && { accept: acceptedInTrace(ready.accept) }),
   complete: ['steps', 'received'],
   order: 'real-time',
 })

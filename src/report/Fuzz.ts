@@ -13,6 +13,7 @@ import { count, plural } from './Format.ts'
 import { type ReportContext, type SavedFinding, showFinding } from './FuzzFinding.ts'
 import { showFindings } from './Gallery.ts'
 import { labeled, notReached, showReach, showReachedSituations, wrapList } from './Reach.ts'
+import { showComparedResets, showUntestedResets } from './TimerResets.ts'
 
 type Counts = Readonly<Partial<Record<string, number>>>
 
@@ -74,6 +75,7 @@ const showReached = (
     ...showReachedSituations(totals.situations),
     ...labeled('actions', verbose ? showCounts(totals.actions) : ''),
     ...labeled('compared', verbose ? showCounts(totals.fields) : ''),
+    ...showComparedResets(totals),
     ...labeled('benign', named('benign')),
     ...labeled('accepted', named('suspicious', 'unexplained')),
     ...labeled('may decline', mayDecline.join(', ')),
@@ -156,6 +158,7 @@ const showNotReached = (results: FuzzResults): readonly string[] => {
     ...labeled('situations', ...wrapList(totals.runs === 0 ? [] : notReached(totals.situations))),
     ...labeled('actions', never(totals.actions)),
     ...labeled('safety rules', rules.join(', ')),
+    ...showUntestedResets(totals),
     ...showOffers(results),
   ]
 }

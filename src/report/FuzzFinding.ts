@@ -16,6 +16,7 @@ import { showRecovery } from './Recovery.ts'
 import { showSection } from './ReportSection.ts'
 import { safetySection } from './Safety.ts'
 import { showTextChart } from './TextChart.ts'
+import { RESET_MISTAKES } from './TimerResets.ts'
 import { sameObserved } from '../adapter/sameObserved.ts'
 
 export interface SavedFinding extends FuzzFinding {
@@ -134,6 +135,10 @@ const showFailure = (run: RunResult, failure: RunFailure, context: FindingContex
           : 'The leader will not send heartbeats or retry lost requests (§5.2, §5.3).',
       ),
     )
+    .with({ kind: 'reset' }, ({ server, mistake }) => {
+      const [headline, ...explanation] = RESET_MISTAKES[mistake]
+      return section(`${server} ${headline}`, ...explanation)
+    })
     .with({ kind: 'stuck' }, ({ why, phases }) =>
       section(
         `the cluster is stuck: ${why}`,

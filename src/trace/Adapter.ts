@@ -11,6 +11,7 @@ import {
   anything,
   closed,
   constant,
+  flag,
   isObject,
   list,
   name,
@@ -115,6 +116,8 @@ export interface StepResponse {
   readonly reads?: ReadMarks
   /** The timers that are pending after the step. */
   readonly timers?: readonly AdapterTimer[]
+  /** True if the step started the election timer, or restarted it with a full timeout. */
+  readonly electionTimerReset?: boolean
 }
 
 /** Any response to an event. */
@@ -175,6 +178,7 @@ const StepResponse = closed<RawStepResponse>('a step response', {
   digest: optional(text('a digest (a string)')),
   reads: optional(ReadMarks),
   timers: optional(list(name(TIMERS), { unique: true })),
+  electionTimerReset: optional(flag),
 })
 
 const has = (value: unknown, key: string): boolean => isObject(value) && Object.hasOwn(value, key)

@@ -120,7 +120,7 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
   }
   const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
   /**
-   * Runs one input. Returns the writes and sends that took place, or undefined if no rule is
+   * Runs one input. Returns the effects that took place, or undefined if no rule is
    * enabled for the input.
    */
   const take = (request: AdapterEvent, by: Rules = rules): readonly Effect[] | undefined => {
@@ -142,9 +142,12 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
         ? byStep(constants, before, request, { ...by, ...waiting })
         : byRule(constants, before, request, by)
     if (taken === undefined) return undefined
-    const effects = taken.effects
-      .filter(({ _tag }) => ['Persist', 'Write', 'Send'].includes(_tag))
-      .slice(0, crash)
+    const effects =
+      crash === undefined
+        ? taken.effects
+        : taken.effects
+            .filter(({ _tag }) => ['Persist', 'Write', 'Send'].includes(_tag))
+            .slice(0, crash)
     cluster.set(server, taken.server)
     disks.set(server, diskAfter(disk, effects))
     if (crash !== undefined) take({ server, action: 'Restart' })
@@ -170,6 +173,7 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     return JSON.stringify({
       state,
       sent: sentIn(effects).map(observedMessage),
+      electionTimerReset: effects.some(({ _tag }) => _tag === 'ResetElectionTimer'),
       ...(config.executes && { executed: server.machine.state }),
     })
   }

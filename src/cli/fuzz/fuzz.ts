@@ -8,6 +8,7 @@ import { type AdapterFailure, type AdapterTimeouts, createClient } from '../../a
 import { type FuzzFinding, rankFindings } from '../../adapter/Findings.ts'
 import { fuzz, fuzzVerdict, replayRuns } from '../../adapter/Fuzz.ts'
 import { gallery } from '../../adapter/gallery/Gallery.ts'
+import { RESET_ON_DENIED_VOTE } from '../../adapter/TimerResets.ts'
 import { clusterOf } from '../../adapter/Transcript.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
@@ -279,7 +280,7 @@ const fuzzOptions = (): readonly Option[] => [
   )
     .argParser(outputPath)
     .default('.'),
-  acceptOption(isGalleryTest),
+  acceptOption((name) => isGalleryTest(name) || name === RESET_ON_DENIED_VOTE),
   waiveOption(),
   new Option('--strict', 'fail on benign deviations too, unless they are accepted'),
   new Option(

@@ -8,7 +8,7 @@ import { specMutants } from '../../mutants/spec.ts'
 
 /** Maps the number of each catalog bug that has no core mutant to the reason why it has none. */
 const WITHOUT_MUTANT = {
-  1: 'the specification has no clock, so only unit tests check the election timer',
+  1: 'the specification has no clock, so the tests of fuzz inject this bug into the adapter',
   25: 'the concrete forms of this bug are bugs 6, 15, and 19',
   48: 'this is a bug in a specification',
   49: 'this is a bug in a specification',

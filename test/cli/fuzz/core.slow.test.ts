@@ -9,7 +9,7 @@ for (const grain of ['step', 'rule'] as const)
     const { code, stdout } = await fuzzOn(coreAdapter({ grain }), searchOnly(16))
     t.is(code, 0, stdout)
     t.regex(stdout, /\n {2}recovery +16 of 16 runs/)
-    t.notRegex(stdout, /benign|ended early/)
+    t.notRegex(stdout, /benign|ended early|extra resets/)
   })
 
 test('the gallery finds nothing in the core', async (t) => {
@@ -31,4 +31,7 @@ test('a core that takes one rule per input replays every input of the golden tra
   const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'rule' }), names, golden)
   t.is(code, 0, stdout)
   t.regex(stdout, new RegExp(`replayed +${names.length} traces, .* 0 inputs skipped`))
+  // With neither a missing nor an extra reset, the expected values equal the core's effects.
+  t.regex(stdout, /timer resets +compared in/)
+  t.notRegex(stdout, /extra resets/)
 })

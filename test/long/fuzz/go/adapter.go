@@ -140,7 +140,7 @@ func (h *host) report() object {
 		}
 	}
 	return object{
-		"state": state, "sent": sent, "timers": timers,
+		"state": state, "sent": sent, "timers": timers, "electionTimerReset": h.wasReset,
 		"digest": h.machine.hash, "executed": h.machine.last,
 	}
 }
@@ -197,7 +197,7 @@ func (h *host) dispatch(e *event) error {
 }
 
 func (h *host) step(e *event) object {
-	h.sent, h.fuse = h.sent[:0], 0
+	h.sent, h.fuse, h.wasReset = h.sent[:0], 0, false
 	if e.Crash != nil {
 		h.fuse = *e.Crash
 	}

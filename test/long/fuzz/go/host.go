@@ -44,6 +44,7 @@ type host struct {
 	machine   *hashMachine
 	now       time.Duration
 	timers    [3]func()
+	wasReset  bool // Whether this step has set the election timer.
 	sent      []Message
 	fuse      int // The number of writes and sends until a crash, or 0 for no crash.
 
@@ -70,9 +71,13 @@ func (h *host) effect() {
 	}
 }
 
-func (h *host) Now() time.Duration                        { return h.now }
-func (h *host) Set(id TimerID, _ time.Duration, f func()) { h.timers[id] = f }
-func (h *host) Stop(id TimerID)                           { h.timers[id] = nil }
+func (h *host) Now() time.Duration { return h.now }
+func (h *host) Stop(id TimerID)    { h.timers[id] = nil }
+
+func (h *host) Set(id TimerID, _ time.Duration, f func()) {
+	h.timers[id] = f
+	h.wasReset = h.wasReset || id == ElectionTimer
+}
 
 func (h *host) Send(m Message) {
 	h.sent = append(h.sent, m)

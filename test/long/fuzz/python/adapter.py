@@ -85,6 +85,7 @@ class Host:
         self.storage = MemoryStorage(self.count_effect)
         self.last_call = 0
         self.sent = []
+        self.timer_was_reset = False
         self.boot()
 
     def boot(self):
@@ -100,7 +101,9 @@ class Host:
                 raise Crash()
 
     def call_later(self, _delay, callback):
-        return Timer(self.timers, callback)
+        timer = Timer(self.timers, callback)
+        self.timer_was_reset |= timer.name == "election"
+        return timer
 
     def call(self, peer, args, callback):
         self.last_call += 1
@@ -157,6 +160,7 @@ class Host:
 
     def step(self, event):
         self.sent = []
+        self.timer_was_reset = False
         self.crash_after = event.get("crash")
         response = None
         try:
@@ -183,7 +187,8 @@ class Host:
         if raft.role == LEADER:
             state.update(nextIndex=raft.next_index, matchIndex=raft.match_index)
         return {"state": state, "sent": self.sent, "digest": f"{raft.machine.crc:08x}",
-                "executed": raft.machine.last, "timers": sorted({t.name for t in self.timers})}
+                "executed": raft.machine.last, "timers": sorted({t.name for t in self.timers}),
+                "electionTimerReset": self.timer_was_reset}
 
 
 def create(init):
