@@ -8,52 +8,78 @@ import { SKELETON_DIRECTORY, skeletons, type Skeleton } from '../../src/cli/skel
 type Language = keyof typeof skeletons
 
 /**
- * The replacements that fill in a skeleton with a stub. The stub logs and sends a message on a
- * timeout, throws on a restart, and leaves the heartbeat unfilled.
+ * The replacements that fill in a skeleton with a stub. On a timeout, the stub logs, starts its election
+ * timer, writes and sends a message. It accepts AddServer, throws on TakeSnapshot, and leaves the
+ * heartbeat unfilled.
  */
 const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   c: {
     'FILLED_IN = false': 'FILLED_IN = true',
     'adapter_stub("server_create")': 'return calloc(1, sizeof(struct server))',
     'adapter_stub("server_destroy")': 'free(s)',
-    'adapter_stub("server_timeout")': 'puts("log"); adapter_send("TimeoutNowRequest", 1, 2, 3)',
-    'adapter_stub("server_restart")': 'printf("bug in Raft"); abort()',
+    'adapter_stub("server_timeout")':
+      'puts("log"); start_timer(1, ELECTION_TIMER); if (adapter_may_write()) adapter_send("TimeoutNowRequest", 1, 2, 3)',
+    'adapter_stub("server_restart")': '',
     'adapter_stub("server_state")': '',
+    'adapter_stub("server_commands")': 'rjson_add_string(commands, NULL, "x")',
+    'adapter_stub("server_take_snapshot")': 'printf("bug in Raft"); abort()',
+    'adapter_stub("server_add_server")': 'return id == 2',
   },
   go: {
     'filledIn = false': 'filledIn = true',
-    'stub("newServer")': '',
-    'stub("timeout")': 'os.Stdout.WriteString("log\\n"); send(object{"dest": "s2"})',
-    'stub("restart")': 'panic("bug in Raft")',
+    'server struct{}': 'server struct{ *host }',
+    'stub("newServer")': 'return &server{h}',
+    'stub("timeout")':
+      'fmt.Println("log"); s.StartTimer("election"); if s.MayWrite() { s.Send(object{"dest": "s2"}) }',
+    'stub("restart")': '',
     'stub("state")': '',
+    'stub("commands")': 'return []string{"x"}',
+    'stub("takeSnapshot")': 'panic("bug in Raft")',
+    'stub("addServer")': 'return id == "s2"',
   },
   java: {
     'FILLED_IN = false': 'FILLED_IN = true',
-    'throw stub("Server");': 'this.send = send; } Consumer<Map<String, ?>> send; {',
-    'throw stub("timeout")': 'System.out.println("log"); send.accept(Map.of("dest", "s2"))',
-    'stub("restart")': 'new Exception("bug in Raft")',
+    'throw stub("Server");': 'this.host = host; } Host host; {',
+    'throw stub("timeout")':
+      'System.out.println("log"); host.startTimer("election"); if (host.mayWrite()) host.send(Map.of("dest", "s2"))',
+    'throw stub("restart")': '',
     'throw stub("state")': 'return Map.of()',
+    'throw stub("commands")': 'return List.of("x")',
+    'stub("takeSnapshot")': 'new Exception("bug in Raft")',
+    'throw stub("addServer")': 'return id.equals("s2")',
   },
   python: {
     'FILLED_IN = False': 'FILLED_IN = True',
-    'stub("__init__")': 'self.send = send',
-    'stub("timeout")': 'print("log"); self.send({"dest": "s2"})',
-    'stub("restart")': 'raise Exception("bug in Raft")',
+    'stub("__init__")': 'self.host = host',
+    'stub("timeout")':
+      'print("log"); self.host.start_timer("election"); self.host.may_write() and self.host.send({"dest": "s2"})',
+    'stub("restart")': 'pass',
     'stub("state")': '{}',
+    'stub("commands")': '["x"]',
+    'return stub("take_snapshot")': 'raise Exception("bug in Raft")',
+    'stub("add_server")': 'server_id == "s2"',
   },
   rust: {
     'bool = false': 'bool = true',
-    'struct Server {}': 'struct Server(Sender<Value>);',
-    'stub("new")': 'Server(_outbox)',
-    'stub("timeout")': 'self.0.send(json!({"dest": "s2"})).unwrap()',
-    'stub("restart")': 'panic!("bug in Raft")',
+    'struct Server {}': 'struct Server(Host);',
+    'stub("new")': 'Server(_host)',
+    'stub("timeout")':
+      'self.0.start_timer("election"); if self.0.may_write() { self.0.send(json!({"dest": "s2"})) }',
+    'stub("restart")': '',
     'stub("state")': 'json!({})',
+    'stub("commands")': 'vec!["x".into()]',
+    'stub("take_snapshot")': 'panic!("bug in Raft")',
+    'stub("add_server")': '_id == "s2"',
   },
   typescript: {
     'FILLED_IN = false': 'FILLED_IN = true',
-    "stub('timeout')": "{ console.log('log'); _send({ dest: 's2' }) }",
-    "stub('restart')": "{ throw new Error('bug in Raft') }",
+    "stub('timeout')":
+      "{ console.log('log'); _host.startTimer('election'); if (_host.mayWrite()) _host.send({ dest: 's2' }) }",
+    "stub('restart')": '{}',
     "stub('state')": '({})',
+    "stub('commands')": "['x']",
+    "stub('takeSnapshot')": "{ throw new Error('bug in Raft') }",
+    "stub('addServer')": "_server === 's2'",
   },
 }
 
@@ -74,7 +100,9 @@ const install = (language: Language, directory: string): Skeleton => {
 }
 
 const init = (...options: readonly string[]) => ({ init: { servers: ['s1', 's2'], options } })
-const event = (action: string) => ({ event: { server: 's1', action } })
+const event = (action: string, fields: object = {}) => ({
+  event: { server: 's1', action, ...fields },
+})
 
 const READY = {
   ready: true,
@@ -85,13 +113,22 @@ const READY = {
     'ApplyEntry',
     'RequestVote',
     'AppendEntries',
+    'InstallSnapshot',
+    'AppendNewConfiguration',
+    'StepDown',
   ],
   options: [],
+  mayDecline: ['AddLearner', 'RemoveLearner'],
+  can: ['crash'],
 }
 
 /** Returns the response to a timeout. In C, every message has the four common fields. */
 const stepIn = (language: Language) => ({
   state: {},
+  timers: ['election'],
+  electionTimerReset: true,
+  digest: '["x"]',
+  executed: 'x',
   sent: [
     { dest: 's2', ...(language === 'c' && { type: 'TimeoutNowRequest', source: 's1', term: 3 }) },
   ],
@@ -137,15 +174,23 @@ for (const language of Object.keys(skeletons) as Language[])
           init('PreVote'),
           init(),
           timeout,
+          event('AddServer', { args: { j: 's2' } }),
+          event('AddLearner', { args: { j: 's2' } }),
+          event('Timeout', { crash: 1 }),
+          event('Timeout', { crash: 2 }),
           timeout,
           { reset: true },
-          event('Restart'),
+          event('TakeSnapshot'),
           timeout,
         )
         t.deepEqual(responses(crashed.stdout), [
           { refused: 'PreVote is not implemented' },
           READY,
           stepIn(language),
+          { ...stepIn(language), sent: [], electionTimerReset: false },
+          { refused: 'the server rejected the request' },
+          { ...stepIn(language), sent: [], timers: [] },
+          { ...stepIn(language), timers: [] },
           stepIn(language),
           READY,
         ])

@@ -6,18 +6,33 @@
 #include "protocol.h"
 
 static const bool FILLED_IN = false;
-// The options that your Raft uses, such as "LeaderNoOp PreVote".
+// The options that your Raft uses, such as "LeaderNoOp Compaction SingleServerChanges".
 static const char OPTIONS[] = "";
 // The actions that a server takes on its own, in the same step as the input that enables them.
 static const char DOES[] =
-    "UpdateTerm BecomeLeader AdvanceCommitIndex ApplyEntry RequestVote AppendEntries";
+    "UpdateTerm BecomeLeader AdvanceCommitIndex ApplyEntry RequestVote AppendEntries "
+    "InstallSnapshot AppendNewConfiguration StepDown";
+
+enum timer { ELECTION_TIMER, HEARTBEAT_TIMER, TIMER_COUNT };
+
+// Starts or resets a server's timer. Your Raft must call this function instead of using a clock. A
+// timer fires only once, so its handler must start it again.
+void start_timer(int id, enum timer timer);
+// Cancels a timer, if it is pending.
+void stop_timer(int id, enum timer timer);
 
 // One of your servers, and the storage that survives its restarts.
 struct server {
   int id;
 };
 
-// Returns a new follower with empty storage. The IDs go from 1 to adapter_server_count().
+// Returns a new follower with empty storage, and starts its election timer. The IDs go from 1 to
+// adapter_server_count(). If `cluster` has "initialVoters", they are the first configuration.
+//
+// The server's storage must skip each write after a crash, as in:
+//
+//   if (adapter_may_write())
+//     s->disk.term_and_vote = term_and_vote;
 //
 // The server's transport must report each message instead of delivering it, as in:
 //
@@ -86,9 +101,60 @@ static void server_state(struct server *s, rjson *state) {
   adapter_stub("server_state"); // STUB
 }
 
-// The rest of this file handles the requests. Basic Raft needs no changes here.
+// Adds every command that the state machine has executed, in order, as in
+// rjson_add_string(commands, NULL, "x"). A snapshot must include this list.
+static void server_commands(struct server *s, rjson *commands) {
+  (void)s, (void)commands;
+  adapter_stub("server_commands"); // STUB
+}
+
+// The remaining stubs are called only with the options that they name. With Compaction, add
+// "snapshot" to the state. With membership changes, add "configuration".
+
+// Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the server
+// rejects the request.
+static bool server_take_snapshot(struct server *s) {
+  (void)s;
+  adapter_stub("server_take_snapshot"); // STUB
+  return true;
+}
+
+// Proposes to add a voter (SingleServerChanges). Returns false if the server rejects the request.
+static bool server_add_server(struct server *s, int id) {
+  (void)s, (void)id;
+  adapter_stub("server_add_server"); // STUB
+  return true;
+}
+
+// Proposes to remove a voter (SingleServerChanges). Returns false if the server rejects the
+// request.
+static bool server_remove_server(struct server *s, int id) {
+  (void)s, (void)id;
+  adapter_stub("server_remove_server"); // STUB
+  return true;
+}
+
+// Proposes a new set of voters (JointConsensus). Returns false if the server rejects the request.
+// `voters` is an array of names.
+static bool server_change_configuration(struct server *s, const rjson *voters) {
+  (void)s, (void)voters;
+  adapter_stub("server_change_configuration"); // STUB
+  return true;
+}
+
+// The rest of this file handles the requests. Only further options need changes here.
 
 static struct server *servers[ADAPTER_MAX_SERVERS + 1]; // Indexed by ID
+static bool is_pending[ADAPTER_MAX_SERVERS + 1][TIMER_COUNT];
+static bool election_timer_reset;
+
+void start_timer(int id, enum timer timer) {
+  is_pending[id][timer] = true;
+  if (timer == ELECTION_TIMER)
+    election_timer_reset = true;
+}
+
+void stop_timer(int id, enum timer timer) { is_pending[id][timer] = false; }
 
 // Returns the first requested option that is not in OPTIONS, or NULL.
 static const char *missing_option(const rjson *cluster) {
@@ -108,6 +174,7 @@ static void stop(void) {
       server_destroy(servers[id]);
     servers[id] = NULL;
   }
+  memset(is_pending, 0, sizeof is_pending);
 }
 
 // Creates the servers, and fills in the response to init or reset.
@@ -126,34 +193,86 @@ static void start(const rjson *cluster, rjson *response) {
     rjson_add_bool(response, "ready", true);
     rjson_add_words(response, "does", DOES);
     rjson_add_words(response, "options", OPTIONS);
+    rjson_add_words(response, "mayDecline", "AddLearner RemoveLearner");
+    rjson_add_words(response, "can", "crash");
   }
 }
 
-// Gives one input to one server, and fills in the response.
-static void step(const rjson *event, rjson *response) {
-  struct server *s = servers[adapter_id(rjson_string(event, "server"))];
+// Gives an input other than Restart to a server. Returns false if it is not accepted.
+static bool give(int id, const rjson *event) {
+  struct server *s = servers[id];
   const char *action = rjson_string(event, "action");
   const rjson *message = rjson_get(event, "message"), *args = rjson_get(event, "args");
-  if (strncmp(action, "Handle", strlen("Handle")) == 0) {
-    if (!server_receive(s, adapter_id(rjson_string(message, "source")), message)) {
-      rjson_add_string(response, "lost", "the server dropped the message");
-      return;
-    }
-  } else if (strcmp(action, "ClientRequest") == 0) {
-    if (!server_client_request(s, rjson_string(args, "v"))) {
-      rjson_add_string(response, "refused", "the server rejected the command");
-      return;
-    }
-  } else if (strcmp(action, "Timeout") == 0 || strcmp(action, "BecomePreCandidate") == 0) {
+  if (strcmp(action, "Timeout") == 0 || strcmp(action, "BecomePreCandidate") == 0) {
+    stop_timer(id, ELECTION_TIMER);
     server_timeout(s);
-  } else if (strcmp(action, "AppendEntries") == 0) {
-    server_heartbeat(s);
-  } else if (strcmp(action, "Restart") == 0) {
-    server_restart(s);
-  } else {
-    adapter_stub(action); // Add a case for each event of your options.
+    return true;
   }
-  server_state(s, rjson_add_object(response, "state"));
+  if (strcmp(action, "AppendEntries") == 0 || strcmp(action, "InstallSnapshot") == 0) {
+    stop_timer(id, HEARTBEAT_TIMER);
+    server_heartbeat(s);
+    return true;
+  }
+  if (strncmp(action, "Handle", strlen("Handle")) == 0)
+    return server_receive(s, adapter_id(rjson_string(message, "source")), message);
+  if (strcmp(action, "ClientRequest") == 0)
+    return server_client_request(s, rjson_string(args, "v"));
+  if (strcmp(action, "TakeSnapshot") == 0)
+    return server_take_snapshot(s);
+  if (strcmp(action, "AddServer") == 0)
+    return server_add_server(s, adapter_id(rjson_string(args, "j")));
+  if (strcmp(action, "RemoveServer") == 0)
+    return server_remove_server(s, adapter_id(rjson_string(args, "j")));
+  if (strcmp(action, "ChangeConfiguration") == 0)
+    return server_change_configuration(s, rjson_get(args, "newVoters"));
+  if (strcmp(action, "AddLearner") != 0 && strcmp(action, "RemoveLearner") != 0)
+    adapter_stub(action); // Add a case for each event of your options.
+  return false;
+}
+
+static void report_timers(int id, rjson *response) {
+  rjson *timers = rjson_add_array(response, "timers");
+  if (is_pending[id][ELECTION_TIMER])
+    rjson_add_string(timers, NULL, "election");
+  if (is_pending[id][HEARTBEAT_TIMER])
+    rjson_add_string(timers, NULL, "heartbeat");
+  rjson_add_bool(response, "electionTimerReset", election_timer_reset);
+}
+
+static void report_state_machine(int id, rjson *response) {
+  rjson *machine = rjson_new(), *commands = rjson_add_array(machine, "commands");
+  server_commands(servers[id], commands);
+  rtext digest = {NULL, 0, 0};
+  rjson_print(&digest, commands);
+  rjson_add_string(response, "digest", digest.data);
+  rjson_add_string(response, "executed", rjson_string(commands->last, NULL));
+  free(digest.data);
+  rjson_free(machine);
+}
+
+// Runs one event, and fills in the response.
+static void step(const rjson *event, rjson *response) {
+  int id = adapter_id(rjson_string(event, "server"));
+  bool is_restart = rjson_is(event, "action", "Restart");
+  bool crashes = rjson_get(event, "crash") != NULL;
+  election_timer_reset = false;
+  adapter_crash_after(crashes ? rjson_int(event, "crash") : -1);
+  bool is_accepted = is_restart || give(id, event);
+  adapter_crash_after(-1);
+  if (!is_accepted) {
+    if (rjson_get(event, "message") != NULL)
+      rjson_add_string(response, "lost", "the server dropped the message");
+    else
+      rjson_add_string(response, "refused", "the server rejected the request");
+    return;
+  }
+  if (is_restart || crashes) {
+    memset(is_pending[id], 0, sizeof is_pending[id]);
+    server_restart(servers[id]);
+  }
+  server_state(servers[id], rjson_add_object(response, "state"));
+  report_timers(id, response);
+  report_state_machine(id, response);
 }
 
 int main(void) { return adapter_serve(start, step, stop); }

@@ -222,7 +222,9 @@ struct cluster {
 
 static struct cluster current;
 static rjson *sent; // The messages of the current step
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards `sent` and the copies
+static rjson *unsent; // The messages after the crash point, which their sender still fills in
+static long long effects_left = -1; // The number of writes and sends until a crash, if not negative
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards these three and the copies
 static int responses = STDOUT_FILENO;
 
 int adapter_server_count(void) { return (int)rjson_count(current.init, "servers"); }
@@ -246,9 +248,30 @@ const char *adapter_name(long long id) {
   abort();
 }
 
+void adapter_crash_after(long long count) {
+  pthread_mutex_lock(&lock);
+  effects_left = count;
+  pthread_mutex_unlock(&lock);
+}
+
+// Counts a write or a send, and returns false if it comes after the crash. The caller holds `lock`.
+static bool take_effect(void) {
+  bool is_up = effects_left != 0;
+  if (effects_left > 0)
+    effects_left--;
+  return is_up;
+}
+
+bool adapter_may_write(void) {
+  pthread_mutex_lock(&lock);
+  bool is_up = take_effect();
+  pthread_mutex_unlock(&lock);
+  return is_up;
+}
+
 rjson *adapter_send(const char *type, long long source, long long dest, long long term) {
   pthread_mutex_lock(&lock);
-  rjson *message = rjson_add_object(sent, NULL);
+  rjson *message = rjson_add_object(take_effect() ? sent : unsent, NULL);
   pthread_mutex_unlock(&lock);
   rjson_add_string(message, "type", type);
   rjson_add_string(message, "source", adapter_name(source));
@@ -355,7 +378,9 @@ static bool serve(const rjson *request, adapter_handler *start, adapter_handler 
   if (rjson_get(response, "state") != NULL)
     rjson_add_all(rjson_add_array(response, "sent"), sent);
   rjson_free(sent);
+  rjson_free(unsent);
   sent = rjson_new();
+  unsent = rjson_new();
   pthread_mutex_unlock(&lock);
   respond(response);
   rjson_free(response);
@@ -375,6 +400,7 @@ int adapter_serve(adapter_handler *start, adapter_handler *step, void (*stop)(vo
   raft_trace_require(responses >= 0 && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0, "standard output");
   setvbuf(stdout, NULL, _IONBF, 0); // A crash must not lose your Raft's last log lines.
   sent = rjson_new();
+  unsent = rjson_new();
   rtext line = {NULL, 0, 0};
   bool is_valid = true;
   while (is_valid && read_line(&line)) {

@@ -53,6 +53,17 @@ const void *adapter_attached(const rjson *message, size_t *size);
 // Returns a copy that lasts as long as the cluster, for example of the entries in a message.
 void *adapter_copy(const void *data, size_t size);
 
+// Crashes
+//
+// Any thread may call these functions during a step.
+
+// Returns false if the server has crashed earlier in this step. Call it once before each atomic
+// write, and skip the write if it returns false. The server still runs to the end of the step, so
+// it must read its storage only when it restarts.
+bool adapter_may_write(void);
+// Discards all writes and sends after the next `count`. A negative count removes the limit.
+void adapter_crash_after(long long count);
+
 // The main loop
 
 // Adds the fields of the response to a request. Both are freed after the call.

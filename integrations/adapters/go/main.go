@@ -7,8 +7,10 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -17,21 +19,26 @@ import (
 
 const filledIn = false
 
-// options lists the options that your Raft uses, such as "LeaderNoOp" or "PreVote".
+// options lists the options that your Raft uses, such as "Compaction" or "SingleServerChanges".
 var options = []string{}
 
 // does lists the actions that a server takes on its own, in the same step as the input that
 // enables them.
-var does = []string{"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"}
+var does = []string{
+	"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
+	"AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown",
+}
+
+// mayDecline lists the requests that a server may always reject.
+var mayDecline = []string{"AddLearner", "RemoveLearner"}
 
 // A server holds one of your servers, and the storage that survives its restarts.
 type server struct{}
 
-// newServer creates a follower with empty storage. The server's transport must pass each message to
-// send instead of delivering it, as in
-//
-//	send(object{"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": true})
-func newServer(id string, c cluster, send func(object)) *server {
+// newServer creates a follower with empty storage, and starts its election timer. c.Servers lists
+// the IDs of all servers, and c.InitialVoters, if present, those of the first configuration. See
+// host below.
+func newServer(id string, c cluster, h *host) *server {
 	stub("newServer") // STUB
 	return &server{}
 }
@@ -59,14 +66,14 @@ func (s *server) receive(m message) bool {
 	return true
 }
 
-// restart replaces the server with a new one that has only the old one's storage.
+// restart replaces the server with a new one that has only the old one's storage and host.
 func (s *server) restart() {
 	stub("restart") // STUB
 }
 
 // state returns the server's variables. Omit any that your Raft does not have. For example:
 //
-//	object{"role": "Leader", "currentTerm": 1, "votedFor": "s1", "log": []entry{{1, "x"}},
+//	object{"role": "Leader", "currentTerm": 1, "votedFor": "s1", "log": []entry{{Term: 1, Value: "x"}},
 //		"commitIndex": 0, "lastApplied": 0, "votesGranted": []string{"s1", "s2"},
 //		"nextIndex": map[string]int{"s2": 1}, "matchIndex": map[string]int{"s2": 0}}
 func (s *server) state() object {
@@ -74,7 +81,45 @@ func (s *server) state() object {
 	return object{}
 }
 
-// The rest of this file implements the protocol. Basic Raft needs no changes here.
+// commands returns every command that the state machine has executed, in order. A snapshot must
+// include this list, and an InstallSnapshotRequest can carry it in its "note".
+func (s *server) commands() []string {
+	stub("commands") // STUB
+	return nil
+}
+
+// The remaining stubs are called only with the options that they name. With Compaction, add
+// "snapshot" to the state. With membership changes, add "configuration".
+
+// takeSnapshot takes a snapshot at lastApplied, and compacts the log (Compaction). It returns false
+// if the server rejects the request.
+func (s *server) takeSnapshot() bool {
+	stub("takeSnapshot") // STUB
+	return true
+}
+
+// addServer proposes to add a voter (SingleServerChanges). It returns false if the server rejects
+// the request.
+func (s *server) addServer(id string) bool {
+	stub("addServer") // STUB
+	return true
+}
+
+// removeServer proposes to remove a voter (SingleServerChanges). It returns false if the server
+// rejects the request.
+func (s *server) removeServer(id string) bool {
+	stub("removeServer") // STUB
+	return true
+}
+
+// changeConfiguration proposes a new set of voters (JointConsensus). It returns false if the server
+// rejects the request.
+func (s *server) changeConfiguration(voters []string) bool {
+	stub("changeConfiguration") // STUB
+	return true
+}
+
+// The rest of this file implements the protocol. Only further options need changes here.
 
 // An object is a JSON object. A nil slice in it becomes null, so write an empty log as []entry{}.
 type object = map[string]any
@@ -82,46 +127,100 @@ type object = map[string]any
 type cluster struct{ Servers, InitialVoters, Options []string }
 
 type entry struct {
-	Term  int    `json:"term"`
-	Value string `json:"value"`
+	Term          int            `json:"term"`
+	Value         string         `json:"value,omitempty"`
+	Configuration *configuration `json:"configuration,omitempty"`
 }
 
-// A message has the fields of all four message types of basic Raft.
+type configuration struct {
+	Voters    []string `json:"voters,omitempty"`
+	NewVoters []string `json:"newVoters,omitempty"`
+}
+
+// A message has the fields of RequestVote, AppendEntries, InstallSnapshot and their responses.
 type message struct {
 	Type, Source, Dest                                  string
 	Term, LastLogIndex, LastLogTerm                     int
 	PrevLogIndex, PrevLogTerm, LeaderCommit, MatchIndex int
-	VoteGranted, Success                                bool
+	LastIncludedIndex, LastIncludedTerm                 int
+	Configuration                                       *configuration
+	VoteGranted, Success, Done                          bool
 	Entries                                             []entry
 	Note                                                json.RawMessage // the sender's "note", if any
 }
 
 type event struct {
 	Server, Action string
-	Args           struct{ V string }
-	Message        message
+	Args           struct {
+		V, J      string
+		NewVoters []string
+	}
+	Crash   *int
+	Message message
 }
 
 var (
 	responses = json.NewEncoder(os.Stdout)
 	servers   map[string]*server
-	mu        sync.Mutex // guards sent
-	sent      []object
+	hosts     map[string]*host
 )
 
-func send(m object) {
-	mu.Lock()
-	defer mu.Unlock()
-	sent = append(sent, m)
+// A host is a server's network, disk and clock. Your Raft must use it for every send, durable write
+// and timer.
+type host struct {
+	mu                 sync.Mutex
+	sent               []object
+	timers             []string
+	electionTimerReset bool
+	effectsLeft        int // the number of writes and sends until the server crashes
 }
 
-// takeSent returns the messages that were sent since the last call.
-func takeSent() []object {
-	mu.Lock()
-	defer mu.Unlock()
-	messages := append([]object{}, sent...)
-	sent = nil
-	return messages
+// Send reports a message instead of delivering it. For example:
+//
+//	h.Send(object{"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": true})
+func (h *host) Send(m object) {
+	h.locked(func() {
+		if h.takeEffect() {
+			h.sent = append(h.sent, m)
+		}
+	})
+}
+
+// MayWrite returns false if the server has crashed earlier in this step. Call it once before each
+// atomic write, and skip the write if it returns false. The server still runs to the end of the
+// step, so it must read its storage only when it restarts.
+func (h *host) MayWrite() (ok bool) {
+	h.locked(func() { ok = h.takeEffect() })
+	return ok
+}
+
+// StartTimer starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its
+// handler must start it again.
+func (h *host) StartTimer(name string) {
+	h.locked(func() {
+		if !slices.Contains(h.timers, name) {
+			h.timers = append(h.timers, name)
+		}
+		h.electionTimerReset = h.electionTimerReset || name == "election"
+	})
+}
+
+// StopTimer cancels a timer, if it is pending.
+func (h *host) StopTimer(name string) {
+	h.locked(func() {
+		h.timers = slices.DeleteFunc(h.timers, func(timer string) bool { return timer == name })
+	})
+}
+
+func (h *host) takeEffect() bool {
+	h.effectsLeft--
+	return h.effectsLeft >= 0
+}
+
+func (h *host) locked(f func()) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	f()
 }
 
 // start replaces all servers with new ones, and returns the response to init or reset.
@@ -134,36 +233,74 @@ func start(c cluster) object {
 			return object{"refused": option + " is not implemented"}
 		}
 	}
-	servers = map[string]*server{}
+	servers, hosts = map[string]*server{}, map[string]*host{}
 	for _, id := range c.Servers {
-		servers[id] = newServer(id, c, send)
+		hosts[id] = &host{timers: []string{}, effectsLeft: math.MaxInt}
+		servers[id] = newServer(id, c, hosts[id])
 	}
-	takeSent()
-	return object{"ready": true, "does": does, "options": options}
+	return object{"ready": true, "does": does, "options": options, "mayDecline": mayDecline, "can": []string{"crash"}}
 }
 
-// step gives one input to one server, and returns the response.
-func step(e event) object {
-	s := servers[e.Server]
-	switch {
-	case strings.HasPrefix(e.Action, "Handle"):
-		if !s.receive(e.Message) {
-			return object{"lost": "the server dropped the message"}
-		}
-	case e.Action == "ClientRequest":
-		if !s.clientRequest(e.Args.V) {
-			return object{"refused": "the server rejected the command"}
-		}
-	case e.Action == "Timeout" || e.Action == "BecomePreCandidate":
+// give gives an input other than Restart to a server. It returns false if the input is not accepted.
+func give(s *server, h *host, e event) bool {
+	switch e.Action {
+	case "Timeout", "BecomePreCandidate":
+		h.StopTimer("election")
 		s.timeout()
-	case e.Action == "AppendEntries":
+		return true
+	case "AppendEntries", "InstallSnapshot":
+		h.StopTimer("heartbeat")
 		s.heartbeat()
-	case e.Action == "Restart":
-		s.restart()
-	default:
+		return true
+	case "ClientRequest":
+		return s.clientRequest(e.Args.V)
+	case "TakeSnapshot":
+		return s.takeSnapshot()
+	case "AddServer":
+		return s.addServer(e.Args.J)
+	case "RemoveServer":
+		return s.removeServer(e.Args.J)
+	case "ChangeConfiguration":
+		return s.changeConfiguration(e.Args.NewVoters)
+	}
+	if strings.HasPrefix(e.Action, "Handle") {
+		return s.receive(e.Message)
+	}
+	if !slices.Contains(mayDecline, e.Action) {
 		stub("a case for " + e.Action)
 	}
-	return object{"state": s.state(), "sent": takeSent()}
+	return false
+}
+
+// step runs one event, and returns the response.
+func step(e event) object {
+	s, h := servers[e.Server], hosts[e.Server]
+	h.locked(func() {
+		h.sent, h.electionTimerReset, h.effectsLeft = []object{}, false, math.MaxInt
+		if e.Crash != nil {
+			h.effectsLeft = *e.Crash
+		}
+	})
+	if e.Action != "Restart" && !give(s, h, e) {
+		if e.Message.Type != "" {
+			return object{"lost": "the server dropped the message"}
+		}
+		return object{"refused": "the server rejected the request"}
+	}
+	if e.Action == "Restart" || e.Crash != nil {
+		h.locked(func() { h.timers, h.effectsLeft = []string{}, math.MaxInt })
+		s.restart()
+	}
+	commands := s.commands()
+	response := object{"state": s.state(), "digest": fmt.Sprintf("%q", commands), "executed": nil}
+	if len(commands) > 0 {
+		response["executed"] = commands[len(commands)-1]
+	}
+	h.locked(func() {
+		response["sent"], response["timers"] = h.sent, h.timers
+		response["electionTimerReset"] = h.electionTimerReset
+	})
+	return response
 }
 
 func respond(response any) {

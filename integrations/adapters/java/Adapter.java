@@ -2,7 +2,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.util.*;
-import java.util.function.Consumer;
 
 /**
  * Connects your Raft implementation to {@code raft-conformance fuzz}.
@@ -13,21 +12,23 @@ import java.util.function.Consumer;
  */
 public class Adapter {
   static final boolean FILLED_IN = false;
-  /** The options that your Raft uses, such as "LeaderNoOp" or "PreVote". */
+  /** The options that your Raft uses, such as "LeaderNoOp", "Compaction" or "SingleServerChanges". */
   static final List<String> OPTIONS = List.of();
   /** The actions that a server takes on its own, in the same step as the input that enables them. */
-  static final List<String> DOES =
-      List.of("UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries");
+  static final List<String> DOES = List.of(
+      "UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
+      "AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown");
+  /** The requests that a server may always reject. */
+  static final List<String> MAY_DECLINE = List.of("AddLearner", "RemoveLearner");
 
   /** One of your servers, and the storage that survives its restarts. */
   static class Server {
     /**
-     * Creates a follower with empty storage. {@code cluster.get("servers").strings()} lists the IDs
-     * of all servers. The server's transport must pass each message to {@code send} instead of
-     * delivering it, as in {@code send.accept(Map.of("type", "RequestVoteResponse", "source", "s1",
-     * "dest", "s2", "term", 1, "voteGranted", true))}.
+     * Creates a follower with empty storage, and starts its election timer. {@code
+     * cluster.get("servers").strings()} lists the IDs of all servers, and "initialVoters", if
+     * present, those of the first configuration. See Host below.
      */
-    Server(String id, Json cluster, Consumer<Map<String, ?>> send) throws Exception {
+    Server(String id, Json cluster, Host host) throws Exception {
       throw stub("Server"); // STUB
     }
 
@@ -51,7 +52,7 @@ public class Adapter {
       throw stub("receive"); // STUB
     }
 
-    /** Replaces the server with a new one that has only the old one's storage. */
+    /** Replaces the server with a new one that has only the old one's storage and host. */
     void restart() throws Exception {
       throw stub("restart"); // STUB
     }
@@ -65,13 +66,114 @@ public class Adapter {
     Map<String, ?> state() throws Exception {
       throw stub("state"); // STUB
     }
+
+    /**
+     * Returns every command that the state machine has executed, in order. A snapshot must include
+     * this list, and an InstallSnapshotRequest can carry it in its "note".
+     */
+    List<String> commands() throws Exception {
+      throw stub("commands"); // STUB
+    }
+
+    // The remaining stubs are called only with the options that they name. With Compaction, add
+    // "snapshot" to the state. With membership changes, add "configuration".
+
+    /**
+     * Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the
+     * server rejects the request.
+     */
+    boolean takeSnapshot() throws Exception {
+      throw stub("takeSnapshot"); // STUB
+    }
+
+    /**
+     * Proposes to add a voter (SingleServerChanges). Returns false if the server rejects the
+     * request.
+     */
+    boolean addServer(String id) throws Exception {
+      throw stub("addServer"); // STUB
+    }
+
+    /**
+     * Proposes to remove a voter (SingleServerChanges). Returns false if the server rejects the
+     * request.
+     */
+    boolean removeServer(String id) throws Exception {
+      throw stub("removeServer"); // STUB
+    }
+
+    /**
+     * Proposes a new set of voters (JointConsensus). Returns false if the server rejects the
+     * request.
+     */
+    boolean changeConfiguration(List<String> voters) throws Exception {
+      throw stub("changeConfiguration"); // STUB
+    }
   }
 
-  // The rest of this file implements the protocol. Basic Raft needs no changes here.
+  // The rest of this file implements the protocol. Only further options need changes here.
+
+  /**
+   * A server's network, disk and clock. Your Raft must use it for every send, durable write and
+   * timer.
+   */
+  static class Host {
+    private final List<Map<String, ?>> sent = new ArrayList<>();
+    private final Set<String> timers = new TreeSet<>();
+    private boolean electionTimerReset;
+    /** The number of writes and sends until the server crashes. */
+    private int effectsLeft = Integer.MAX_VALUE;
+
+    /**
+     * Reports a message instead of delivering it. For example: {@code Map.of("type",
+     * "RequestVoteResponse", "source", "s1", "dest", "s2", "term", 1, "voteGranted", true)}
+     */
+    synchronized void send(Map<String, ?> message) {
+      if (effectsLeft-- > 0) sent.add(message);
+    }
+
+    /**
+     * Returns false if the server has crashed earlier in this step. Call it once before each atomic
+     * write, and skip the write if it returns false. The server still runs to the end of the step,
+     * so it must read its storage only when it restarts.
+     */
+    synchronized boolean mayWrite() {
+      return effectsLeft-- > 0;
+    }
+
+    /**
+     * Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its handler
+     * must start it again.
+     */
+    synchronized void startTimer(String name) {
+      timers.add(name);
+      electionTimerReset |= name.equals("election");
+    }
+
+    /** Cancels a timer, if it is pending. */
+    synchronized void stopTimer(String name) {
+      timers.remove(name);
+    }
+
+    private synchronized void beginStep(Json event) {
+      sent.clear();
+      electionTimerReset = false;
+      effectsLeft = event.has("crash") ? event.get("crash").integer() : Integer.MAX_VALUE;
+    }
+
+    private synchronized void reboot() {
+      timers.clear();
+      effectsLeft = Integer.MAX_VALUE;
+    }
+
+    private synchronized Map<String, ?> report() {
+      return Map.of("sent", sent, "timers", timers, "electionTimerReset", electionTimerReset);
+    }
+  }
 
   static final PrintStream responses = new PrintStream(System.out, true, UTF_8);
   static final Map<String, Server> servers = new HashMap<>();
-  static final List<Map<String, ?>> sent = Collections.synchronizedList(new ArrayList<>());
+  static final Map<String, Host> hosts = new HashMap<>();
 
   /** Replaces all servers with new ones, and returns the response to init or reset. */
   static Map<String, ?> start(Json cluster) throws Exception {
@@ -79,29 +181,63 @@ public class Adapter {
     for (var option : cluster.get("options").strings())
       if (!OPTIONS.contains(option)) return Map.of("refused", option + " is not implemented");
     servers.clear();
-    for (var id : cluster.get("servers").strings()) servers.put(id, new Server(id, cluster, sent::add));
-    return Map.of("ready", true, "does", DOES, "options", OPTIONS);
+    hosts.clear();
+    for (var id : cluster.get("servers").strings()) {
+      hosts.put(id, new Host());
+      servers.put(id, new Server(id, cluster, hosts.get(id)));
+    }
+    return Map.of("ready", true, "does", DOES, "options", OPTIONS, "mayDecline", MAY_DECLINE, "can", List.of("crash"));
   }
 
-  /** Gives one input to one server, and returns the response. */
-  static Map<String, ?> step(Json event) throws Exception {
-    var server = servers.get(event.get("server").string());
+  /** Gives an input other than Restart to a server. Returns false if it is not accepted. */
+  static boolean give(Server server, Host host, Json event) throws Exception {
     var action = event.get("action").string();
-    sent.clear();
-    switch (action) {
-      case "Timeout", "BecomePreCandidate" -> server.timeout();
-      case "AppendEntries" -> server.heartbeat();
-      case "Restart" -> server.restart();
-      case "ClientRequest" -> {
-        var command = event.get("args").get("v").string();
-        if (!server.clientRequest(command)) return Map.of("refused", "the server rejected the command");
+    var args = event.get("args");
+    return switch (action) {
+      case "Timeout", "BecomePreCandidate" -> {
+        host.stopTimer("election");
+        server.timeout();
+        yield true;
       }
+      case "AppendEntries", "InstallSnapshot" -> {
+        host.stopTimer("heartbeat");
+        server.heartbeat();
+        yield true;
+      }
+      case "ClientRequest" -> server.clientRequest(args.get("v").string());
+      case "TakeSnapshot" -> server.takeSnapshot();
+      case "AddServer" -> server.addServer(args.get("j").string());
+      case "RemoveServer" -> server.removeServer(args.get("j").string());
+      case "ChangeConfiguration" -> server.changeConfiguration(args.get("newVoters").strings());
       default -> {
-        if (!action.startsWith("Handle")) throw stub("a case for " + action);
-        if (!server.receive(event.get("message"))) return Map.of("lost", "the server dropped the message");
+        if (action.startsWith("Handle")) yield server.receive(event.get("message"));
+        if (MAY_DECLINE.contains(action)) yield false;
+        throw stub("a case for " + action);
       }
+    };
+  }
+
+  /** Runs one event, and returns the response. */
+  static Map<String, ?> step(Json event) throws Exception {
+    var id = event.get("server").string();
+    var server = servers.get(id);
+    var host = hosts.get(id);
+    host.beginStep(event);
+    var isRestart = event.get("action").string().equals("Restart");
+    if (!isRestart && !give(server, host, event))
+      return event.has("message")
+          ? Map.of("lost", "the server dropped the message")
+          : Map.of("refused", "the server rejected the request");
+    if (isRestart || event.has("crash")) {
+      host.reboot();
+      server.restart();
     }
-    return Map.of("state", server.state(), "sent", sent);
+    var commands = server.commands();
+    var response = new HashMap<String, Object>(host.report());
+    response.put("state", server.state());
+    response.put("digest", Json.format(commands));
+    response.put("executed", commands.isEmpty() ? null : commands.get(commands.size() - 1));
+    return response;
   }
 
   /** Exits after an invalid response, so that {@code fuzz} blames the adapter and not your Raft. */

@@ -6,6 +6,7 @@ raft-conformance defines the states and messages.
 """
 
 import json
+import math
 import os
 import sys
 import threading
@@ -17,20 +18,24 @@ responses, sys.stdout = sys.stdout, sys.stderr
 sys.path.insert(1, os.path.dirname(sys.path[0]))
 
 FILLED_IN = False
-# The options that your Raft uses, such as "LeaderNoOp" or "PreVote".
+# The options that your Raft uses, such as "LeaderNoOp", "Compaction" or "SingleServerChanges".
 OPTIONS = []
 # The actions that a server takes on its own, in the same step as the input that enables them.
-DOES = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
+DOES = [
+    "UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
+    "AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown",
+]
+# The requests that a server may always reject.
+MAY_DECLINE = ["AddLearner", "RemoveLearner"]
 
 
 class Server:
     """One of your servers, and the storage that survives its restarts."""
 
-    def __init__(self, server_id, cluster, send):
-        """Creates a follower with empty storage. cluster["servers"] lists the IDs of all servers.
-
-        The server's transport must pass each message to `send` instead of delivering it, as in
-        send({"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": True}).
+    def __init__(self, server_id, cluster, host):
+        """Creates a follower with empty storage, and starts its election timer. cluster["servers"]
+        lists the IDs of all servers, and cluster["initialVoters"], if present, those of the first
+        configuration. See Host below.
         """
         stub("__init__")  # STUB
 
@@ -51,7 +56,7 @@ class Server:
         return stub("receive")  # STUB
 
     def restart(self):
-        """Replaces the server with a new one that has only the old one's storage."""
+        """Replaces the server with a new one that has only the old one's storage and host."""
         stub("restart")  # STUB
 
     def state(self):
@@ -63,10 +68,83 @@ class Server:
         """
         return stub("state")  # STUB
 
+    def commands(self):
+        """Returns every command that the state machine has executed, in order. A snapshot must
+        include this list, and an InstallSnapshotRequest can carry it in its "note".
+        """
+        return stub("commands")  # STUB
 
-# The rest of this file implements the protocol. Basic Raft needs no changes here.
+    # The remaining stubs are called only with the options that they name. With Compaction, add
+    # "snapshot" to the state. With membership changes, add "configuration".
 
-servers, sent = {}, []
+    def take_snapshot(self):
+        """Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns False if the
+        server rejects the request.
+        """
+        return stub("take_snapshot")  # STUB
+
+    def add_server(self, server_id):
+        """Proposes to add a voter (SingleServerChanges). Returns False if the server rejects the
+        request.
+        """
+        return stub("add_server")  # STUB
+
+    def remove_server(self, server_id):
+        """Proposes to remove a voter (SingleServerChanges). Returns False if the server rejects the
+        request.
+        """
+        return stub("remove_server")  # STUB
+
+    def change_configuration(self, voters):
+        """Proposes a new set of voters (JointConsensus). Returns False if the server rejects the
+        request.
+        """
+        return stub("change_configuration")  # STUB
+
+
+# The rest of this file implements the protocol. Only further options need changes here.
+
+
+class Host:
+    """A server's network, disk and clock. Your Raft must use it for every send, durable write and
+    timer.
+    """
+
+    def __init__(self):
+        self.sent, self.timers, self.election_timer_reset = [], set(), False
+        self.effects_left = math.inf  # The number of writes and sends until the server crashes.
+
+    def send(self, message):
+        """Reports a message instead of delivering it. For example: {"type": "RequestVoteResponse",
+        "source": "s1", "dest": "s2", "term": 1, "voteGranted": True}
+        """
+        if self._take_effect():
+            self.sent.append(message)
+
+    def may_write(self):
+        """Returns False if the server has crashed earlier in this step. Call it once before each
+        atomic write, and skip the write if it returns False. The server still runs to the end of
+        the step, so it must read its storage only when it restarts.
+        """
+        return self._take_effect()
+
+    def start_timer(self, name):
+        """Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its
+        handler must start it again.
+        """
+        self.timers.add(name)
+        self.election_timer_reset |= name == "election"
+
+    def stop_timer(self, name):
+        """Cancels a timer, if it is pending."""
+        self.timers.discard(name)
+
+    def _take_effect(self):
+        self.effects_left -= 1
+        return self.effects_left >= 0
+
+
+servers = {}  # Each server and its host, by ID.
 
 
 def start(cluster):
@@ -78,29 +156,59 @@ def start(cluster):
             return {"refused": f"{option} is not implemented"}
     servers.clear()
     for server_id in cluster["servers"]:
-        servers[server_id] = Server(server_id, cluster, sent.append)
-    return {"ready": True, "does": DOES, "options": OPTIONS}
+        host = Host()
+        servers[server_id] = Server(server_id, cluster, host), host
+    return {"ready": True, "does": DOES, "options": OPTIONS, "mayDecline": MAY_DECLINE, "can": ["crash"]}
+
+
+def give(server, host, event):
+    """Gives an input other than Restart to a server. Returns False if it is not accepted."""
+    action, args = event["action"], event.get("args")
+    if action in ("Timeout", "BecomePreCandidate"):
+        host.stop_timer("election")
+        server.timeout()
+        return True
+    if action in ("AppendEntries", "InstallSnapshot"):
+        host.stop_timer("heartbeat")
+        server.heartbeat()
+        return True
+    if action.startswith("Handle"):
+        return server.receive(event["message"])
+    if action == "ClientRequest":
+        return server.client_request(args["v"])
+    if action == "TakeSnapshot":
+        return server.take_snapshot()
+    if action == "AddServer":
+        return server.add_server(args["j"])
+    if action == "RemoveServer":
+        return server.remove_server(args["j"])
+    if action == "ChangeConfiguration":
+        return server.change_configuration(args["newVoters"])
+    return False if action in MAY_DECLINE else stub(f"a case for {action}")
 
 
 def step(event):
-    """Gives one input to one server, and returns the response."""
-    server, action = servers[event["server"]], event["action"]
-    sent.clear()
-    if action.startswith("Handle"):
-        if server.receive(event["message"]) is False:
+    """Runs one event, and returns the response."""
+    server, host = servers[event["server"]]
+    host.sent, host.election_timer_reset = [], False
+    host.effects_left = event.get("crash", math.inf)
+    is_restart = event["action"] == "Restart"
+    if not is_restart and give(server, host, event) is False:
+        if "message" in event:
             return {"lost": "the server dropped the message"}
-    elif action == "ClientRequest":
-        if server.client_request(event["args"]["v"]) is False:
-            return {"refused": "the server rejected the command"}
-    elif action in ("Timeout", "BecomePreCandidate"):
-        server.timeout()
-    elif action == "AppendEntries":
-        server.heartbeat()
-    elif action == "Restart":
+        return {"refused": "the server rejected the request"}
+    if is_restart or "crash" in event:
+        host.timers, host.effects_left = set(), math.inf
         server.restart()
-    else:
-        stub(f"a case for {action}")
-    return {"state": server.state(), "sent": sent}
+    commands = server.commands()
+    return {
+        "state": server.state(),
+        "sent": host.sent,
+        "timers": sorted(host.timers),
+        "electionTimerReset": host.election_timer_reset,
+        "digest": json.dumps(commands),
+        "executed": commands[-1] if commands else None,
+    }
 
 
 def stub(name):

@@ -11,7 +11,7 @@ import process from 'node:process'
 import { createInterface } from 'node:readline'
 
 const FILLED_IN = false as boolean
-/** The options that your Raft uses, such as 'LeaderNoOp' or 'PreVote'. */
+/** The options that your Raft uses, such as 'LeaderNoOp', 'Compaction' or 'SingleServerChanges'. */
 const OPTIONS: readonly string[] = []
 /** The actions that a server takes on its own, in the same step as the input that enables them. */
 const DOES = [
@@ -21,17 +21,19 @@ const DOES = [
   'ApplyEntry',
   'RequestVote',
   'AppendEntries',
+  'InstallSnapshot',
+  'AppendNewConfiguration',
+  'StepDown',
 ]
+/** The requests that a server may always reject. */
+const MAY_DECLINE = ['AddLearner', 'RemoveLearner']
 
 /**
- * Creates one of your servers as a follower with empty storage. The server's transport must pass
- * each message to `send` instead of delivering it.
+ * Creates a follower with empty storage, and starts its election timer. `cluster.servers` lists the
+ * IDs of all servers, and `cluster.initialVoters`, if present, those of the first configuration.
+ * See Host below.
  */
-const createServer = (
-  _id: string,
-  _cluster: Cluster,
-  _send: (message: Message) => void,
-): Server => {
+const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
   // STUB: Create the server, and the storage that survives its restarts.
   return {
     /** Fires the election timer. */
@@ -46,15 +48,72 @@ const createServer = (
     /** Delivers a message. Returns false if the server drops it without any effect. */
     receive: (_message) => stub('receive'), // STUB
 
-    /** Replaces the server with a new one that has only the old one's storage. */
+    /** Replaces the server with a new one that has only the old one's storage and host. */
     restart: () => stub('restart'), // STUB
 
     /** Returns the server's variables. Omit any that your Raft does not have. */
     state: () => stub('state'), // STUB
+
+    /**
+     * Returns every command that the state machine has executed, in order. A snapshot must include
+     * this list, and an InstallSnapshotRequest can carry it in its "note".
+     */
+    commands: () => stub('commands'), // STUB
+
+    // The remaining stubs are called only with the options that they name. With Compaction, add
+    // "snapshot" to the state. With membership changes, add "configuration".
+
+    /**
+     * Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the
+     * server rejects the request.
+     */
+    takeSnapshot: () => stub('takeSnapshot'), // STUB
+
+    /**
+     * Proposes to add a voter (SingleServerChanges). Returns false if the server rejects the
+     * request.
+     */
+    addServer: (_server) => stub('addServer'), // STUB
+
+    /**
+     * Proposes to remove a voter (SingleServerChanges). Returns false if the server rejects the
+     * request.
+     */
+    removeServer: (_server) => stub('removeServer'), // STUB
+
+    /**
+     * Proposes a new set of voters (JointConsensus). Returns false if the server rejects the
+     * request.
+     */
+    changeConfiguration: (_voters) => stub('changeConfiguration'), // STUB
   }
 }
 
-// The rest of this file implements the protocol. Basic Raft needs no changes here.
+// The rest of this file implements the protocol. Only further options need changes here.
+
+/**
+ * A server's network, disk and clock. Your Raft must use it for every send, durable write and
+ * timer.
+ */
+interface Host {
+  /** Reports a message instead of delivering it. */
+  send: (message: Message) => void
+  /**
+   * Returns false if the server has crashed earlier in this step. Call it once before each atomic
+   * write, and skip the write if it returns false. The server still runs to the end of the step, so
+   * it must read its storage only when it restarts.
+   */
+  mayWrite: () => boolean
+  /**
+   * Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its handler
+   * must start it again.
+   */
+  startTimer: (name: Timer) => void
+  /** Cancels a timer, if it is pending. */
+  stopTimer: (name: Timer) => void
+}
+
+type Timer = 'election' | 'heartbeat'
 
 /** Only `false` means that the server did not accept an input. */
 type Accepted = boolean | undefined
@@ -66,10 +125,21 @@ interface Server {
   receive: (message: Message) => Accepted | Promise<Accepted>
   restart: () => void | Promise<void>
   state: () => Partial<State>
+  commands: () => readonly string[]
+  takeSnapshot: () => Accepted | Promise<Accepted>
+  addServer: (server: string) => Accepted | Promise<Accepted>
+  removeServer: (server: string) => Accepted | Promise<Accepted>
+  changeConfiguration: (voters: string[]) => Accepted | Promise<Accepted>
 }
 
 type Cluster = { servers: string[]; initialVoters?: string[]; options: string[] }
-type Entry = { term: number; value: string }
+type Configuration = { voters: string[]; newVoters?: string[] }
+type Entry = { term: number; value?: string | null; configuration?: Configuration }
+type Snapshot = {
+  lastIncludedIndex: number
+  lastIncludedTerm: number
+  configuration?: Configuration
+}
 
 interface State {
   role: 'Follower' | 'Candidate' | 'Leader'
@@ -81,6 +151,8 @@ interface State {
   votesGranted: string[]
   nextIndex: Record<string, number>
   matchIndex: Record<string, number>
+  snapshot: Snapshot
+  configuration: Configuration
 }
 
 type Message = { source: string; dest: string; term: number; note?: unknown } & (
@@ -94,12 +166,30 @@ type Message = { source: string; dest: string; term: number; note?: unknown } & 
       leaderCommit: number
     }
   | { type: 'AppendEntriesResponse'; success: boolean; matchIndex: number }
+  | ({ type: 'InstallSnapshotRequest'; done: boolean } & Snapshot)
+  | { type: 'InstallSnapshotResponse'; lastIncludedIndex: number; done: boolean }
 )
 
-type Input = { server: string; action: string; args?: { v: string }; message?: Message }
+type Args = { v: string; j: string; newVoters: string[] }
+type Input = { server: string; action: string; args: Args; message?: Message; crash?: number }
 
-const servers = new Map<string, Server>()
+const servers = new Map<string, { server: Server; timers: Set<Timer> }>()
 let sent: Message[] = []
+let electionTimerReset = false
+/** The number of writes and sends until the server crashes. */
+let effectsLeft = Infinity
+
+const createHost = (timers: Set<Timer>): Host => ({
+  send: (message) => {
+    if (effectsLeft-- > 0) sent.push(message)
+  },
+  mayWrite: () => effectsLeft-- > 0,
+  startTimer: (name) => {
+    timers.add(name)
+    electionTimerReset ||= name === 'election'
+  },
+  stopTimer: (name) => void timers.delete(name),
+})
 
 /** Replaces all servers with new ones, and returns the response to init or reset. */
 const start = (cluster: Cluster): object => {
@@ -107,27 +197,72 @@ const start = (cluster: Cluster): object => {
     return { refused: 'fill in each STUB in raft-adapter/adapter.ts, and then set FILLED_IN' }
   const unsupported = cluster.options.find((option) => !OPTIONS.includes(option))
   if (unsupported !== undefined) return { refused: `${unsupported} is not implemented` }
-  const send = (message: Message) => void sent.push(message)
   servers.clear()
-  for (const id of cluster.servers) servers.set(id, createServer(id, cluster, send))
-  return { ready: true, does: DOES, options: OPTIONS }
+  for (const id of cluster.servers) {
+    const timers = new Set<Timer>()
+    servers.set(id, { server: createServer(id, cluster, createHost(timers)), timers })
+  }
+  return { ready: true, does: DOES, options: OPTIONS, mayDecline: MAY_DECLINE, can: ['crash'] }
 }
 
-/** Gives one input to one server, and returns the response. */
-const step = async ({ server: id, action, args, message }: Input): Promise<object> => {
-  const server = servers.get(id)
-  if (server === undefined) throw new Error(`unknown server ${id}`)
+/** Gives an input other than Restart to a server. */
+const give = async (server: Server, timers: Set<Timer>, input: Input): Promise<Accepted> => {
+  const { action, args, message } = input
+  if (action.startsWith('Handle') && message) return server.receive(message)
+  switch (action) {
+    case 'Timeout':
+    case 'BecomePreCandidate':
+      timers.delete('election')
+      await server.timeout()
+      return true
+    case 'AppendEntries':
+    case 'InstallSnapshot':
+      timers.delete('heartbeat')
+      await server.heartbeat()
+      return true
+    case 'ClientRequest':
+      return server.clientRequest(args.v)
+    case 'TakeSnapshot':
+      return server.takeSnapshot()
+    case 'AddServer':
+      return server.addServer(args.j)
+    case 'RemoveServer':
+      return server.removeServer(args.j)
+    case 'ChangeConfiguration':
+      return server.changeConfiguration(args.newVoters)
+    default:
+      return MAY_DECLINE.includes(action) ? false : stub(`a case for ${action}`)
+  }
+}
+
+/** Runs one event, and returns the response. */
+const step = async (input: Input): Promise<object> => {
+  const found = servers.get(input.server)
+  if (found === undefined) throw new Error(`unknown server ${input.server}`)
+  const { server, timers } = found
   sent = []
-  if (action.startsWith('Handle') && message) {
-    if ((await server.receive(message)) === false) return { lost: 'the server dropped the message' }
-  } else if (action === 'ClientRequest' && args) {
-    if ((await server.clientRequest(args.v)) === false)
-      return { refused: 'the server rejected the command' }
-  } else if (action === 'Timeout' || action === 'BecomePreCandidate') await server.timeout()
-  else if (action === 'AppendEntries') await server.heartbeat()
-  else if (action === 'Restart') await server.restart()
-  else stub(`a case for ${action}`)
-  return { state: server.state(), sent }
+  electionTimerReset = false
+  effectsLeft = input.crash ?? Infinity
+  const isRestart = input.action === 'Restart'
+  const accepted = isRestart || (await give(server, timers, input))
+  effectsLeft = Infinity
+  if (accepted === false)
+    return input.message
+      ? { lost: 'the server dropped the message' }
+      : { refused: 'the server rejected the request' }
+  if (isRestart || input.crash !== undefined) {
+    timers.clear()
+    await server.restart()
+  }
+  const commands = server.commands()
+  return {
+    state: server.state(),
+    sent,
+    timers: [...timers],
+    electionTimerReset,
+    digest: JSON.stringify(commands),
+    executed: commands.at(-1) ?? null,
+  }
 }
 
 /** Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft. */

@@ -5,11 +5,12 @@
 //! log with `eprintln!`. docs/reference/adapter-protocol.md in raft-conformance defines the states
 //! and messages.
 use serde_json::{json, Value};
-use std::sync::mpsc::{channel, Receiver, Sender};
-use std::{backtrace::Backtrace, collections::HashMap, error::Error, io, panic, process};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::{backtrace::Backtrace, error::Error, io, panic, process};
 
 const FILLED_IN: bool = false;
-/// The options that your Raft uses, such as "LeaderNoOp" or "PreVote".
+/// The options that your Raft uses, such as "LeaderNoOp", "Compaction" or "SingleServerChanges".
 const OPTIONS: &[&str] = &[];
 /// The actions that a server takes on its own, in the same step as the input that enables them.
 const DOES: &[&str] = &[
@@ -19,17 +20,21 @@ const DOES: &[&str] = &[
     "ApplyEntry",
     "RequestVote",
     "AppendEntries",
+    "InstallSnapshot",
+    "AppendNewConfiguration",
+    "StepDown",
 ];
+/// The requests that a server may always reject.
+const MAY_DECLINE: &[&str] = &["AddLearner", "RemoveLearner"];
 
 /// One of your servers, and the storage that survives its restarts.
 struct Server {}
 
 impl Server {
-    /// Creates a follower with empty storage. `strings(&cluster["servers"])` yields the IDs of all
-    /// servers. The server's transport must send each message to `outbox` instead of delivering it,
-    /// as in `json!({"type": "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1,
-    /// "voteGranted": true})`.
-    fn new(_id: &str, _cluster: &Value, _outbox: Sender<Value>) -> Self {
+    /// Creates a follower with empty storage, and starts its election timer.
+    /// `strings(&cluster["servers"])` lists the IDs of all servers, and `cluster["initialVoters"]`,
+    /// if present, those of the first configuration. See `Host` below.
+    fn new(_id: &str, _cluster: &Value, _host: Host) -> Self {
         stub("new") // STUB
     }
 
@@ -53,7 +58,7 @@ impl Server {
         stub("receive") // STUB
     }
 
-    /// Replaces the server with a new one that has only the old one's storage.
+    /// Replaces the server with a new one that has only the old one's storage and host.
     fn restart(&mut self) {
         stub("restart") // STUB
     }
@@ -65,12 +70,99 @@ impl Server {
     fn state(&self) -> Value {
         stub("state") // STUB
     }
+
+    /// Returns every command that the state machine has executed, in order. A snapshot must include
+    /// this list, and an InstallSnapshotRequest can carry it in its "note".
+    fn commands(&self) -> Vec<String> {
+        stub("commands") // STUB
+    }
+
+    // The remaining stubs are called only with the options that they name. With Compaction, add
+    // "snapshot" to the state. With membership changes, add "configuration".
+
+    /// Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the
+    /// server rejects the request.
+    fn take_snapshot(&mut self) -> bool {
+        stub("take_snapshot") // STUB
+    }
+
+    /// Proposes to add a voter (SingleServerChanges). Returns false if the server rejects the
+    /// request.
+    fn add_server(&mut self, _id: &str) -> bool {
+        stub("add_server") // STUB
+    }
+
+    /// Proposes to remove a voter (SingleServerChanges). Returns false if the server rejects the
+    /// request.
+    fn remove_server(&mut self, _id: &str) -> bool {
+        stub("remove_server") // STUB
+    }
+
+    /// Proposes a new set of voters (JointConsensus). Returns false if the server rejects the
+    /// request.
+    fn change_configuration(&mut self, _voters: Vec<&str>) -> bool {
+        stub("change_configuration") // STUB
+    }
 }
 
-// The rest of this file implements the protocol. Basic Raft needs no changes here.
+// The rest of this file implements the protocol. Only further options need changes here.
 
-/// Each server and the receiving end of its outbox, by ID.
-type Servers = HashMap<String, (Server, Receiver<Value>)>;
+/// A server's network, disk and clock. Your Raft must use it for every send, durable write and
+/// timer.
+#[derive(Clone, Default)]
+pub struct Host(Arc<Mutex<Effects>>);
+
+#[derive(Default)]
+struct Effects {
+    sent: Vec<Value>,
+    timers: BTreeSet<&'static str>,
+    election_timer_reset: bool,
+    /// The number of writes and sends until the server crashes, if it crashes in this step.
+    left: Option<i64>,
+}
+
+impl Host {
+    /// Reports a message instead of delivering it. For example: `json!({"type":
+    /// "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": true})`
+    pub fn send(&self, message: Value) {
+        if self.take_effect() {
+            self.effects().sent.push(message);
+        }
+    }
+
+    /// Returns false if the server has crashed earlier in this step. Call it once before each
+    /// atomic write, and skip the write if it returns false. The server still runs to the end of
+    /// the step, so it must read its storage only when it restarts.
+    pub fn may_write(&self) -> bool {
+        self.take_effect()
+    }
+
+    /// Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its
+    /// handler must start it again.
+    pub fn start_timer(&self, name: &'static str) {
+        let mut effects = self.effects();
+        effects.timers.insert(name);
+        effects.election_timer_reset |= name == "election";
+    }
+
+    /// Cancels a timer, if it is pending.
+    pub fn stop_timer(&self, name: &str) {
+        self.effects().timers.remove(name);
+    }
+
+    fn take_effect(&self) -> bool {
+        let mut effects = self.effects();
+        effects.left = effects.left.map(|left| left - 1);
+        effects.left.unwrap_or(0) >= 0
+    }
+
+    fn effects(&self) -> MutexGuard<'_, Effects> {
+        self.0.lock().expect("a panic ends the process")
+    }
+}
+
+/// Each server and its host, by ID.
+type Servers = HashMap<String, (Server, Host)>;
 
 fn string(value: &Value) -> &str {
     value.as_str().expect("a string")
@@ -90,32 +182,66 @@ fn start(servers: &mut Servers, cluster: &Value) -> Value {
     }
     servers.clear();
     for id in strings(&cluster["servers"]) {
-        let (outbox, sent) = channel();
-        servers.insert(id.to_owned(), (Server::new(id, cluster, outbox), sent));
+        let host = Host::default();
+        let server = Server::new(id, cluster, host.clone());
+        servers.insert(id.to_owned(), (server, host));
     }
-    json!({"ready": true, "does": DOES, "options": OPTIONS})
+    json!({"ready": true, "does": DOES, "options": OPTIONS, "mayDecline": MAY_DECLINE, "can": ["crash"]})
 }
 
-/// Gives one input to one server, and returns the response.
-fn step(servers: &mut Servers, event: &Value) -> Value {
-    let (server, sent) = servers.get_mut(string(&event["server"])).expect("a server");
+/// Gives an input other than Restart to a server. Returns false if it is not accepted.
+fn give(server: &mut Server, host: &Host, event: &Value) -> bool {
+    let args = &event["args"];
     match string(&event["action"]) {
-        "Timeout" | "BecomePreCandidate" => server.timeout(),
-        "AppendEntries" => server.heartbeat(),
-        "Restart" => server.restart(),
-        "ClientRequest" => {
-            if !server.client_request(string(&event["args"]["v"])) {
-                return json!({"refused": "the server rejected the command"});
-            }
+        "Timeout" | "BecomePreCandidate" => {
+            host.stop_timer("election");
+            server.timeout();
+            true
         }
-        action if action.starts_with("Handle") => {
-            if !server.receive(&event["message"]) {
-                return json!({"lost": "the server dropped the message"});
-            }
+        "AppendEntries" | "InstallSnapshot" => {
+            host.stop_timer("heartbeat");
+            server.heartbeat();
+            true
         }
+        "ClientRequest" => server.client_request(string(&args["v"])),
+        "TakeSnapshot" => server.take_snapshot(),
+        "AddServer" => server.add_server(string(&args["j"])),
+        "RemoveServer" => server.remove_server(string(&args["j"])),
+        "ChangeConfiguration" => server.change_configuration(strings(&args["newVoters"]).collect()),
+        action if action.starts_with("Handle") => server.receive(&event["message"]),
+        action if MAY_DECLINE.contains(&action) => false,
         action => stub(&format!("a case for {action}")),
     }
-    json!({"state": server.state(), "sent": sent.try_iter().collect::<Value>()})
+}
+
+/// Runs one event, and returns the response.
+fn step(servers: &mut Servers, event: &Value) -> Value {
+    let (server, host) = servers.get_mut(string(&event["server"])).expect("a server");
+    let (is_restart, crash) = (event["action"] == "Restart", event["crash"].as_i64());
+    host.effects().sent.clear();
+    host.effects().election_timer_reset = false;
+    host.effects().left = crash;
+    if !is_restart && !give(server, host, event) {
+        return match event.get("message") {
+            Some(_) => json!({"lost": "the server dropped the message"}),
+            None => json!({"refused": "the server rejected the request"}),
+        };
+    }
+    if is_restart || crash.is_some() {
+        host.effects().timers.clear();
+        host.effects().left = None;
+        server.restart();
+    }
+    let (state, commands) = (server.state(), server.commands());
+    let effects = host.effects();
+    json!({
+        "state": state,
+        "sent": effects.sent,
+        "timers": effects.timers,
+        "electionTimerReset": effects.election_timer_reset,
+        "digest": format!("{commands:?}"),
+        "executed": commands.last(),
+    })
 }
 
 /// Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
