@@ -5,7 +5,7 @@
  *
  * - `planted` tests each planted bug of the two Rafts in this directory. They were written without
  *   knowledge of the core or the gallery. At least 90% of the bugs must be found.
- * - `correct` tests the same Rafts without a bug, once per seed. Nothing may be found.
+ * - `correct` tests the same Rafts without a bug, and `OTHER_RAFTS`, once per seed. Nothing may be found.
  * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
  *   mutants differ from the core in ways that no adapter reports.
  */
@@ -42,6 +42,12 @@ const buildRafts = (): readonly (readonly [language: string, command: string])[]
   ]
 }
 
+const OTHER_RAFTS = [
+  ['staged', 'python3 test/integrations/staged/adapter.py'],
+  ['raft.py', 'python3 examples/adapters/raft.py'],
+  ['raft.mjs', 'node examples/adapters/raft.mjs'],
+] as const
+
 const commandSubject = (name: string, command: string): Subject => ({
   name,
   spawn: (_command, maxLineLength) => spawnAdapter(command, maxLineLength),
@@ -63,9 +69,9 @@ const SUBJECTS: Readonly<Record<string, (seeds: number) => readonly Subject[]>> 
         .map((bug) => commandSubject(`${language}/${bug}`, `RAFT_BUG=${bug} ${command}`)),
     ),
   correct: (seeds) =>
-    buildRafts().flatMap(([language, command]) =>
+    [...buildRafts(), ...OTHER_RAFTS].flatMap(([name, command]) =>
       Array.from({ length: seeds }, (_, k) => ({
-        ...commandSubject(`${language}/${k + 1}`, command),
+        ...commandSubject(`${name}/${k + 1}`, command),
         seed: k + 1,
       })),
     ),
