@@ -220,6 +220,21 @@ const createModel = (
   }
 }
 
+/** Returns the automatic actions that a step left undone, and the timer that it did not start. */
+const omissionsOf = (
+  model: ReturnType<typeof createModel>,
+  server: ServerId,
+  response: StepResponse,
+): readonly ResponseFailure[] => {
+  const timer = model.findMissingTimer(server, response)
+  return [
+    ...model
+      .pendingActions(server, response)
+      .map((action) => ({ kind: 'omitted', server, action }) as const),
+    ...(timer === undefined ? [] : [{ kind: 'timer', server, timer } as const]),
+  ]
+}
+
 /** Returns the record of a run's violations and deviations, which tolerates the known ones. */
 const createVerdict = (header: TraceHeader, { strict, known = new Set() }: RunPolicy) => {
   const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
@@ -285,10 +300,11 @@ export const createCheckedSteps = (
 ): CheckedSteps => {
   const { view: observed, lines, observe } = createTranscript(header, ready)
   let hasPostponed = false
-  const { view, isRequired, ...model } = createModel(spec, header, {
+  const model = createModel(spec, header, {
     ...observed,
     hasPostponed: () => hasPostponed,
   })
+  const { view, isRequired } = model
   const verdict = createVerdict(header, policy)
   const resets = createResetCheck([...(ready.accept ?? []), ...(policy.accept ?? [])])
   /** The forbidden requests that were not carried out, and that no line mentions yet. */
@@ -313,15 +329,6 @@ export const createCheckedSteps = (
     if (why !== undefined) return { kind: 'invalid', why }
     return verdict.add(model.advance(line, record(line)))
   }
-  const omissionsOf = (server: ServerId, response: StepResponse): readonly ResponseFailure[] => {
-    const timer = model.findMissingTimer(server, response)
-    return [
-      ...model
-        .pendingActions(server, response)
-        .map((action) => ({ kind: 'omitted', server, action }) as const),
-      ...(timer === undefined ? [] : [{ kind: 'timer', server, timer } as const]),
-    ]
-  }
   const checkStep = (input: AdapterInput, response: StepResponse): StepEnding | undefined => {
     const ignoresStaleTimer =
       timerOf(view, input.action) !== undefined &&
@@ -330,14 +337,14 @@ export const createCheckedSteps = (
     const { server } = input
     const before = model.possibleStatuses(server)
     const step = observe(input, response)
-    if (ignoresStaleTimer) return omissionsOf(server, response).find(counts)
+    if (ignoresStaleTimer) return omissionsOf(model, server, response).find(counts)
     for (const line of step) {
       const ending = checkLine(line)
       if (ending !== undefined) return ending
     }
     const mistake = resets.add({ input, response, before, after: model.possibleStatuses(server) })
     const wrongReset = mistake === undefined ? [] : [{ kind: 'reset', server, mistake } as const]
-    return [...omissionsOf(server, response), ...wrongReset].find(counts)
+    return [...omissionsOf(model, server, response), ...wrongReset].find(counts)
   }
   const checkWithheld = (input: AdapterInput, response: EventResponse): StepEnding | undefined => {
     withheld = [...withheld, input]
