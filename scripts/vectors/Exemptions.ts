@@ -89,6 +89,11 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   'The bug requires a crash between two writes of the same step. The bug gallery covers this case.':
     [/^TermAndVoteApart/, /^CrashInCompaction/],
+  'The bug shows only in steps whose outcome the paper leaves open, so its vector has the level `may`, and a runner prints “differed”.':
+    [
+      /^(OneEntryTooMany|HeartbeatAhead|RefusalBelowMatchIndex|NextIndexDownToMatchIndex) with /,
+      /^(AppliedSurvivesTheStateMachine|StaleLeadersSnapshotAcknowledged) with /,
+    ],
   'Responses to clients are not part of the specification.': [
     /^RepetitionAnsweredAnew$/,
     /^SupersededReportedAsExecuted$/,

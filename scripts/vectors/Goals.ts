@@ -1,19 +1,31 @@
 /** Defines the coverage goals for test vectors, and determines which goals a test case covers. */
+import {
+  deniesVoteInSameTerm,
+  difference,
+} from '../../integrations/runners/typescript/difference.ts'
+import { isPossible } from '../../src/mapping/Correspondence.ts'
 import type { ActionName, Rules } from '../../src/raft/Actions.ts'
-import type { Options } from '../../src/raft/Server.ts'
+import { constantsOf, type Options } from '../../src/raft/Server.ts'
 import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../../test/mutants/mutants.ts'
 import { vectorMutants } from '../../test/mutants/vectorMutants.ts'
 import { faultyCores } from '../../test/mutants/faultyCores.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
+import { capabilitiesOf, CAPABILITY_FIELDS } from './Capabilities.ts'
+import { nameOfSet, smallestSetsFor } from './CommonSets.ts'
 import type { ConditionMutation } from './Conditions.ts'
-import { agrees, type VectorOutcome, expectedOutcome, serializeOutcome } from './Serialize.ts'
+import { openChoiceIn } from './OpenChoices.ts'
+import { type VectorOutcome, expectedOutcome, serializeOutcome } from './Serialize.ts'
 import { faultsOf, mutationAffects, specificationWith } from './Specification.ts'
 import { type ActionExecutor, coreWith, type VectorCase, stepOf, type VectorStep } from './Step.ts'
 
 /** A faulty variant of Raft that at least one vector should detect. */
 export interface CoverageGoal {
-  readonly kind: ConditionMutation['kind'] | 'mutant'
+  /**
+   * A `common` goal is a mutant in one of the common sets of options. Its vector must have exactly
+   * those options, need neither snapshot chunks nor learners, and have the level `must`.
+   */
+  readonly kind: ConditionMutation['kind'] | 'mutant' | 'common'
   /** The goal's name in coverage.md. */
   readonly name: string
   /** The reason for testing this goal. It becomes the second sentence of a vector's `why` field. */
@@ -96,9 +108,23 @@ export const knownBugs = gallery.map(({ name: bug, symptom, optionSets: under = 
     ),
 }))
 
-export const goals: readonly CoverageGoal[] = [
-  ...new Set([...conditions, ...mutantGoals, ...knownBugs.flatMap((one) => one.goals)]),
-]
+const allMutantGoals = [...new Set([...mutantGoals, ...knownBugs.flatMap((one) => one.goals)])]
+
+const commonGoals = allMutantGoals.flatMap((goal) =>
+  smallestSetsFor(goal.name, goal.options ?? [])
+    .filter((set) => {
+      const { options } = constantsOf(['s1'], { options: set })
+      return goal.actions.some((action) => isPossible(action, options))
+    })
+    .map((options): CoverageGoal => ({
+      ...goal,
+      kind: 'common',
+      name: `${goal.name} with ${nameOfSet(options)}`,
+      options,
+    })),
+)
+
+export const goals: readonly CoverageGoal[] = [...conditions, ...allMutantGoals, ...commonGoals]
 
 /**
  * Matches the goals whose mutation no vector's outcome can reveal, because the mutated action
@@ -121,15 +147,31 @@ const trueIfThrows = (differs: () => boolean): boolean => {
   }
 }
 
+/** Returns true if a runner would reject the faulty step's handling of the election timer. */
+const hasTimerFault = (
+  { before, input }: VectorCase,
+  correct: VectorStep,
+  faulty: VectorStep,
+): boolean =>
+  correct.electionTimerReset
+    ? !faulty.electionTimerReset
+    : faulty.electionTimerReset &&
+      deniesVoteInSameTerm(input.action, before, correct.server, correct.sent)
+
 /** Returns the goals in `among` that a test case covers, given the correct step for that case. */
 export const goalsCoveredBy = (
-  { setting, before, input }: VectorCase,
+  testCase: VectorCase,
   correct: VectorStep,
   among: readonly CoverageGoal[],
 ): readonly CoverageGoal[] => {
+  const { setting, before, input } = testCase
+  const isRequiredOfAll =
+    capabilitiesOf(testCase).length === 0 && openChoiceIn(testCase, correct) === undefined
   const probes: ((fault: ConditionMutation) => boolean)[] = []
   let expected: VectorOutcome | undefined
-  return among.filter(({ name, actions, executor, fault, options = [] }) => {
+  return among.filter(({ kind, name, actions, executor, fault, options = [] }) => {
+    if (kind === 'common' && !(isRequiredOfAll && options.length === setting.options.length))
+      return false
     const isReached =
       options.every((option) => setting.constants.options[option]) &&
       correct.attempts.some((attempt, k) => {
@@ -141,9 +183,14 @@ export const goalsCoveredBy = (
     if (!isReached) return false
     if (UNOBSERVABLE.some((pattern) => pattern.test(name))) return true
     expected ??= expectedOutcome(setting, before, correct)
-    return trueIfThrows(
-      () => !agrees(expected, serializeOutcome(setting, stepOf(executor, setting, before, input))),
-    )
+    // A mutated condition runs in the specification, which has no timers.
+    const comparesTimer = fault === undefined && expected.electionTimerReset !== undefined
+    const ignored = ['electionTimerReset', ...(kind === 'common' ? CAPABILITY_FIELDS : [])]
+    return trueIfThrows(() => {
+      const faulty = stepOf(executor, setting, before, input)
+      if (comparesTimer && hasTimerFault(testCase, correct, faulty)) return true
+      return difference(expected, serializeOutcome(setting, faulty), ignored) !== undefined
+    })
   })
 }
 

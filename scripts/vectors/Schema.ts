@@ -6,6 +6,7 @@ import { Natural, ObservedMessage, ObservedState, ServerId } from '../../src/tra
 import { ACTIONS, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { schemaDocument } from '../generate/schema.ts'
 import { variables } from '../../src/trace/Variables.ts'
+import { CAPABILITIES } from './Capabilities.ts'
 import { VECTOR_OPTIONS } from './Step.ts'
 import type { Vector } from './Vector.ts'
 
@@ -71,7 +72,7 @@ const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
   section: prose,
   level: name(['must', 'may']).form,
   bugs: listOf(prose),
-  options,
+  options: listOf(name([...VECTOR_OPTIONS, ...CAPABILITIES]).form),
   unless: options,
   servers: listOf(ServerId.form),
   initialVoters: listOf(ServerId.form),
@@ -87,7 +88,7 @@ const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
       durable: record('a durable state', {}, { ...stateFields, deleted: index }),
       applied: listOf(record('an applied entry', { index, entry: partOf(log, '*') })),
     },
-    { served: listOf(index) },
+    { served: listOf(index), electionTimerReset: flag.form },
   ),
   run: listOf(input),
   runUnless: options,

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { serverIds } from '../../src/sim/Config.ts'
+import { needsNoCapability } from './Capabilities.ts'
+import { COMMON_SETS } from './CommonSets.ts'
 import { type CoverageGoal, pairsIn, goalsCoveredBy } from './Goals.ts'
 import {
   LEASE_OPTIONS,
@@ -15,7 +17,8 @@ import {
   type VectorOption,
 } from './Step.ts'
 import { minimizeRun, candidateCases } from './Walks.ts'
-import { openChoiceIn, describeStep, sectionOf } from './Descriptions.ts'
+import { openChoiceIn } from './OpenChoices.ts'
+import { describeStep, sectionOf } from './Descriptions.ts'
 
 /** A selected test case. The vector's remaining fields are computed from the specification. */
 export interface SelectedCase extends VectorCase {
@@ -170,6 +173,31 @@ const withSteps = (testCases: readonly VectorCase[]) => {
 }
 
 /**
+ * Yields test cases for the wanted goals of one common set of options, each with a goal that it
+ * covers. The walks use neither snapshot chunks nor learners.
+ */
+function* casesForCommonSet(
+  set: Options,
+  wanted: readonly CoverageGoal[],
+): Generator<readonly [VectorCase, CoverageGoal]> {
+  let targets = wanted.filter(
+    ({ kind, options }) => kind === 'common' && isDeepStrictEqual(options, set),
+  )
+  const clusters = [
+    clusterOf(set, 'usual'),
+    set.length === 0 ? settingOf(set, serverIds(4)) : clusterOf(set, 'minimal'),
+  ]
+  for (let round = 1; round <= ROUNDS && targets.length > 0; round++)
+    for (const setting of clusters)
+      for (const testCase of candidateCases(setting, round, 25, needsNoCapability)) {
+        const covered = goalsCoveredBy(testCase, correctStep(testCase), targets)
+        if (covered[0] === undefined) continue
+        yield [testCase, covered[0]]
+        targets = targets.filter((goal) => !covered.includes(goal))
+      }
+}
+
+/**
  * Returns the kept test cases, followed by new cases for the wanted goals and for any uncovered
  * pairs of consecutive actions that the random walks encounter.
  *
@@ -180,7 +208,7 @@ export const search = (
   wanted: readonly CoverageGoal[],
 ): readonly SelectedCase[] => {
   const chosen = [...kept]
-  const uncovered = new Set(wanted)
+  const uncovered = new Set(wanted.filter(({ kind }) => kind !== 'common'))
   const pairs = new Set(kept.flatMap((one) => pairsIn(one, correctStep(one))))
   const forPairs = new Map<string, VectorCase>()
   const add = (testCase: VectorCase, purpose: string, goal?: CoverageGoal): void => {
@@ -222,7 +250,13 @@ export const search = (
     if (goal !== undefined) add(testCase, goal.purpose, goal)
     covered.forEach((one) => uncovered.delete(one))
   }
-  for (let round = 1; round <= ROUNDS; round++) {
+  for (const set of COMMON_SETS)
+    for (const [testCase, goal] of casesForCommonSet(set, wanted)) {
+      add(testCase, goal.purpose, goal)
+      for (const one of goalsCoveredBy(testCase, correctStep(testCase), [...uncovered]))
+        uncovered.delete(one)
+    }
+  for (let round = 1; round <= ROUNDS && uncovered.size > 0; round++) {
     for (const [setting, walks] of round === 1 ? initialPlans : plansFor([...uncovered])) {
       const targets = [...uncovered].filter((goal) => shouldSearchIn(setting, goal))
       const testCases = candidateCases(setting, round, walks)

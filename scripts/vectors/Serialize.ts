@@ -4,10 +4,12 @@
  */
 import { difference } from '../../integrations/runners/typescript/difference.ts'
 import type { ActionName, Label } from '../../src/raft/Actions.ts'
+import { isVoter } from '../../src/raft/Configuration.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Disk, Server } from '../../src/raft/Server.ts'
+import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import {
   allMessageFields,
   type ValueKind,
@@ -98,7 +100,7 @@ export const labelOf = (i: string, { action, args, message }: VectorInput): Labe
   return { action, m } as Label
 }
 
-/** Returns true if a vector runner would accept `got` as matching `expected`. */
+/** Returns true if `got` has every field of `expected`, with the same value. */
 export const agrees = (expected: unknown, got: unknown): boolean =>
   difference(expected, got, []) === undefined
 
@@ -108,6 +110,7 @@ export interface VectorOutcome {
   readonly durable: Fields
   readonly applied: ActionResult['applied']
   readonly served?: ActionResult['served']
+  readonly electionTimerReset?: boolean
 }
 
 /** Returns the full observable outcome of a step. */
@@ -117,7 +120,19 @@ export const serializeOutcome = (setting: Setting, done: ActionResult): VectorOu
   durable: enabledFields(setting, { ...serializeDisk(done.disk), deleted: done.deleted }),
   applied: done.applied.map(({ index, entry }) => ({ index, entry })),
   ...(setting.constants.options.ReadIndex && { served: done.served }),
+  electionTimerReset: done.electionTimerReset,
 })
+
+/**
+ * Returns true if a step is correct with or without a reset of the election timer. Leaders and
+ * non-voters need no timer, a restart replaces it, and a leader that steps down needs a reset only if
+ * it had stopped its timer.
+ */
+const isResetOptional = ({ constants }: Setting, before: Server, done: VectorStep): boolean =>
+  done.server.role._tag === 'Leader' ||
+  !isVoter(configurationOf(constants, done.server), before.id) ||
+  done.actions.includes('Restart') ||
+  (before.role._tag === 'Leader' && !done.electionTimerReset)
 
 /**
  * Returns a vector's expected outcome, whose `durable` lists only the fields that changed. If an
@@ -128,7 +143,7 @@ export const expectedOutcome = (
   before: Server,
   done: VectorStep,
 ): VectorOutcome => {
-  const outcome = serializeOutcome(setting, done)
+  const { electionTimerReset: _reset, ...outcome } = serializeOutcome(setting, done)
   const was: Fields = serializeDisk(diskOf(setting.constants, before))
   const volatile = setting.constants.options.ConfigurationAppliedLate
     ? []
@@ -139,5 +154,9 @@ export const expectedOutcome = (
   )
   const durable = Object.fromEntries(changed)
   const storesEntries = 'log' in durable && done.actions.includes('HandleAppendEntriesRequest')
-  return { ...outcome, durable: storesEntries ? { ...durable, deleted } : durable }
+  return {
+    ...outcome,
+    durable: storesEntries ? { ...durable, deleted } : durable,
+    ...(!isResetOptional(setting, before, done) && { electionTimerReset: done.electionTimerReset }),
+  }
 }

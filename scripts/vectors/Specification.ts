@@ -129,6 +129,7 @@ export const specificationWith =
       served: ['ServeRead', 'ServeLeaseRead'].includes(action)
         ? [variablesOf(setting.constants, server).readRound]
         : [],
+      electionTimerReset: false,
     }
   }
 

@@ -77,6 +77,8 @@ export interface ActionResult {
   readonly applied: readonly { readonly index: number; readonly entry: Entry }[]
   /** The read rounds that were served. */
   readonly served: readonly number[]
+  /** True if the election timer was reset. Always false for the specification, which has no timers. */
+  readonly electionTimerReset: boolean
 }
 
 /** Takes one action and returns the result, or undefined if the action is not enabled. */
@@ -106,6 +108,7 @@ export const coreWith =
       sent: sentIn(effects),
       applied: effects.filter((effect) => effect._tag === 'Apply'),
       served: effects.filter((effect) => effect._tag === 'AnswerRead').map(({ round }) => round),
+      electionTimerReset: effects.some(({ _tag }) => _tag === 'ResetElectionTimer'),
     }
   }
 
@@ -146,6 +149,7 @@ export const stepOf = (
     sent: [],
     applied: [],
     served: [],
+    electionTimerReset: false,
   }
   const actions: ActionName[] = []
   const attempts: StepAttempt[] = []
@@ -161,6 +165,7 @@ export const stepOf = (
       sent: [...done.sent, ...next.sent],
       applied: [...done.applied, ...next.applied],
       served: [...done.served, ...next.served],
+      electionTimerReset: done.electionTimerReset || next.electionTimerReset,
     }
     return true
   }

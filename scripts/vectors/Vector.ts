@@ -1,6 +1,7 @@
 /** Builds and serializes test vectors. See docs/reference/adapter-protocol.md for the format. */
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { Server } from '../../src/raft/Server.ts'
+import { capabilitiesOf, type VectorCapability } from './Capabilities.ts'
 import { knownBugs, goalsCoveredBy } from './Goals.ts'
 import type { SelectedCase } from './Search.ts'
 import {
@@ -17,6 +18,7 @@ import {
 import { specification } from './Specification.ts'
 import {
   core,
+  correctStep,
   stateAfter,
   type Setting,
   settingOf,
@@ -27,7 +29,7 @@ import {
   type VectorOption,
   withRequired,
 } from './Step.ts'
-import { openChoiceIn } from './Descriptions.ts'
+import { openChoiceIn } from './OpenChoices.ts'
 
 export interface Vector {
   readonly id: string
@@ -36,7 +38,7 @@ export interface Vector {
   readonly level: 'must' | 'may'
   readonly free?: string
   readonly bugs: readonly string[]
-  readonly options: readonly VectorOption[]
+  readonly options: readonly (VectorOption | VectorCapability)[]
   readonly unless: readonly VectorOption[]
   readonly servers: readonly string[]
   readonly initialVoters: readonly string[]
@@ -82,12 +84,16 @@ export const outcomeUnder = (wider: Setting, { before, input }: VectorCase): Vec
   return serializeOutcome(wider, stepOf(core, wider, server, input))
 }
 
-/** Returns the vector for a test case, with its state and outcome computed by the specification. */
+/**
+ * Returns the vector for a test case. The specification computes its state and outcome, except for
+ * the reset of the election timer, which comes from the core.
+ */
 export const vectorOf = (chosen: SelectedCase): Vector => {
   const { id, why, setting, run, input } = chosen
   const { options, constants } = setting
   const { before } = stateAfter(specification, setting, chosen.before.id, run)
-  const step = stepOf(specification, setting, before, input)
+  const { electionTimerReset } = correctStep(chosen)
+  const step = { ...stepOf(specification, setting, before, input), electionTimerReset }
   const state = serializeState(setting, before)
   const expect = expectedOutcome(setting, before, step)
   const free = openChoiceIn(chosen, step)
@@ -108,7 +114,7 @@ export const vectorOf = (chosen: SelectedCase): Vector => {
     section: id.replace(/\/.*/, ''),
     ...(free === undefined ? { level: 'must' } : { level: 'may', free }),
     bugs: bugs.map(({ bug }) => bug),
-    options,
+    options: [...options, ...capabilitiesOf(chosen)],
     unless: incompatibleOptions(setting, (wider) => agrees(expect, outcomeUnder(wider, chosen))),
     servers: constants.servers,
     initialVoters: constants.initialVoters,
@@ -143,7 +149,11 @@ export const caseOf = ({
 }: Vector): SelectedCase => ({
   ...stateAfter(
     core,
-    settingOf(options, servers, initialVoters),
+    settingOf(
+      VECTOR_OPTIONS.filter((option) => options.includes(option)),
+      servers,
+      initialVoters,
+    ),
     server,
     run.map((one) => labelOf(server, one)),
   ),

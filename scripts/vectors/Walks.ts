@@ -146,6 +146,7 @@ function* walk(
   setting: Setting,
   rng: Rng,
   forks: ClusterFork[],
+  isAllowed: (input: Label) => boolean,
 ): Generator<readonly [ReachableState, ClusterFork['sent']]> {
   const { servers } = setting.constants
   const chooseInput = inputChooser(setting, rng)
@@ -169,7 +170,7 @@ function* walk(
   for (let steps = 0, tries = 0; steps < STEPS && tries < 10 * STEPS; tries++) {
     const input = choose()
     const state = input && reached.get('m' in input ? input.m.dest : input.i)
-    if (input === undefined || state === undefined) continue
+    if (input === undefined || state === undefined || !isAllowed(input)) continue
     const { server, actions: taken, sent: newMessages } = stepOf(core, setting, state.before, input)
     if (taken.length === 0 || !hasRoom(server, 0)) continue
     if (++steps % period === 0)
@@ -218,17 +219,20 @@ const sizeOf = ({ run, before }: ReachableState): number =>
 
 /**
  * Runs random walks and returns one test case per visited state and possible input, simplest first.
+ *
+ * @param isAllowed restricts the inputs that the walks take
  */
 export const candidateCases = (
   setting: Setting,
   seed: number,
   walks: number,
+  isAllowed: (input: Label) => boolean = () => true,
 ): readonly VectorCase[] => {
   const rng = newRng(seed)
   const forks: ClusterFork[] = []
   const visited = new Map<string, { state: ReachableState; readonly inbox: Map<string, Message> }>()
   for (let k = 0; k < walks; k++)
-    for (const [state, sent] of walk(setting, rng, forks)) {
+    for (const [state, sent] of walk(setting, rng, forks, isAllowed)) {
       const key = [state.before.id, state.previous, textOf(setting, state.before)].join()
       const known = visited.get(key) ?? { state, inbox: new Map<string, Message>() }
       visited.set(key, known)

@@ -1,4 +1,5 @@
 /** Runs each language's test vector runner on its sample Raft, with and without an injected bug. */
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { delimiter, resolve } from 'node:path'
 import test from 'ava'
 import { mavenJar } from '../../scripts/running/Maven.ts'
@@ -86,6 +87,39 @@ const runners: Readonly<Record<string, Runner>> = {
 
 const vectors = published()
 const basic = vectors.filter(({ options }) => options.length === 0)
+const allOptions = [...new Set(vectors.flatMap(({ options }) => options))].sort()
+
+/** Writes vectors that expect the opposite of a correct Raft's timer reset, and returns the file. */
+const writeOppositeResets = (): string => {
+  const opposite = (id: string, action: string, isReset: boolean) => {
+    const vector = basic.find(
+      ({ input, before, expect }) =>
+        input.action === action &&
+        expect.electionTimerReset === isReset &&
+        (before['currentTerm'] !== expect.after['currentTerm']) === (id === 'new-term'),
+    )
+    // Without its `voteGranted`, a runner takes the expected response for a denial.
+    return {
+      ...vector,
+      id,
+      why: 'Why.',
+      level: 'may',
+      expect: { ...vector?.expect, sent: [{}], electionTimerReset: !isReset },
+    }
+  }
+  const file = `${BUILT}/opposite-resets.json`
+  mkdirSync(BUILT, { recursive: true })
+  writeFileSync(
+    file,
+    JSON.stringify([
+      opposite('missing', 'HandleAppendEntriesRequest', false),
+      opposite('denial', 'HandleRequestVoteRequest', true),
+      opposite('new-term', 'HandleRequestVoteRequest', true),
+      opposite('extra', 'HandleAppendEntriesRequest', true),
+    ]),
+  )
+  return file
+}
 
 for (const [language, { prepare, bug, envValue = bug, replaysInputs }] of Object.entries(runners))
   test.serial(
@@ -96,7 +130,21 @@ for (const [language, { prepare, bug, envValue = bug, replaysInputs }] of Object
         run('env', [`RAFT_BUG=${name}`, ...command, ...files])
       t.like(await start(''), {
         status: 0,
-        output: `${basic.length} passed, 0 failed, 0 differed, ${vectors.length - basic.length} skipped\n`,
+        output: [
+          `Skipped the vectors that need: ${allOptions.join(', ')}`,
+          'Untested fields: applied, durable',
+          `${basic.length} passed, 0 failed, 0 differed, ${vectors.length - basic.length} skipped\n`,
+        ].join('\n'),
+      })
+      t.like(await start('', [writeOppositeResets()]), {
+        status: 1,
+        output: [
+          'missing failed at /electionTimerReset: expected true, got false\n  Why.',
+          'denial failed at /electionTimerReset: expected false, got true\n  Why.',
+          'Allowed extra timer resets on: HandleAppendEntriesRequest, HandleRequestVoteRequest',
+          'Untested fields: applied, durable',
+          '2 passed, 2 failed, 0 differed, 0 skipped\n',
+        ].join('\n'),
       })
 
       const { status, stdout } = await start(envValue)

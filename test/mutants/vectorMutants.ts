@@ -3,23 +3,29 @@
  * wrong condition in the specification. `conform` compares every transition and does not need them,
  * but the vectors are a small sample that must be chosen to catch them.
  */
-import { InstallSnapshot } from '../../src/raft/Compaction.ts'
-import { HandleRequestVoteRequest, RequestVote } from '../../src/raft/LeaderElection.ts'
+import { HandleInstallSnapshotRequest, InstallSnapshot } from '../../src/raft/Compaction.ts'
+import { isVoter } from '../../src/raft/Configuration.ts'
+import { resetElectionTimer } from '../../src/raft/Effect.ts'
+import { HandleRequestVoteRequest, RequestVote, Timeout } from '../../src/raft/LeaderElection.ts'
 import { truncate, type Entry, toEntries } from '../../src/raft/Log.ts'
 import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesRequest } from '../../src/raft/Message.ts'
 import { RequestPreVote } from '../../src/raft/PreVote.ts'
-import type { Rule } from '../../src/raft/Rule.ts'
+import type { Rule, Step } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
+import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { defineMutant } from './define.ts'
 import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
 import {
+  accepts,
   mapStep,
   mapArgument,
   withAlteredState,
   mapMessages,
+  withEffects,
   withEntries,
+  withoutPersist,
   withRole,
 } from './patch.ts'
 
@@ -43,7 +49,116 @@ const usingCommittedLog = <A>(rule: Rule<A>): Rule<A> =>
     ({ log }) => ({ log }),
   )
 
+const withoutReset = (step: Step): Step => ({
+  ...step,
+  effects: step.effects.filter(({ _tag }) => _tag !== 'ResetElectionTimer'),
+})
+
+const timerMutants: readonly Mutant[] = [
+  defineMutant({
+    name: 'DenialResetsTimer',
+    catalogNumber: 1,
+    section: '5.2',
+    describe: 'a server resets its election timer when it denies a vote',
+    replaces: {
+      HandleRequestVoteRequest: withEffects(HandleRequestVoteRequest, (effects) => [
+        resetElectionTimer,
+        ...effects,
+      ]),
+    },
+  }),
+  defineMutant({
+    name: 'VoteKeepsTimer',
+    section: '5.2',
+    describe: 'a server does not reset its election timer when it grants a vote',
+    replaces: { HandleRequestVoteRequest: mapStep(HandleRequestVoteRequest, withoutReset) },
+  }),
+  defineMutant({
+    name: 'ElectionKeepsTimer',
+    section: '5.2',
+    describe: 'a server does not reset its election timer when it starts an election',
+    replaces: { Timeout: mapStep(Timeout, withoutReset) },
+  }),
+  defineMutant({
+    name: 'HeartbeatKeepsTimer',
+    section: '5.2',
+    describe: 'a follower does not reset its election timer when it accepts a heartbeat',
+    replaces: {
+      HandleAppendEntriesRequest: mapAccepted((step, before, m) =>
+        m.entries.length === 0 && before.role._tag === 'Follower' ? withoutReset(step) : step,
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'RejectionKeepsTimer',
+    section: '5.2',
+    describe: 'a follower does not reset its election timer when the consistency check fails',
+    replaces: {
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step) =>
+        accepts(step) ? step : withoutReset(step),
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'SnapshotKeepsTimer',
+    section: '7',
+    options: { Compaction: true },
+    describe: 'a follower does not reset its election timer when it receives a snapshot',
+    replaces: { HandleInstallSnapshotRequest: mapStep(HandleInstallSnapshotRequest, withoutReset) },
+  }),
+]
+
 export const vectorMutants: readonly Mutant[] = [
+  ...timerMutants,
+  defineMutant({
+    name: 'SameLengthNotPersisted',
+    section: '5.3',
+    describe:
+      'a follower does not persist replaced entries if the length of its log stays the same',
+    replaces: {
+      HandleAppendEntriesRequest: mapAccepted((step, { log }) =>
+        step.server.log.length === log.length
+          ? { ...step, effects: withoutPersist(step.effects) }
+          : step,
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'VoterForgetsSnapshotTerm',
+    catalogNumber: 4,
+    section: '7',
+    options: { Compaction: true },
+    describe: 'a voter with a fully compacted log uses 0 as its last term',
+    replaces: {
+      HandleRequestVoteRequest: mapArgument(
+        HandleRequestVoteRequest,
+        ({ m }, { log, snapshot }) => ({
+          m:
+            m.type === 'RequestVoteRequest' &&
+            m.lastLogTerm > 0 &&
+            log.length === snapshot.lastIncludedIndex
+              ? { ...m, lastLogTerm: snapshot.lastIncludedTerm + 1 }
+              : m,
+        }),
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'NonVoterDeniesVote',
+    catalogNumber: 37,
+    section: 'D 4.1',
+    options: { SingleServerChanges: true },
+    describe: 'a server denies its vote unless it is a voter in its own configuration',
+    replaces: {
+      HandleRequestVoteRequest: (constants, s, { m }) =>
+        HandleRequestVoteRequest(constants, s, {
+          m:
+            m.type === 'RequestVoteRequest' && !isVoter(configurationOf(constants, s), s.id)
+              ? { ...m, lastLogTerm: -1 }
+              : m,
+        }),
+    },
+  }),
   defineMutant({
     name: 'AsksByWhatIsCommitted',
     section: '5.4.1',

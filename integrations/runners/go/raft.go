@@ -21,6 +21,7 @@ type server struct {
 	id           string
 	peers        []string
 	sent         []fields
+	timerReset   bool
 	Role         string         `json:"role"`
 	CurrentTerm  int            `json:"currentTerm"`
 	VotedFor     *string        `json:"votedFor"`
@@ -63,7 +64,7 @@ func (s *server) send(kind, dest string, m fields) {
 
 func (s *server) appendEntries(m *message) fields {
 	if m.Term == s.CurrentTerm {
-		s.Role = "Follower"
+		s.Role, s.timerReset = "Follower", true
 	}
 	if m.Term < s.CurrentTerm || s.termAt(m.PrevLogIndex) != m.PrevLogTerm {
 		return fields{"success": false, "matchIndex": 0}
@@ -91,7 +92,7 @@ func (s *server) receive(m *message) {
 		upToDate := slices.Compare([]int{m.LastLogTerm, m.LastLogIndex}, []int{s.termAt(len(s.Log)), len(s.Log)}) >= 0
 		grant := current && upToDate && (s.VotedFor == nil || *s.VotedFor == from)
 		if grant {
-			s.VotedFor = &from
+			s.VotedFor, s.timerReset = &from, true
 		}
 		s.send("RequestVoteResponse", from, fields{"voteGranted": grant})
 	case m.Type == "RequestVoteResponse" && current && m.VoteGranted && !slices.Contains(s.VotesGranted, from):
@@ -117,6 +118,7 @@ func (s *server) handleInput(in input) {
 		s.receive(in.Message)
 	case in.Action == "Timeout" && !isLeader:
 		s.Role, s.CurrentTerm, s.VotedFor, s.VotesGranted = "Candidate", s.CurrentTerm+1, &s.id, []string{s.id}
+		s.timerReset = true
 	case in.Action == "ClientRequest" && isLeader:
 		s.Log = append(s.Log, entry{s.CurrentTerm, in.Args.V})
 	case in.Action == "Restart":
@@ -167,5 +169,5 @@ func play(text []byte) []byte {
 	s.peers = slices.DeleteFunc(vector.Servers, func(id string) bool { return id == s.id })
 	s.handleInput(vector.Input)
 	s.takeInternalActions()
-	return must(json.Marshal(fields{"after": s, "sent": s.sent}))
+	return must(json.Marshal(fields{"after": s, "sent": s.sent, "electionTimerReset": s.timerReset}))
 }

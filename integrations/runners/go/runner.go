@@ -16,10 +16,31 @@ import (
 	"os"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 var options = []string{}                     // options that your implementation enables
 var ignored = []string{"durable", "applied"} // fields to leave out of the comparison
+var acceptResetOnDeniedVote = false          // whether denying a vote may reset the election timer
+
+const reset = "electionTimerReset"
+
+// The names that the summary lists.
+var extraResets, missingOptions, unreported []string
+
+type outcome struct {
+	After              struct{ CurrentTerm int }
+	Sent               []struct{ VoteGranted bool }
+	ElectionTimerReset *bool
+}
+
+type testVector struct {
+	ID, Why, Level  string
+	Options, Unless []string
+	Before          struct{ CurrentTerm int }
+	Input           struct{ Action string }
+	Expect          json.RawMessage
+}
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -39,7 +60,7 @@ func differences(expected, got any, path string) (found []string) {
 	gotItems, _ := got.([]any)
 	if fields, ok := expected.(map[string]any); ok {
 		for key, part := range fields {
-			if !slices.Contains(ignored, key) {
+			if !slices.Contains(ignored, key) && key != reset {
 				found = append(found, differences(part, gotFields[key], path+"/"+key)...)
 			}
 		}
@@ -53,23 +74,55 @@ func differences(expected, got any, path string) (found []string) {
 	return found
 }
 
+// timerFault describes a missing reset of the election timer, or a reset on a denied vote. It returns
+// "" if there is neither.
+func timerFault(vector testVector, result []byte) string {
+	expect := decode[outcome](vector.Expect)
+	expected, got := expect.ElectionTimerReset, decode[outcome](result).ElectionTimerReset
+	if expected == nil || reflect.DeepEqual(expected, got) || slices.Contains(ignored, reset) {
+		return ""
+	}
+	deniesVoteInSameTerm := strings.HasSuffix(vector.Input.Action, "VoteRequest") &&
+		vector.Before.CurrentTerm == expect.After.CurrentTerm &&
+		(len(expect.Sent) == 0 || !expect.Sent[0].VoteGranted)
+	switch {
+	case got == nil:
+		unreported = append(unreported, reset)
+	case *expected || deniesVoteInSameTerm && !acceptResetOnDeniedVote:
+		return fmt.Sprintf("/%s: expected %v, got %v", reset, *expected, *got)
+	default:
+		extraResets = append(extraResets, vector.Input.Action)
+	}
+	return ""
+}
+
 func verdict(text []byte) string {
-	vector := decode[struct {
-		ID, Why, Level  string
-		Options, Unless []string
-		Expect          any
-	}](text)
+	vector := decode[testVector](text)
 	has := func(option string) bool { return slices.Contains(options, option) }
-	if len(slices.DeleteFunc(vector.Options, has)) > 0 || slices.ContainsFunc(vector.Unless, has) {
+	missing := slices.DeleteFunc(vector.Options, has)
+	missingOptions = append(missingOptions, missing...)
+	if len(missing) > 0 || slices.ContainsFunc(vector.Unless, has) {
 		return "skipped"
 	}
-	found := differences(vector.Expect, decode[any](play(text)), "")
-	if len(found) == 0 {
-		return "passed"
+	report := func(word, found string) string {
+		fmt.Printf("%s %s at %s\n  %s\n", vector.ID, word, found, vector.Why)
+		return word
 	}
-	outcome := map[string]string{"must": "failed", "may": "differed"}[vector.Level]
-	fmt.Printf("%s %s at %s\n  %s\n", vector.ID, outcome, slices.Min(found), vector.Why)
-	return outcome
+	result := play(text)
+	if found := differences(decode[any](vector.Expect), decode[any](result), ""); len(found) > 0 {
+		return report(map[string]string{"must": "failed", "may": "differed"}[vector.Level], slices.Min(found))
+	}
+	if found := timerFault(vector, result); found != "" {
+		return report("failed", found)
+	}
+	return "passed"
+}
+
+func printNote(heading string, names []string) {
+	if len(names) > 0 {
+		slices.Sort(names)
+		fmt.Printf("%s: %s\n", heading, strings.Join(slices.Compact(names), ", "))
+	}
 }
 
 func main() {
@@ -79,6 +132,9 @@ func main() {
 			n[verdict(vector)]++
 		}
 	}
+	printNote("Allowed extra timer resets on", extraResets)
+	printNote("Skipped the vectors that need", missingOptions)
+	printNote("Untested fields", append(unreported, ignored...))
 	fmt.Println(n["passed"], "passed,", n["failed"], "failed,", n["differed"], "differed,", n["skipped"], "skipped")
 	if n["failed"] > 0 || n["passed"] == 0 {
 		os.Exit(1)

@@ -21,6 +21,7 @@ class Raft {
   transient String id;
   transient List<String> peers;
   transient List<Object> sent = new ArrayList<>();
+  transient boolean timerWasReset;
 
   Role role;
   String votedFor;
@@ -40,7 +41,10 @@ class Raft {
   }
 
   Map<String, Object> append(Message m) {
-    if (m.term == currentTerm) role = Role.Follower;
+    if (m.term == currentTerm) {
+      role = Role.Follower;
+      timerWasReset = true;
+    }
     if (m.term < currentTerm || termAt(m.prevLogIndex) != m.prevLogTerm) return Map.of("success", false, "matchIndex", 0);
     int index = m.prevLogIndex;
     for (var entry : m.entries)
@@ -64,7 +68,10 @@ class Raft {
         int lastTerm = termAt(log.size());
         boolean upToDate = m.lastLogTerm > lastTerm || m.lastLogTerm == lastTerm && m.lastLogIndex >= log.size();
         boolean grant = current && upToDate && (votedFor == null || votedFor.equals(m.source));
-        if (grant) votedFor = m.source;
+        if (grant) {
+          votedFor = m.source;
+          timerWasReset = true;
+        }
         send("RequestVoteResponse", m.source, Map.of("voteGranted", grant));
       }
       case "RequestVoteResponse" -> {
@@ -88,6 +95,7 @@ class Raft {
         currentTerm++;
         votedFor = id;
         votesGranted = new TreeSet<>(Set.of(id));
+        timerWasReset = true;
       }
       case "ClientRequest" -> {
         if (role == Role.Leader) log.add(new Entry(currentTerm, args.v));
@@ -140,6 +148,6 @@ class Raft {
     server.peers = vector.servers.stream().filter(other -> !other.equals(server.id)).toList();
     server.handleInput(vector.input);
     server.takeInternalActions();
-    return Map.of("after", server, "sent", server.sent);
+    return Map.of("after", server, "sent", server.sent, "electionTimerReset", server.timerWasReset);
   }
 }

@@ -40,5 +40,7 @@ def play(vector):
     server = example["Server"](vector["server"], vector["servers"])
     for step in vector["run"]:
         handle_input(server, step)
+    server.timer_was_reset = False
     sent = handle_input(server, vector["input"])
-    return {"after": example["state_of"](server), "sent": sent}
+    after = example["state_of"](server)
+    return {"after": after, "sent": sent, "electionTimerReset": server.timer_was_reset}

@@ -22,3 +22,17 @@ export const difference = (
   }
   return undefined
 }
+
+/**
+ * Returns true if a step denies a vote without a change of term. If such a step reset the election
+ * timer, a candidate that cannot win could keep the other servers from starting an election.
+ */
+export const deniesVoteInSameTerm = (
+  action: string,
+  before: { readonly currentTerm: number },
+  after: { readonly currentTerm: number },
+  sent: readonly object[],
+): boolean =>
+  action.endsWith('VoteRequest') &&
+  before.currentTerm === after.currentTerm &&
+  !sent.some((message) => 'voteGranted' in message && message.voteGranted === true)

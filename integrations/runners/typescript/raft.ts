@@ -18,7 +18,7 @@ interface State extends Record<'currentTerm' | 'commitIndex' | 'lastApplied', nu
   matchIndex?: PerPeer
 }
 
-type Server = Required<State> & { id: string; peers: string[] }
+type Server = Required<State> & { id: string; peers: string[]; timerWasReset: boolean }
 
 type Message = { source: string; term: number } & (
   | { type: 'RequestVoteRequest'; lastLogIndex: number; lastLogTerm: number }
@@ -39,7 +39,7 @@ const send = (s: Server, type: string, dest: string, fields: object) => [
 ]
 
 const append = (s: Server, m: Message & { type: 'AppendEntriesRequest' }) => {
-  if (m.term === s.currentTerm) s.role = 'Follower'
+  if (m.term === s.currentTerm) Object.assign(s, { role: 'Follower', timerWasReset: true })
   if (m.term < s.currentTerm || termAt(s, m.prevLogIndex) !== m.prevLogTerm)
     return { success: false, matchIndex: 0 }
   const firstNew = m.entries.findIndex(({ term }, k) => termAt(s, m.prevLogIndex + k + 1) !== term)
@@ -58,7 +58,7 @@ const receive = (s: Server, m: Message): object[] => {
     case 'RequestVoteRequest': {
       const logComparison = m.lastLogTerm - termAt(s, s.log.length) || m.lastLogIndex - s.log.length
       const voteGranted = isCurrent && logComparison >= 0 && [null, m.source].includes(s.votedFor)
-      if (voteGranted) s.votedFor = m.source
+      if (voteGranted) Object.assign(s, { votedFor: m.source, timerWasReset: true })
       return send(s, 'RequestVoteResponse', m.source, { voteGranted })
     }
     case 'RequestVoteResponse':
@@ -91,6 +91,7 @@ const handleInput = (
       currentTerm: s.currentTerm + 1,
       votedFor: s.id,
       votesGranted: [s.id],
+      timerWasReset: true,
     })
   if (action === 'ClientRequest' && isLeader) s.log.push({ term: s.currentTerm, value: v })
   if (action === 'Restart') Object.assign(s, { role: 'Follower', commitIndex: 0 })
@@ -135,8 +136,16 @@ export const play = (vector: {
 }) => {
   const { server: id, servers, before, input } = vector
   const peers = servers.filter((other) => other !== id)
-  const s: Server = { id, peers, votesGranted: [], nextIndex: {}, matchIndex: {}, ...before }
+  const s: Server = {
+    id,
+    peers,
+    timerWasReset: false,
+    votesGranted: [],
+    nextIndex: {},
+    matchIndex: {},
+    ...before,
+  }
   const sent = input.message ? receive(s, input.message) : handleInput(s, input)
   takeInternalActions(s)
-  return { after: s, sent }
+  return { after: s, sent, electionTimerReset: s.timerWasReset }
 }

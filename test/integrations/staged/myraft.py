@@ -45,6 +45,7 @@ class Disk:
     def __init__(self, voters):
         self.initial_voters = sorted(voters)
         self.wrote = lambda: None
+        self.deleted = 0  # The number of truncated entries, which the vectors compare.
         self.erase()
 
     def erase(self):
@@ -56,6 +57,7 @@ class Disk:
         self.wrote()
 
     def truncate(self, keep):
+        self.deleted += sum(k > keep for k in self.entries)
         self.entries = {k: entry for k, entry in self.entries.items() if k <= keep}
         self.wrote()
 

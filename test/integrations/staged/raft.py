@@ -1,5 +1,7 @@
 """Connects myraft.py to the vector runner."""
 
+import os
+
 from myraft import Disk, Raft, give, snapshot
 
 
@@ -49,8 +51,12 @@ def play(vector):
         after=raft.state(),
         sent=sent,
         applied=raft.did_apply,
-        electionTimerReset=raft.did_reset,
+        electionTimerReset=None if os.environ.get("RESETS") == "none" else raft.did_reset,
         durable=dict(
-            currentTerm=disk.term, votedFor=disk.vote, log=disk.log(), snapshot=snapshot(disk.snap)
+            currentTerm=disk.term,
+            votedFor=disk.vote,
+            log=disk.log(),
+            deleted=disk.deleted,
+            snapshot=snapshot(disk.snap),
         ),
     )

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { CAPABILITIES } from '../../../scripts/vectors/Capabilities.ts'
+import { COMMON_SETS } from '../../../scripts/vectors/CommonSets.ts'
 import { coverageOf, coverageErrors } from '../../../scripts/vectors/Coverage.ts'
 import { changed, VECTORS_DIRECTORY, published } from '../../../scripts/vectors/Files.ts'
 import { goals } from '../../../scripts/vectors/Goals.ts'
@@ -31,7 +33,7 @@ test('a core with many options passes every vector that applies to those options
     'ReadIndex',
     'Pipelining',
   ]
-  const has = (option: VectorOption) => enabled.includes(option)
+  const has = (option: string) => [...enabled, ...CAPABILITIES].some((one) => one === option)
   const applicable = vectors.filter(
     ({ options, unless }) => options.every(has) && !unless.some(has),
   )
@@ -44,6 +46,23 @@ test('a core with many options passes every vector that applies to those options
       ),
       vector.id,
     )
+})
+
+test('a vector for a common set of options also applies to each larger common set', (t) => {
+  for (const set of COMMON_SETS) {
+    const has = (option: string) => set.some((one) => one === option)
+    for (const { id, unless, runUnless } of vectors.filter(({ options }) => options.every(has)))
+      t.deepEqual([...unless, ...runUnless].filter(has), [], id)
+  }
+})
+
+test('a vector with a learner or a partial snapshot anywhere says so in its options', (t) => {
+  for (const vector of vectors) {
+    const { id, options } = vector
+    const text = JSON.stringify(vector)
+    if (text.includes('"learners":["')) t.true(options.includes('Learners'), id)
+    if (/"incoming":\{|"offset":[1-9]/.test(text)) t.true(options.includes('SnapshotChunks'), id)
+  }
 })
 
 test('an input that is not enabled changes no state and sends no messages', (t) => {
@@ -72,7 +91,7 @@ test('removing the Figure 8 vectors leaves the current-term conjunct and its mut
           .map(caseOf),
       ),
     ).filter((error) => /OldTermCommittedByCounting|TermAt\(i, N\).* is false/.test(error))
-  t.is(errorsWith(false).length, 2)
+  t.is(errorsWith(false).length, 3)
   t.deepEqual(errorsWith(true), [])
 })
 

@@ -24,6 +24,7 @@ struct Server<'a> {
     next: BTreeMap<&'a str, usize>,
     matched: BTreeMap<&'a str, usize>,
     sent: Vec<Value>,
+    timer_was_reset: bool,
 }
 
 impl<'a> Server<'a> {
@@ -42,6 +43,7 @@ impl<'a> Server<'a> {
     /// last entry, or `None` if the consistency check fails (§5.3).
     fn append(&mut self, m: &Value) -> Option<usize> {
         self.role = "Follower";
+        self.timer_was_reset = true;
         let mut index = number(&m["prevLogIndex"]);
         if m["prevLogTerm"] != self.term_at(index) {
             return None;
@@ -70,6 +72,7 @@ impl<'a> Server<'a> {
                     current && (up_to_date || has_bug()) && self.voted_for.unwrap_or(from) == from;
                 if grant {
                     self.voted_for = Some(from);
+                    self.timer_was_reset = true;
                 }
                 self.send("RequestVoteResponse", from, json!({"voteGranted": grant}));
             }
@@ -99,6 +102,7 @@ impl<'a> Server<'a> {
             ("Timeout", "Follower" | "Candidate", _) => {
                 (self.role, self.term) = ("Candidate", self.term + 1);
                 (self.voted_for, self.votes) = (Some(self.id), [self.id].into());
+                self.timer_was_reset = true;
             }
             ("ClientRequest", "Leader", _) => self
                 .log
@@ -151,6 +155,7 @@ pub fn play(vector: &Value) -> Value {
         next: per_peer("nextIndex"),
         matched: per_peer("matchIndex"),
         sent: vec![],
+        timer_was_reset: false,
     };
     s.handle_input(&vector["input"]);
     s.take_internal_actions();
@@ -159,5 +164,5 @@ pub fn play(vector: &Value) -> Value {
         "commitIndex": s.commit, "lastApplied": s.commit, "votesGranted": s.votes,
         "nextIndex": s.next, "matchIndex": s.matched,
     });
-    json!({"after": after, "sent": s.sent})
+    json!({"after": after, "sent": s.sent, "electionTimerReset": s.timer_was_reset})
 }

@@ -1,0 +1,50 @@
+/**
+ * The sets of options that the vectors cover one by one. Without this, the only vector for a bug in
+ * membership changes could need joint consensus, and a Raft with single-server changes would skip it.
+ */
+import type { Options } from '../../src/raft/Server.ts'
+
+type OptionSet = readonly (keyof Options)[]
+
+export const COMMON_SETS: readonly OptionSet[] = [
+  [],
+  ['Compaction'],
+  ['SingleServerChanges'],
+  ['JointConsensus'],
+  ['Compaction', 'SingleServerChanges'],
+  ['Compaction', 'JointConsensus'],
+]
+
+export const nameOfSet = (set: OptionSet): string => set.join(' and ') || 'no options'
+
+/** The mutants that no common set can have, although their options and actions would allow it. */
+export const inapplicable: Readonly<Record<string, readonly string[]>> = {
+  'snapshot chunks': [
+    'SentOnInTheMiddle',
+    'ChunksOutOfOrder',
+    'ChunksOfTwoSnapshots',
+    'ChunkCommits',
+  ],
+  learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint'],
+  '`SlowStateMachine`': ['CoversWhatIsCommitted', 'SnapshotComparedWithLastApplied'],
+}
+
+/** The mutants that behave correctly except in a joint configuration. */
+const JOINT_ONLY = ['UnionElects', 'UnionCommits']
+
+/** Returns a key that is equal for two sets that differ at most in their kind of membership change. */
+const keyOf = (set: OptionSet): string =>
+  set
+    .map((option) => (option === 'SingleServerChanges' ? 'JointConsensus' : option))
+    .toSorted()
+    .join()
+
+/**
+ * Returns the smallest common sets that can have a mutant's bug. A mutant that is defined for one
+ * kind of membership change also applies to the other.
+ */
+export const smallestSetsFor = (mutant: string, options: OptionSet): readonly OptionSet[] => {
+  if (Object.values(inapplicable).flat().includes(mutant)) return []
+  if (JOINT_ONLY.includes(mutant)) return [['JointConsensus']]
+  return COMMON_SETS.filter((set) => keyOf(set) === keyOf(options))
+}
