@@ -92,7 +92,7 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
   'The bug shows only in steps whose outcome the paper leaves open, so its vector has the level `may`, and a runner prints “differed”.':
     [
       /^(OneEntryTooMany|HeartbeatAhead|RefusalBelowMatchIndex|NextIndexDownToMatchIndex) with /,
-      /^(AppliedSurvivesTheStateMachine|StaleLeadersSnapshotAcknowledged) with /,
+      /^AppliedSurvivesTheStateMachine with /,
     ],
   'Responses to clients are not part of the specification.': [
     /^RepetitionAnsweredAnew$/,

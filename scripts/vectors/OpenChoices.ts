@@ -11,6 +11,9 @@ type OpenChoice = readonly [
 
 const isRejection = (m: Message): boolean => 'success' in m && !m.success
 
+const isWholeSnapshot = (m: Message): boolean =>
+  m.type === 'InstallSnapshotRequest' && m.offset === 0 && m.done
+
 /** The cases in which the paper and dissertation allow outcomes other than the specification's. */
 const openChoices: readonly OpenChoice[] = [
   [
@@ -55,6 +58,7 @@ const openChoices: readonly OpenChoice[] = [
     'Splitting a snapshot into chunks and acknowledging them is up to the implementation.',
     ({ input }, { sent }) =>
       input.action.includes('InstallSnapshot') &&
+      !('m' in input && isWholeSnapshot(input.m)) &&
       [...sent, ...('m' in input ? [input.m] : [])].some((m) => 'done' in m && !m.done),
   ],
   [

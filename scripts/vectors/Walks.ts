@@ -165,12 +165,13 @@ function* walk(
       return m.source === partitioned || m.dest === partitioned || rng.happens(0.1)
         ? undefined
         : receiving(m)
-    return chooseInput(states(), partitioned)
+    const input = chooseInput(states(), partitioned)
+    return input && isAllowed(input) ? input : undefined
   }
   for (let steps = 0, tries = 0; steps < STEPS && tries < 10 * STEPS; tries++) {
     const input = choose()
     const state = input && reached.get('m' in input ? input.m.dest : input.i)
-    if (input === undefined || state === undefined || !isAllowed(input)) continue
+    if (input === undefined || state === undefined) continue
     const { server, actions: taken, sent: newMessages } = stepOf(core, setting, state.before, input)
     if (taken.length === 0 || !hasRoom(server, 0)) continue
     if (++steps % period === 0)
@@ -220,7 +221,7 @@ const sizeOf = ({ run, before }: ReachableState): number =>
 /**
  * Runs random walks and returns one test case per visited state and possible input, simplest first.
  *
- * @param isAllowed restricts the inputs that the walks take
+ * @param isAllowed restricts the inputs, other than messages, that the walks take
  */
 export const candidateCases = (
   setting: Setting,

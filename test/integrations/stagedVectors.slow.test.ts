@@ -48,7 +48,7 @@ const bugs = [
   ['SameLengthNotPersisted', 2, 'durable/log'],
   ['DenialResetsTimer', 2, 'electionTimerReset'],
   ['HeartbeatKeepsTimer', 2, 'electionTimerReset'],
-  ['VoterForgetsSnapshotTerm', 3, 'after/votedFor'],
+  ['VoterForgetsSnapshotTerm', 3, 'sent/0/voteGranted'],
   ['NonVoterDoesNotVote', 4, 'after/votedFor'],
   ['RemovedLeaderCountsItself', 4, 'after/role'],
   ['InstallKeepsConfiguration', 4, 'after/snapshot/configuration'],
