@@ -120,3 +120,20 @@ test('the panel does not cover a step that gets the focus while the report is lo
   const step = await page.locator('input:focus').boundingBox()
   t.true(step.y > 0 && step.y + step.height <= panel.y)
 })
+
+test('the HTML report shows every action name in full, even on a phone', async (t) => {
+  const { page } = await open(t, 'traces/examples/old-term-committed.ndjson')
+  for (const width of [1280, 1000, 600, 390]) {
+    await page.setViewportSize({ width, height: 844 })
+    const shown = await page
+      .locator('.actions')
+      .evaluateAll((nodes) =>
+        nodes.map(
+          (node) =>
+            node.scrollWidth <= node.clientWidth &&
+            node.getBoundingClientRect().right <= node.parentNode.getBoundingClientRect().right,
+        ),
+      )
+    t.deepEqual(new Set(shown), new Set([true]), `${width} px wide`)
+  }
+})

@@ -52,7 +52,7 @@ const rows = (width: number): string => `
 .steps input { position: absolute; opacity: 0; height: ${ROW}px; margin: 0 }
 .steps label { display: flex; gap: 8px; align-items: center; height: ${ROW}px; white-space: nowrap; overflow: hidden; cursor: pointer }
 .gap { flex: none; width: ${width}px }
-.actions { min-width: 3em; overflow: hidden; text-overflow: ellipsis; font-weight: 500 }
+.actions { flex: none; max-width: 75%; overflow: hidden; text-overflow: ellipsis; font-weight: 500 }
 .received { color: var(--muted) }
 .change { display: inline-flex; gap: 4px; align-items: center; background: var(--changed); border-radius: 4px; padding: 0 5px; max-width: 300px; overflow: hidden; text-overflow: ellipsis; flex: none }
 label em { color: var(--error); font-style: normal; font-weight: 600; overflow: hidden; text-overflow: ellipsis }
@@ -93,6 +93,16 @@ ${Array.from({ length: 8 }, (_, k) => `.t${k} { background: var(--t${k}) }`).joi
   html { scroll-padding-bottom: 50vh }
 }`
 
+/** The pixels that a row needs for its line number, its server and the longest action name. */
+const LABEL_WIDTH = 340
+
+/** Returns CSS rules that hide the sequence diagram if it leaves no room for the action names. */
+const narrowRows = (width: number): string => `
+@media (max-width: ${Math.min(width + LABEL_WIDTH, 900)}px) {
+  .chart, .gap, .lane-name { display: none }
+  .steps label { font-size: 12px; gap: 6px }
+}`
+
 /** Returns CSS rules that highlight the selected step and its messages in the sequence diagram. */
 const selection = (steps: number): string =>
   Array.from(
@@ -107,5 +117,5 @@ const selection = (steps: number): string =>
  * @param width the width of the sequence diagram in pixels
  */
 export const styleFor = (steps: number, width: number): Markup => ({
-  markup: `<style>${COLORS}${LAYOUT}${rows(width)}${PANEL}\n${selection(steps)}\n</style>`,
+  markup: `<style>${COLORS}${LAYOUT}${rows(width)}${narrowRows(width)}${PANEL}\n${selection(steps)}\n</style>`,
 })
