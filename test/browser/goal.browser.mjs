@@ -61,6 +61,37 @@ test('a split vote is credited during playback, which then stops', async (t) => 
   t.deepEqual(errors, [])
 })
 
+test('a new command in the Figure 8 exercise gets an unused name', async (t) => {
+  const { page, goal } = await openGoal(t, 'learn/committing-entries')
+  await act(goal, 's1, leader', 'Write')
+  t.regex(await goal.getByRole('link').getAttribute('href'), /client\+s1\+z$/)
+  t.notRegex(await page.locator('main').innerText(), /localhost/)
+})
+
+test('the outcome of the Figure 7 exercise is in view together with the logs', async (t) => {
+  const { page, goal } = await openGoal(t, 'learn/log-replication')
+  await act(goal, ', leader', 'Write')
+  // Skip the animation: let the cluster generate its next steps, and jump to the last of them.
+  await page.waitForFunction(() => {
+    const find = (selector) => globalThis.document.querySelector(`.goal ${selector}`)
+    if (find('.reached') !== null) return true
+    const slider = find('[type=range]')
+    slider.value = slider.max
+    if (find('[aria-label=play]') === null) slider.dispatchEvent(new globalThis.Event('input'))
+    else find('[aria-label=play]').click()
+    return false
+  })
+  for (const viewport of [WIDE.viewport, { width: 1000, height: 700 }, NARROW.viewport]) {
+    await page.setViewportSize(viewport)
+    await goal.evaluate((node) => node.scrollIntoView({ block: 'end' }))
+    const isUncovered = await goal.locator('.reached').evaluate((node) => {
+      const { x, y, width } = node.getBoundingClientRect()
+      return globalThis.document.elementFromPoint(x + width / 2, y + 4) === node
+    })
+    t.true(isUncovered, `${viewport.width} px wide`)
+  }
+})
+
 test('disabling a different rule in the Safety exercise shows the resulting violation', async (t) => {
   const { errors, goal } = await openGoal(t, 'learn/safety')
   await goal.getByRole('combobox').selectOption('LogMatches')

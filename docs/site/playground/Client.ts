@@ -1,4 +1,5 @@
 /** Derives the client's view of a run: the commands that it submitted, and the responses. */
+import { toEntries } from '../../../src/raft/Log.ts'
 import type { Command, ServerId } from '../../../src/raft/Server.ts'
 import { parseCommand } from '../scenario/Command.ts'
 import type { Node } from '../scenario/Node.ts'
@@ -42,3 +43,25 @@ export const submissionsOf = (run: readonly RunMoment[]): readonly ClientSubmiss
     const { id, value } = parsed.right
     return [{ value, server: id, ...resultOf(id, run.slice(k)) }]
   })
+
+const LETTERS = 'xyzabcdefghijkmnpqrstuvw'
+
+/** Returns a command that the run has not used: x, y, z, a and so on, and then x2, y2 and so on. */
+export const unusedCommand = (run: readonly RunMoment[]): Command => {
+  // The run of an exercise omits its setup, whose commands appear only in the first state.
+  const initial = run
+    .slice(0, 1)
+    .flatMap(({ cluster, history }) => [
+      ...history.committed.map(({ entry }) => entry),
+      ...Object.values(cluster.nodes).flatMap(({ server }) => toEntries(server.log)),
+    ])
+  const used = new Set([
+    ...initial.flatMap((entry) => ('value' in entry ? [entry.value] : [])),
+    ...run.flatMap(({ command }) => command.split(' ')),
+  ])
+  for (let round = 1; ; round++)
+    for (const letter of LETTERS) {
+      const name = round === 1 ? letter : `${letter}${round}`
+      if (!used.has(name)) return name
+    }
+}

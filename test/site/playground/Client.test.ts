@@ -1,5 +1,5 @@
 import test from 'ava'
-import { submissionsOf } from '../../../docs/site/playground/Client.ts'
+import { submissionsOf, unusedCommand } from '../../../docs/site/playground/Client.ts'
 import { playerFor } from './playerFor.ts'
 
 const SETUP = 'cluster s1 s2 s3 with Compaction\nquietly timeout s1; deliver; client s1 o; deliver'
@@ -45,4 +45,19 @@ test('the outcome is unknown if the old leader learns of the new term from a res
   const commands = `cluster s1 s2 s3\ntimeout s1; deliver\n${split}; heartbeat s2; deliver`
   const { run } = playerFor(`${commands}; heal; heartbeat s1; deliver`)
   t.is(submissionsOf(run)[0]?.text, 'outcome unknown: s1 lost leadership')
+})
+
+test('the default command differs from the commands of a hidden setup, even compacted ones', (t) => {
+  const { run } = playerFor(`${SETUP}
+client s1 x; deliver; heartbeat s1; deliver; snapshot s1; snapshot s2; snapshot s3; client s1 y`)
+  t.is(unusedCommand(run.slice(-1)), 'z')
+})
+
+test('default commands do not repeat, even if they are rejected or outnumber the letters', (t) => {
+  const names: string[] = []
+  while (names.length < 30) {
+    const script = ['cluster s1 s2', ...names.map((name) => `client s2 ${name}`)].join('\n')
+    names.push(unusedCommand(playerFor(script).run))
+  }
+  t.is(new Set(names).size, 30)
 })

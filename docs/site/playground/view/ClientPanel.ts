@@ -1,7 +1,7 @@
 /** The client: a form that submits a command to a server, and the results of recent commands. */
 import { h, type VNode } from 'vue'
 import { upTo } from '../../scenario/Run.ts'
-import { type ClientSubmission, submissionsOf } from '../Client.ts'
+import { type ClientSubmission, submissionsOf, unusedCommand } from '../Client.ts'
 import { leaderOf, runningServers } from '../Display.ts'
 import { momentIndexOf, momentOf } from '../Player.ts'
 import type { Controls } from './useControls.ts'
@@ -10,9 +10,6 @@ import { wordForm } from './wordForm.ts'
 const MAX_RESULTS = 4
 
 const ICONS = { waiting: '…', committed: '✓', failed: '✕', unknown: '?' } as const
-
-/** The commands that are submitted in turn if the user types nothing. */
-const DEFAULT_COMMANDS = 'xyzabcdefg'
 
 const result = ({ value, server, status, text }: ClientSubmission, key: number): VNode =>
   h('li', { key, class: `is-${status}` }, [
@@ -24,7 +21,8 @@ const result = ({ value, server, status, text }: ClientSubmission, key: number):
 export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
   const { player } = current.value
   const { cluster } = momentOf(player)
-  const submissions = submissionsOf(upTo(player.run, momentIndexOf(player)))
+  const run = upTo(player.run, momentIndexOf(player))
+  const submissions = submissionsOf(run)
   const { servers } = cluster.constants
   const defaultServer = (leaderOf(cluster) ?? runningServers(cluster)[0])?.id ?? servers[0] ?? ''
   const recipient = h('select', { name: 'server', 'aria-label': 'Recipient' }, [
@@ -35,10 +33,9 @@ export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
     const server = servers.find((id) => id === fields.get('server')) ?? defaultServer
     executeAndRun(`client ${server} ${word}`)
   }
-  const fallback = DEFAULT_COMMANDS.charAt(submissions.length % DEFAULT_COMMANDS.length)
   return h('section', { class: 'panel client' }, [
     h('h2', 'Client'),
-    wordForm('Send', fallback, submit, recipient),
+    wordForm('Send', unusedCommand(run), submit, recipient),
     h('div', { 'aria-live': 'polite' }, [
       submissions.length === 0
         ? h('p', { class: 'hint' }, 'Send a command to see the response.')

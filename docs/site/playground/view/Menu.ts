@@ -2,6 +2,7 @@
 import { h, type VNode } from 'vue'
 import { showMessage } from '../../scenario/show.ts'
 import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
+import { unusedCommand } from '../Client.ts'
 import { roleOf, showRole } from '../Display.ts'
 import { momentOf, momentIndexOf, type Player } from '../Player.ts'
 import { upTo } from '../../scenario/Run.ts'
@@ -21,14 +22,19 @@ const describeTarget = (player: Player, target: Selectable): string => {
 const menuButton = (
   { name, command, disabledReason, needsValue }: MenuItem,
   { execute, showError }: Controls,
+  defaultValue: string,
 ): VNode => {
   if (needsValue && disabledReason === null)
-    return wordForm(name, 'x', (word) => {
+    return wordForm(name, defaultValue, (word) => {
       execute(`${command} ${word}`)
     })
   const onClick = (): void => {
     if (disabledReason === null) execute(command)
-    else showError(`Not available: ${disabledReason}.`, needsValue ? `${command} x` : command)
+    else
+      showError(
+        `Not available: ${disabledReason}.`,
+        needsValue ? `${command} ${defaultValue}` : command,
+      )
   }
   return h(
     'button',
@@ -56,6 +62,7 @@ export const menu = (controls: Controls, target: Selectable): VNode => {
     typeof target === 'string'
       ? serverMenuItems(run, target)
       : messageMenuItems(run, target.message)
+  const defaultValue = unusedCommand(run)
   const close = (): void => {
     controls.select(null)
   }
@@ -65,7 +72,7 @@ export const menu = (controls: Controls, target: Selectable): VNode => {
     h(
       'div',
       { class: 'choices' },
-      items.map((item) => menuButton(item, controls)),
+      items.map((item) => menuButton(item, controls, defaultValue)),
     ),
     error === null ? null : h('p', { class: 'error', role: 'alert' }, error),
   )
