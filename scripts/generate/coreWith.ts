@@ -12,6 +12,9 @@ import type { CoreAssumptions } from './fold/Values.ts'
 const BASIC_MODULES = `Server Message Effect Rule Configuration Quorum Terms LeaderElection
   LogReplication Storage Commitment StateMachine Restart Disk Log Invariant`.split(/\s+/)
 
+/** The exports besides the rules, which a caller needs in order to run them. */
+const OTHER_EXPORTS = ['initialServer', 'Constants', 'Message', 'Server', 'Step']
+
 const MEMBERSHIP = ['JointConsensus', 'SingleServerChanges']
 
 /** The options that have a module of the same name. */
@@ -118,12 +121,13 @@ export const coreWith = (options: readonly string[], specification: SpecializedS
   const text = concatenate(modules)
   return specializeCore(
     isEnabled('LeaderNoOp') ? text : withoutNoOps(text),
-    new Set([...Object.keys(actions).filter((name) => !removed.has(name)), 'initialServer']),
+    new Set([...Object.keys(actions).filter((name) => !removed.has(name)), ...OTHER_EXPORTS]),
     {
       options,
       isInSpecification: (name) =>
         new RegExp(`^${name}\\(`, 'im').test(texts.get('Raft.tla') ?? ''),
-      fields: new Map(fields),
+      // Only the validation of events reads `accepts`, and the output has no events.
+      fields: new Map([...fields, ['accepts', undefined]]),
       calls: Object.fromEntries(applicable.flatMap(({ calls = {} }) => Object.entries(calls))),
       wrappers: applicable.flatMap(({ wrappers = [] }) => wrappers),
       tags: applicable.flatMap(({ tags = [] }) => tags),

@@ -12,20 +12,11 @@ import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { conform } from '../../src/conform/conform.ts'
 import { memoSpecRunner } from '../../src/conform/memoSpecRunner.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
-import { type Effect, send } from '../../src/raft/Effect.ts'
-import { type Entry, fromEntries } from '../../src/raft/Log.ts'
 import type { Rule } from '../../src/raft/Rule.ts'
-import {
-  type Constants,
-  constantsOf,
-  forEachPeer,
-  optionsNamed,
-  type Role,
-  type Server,
-  type ServerId,
-} from '../../src/raft/Server.ts'
+import { type Constants, constantsOf, optionsNamed } from '../../src/raft/Server.ts'
 import { compile, explore } from '../../src/tla/Tla.ts'
 import { configText, loadModel } from '../spec/loadModel.ts'
+import { toFullEffect, toFullServer } from './fullCore.ts'
 
 /** A model in which every action of basic Raft occurs. */
 const MODEL = 'PlainRaft'
@@ -88,54 +79,13 @@ test('every option is enabled in at least one specialized model', (t) => {
   )
 })
 
-type BasicServer = ReturnType<typeof basic.initialServer>
-type BasicStep = Extract<ReturnType<typeof basic.Restart>, { readonly _tag: 'Some' }>['value']
-type BasicEffect = BasicStep['effects'][number]
-type BasicRule = (constants: Constants, s: BasicServer, argument: never) => Option<BasicStep>
-
-const entriesOf = (log: BasicServer['log']): readonly Entry[] =>
-  log.entry === null ? [] : [...entriesOf(log.previous), log.entry]
-
-/**
- * Converts a role of basic Raft to a role of the full core, by adding default values for the
- * option-specific fields.
- */
-const toFullRole = (constants: Constants, id: ServerId, role: BasicServer['role']): Role => {
-  if (role._tag === 'Follower') return { ...role, heardFromLeader: false }
-  if (role._tag === 'Candidate') return { ...role, leadershipTransfer: false }
-  const none = forEachPeer(constants, id, 0)
-  const reads = { readRound: 0, readIndex: 0, readAcks: [], leaseWindow: 'Closed' } as const
-  return { snapshotOffset: none, roundEnd: none, transferTarget: null, ...reads, ...role }
-}
-
-const toFullServer = (constants: Constants, after: BasicServer): Server => ({
-  ...initialServer(constants, after.id),
-  ...after,
-  log: fromEntries(entriesOf(after.log)),
-  machine: { sessions: [], ...after.machine },
-  role: toFullRole(constants, after.id, after.role),
-})
-
-const toFullEffect = (effect: BasicEffect): Effect => {
-  if (effect._tag !== 'Send') return effect
-  const { message } = effect
-  switch (message.type) {
-    case 'RequestVoteRequest':
-      return send({ ...message, leadershipTransfer: false })
-    case 'AppendEntriesRequest':
-      return send({ ...message, readRound: 0 })
-    case 'AppendEntriesResponse':
-      return send({ ...message, conflictTerm: 0, conflictIndex: 0, readRound: 0 })
-    case 'RequestVoteResponse':
-      return send(message)
-  }
-}
+type BasicRule = (constants: Constants, s: basic.Server, argument: never) => Option<basic.Step>
 
 const toFullRule =
   (rule: BasicRule): Rule<object> =>
   (constants, server, argument) =>
     pipe(
-      rule(constants, server as BasicServer, argument as never),
+      rule(constants, server as basic.Server, argument as never),
       map((step) => ({
         server: toFullServer(constants, step.server),
         effects: step.effects.map(toFullEffect),

@@ -133,7 +133,14 @@ const isValidLink = (page: string, link: string): boolean => {
   )
 }
 
-for (const page of [...pages(), 'traces/vectors/bugs.md', 'traces/vectors/coverage.md'])
+const OTHER_PAGES = [
+  'spec/README.md',
+  'src/raft/README.md',
+  'traces/vectors/bugs.md',
+  'traces/vectors/coverage.md',
+]
+
+for (const page of [...pages(), ...OTHER_PAGES])
   test(`the relative links in ${page} point to existing files and headings`, (t) => {
     const text = withoutCode(readFileSync(page, 'utf8'))
     const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, to = '']) => to)

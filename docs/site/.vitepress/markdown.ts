@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { MarkdownOptions } from 'vitepress'
 import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
+import { withoutMarkdownOnly } from '../../../scripts/site/MarkdownOnly.ts'
 import { layOutPairs, sideBySide } from '../../../scripts/site/SideBySide.ts'
 import { highlightDiff, highlightTla, markDiff } from '../../../scripts/site/Highlight.ts'
 
@@ -23,6 +24,12 @@ const showComponents = ({ renderer }: Markdown): void => {
       ? (defaultRule?.(tokens, at, ...rest) ?? '')
       : `<div class="component ${name}"><ClientOnly><${name}${props} /></ClientOnly></div>\n`
   }
+}
+
+const dropMarkdownOnly = ({ core }: Markdown): void => {
+  core.ruler.after('normalize', 'markdown-only', (state) => {
+    state.src = withoutMarkdownOnly(state.src)
+  })
 }
 
 const basicRaft = (): string =>
@@ -95,6 +102,7 @@ export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => (
   anchor: { slugify: anchorOf },
   config: (md) => {
     showComponents(md)
+    dropMarkdownOnly(md)
     arrangeCodeBlocks(md)
     drawDots(md)
     dropEmptyHeaders(md)

@@ -184,7 +184,9 @@ test('the guards of an action hold exactly if the core can take it', async (t) =
 })
 
 test('the TypeScript of each rule is the declaration that the compiler finds', (t) => {
-  const core = readdirSync('src/raft').map((name) => read(`src/raft/${name}`))
+  const core = readdirSync('src/raft')
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => read(`src/raft/${name}`))
   for (const text of [core.join('\n'), read('docs/basic/Raft.ts')]) {
     const source = parseTypeScript(text)
     for (const name of Object.keys(actions))

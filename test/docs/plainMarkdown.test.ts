@@ -1,0 +1,44 @@
+/** Checks that the lessons have no dead ends for a reader who does not use the site. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import test from 'ava'
+import { pages } from '../../scripts/pages.ts'
+import { withoutMarkdownOnly } from '../../scripts/site/MarkdownOnly.ts'
+
+const SITE = 'http://localhost:5173'
+
+const textOf = (page: string): string => readFileSync(page, 'utf8')
+
+const lessons = ['docs/learn', 'docs/practice'].flatMap((directory) =>
+  readdirSync(directory).map((name) => join(directory, name)),
+)
+
+test('the Next links lead through every lesson once, and end at Write your own Raft', (t) => {
+  const chain = ['docs/learn/playground.md']
+  for (const page of chain) {
+    const [, link] = /^Next: \[.+?\]\((.+?)\)/m.exec(textOf(page)) ?? []
+    if (link !== undefined && chain.length <= lessons.length) chain.push(join(dirname(page), link))
+  }
+  t.deepEqual(chain.toSorted(), lessons.toSorted())
+  t.is(chain.at(-1), 'docs/learn/write-your-own-raft.md')
+})
+
+test('every page with an interactive component says how to open it', (t) => {
+  for (const page of pages().filter((page) => /^<!-- component /m.test(textOf(page))))
+    t.true(textOf(page).includes(`<${SITE}/${page.replace(/^docs\/|\.md$/g, '')}`), page)
+})
+
+test('every page that links to a counterexample says how to open it', (t) => {
+  for (const page of pages()) {
+    const text = textOf(page)
+    for (const [, name = ''] of text.matchAll(/counterexamples\/(\w+)\.ndjson\)/g)) {
+      const address = `${SITE}/learn/playground#break/${lessons.includes(page) ? name : 'NAME'}`
+      t.true(text.includes(address), `${page} must mention ${address}`)
+    }
+  }
+})
+
+test('the site omits the lines that say how to open it', (t) => {
+  t.is(withoutMarkdownOnly('a\n> b <!-- markdown only -->\nc'), 'a\n\nc')
+  for (const page of lessons) t.false(withoutMarkdownOnly(textOf(page)).includes(SITE), page)
+})
