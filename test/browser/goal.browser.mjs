@@ -70,7 +70,7 @@ test('a new command in the Figure 8 exercise gets an unused name', async (t) => 
 
 test('the outcome of the Figure 7 exercise is in view together with the logs', async (t) => {
   const { page, goal } = await openGoal(t, 'learn/log-replication')
-  await act(goal, ', leader', 'Write')
+  await act(goal, 'L, leader', 'Write')
   // Skip the animation: let the cluster generate its next steps, and jump to the last of them.
   await page.waitForFunction(() => {
     const find = (selector) => globalThis.document.querySelector(`.goal ${selector}`)
