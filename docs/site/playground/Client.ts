@@ -58,6 +58,7 @@ export const unusedCommand = (run: readonly RunMoment[]): Command => {
   const used = new Set([
     ...initial.flatMap((entry) => ('value' in entry ? [entry.value] : [])),
     ...run.flatMap(({ command }) => command.split(' ')),
+    ...(run[0]?.cluster.constants.servers ?? []),
   ])
   for (let round = 1; ; round++)
     for (const letter of LETTERS) {
