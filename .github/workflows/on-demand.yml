@@ -15,6 +15,7 @@ on:
           - npm run verify -- limits
           - npm run verify -- fuzz planted
           - npm run verify -- fuzz correct
+          - npm run verify -- stages
       seed:
         description: The value of $SEED
         default: '1'

@@ -25,7 +25,8 @@ import type { RunFailure } from './Failure.ts'
 import { recover } from './Recovery.ts'
 import type { Inputs, Schedule } from './Schedule.ts'
 import { acceptedInTrace, type JudgedReset } from './TimerResets.ts'
-import { headerOf } from './Transcript.ts'
+import type { FuzzStage } from './Stages.ts'
+import { headerOf, withReplayNote, withStage } from './Transcript.ts'
 
 /** Everything that the runs of one implementation share. */
 export interface Harness {
@@ -39,6 +40,7 @@ export interface RunPlan {
   readonly schedule: Schedule
   /** `recovery` follows the schedule with a recovery, in which the cluster must commit commands. */
   readonly mode: 'schedule' | 'recovery'
+  readonly stage?: FuzzStage | undefined
 }
 
 export interface RunResult {
@@ -49,7 +51,7 @@ export interface RunResult {
   readonly scheduled: number
   /** The number of planned inputs that the schedule skipped. Undefined if it did not finish. */
   readonly skipped?: number | undefined
-  /** True if every member committed a command in the last phase of the recovery. */
+  /** True if the last phase of the recovery succeeded on every member. */
   readonly hasRecovered: boolean
   readonly failure?: RunFailure | undefined
   /** The keys of the known findings that the run continued after. */
@@ -102,7 +104,7 @@ const drive = async <A>(
 
 const headerFor = (plan: RunPlan, ready: ReadyResponse, policy: CheckPolicy): TraceHeader => {
   const { accept = [], waive = [] } = policy
-  const header = headerOf(plan.cluster, ready)
+  const header = withStage(headerOf(plan.cluster, ready), plan.stage)
   return {
     ...header,
     accept: [...new Set([...(header.accept ?? []), ...acceptedInTrace(accept)])],
@@ -135,7 +137,7 @@ const runCluster = async (
   return E.right({
     ...checked,
     resets: steps.resets,
-    ...(failure?.kind === 'stuck' && { header: { ...checked.header, note: { scheduled } } }),
+    ...(failure?.kind === 'stuck' && { header: withReplayNote(checked.header, { scheduled }) }),
     ...{ lines: steps.lines, scheduled, skipped, failure },
     hasRecovered: end?.kind === 'recovered',
   })

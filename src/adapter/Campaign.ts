@@ -1,6 +1,6 @@
 /** The state of one `fuzz` command: its results so far, and the findings that later runs must get past. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { ReadyResponse } from '../trace/Adapter.ts'
+import type { AdapterInput, ReadyResponse, StepResponse } from '../trace/Adapter.ts'
 import { executeRun, type Harness, type RunPlan, type RunResult } from './AdapterRun.ts'
 import type { AdapterClient } from './Client.ts'
 import { allKeys, failureKey } from './Failure.ts'
@@ -8,6 +8,7 @@ import { type FuzzFinding, isSevere } from './Findings.ts'
 import type { GalleryFinding } from './gallery/GalleryBug.ts'
 import { emptyTotals, type RunTotals } from './RunTotals.ts'
 import { scheduleOf, shrinkRun } from './Shrink.ts'
+import type { FuzzStage } from './Stages.ts'
 
 export const PHASES = ['gallery', 'search'] as const
 export type FuzzPhase = (typeof PHASES)[number]
@@ -15,6 +16,8 @@ export type FuzzPhase = (typeof PHASES)[number]
 export interface FuzzSettings {
   readonly seed: number
   readonly phases: readonly FuzzPhase[]
+  /** The stage to test. In a replay, it replaces the stage of each trace. */
+  readonly stage?: FuzzStage | undefined
   /**
    * Returns true if the search should start another run. The first run always starts.
    *
@@ -51,6 +54,12 @@ export interface FuzzResults {
   /** The last response to `init`, and the optional fields of any response to an event. */
   ready?: ReadyResponse
   readonly reported: { digest?: true; timers?: true }
+  /** True if the response to some step lacked `timers`. */
+  omitsTimers?: true
+  /** True if a step sent more messages than its crash point allows. */
+  ignoresCrashPoint?: true
+  /** The stage that must be complete. A replay has none. */
+  stage?: FuzzStage | undefined
   /** The actions that any response to `init` listed in `mayDecline`. */
   mayDecline: readonly string[]
   /** The cluster sizes and options that the adapter accepts, and its reason for refusing basic Raft. */
@@ -85,6 +94,12 @@ export interface Campaign {
 const SEVERE_SHRINK_MS = 30_000
 const SHRINK_MS = 10_000
 
+/** Notes the ways in which a step's response keeps timers or crashes from being tested. */
+const noteLimits = (results: FuzzResults, { crash }: AdapterInput, step: StepResponse): void => {
+  if (step.sent.length > (crash ?? Infinity)) results.ignoresCrashPoint = true
+  if (step.timers === undefined) results.omitsTimers = true
+}
+
 /** Returns a client that notes in `results` which parts of the protocol the adapter uses. */
 const observing = (client: AdapterClient, results: FuzzResults): AdapterClient => ({
   ...client,
@@ -100,6 +115,7 @@ const observing = (client: AdapterClient, results: FuzzResults): AdapterClient =
     const response = await client.send(input)
     for (const key of ['digest', 'timers'] as const)
       if (E.isRight(response) && key in response.right) results.reported[key] = true
+    if (E.isRight(response) && 'state' in response.right) noteLimits(results, input, response.right)
     return response
   },
 })

@@ -10,6 +10,7 @@ import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, reportedState, type ScheduleView } from './Schedule.ts'
 import { sameObserved } from './sameObserved.ts'
 import { termAt } from './search/InputClasses.ts'
+import { includesStage } from './Stages.ts'
 
 /** Returns true if the input asks for a membership change that would make sense at another time. */
 const changesVoters = (view: ScheduleView, { server, action, args }: AdapterInput): boolean => {
@@ -57,6 +58,8 @@ export const isForbidden = (view: ScheduleView, input: AdapterInput): boolean =>
   const { role, configuration } = view.statusOf(server)
   const state = reportedState(view, server)
   const isObservable = observedLastIndex(state) !== undefined && view.isStatusKnown(server)
+  // Only a restart discards a request that the leader has queued.
+  if (!includesStage(view.stage, 'crashes')) return false
   if (role !== 'Leader' || !isObservable) return false
   if (![j, ...newVoters].every((id) => view.servers.includes(id))) return false
   if (action === 'ClientRequest') return typeof state.transferTarget === 'string'

@@ -23,7 +23,7 @@ import {
 } from './Campaign.ts'
 import type { AdapterClient, AdapterResult } from './Client.ts'
 import { type FuzzFinding, isSevere } from './Findings.ts'
-import { gallery } from './gallery/Gallery.ts'
+import { gallery, galleryFor } from './gallery/Gallery.ts'
 import type { GalleryBug, GalleryFinding } from './gallery/GalleryBug.ts'
 import {
   type FailedGalleryTest,
@@ -32,11 +32,13 @@ import {
   withoutIdleTimeouts,
 } from './gallery/GalleryRun.ts'
 import { replayPlan } from './RecordedSchedule.ts'
-import { addRun, addTotals, showsState } from './RunTotals.ts'
+import { addRun, addSituation, addTotals, showsState } from './RunTotals.ts'
 import { createCrashAvoidance } from './search/CrashAvoidance.ts'
 import { probe, searchPlans, type SupportedClusters } from './search/Plans.ts'
 import type { InputClassCounts } from './search/InputClasses.ts'
-import { headerOf, replayNoteOf } from './Transcript.ts'
+import { findMissingParts, findStageUncertainty, findUnsupported } from './StageGaps.ts'
+import type { FuzzStage } from './Stages.ts'
+import { headerOf, replayNoteOf, stageOf, withStage } from './Transcript.ts'
 
 const TOO_LITTLE =
   'the responses show too little; report currentTerm, role, commitIndex and the log in "state"'
@@ -85,12 +87,16 @@ const explainGalleryTest = async (
 const testGallery = async (
   campaign: Campaign,
   tests: readonly GalleryBug[],
+  stage: FuzzStage | undefined,
 ): AdapterResult<void> => {
   const { harness, settings, results } = campaign
   settings.onProgress('testing for known bugs')
-  const outcome = await runGallery(harness.client, tests, settings.failFast)
+  const outcome = await runGallery(harness.client, tests, settings.failFast, stage)
   if (E.isLeft(outcome)) return outcome
   results.gallery = outcome.right.bugs
+  for (const [k, { situation }] of tests.entries())
+    if (situation !== undefined && results.gallery[k]?.verdict === 'not affected')
+      addSituation(results.totals, situation)
   const isTolerated = ({ name, harmfulOnlyIf }: GalleryFinding): boolean =>
     settings.acceptedBugs.includes(name) ||
     (harmfulOnlyIf !== undefined && harness.policy.strict !== true)
@@ -116,7 +122,7 @@ const MAX_REFUSALS = 1000
 const search = async (campaign: Campaign, supported: SupportedClusters): AdapterResult<void> => {
   const { harness, settings, results } = campaign
   const counts: InputClassCounts = new Map()
-  const plans = searchPlans(settings.seed, supported, counts)
+  const plans = searchPlans(settings.seed, supported, counts, settings.stage)
   const crashes = createCrashAvoidance()
   const tally = (results.search = emptyTally())
   let [refusals, searchedMs] = [0, 0]
@@ -162,8 +168,10 @@ export const fuzz = async (
   if (E.isLeft(probed)) return probed
   const { sizes, features, rejection } = probed.right
   campaign.results.supported = { sizes, options: [...features.keys()], rejection }
+  campaign.results.stage = settings.stage
+  if (findUnsupported(campaign.results).length > 0) return E.right(campaign.results)
   const phases = [
-    ['gallery', () => testGallery(campaign, gallery)],
+    ['gallery', () => testGallery(campaign, galleryFor(settings.stage), settings.stage)],
     ['search', () => search(campaign, probed.right)],
   ] as const
   for (const [phase, runPhase] of phases) {
@@ -211,6 +219,7 @@ const replayRun = async (
     const tested = await testGallery(
       campaign,
       gallery.filter(({ name }) => name === test),
+      stageOf(header),
     )
     const [bug] = results.gallery ?? []
     const why = bug?.verdict === 'not tested' ? bug.why : undefined
@@ -243,7 +252,8 @@ export const replayRuns = async (
   const tally = (results.replay = { traces: 0, inputs: 0, skippedInputs: 0, gaps: [] as string[] })
   for (const trace of traces) {
     settings.onProgress(`replaying ${trace.file}`)
-    const gap = await replayRun(campaign, tally, trace)
+    const header = withStage(trace.header, settings.stage)
+    const gap = await replayRun(campaign, tally, { ...trace, header })
     if (E.isLeft(gap)) return gap
     tally.traces++
     if (campaign.isOver()) break
@@ -264,10 +274,11 @@ export const findInconclusiveness = (results: FuzzResults): string | undefined =
   if (totals.runs === 0) return 'the adapter refused every cluster'
   if (totals.stopped > MAX_STOPPED_SHARE * totals.runs)
     return `the conformance search stopped early in ${totals.stopped} of ${totals.runs} runs: ${totals.stopReason ?? ''}`
-  return 2 * Math.min(totals.monitored, totals.recovered) < totals.runs ? TOO_LITTLE : undefined
+  const showsTooLittle = 2 * Math.min(totals.monitored, totals.recovered) < totals.runs
+  return findStageUncertainty(results) ?? (showsTooLittle ? TOO_LITTLE : undefined)
 }
 
 export const fuzzVerdict = (results: FuzzResults): Verdict => {
-  if (results.findings.length > 0) return 'failed'
+  if (results.findings.length > 0 || findMissingParts(results).length > 0) return 'failed'
   return findInconclusiveness(results) === undefined ? 'passed' : 'inconclusive'
 }

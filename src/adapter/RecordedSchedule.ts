@@ -36,6 +36,7 @@ import {
   crashPointOf,
   newerCopiesOf,
   replayNoteOf,
+  stageOf,
   wasForbidden,
   withheldBefore,
 } from './Transcript.ts'
@@ -191,4 +192,5 @@ export const replayPlan = (header: TraceHeader, lines: readonly TraceLine[]): Ru
   cluster: clusterOf(header),
   schedule: recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled)),
   mode: 'recovery',
+  stage: stageOf(header),
 })

@@ -1,7 +1,8 @@
 /**
  * The end of a run. The cluster must commit a command in up to three phases: with a bare quorum,
  * with another bare quorum or under a partial partition, and with every server. The phases depend only on
- * the servers' states, so a replay repeats them.
+ * the servers' states, so a replay repeats them. The elections stage has no commands, so there the servers
+ * must only follow a leader that sends heartbeats.
  *
  * Time passes in rounds. In each round, the leader sends heartbeats, at most one server's election timer
  * expires, and the network delivers messages in order. A server that hears from a leader never times out,
@@ -44,7 +45,14 @@ export interface RecoveryPhase extends Outage {
 interface Shortfall {
   /** The same bug has the same symptom in any cluster and in any phase. */
   readonly symptom:
-    'no-leader' | 'leader-without-quorum' | 'no-command' | 'no-commit' | 'member-lags' | 'no-apply'
+    | 'no-leader'
+    | 'leader-without-quorum'
+    | 'no-heartbeat'
+    | 'not-followed'
+    | 'no-command'
+    | 'no-commit'
+    | 'member-lags'
+    | 'no-apply'
   /** A sentence without a final period. */
   readonly why: string
 }
@@ -82,6 +90,8 @@ interface RecoveryState {
   delivered: AdapterEnvelope['message'][]
   /** The command that must be committed. */
   command?: { readonly term: Term; readonly index: Index }
+  /** The messages that a leader sent when its heartbeat timer last expired. */
+  heartbeats?: readonly AdapterEnvelope[]
   timeouts: number
 }
 
@@ -163,7 +173,9 @@ function* lead(recovery: RecoveryState, server: ServerId): Inputs {
     if (index > end[1]) recovery.command = { term, index }
     yield* finishStep(view, server)
   }
+  const since = view.network.history().length
   if (view.statusOf(server).role === 'Leader') yield* sendHeartbeats(view, server)
+  recovery.heartbeats = view.network.history().slice(since)
 }
 
 /** Expires the timers of the servers that have heard from no leader, or no quorum, in the last round. */
@@ -206,6 +218,22 @@ function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): I
   yield* finishStep(view, server)
 }
 
+/** Returns the reason that a leader has not established its authority (§5.2), or undefined if it has. */
+const findElectionShortfall = (
+  { view, outage, heartbeats = [] }: RecoveryState,
+  leader: ServerId,
+): Shortfall | undefined => {
+  const { currentTerm: term } = view.statusOf(leader)
+  for (const peer of connectedMembers(view, outage, leader).filter((j) => j !== leader)) {
+    if (!heartbeats.some(({ message }) => message.source === leader && message.dest === peer))
+      return { symptom: 'no-heartbeat', why: `leader ${leader} sends no heartbeat to ${peer}` }
+    const { role, currentTerm } = view.statusOf(peer)
+    if (role !== 'Follower' || currentTerm !== term)
+      return { symptom: 'not-followed', why: `${peer} does not follow leader ${leader}` }
+  }
+  return undefined
+}
+
 /** Returns the reason that the cluster has not recovered yet, or undefined if it has. */
 const findShortfall = (recovery: RecoveryState): Shortfall | undefined => {
   const { view, outage, command, timeouts } = recovery
@@ -220,6 +248,7 @@ const findShortfall = (recovery: RecoveryState): Shortfall | undefined => {
   const members = connectedMembers(view, outage, leader)
   if (!isQuorum(configuration, members))
     return fault('leader-without-quorum', 'hears from no quorum, but is not replaced')
+  if (view.stage === 'elections') return findElectionShortfall(recovery, leader)
   if (command?.term !== currentTerm) return fault('no-command', 'accepts no command')
   const { index } = command
   const lagging = (field: 'commitIndex' | 'lastApplied', servers: readonly ServerId[]) =>
@@ -242,10 +271,11 @@ const findShortfall = (recovery: RecoveryState): Shortfall | undefined => {
   return undefined
 }
 
-const reportsProgress = ({ servers, latest }: ScheduleView): boolean =>
+const reportsProgress = ({ servers, latest, stage }: ScheduleView): boolean =>
   servers.every((server) => {
     const state = latest(server)?.state
-    return state === undefined || (state.role !== undefined && state.commitIndex !== undefined)
+    if (state === undefined) return true
+    return state.role !== undefined && (state.commitIndex !== undefined || stage === 'elections')
   })
 
 /** Yields the inputs of one phase, until the cluster has committed a command or is stuck. */

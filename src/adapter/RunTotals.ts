@@ -1,7 +1,11 @@
 /** Adds up the runs of an implementation, to report how much they covered. */
 import type { DeviationGroup } from '../check/ConformanceResult.ts'
 import type { SafetyRule } from '../safety/Rules.ts'
-import { type SituationCounts, sumSituations } from '../safety/situations/Situations.ts'
+import {
+  type Situation,
+  type SituationCounts,
+  sumSituations,
+} from '../safety/situations/Situations.ts'
 import type { RunResult } from './AdapterRun.ts'
 
 type Counts = Record<string, number>
@@ -9,7 +13,7 @@ type Counts = Record<string, number>
 export interface RunTotals {
   runs: number
   events: number
-  /** The number of runs that ended with a command committed on every member. */
+  /** The number of runs whose recovery succeeded on every member. */
   recovered: number
   /** The number of runs in which the conformance search stopped early, and the first one's reason. */
   stopped: number
@@ -85,6 +89,12 @@ export const addRun = (
   for (const { rule } of safety.violations)
     if (header.waive?.includes(rule) === true) add(totals.waived, rule)
   addDeviations(totals, deviations)
+}
+
+/** Counts a step in which a gallery test checked a situation. */
+export const addSituation = (totals: RunTotals, situation: Situation): void => {
+  const count = totals.situations[situation]
+  totals.situations = { ...totals.situations, [situation]: { ...count, steps: count.steps + 1 } }
 }
 
 /** Adds the totals of other runs to `totals`. */

@@ -6,6 +6,7 @@ import type { Options, ServerId } from '../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { sameObserved } from './sameObserved.ts'
+import { type FuzzStage, isInStage } from './Stages.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
 export interface AdapterNetwork {
@@ -86,6 +87,8 @@ export interface ScheduleView {
   readonly options: Options
   /** The actions that the implementation takes automatically, without being asked. */
   readonly does: ReadonlySet<ActionName>
+  /** The stage that limits the inputs, if any. */
+  readonly stage?: FuzzStage | undefined
   /** True if the adapter can crash a server in the middle of a step. */
   readonly canCrash: boolean
   /** Returns true if the adapter can deliver this request without its last entries. */
@@ -132,9 +135,11 @@ export const HEARTBEAT_ACTIONS: readonly ActionName[] = ['AppendEntries', 'Insta
 export const isHeartbeat = ({ does }: Pick<ScheduleView, 'does'>, action: ActionName): boolean =>
   does.has(action) && HEARTBEAT_ACTIONS.includes(action)
 
-/** Returns true if the options allow the action, and it is either a heartbeat or not automatic. */
+/** Returns true if the options and the stage allow the action, and it is either a heartbeat or not automatic. */
 export const isRequestable = (view: ScheduleView, action: ActionName): boolean =>
-  isPossible(action, view.options) && (!view.does.has(action) || isHeartbeat(view, action))
+  isPossible(action, view.options) &&
+  isInStage(view.stage, { action }) &&
+  (!view.does.has(action) || isHeartbeat(view, action))
 
 /** Returns the action that the election timer triggers. */
 export const electionAction = ({ options }: Pick<ScheduleView, 'options'>): ActionName =>

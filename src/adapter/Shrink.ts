@@ -10,7 +10,7 @@ import type { TraceLine } from '../trace/RaftTrace.ts'
 import { executeRun, type Harness, type RunResult } from './AdapterRun.ts'
 import { allKeys } from './Failure.ts'
 import { recordedSchedule } from './RecordedSchedule.ts'
-import { clusterOf } from './Transcript.ts'
+import { clusterOf, stageOf } from './Transcript.ts'
 
 /** Returns the lines that a replay needs. It repeats the recovery of a stuck cluster by itself. */
 export const scheduleOf = ({ lines, scheduled, failure }: RunResult): readonly TraceLine[] =>
@@ -35,7 +35,12 @@ const attempt = async (
   const policy = { ...shrinking.harness.policy, known: new Set(best.tolerated) }
   const harness = { ...shrinking.harness, policy }
   const mode = best.failure?.kind === 'stuck' ? 'recovery' : 'schedule'
-  const result = await executeRun(harness, { cluster, schedule: recordedSchedule(lines), mode })
+  const result = await executeRun(harness, {
+    cluster,
+    schedule: recordedSchedule(lines),
+    mode,
+    stage: stageOf(best.header),
+  })
   if (E.isLeft(result) || 'refused' in result.right) return false
   const shown = allKeys(result.right.failure)
   if (shown[0] !== keys[0] || !keys.every((key) => shown.includes(key))) return false

@@ -23,6 +23,7 @@ import {
 } from './Schedule.ts'
 import { sameObserved } from './sameObserved.ts'
 import { acceptedInTrace } from './TimerResets.ts'
+import { type FuzzStage, includesStage, STAGES } from './Stages.ts'
 
 /** Returns the header of a run in which every step and every delivery is a request to the adapter. */
 export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHeader => ({
@@ -53,10 +54,24 @@ const replayNoteCodec = t.partial({
   scheduled: t.number,
   /** The gallery test that a replay must run, because the run's inputs alone do not show the bug. */
   gallery: t.string,
+  /** The stage that limited the run's inputs, and that also limits those of a replay. */
+  stage: t.string,
 })
 
 export const replayNoteOf = ({ note }: TraceHeader): t.TypeOf<typeof replayNoteCodec> =>
   replayNoteCodec.is(note) ? note : {}
+
+/** Returns the header with more fields in its note for replays. */
+export const withReplayNote = (
+  header: TraceHeader,
+  fields: t.TypeOf<typeof replayNoteCodec>,
+): TraceHeader => ({ ...header, note: { ...replayNoteOf(header), ...fields } })
+
+export const stageOf = (header: TraceHeader): FuzzStage | undefined =>
+  STAGES.find((stage) => stage === replayNoteOf(header).stage)
+
+export const withStage = (header: TraceHeader, stage: FuzzStage | undefined): TraceHeader =>
+  stage === undefined ? header : withReplayNote(header, { stage })
 
 /**
  * Returns the number of equal messages that were sent after this one, or undefined if their notes do not
@@ -165,10 +180,9 @@ export interface Transcript {
   readonly observe: (input: AdapterInput, response: StepResponse) => readonly TraceLine[]
 }
 
-export const createTranscript = (
-  { servers, options = [] }: TraceHeader,
-  ready: ReadyResponse,
-): Transcript => {
+export const createTranscript = (header: TraceHeader, ready: ReadyResponse): Transcript => {
+  const { servers, options = [] } = header
+  const stage = stageOf(header)
   const network = createNetwork(ready.network === 'ordered')
   const responses = new Map<ServerId, StepResponse>()
   const lines: TraceLine[] = []
@@ -177,7 +191,8 @@ export const createTranscript = (
       servers,
       options: optionsNamed(options),
       does: new Set(ready.does),
-      canCrash: ready.can?.includes('crash') === true,
+      stage,
+      canCrash: ready.can?.includes('crash') === true && includesStage(stage, 'crashes'),
       canShorten: ({ note }) => note === undefined || ready.can?.includes('shorten') === true,
       network,
       nextLine: () => lines.length + 2,

@@ -5,12 +5,15 @@ import { findInconclusiveness, fuzzVerdict } from '../adapter/Fuzz.ts'
 import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
 import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
+import { findMissingParts } from '../adapter/StageGaps.ts'
+import { includesStage, stagesAfter } from '../adapter/Stages.ts'
 import { failsRun } from '../check/ConformanceResult.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import { OPTIONS } from '../trace/RaftTrace.ts'
 import { showAcceptFlag } from './Deviations.ts'
 import { count, plural } from './Format.ts'
 import { type ReportContext, type SavedFinding, showFinding } from './FuzzFinding.ts'
+import { showCompleteStage, showIncompleteStage } from './FuzzStage.ts'
 import { showFindings } from './Gallery.ts'
 import { labeled, notReached, showReach, showReachedSituations, wrapList } from './Reach.ts'
 import { showComparedResets, showUntestedResets } from './TimerResets.ts'
@@ -44,7 +47,7 @@ const showGallery = (bugs: readonly GalleryFinding[]): readonly string[] => {
 }
 
 const showReached = (
-  { totals, gallery, search, replay, mayDecline }: FuzzResults,
+  { totals, gallery, search, replay, mayDecline, stage }: FuzzResults,
   verbose: boolean,
 ) => {
   const deviations = Object.values(totals.deviations)
@@ -68,7 +71,7 @@ const showReached = (
       'recovery',
       totals.runs === 0
         ? ''
-        : `${count(totals.recovered)} of ${plural(totals.runs, 'run')} ended with a commit on every member`,
+        : `${count(totals.recovered)} of ${plural(totals.runs, 'run')} ended with ${stage === 'elections' ? 'a leader that every member follows' : 'a commit on every member'}`,
     ),
     ...labeled('servers', Object.keys(totals.sizes).join(', ')),
     ...labeled('options', OPTIONS.filter((option) => option in totals.options).join(', ')),
@@ -114,7 +117,13 @@ const WANTED_FIELDS = [
 ]
 
 /** Lists the additions to the adapter that would let `fuzz` test more. */
-const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readonly string[] => {
+const showOffers = ({
+  ready,
+  reported,
+  supported,
+  totals,
+  stage,
+}: FuzzResults): readonly string[] => {
   if (supported === undefined || totals.runs === 0) return []
   // A Raft that pipelines is tested just as much if it does not declare Pipelining.
   const options = OPTIONS.filter(
@@ -127,14 +136,14 @@ const showOffers = ({ ready, reported, supported, totals }: FuzzResults): readon
   const fields = WANTED_FIELDS.filter((name) => !(`state.${name}` in totals.fields))
   return labeled(
     'to test more',
-    options.length === 0
+    options.length === 0 || stage !== undefined
       ? ''
       : `support any of these options that your Raft has: ${options.join(', ')}`,
     sizes.length === 0 ? '' : `support these cluster sizes: ${sizes.join(', ')}`,
     fields.length === 0 ? '' : `report ${fields.join(', ')} in "state", to find mistakes sooner`,
     reported.digest ? '' : 'report "digest", to compare the state machines',
     reported.timers ? '' : 'report "timers", to find timers that are missing or not canceled',
-    ready?.can?.includes('crash') === true
+    ready?.can?.includes('crash') === true || !includesStage(stage, 'crashes')
       ? ''
       : 'support "crash", to test the order of writes and sends',
   )
@@ -228,7 +237,8 @@ export const showFuzzResults = (
   findings: readonly SavedFinding[],
   context: ReportContext,
 ): readonly string[] => {
-  const { gallery = [], replay } = results
+  const { gallery = [], replay, stage } = results
+  const missing = findMissingParts(results)
   const table = context.verbose && gallery.length > 0 ? ['', ...showFindings(gallery)] : []
   const drawsAll = context.verbose || replay !== undefined
   const coverage = [
@@ -239,21 +249,26 @@ export const showFuzzResults = (
     return [
       ...findings.flatMap((each, k) => [...showFinding(each, context, drawsAll || k === 0), '']),
       ...showSummary(results, findings, context.strict),
+      ...(stage === undefined ? [] : showIncompleteStage(stage, missing)),
       ...(context.verbose ? coverage : []),
     ]
+  if (stage !== undefined && missing.length > 0) return showIncompleteStage(stage, missing)
   const why = findInconclusiveness(results)
   return [
     `${nameOf(results)}: ${why === undefined ? 'no bug found' : `inconclusive: ${why}`}`,
     ...coverage,
+    ...(stage !== undefined && why === undefined ? showCompleteStage(stage) : []),
   ]
 }
 
 /** Returns the results as a JSON document for `--json`. */
 export const fuzzResultsToJson = (results: FuzzResults, findings: readonly SavedFinding[]) => {
-  const { ready, gallery, search, replay, totals } = results
+  const { ready, gallery, search, replay, totals, stage } = results
+  const missing = findMissingParts(results)
   return {
     verdict: fuzzVerdict(results),
-    ...(findings.length === 0 && { why: findInconclusiveness(results) }),
+    ...(findings.length === 0 && { why: missing[0] ?? findInconclusiveness(results) }),
+    ...(stage !== undefined && { stage: { name: stage, missing, untested: stagesAfter(stage) } }),
     implementation: ready?.implementation,
     findings: findings.map((finding) => {
       const { run, ...origin } = finding

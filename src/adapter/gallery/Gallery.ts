@@ -1,4 +1,5 @@
 /** All runs of the bug gallery, in the order in which they are tested (docs/check/adapters.md). */
+import { type FuzzStage, includesStage, STAGE_OPTIONS, stagesThrough } from '../Stages.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
@@ -15,3 +16,16 @@ export const gallery: readonly GalleryBug[] = [
   ...snapshotBugs,
   ...clientBugs,
 ]
+
+/** Returns the runs that need no options or crashes beyond those of a stage. */
+export const galleryFor = (stage: FuzzStage | undefined): readonly GalleryBug[] => {
+  if (stage === undefined) return gallery
+  const allowed = stagesThrough(stage).flatMap((each) => STAGE_OPTIONS[each] ?? [])
+  return gallery
+    .filter(({ needs }) => needs !== 'crash' || includesStage(stage, 'crashes'))
+    .map((bug) => ({
+      ...bug,
+      optionSets: (bug.optionSets ?? [[]]).filter((set) => set.every((it) => allowed.includes(it))),
+    }))
+    .filter(({ optionSets }) => optionSets.length > 0)
+}

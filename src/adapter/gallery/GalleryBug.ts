@@ -1,6 +1,7 @@
 /** Defines an entry of the bug gallery and tests an implementation for it. */
 import type { OptionName } from '../../raft/Server.ts'
 import type { ActionName } from '../../raft/Actions.ts'
+import type { Situation } from '../../safety/situations/Situations.ts'
 import { serverIds } from '../../sim/Config.ts'
 import type {
   AdapterCapability,
@@ -36,6 +37,8 @@ export interface GalleryBug {
   readonly needs?: AdapterCapability
   /** If set, the symptom is harmful only under this condition, and is a warning instead of a failure. */
   readonly harmfulOnlyIf?: string
+  /** A situation that the search rarely reaches, and that counts as reached if this run passes. */
+  readonly situation?: Situation
   /** Earlier gallery entries that also cause this symptom. */
   readonly maskedBy?: readonly string[]
   /**

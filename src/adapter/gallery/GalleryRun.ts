@@ -16,6 +16,8 @@ import {
   headerOf,
   lineOf,
   type Transcript,
+  withReplayNote,
+  withStage,
 } from '../Transcript.ts'
 import {
   type GalleryBug,
@@ -25,6 +27,7 @@ import {
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
 import { sameObserved } from '../sameObserved.ts'
+import { type FuzzStage, isInStage } from '../Stages.ts'
 
 /** A test that observed its bug's symptom, or in which the process crashed or hung. */
 export interface FailedGalleryTest {
@@ -49,7 +52,11 @@ interface Recording {
 const MAX_HANGS = 3
 
 /** Returns a subject that records its most recent run. A failure of the process aborts that run. */
-const recordingSubject = (client: AdapterClient, recording: Recording): GallerySubject => {
+const recordingSubject = (
+  client: AdapterClient,
+  recording: Recording,
+  stage: FuzzStage | undefined,
+): GallerySubject => {
   const abort = (failure: AdapterFailure, input?: AdapterInput): never => {
     const bug = asRunFailure(failure, input)
     if (E.isLeft(bug)) recording.protocolError = failure
@@ -67,11 +74,12 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
       if (recording.hangs >= MAX_HANGS) abortRun(`the process hung in ${MAX_HANGS} earlier tests`)
       const ready = E.getOrElseW(abort)(await client.begin(cluster))
       if ('refused' in ready) return ready
-      const header = headerOf(cluster, ready)
+      const header = withStage(headerOf(cluster, ready), stage)
       Object.assign(recording, { header, transcript: createTranscript(header, ready) })
       return ready
     },
     ask: async (input) => {
+      if (!isInStage(stage, input)) abortRun('the test needs an event of a later stage')
       const { transcript } = recording
       const response = await client.send(input)
       if (E.isLeft(response)) transcript?.lines.push(lineOf(input, transcript.view.network))
@@ -91,16 +99,18 @@ const recordingSubject = (client: AdapterClient, recording: Recording): GalleryS
  * Tests an implementation for each of the bugs. Returns a `Left` if the adapter breaks the protocol.
  *
  * @param stopsAtCrash skips the remaining tests after a crash or a hang
+ * @param stage ends a test before it gives an input of a later stage
  */
 export const runGallery = async (
   client: AdapterClient,
   tests: readonly GalleryBug[],
   stopsAtCrash: boolean,
+  stage?: FuzzStage,
 ): AdapterResult<GalleryResults> => {
   const recording: Recording = { header: headerOf({ servers: [], options: [] }), hangs: 0 }
   const bugs: GalleryFinding[] = []
   const failed: FailedGalleryTest[] = []
-  for await (const bug of testForBugs(tests, recordingSubject(client, recording))) {
+  for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
     const { header, transcript, failure, protocolError } = recording
     if (protocolError !== undefined) return E.left(protocolError)
     bugs.push(bug)
@@ -143,7 +153,10 @@ export const monitorTest = (
   { name }: GalleryFinding,
   { waive = [] }: CheckPolicy,
 ): RunResult => {
-  const header = { ...run.header, ...(waive.length > 0 && { waive }), note: { gallery: name } }
+  const header = {
+    ...withReplayNote(run.header, { gallery: name }),
+    ...(waive.length > 0 && { waive }),
+  }
   const locate = (line: number) => ({ file: ADAPTER_TRACE, line })
   const monitor = createTolerantMonitor(header, 'real-time', () => locate(1))
   run.lines.forEach((line, k) => monitor.add(line, locate(k + 2)))

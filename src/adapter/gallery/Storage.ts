@@ -27,6 +27,9 @@ import {
   replicate,
   bootstrap,
   campaign,
+  delayedVoteRequest,
+  obtainVote,
+  proposeAndReplicate,
 } from './Steps.ts'
 
 /** Returns true if s2, which had voted for s1, changed only one of currentTerm and votedFor. */
@@ -55,6 +58,25 @@ const acknowledgesUnwritten = async (
 const requestWithNewEntry = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
   await bootstrap(c)
   return requestWithEntry(c, 's1', 's2', await propose(c, 's1'))
+}
+
+/**
+ * Has s2 deny s3, vote for s1 in the same term, and restart. Returns true if the vote is lost, as it is
+ * on a server that saves its vote only along with a new term.
+ */
+const forgetsVoteAfterDenial = async (c: GalleryCluster): Promise<boolean> => {
+  const outdated = await delayedVoteRequest(c)
+  await proposeAndReplicate(c, 's1', 's2')
+  await perform(c, 's1', 'Restart')
+  await campaign(c, 's1', 's2')
+  await deliverVoteRequest(c, outdated)
+  assume(
+    termOf(c, 's2') === termOf(c, 's1') && stateField(c, 's2', 'votedFor') === null,
+    'the test needs s2 to adopt the term of an outdated candidate without voting, but it did not',
+  )
+  await obtainVote(c, 's1', 's2')
+  await perform(c, 's2', 'Restart')
+  return stateField(c, 's2', 'votedFor') === null
 }
 
 export const storageBugs: readonly GalleryBug[] = [
@@ -88,12 +110,14 @@ export const storageBugs: readonly GalleryBug[] = [
     catalogNumber: 8,
     section: '5.5',
     seenIn: 'textbook',
-    symptom: 'after a restart, a server votes for a second candidate in the same term',
+    symptom: 'after a restart, a server can vote for a second candidate in the same term',
+    situation: 'restart-after-vote',
     maskedBy: ['TwoVotesInOneTerm', 'TermForgottenAtRestart'],
     run: async (c) => {
       await startRivalElections(c)
       await perform(c, 's2', 'Restart')
-      return (await deliverVoteRequest(c, await voteRequest(c, 's3', 's2'))).some(isGrant)
+      const responses = await deliverVoteRequest(c, await voteRequest(c, 's3', 's2'))
+      return responses.some(isGrant) || forgetsVoteAfterDenial(c)
     },
   },
   {

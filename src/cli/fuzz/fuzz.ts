@@ -9,6 +9,7 @@ import { type FuzzFinding, rankFindings } from '../../adapter/Findings.ts'
 import { fuzz, fuzzVerdict, replayRuns } from '../../adapter/Fuzz.ts'
 import { gallery } from '../../adapter/gallery/Gallery.ts'
 import { RESET_ON_DENIED_VOTE } from '../../adapter/TimerResets.ts'
+import { type FuzzStage, STAGE_RUNS, STAGES } from '../../adapter/Stages.ts'
 import { clusterOf } from '../../adapter/Transcript.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
@@ -37,6 +38,7 @@ import { readSavedRuns, saveRun } from './savedRuns.ts'
 
 interface FuzzOptions extends CommonOptions, AdapterTimeouts {
   readonly adapter: string
+  readonly stage?: FuzzStage
   readonly seconds: number
   readonly runs?: number
   readonly seed: number
@@ -109,6 +111,7 @@ const settingsOf = (
   return {
     seed,
     phases: only,
+    stage: options.stage,
     continues: (done, ms) => (runs === undefined ? ms < 1000 * seconds : done < runs),
     failFast: options.failFast === true,
     acceptedBugs: accept.filter(isGalleryTest),
@@ -177,7 +180,7 @@ const test = async (
 
 /** Returns the arguments of each job. Only the first one runs the gallery. */
 const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
-  const { jobs, seed, seconds, runs, failFast, only = PHASES } = options
+  const { jobs, seed, seconds, runs, failFast, stage, only = PHASES } = options
   return Array.from({ length: jobs }, (_, k) => [
     ...sameRules(options),
     ...[
@@ -190,6 +193,7 @@ const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
       k === 0 ? only.join() : 'search',
     ],
     ...(runs === undefined ? ['--seconds', String(seconds)] : ['--runs', String(runs)]),
+    ...(stage === undefined ? [] : ['--stage', stage]),
     ...(failFast ? ['--fail-fast'] : []),
   ])
 }
@@ -203,6 +207,10 @@ const runFuzz = async (
     await io.stdout([JSON.stringify(await test(files, options, io))])
     return EXIT_OK
   }
+  if (options.stage !== undefined && options.only !== undefined)
+    return reportProblem(io, options, {
+      message: '--stage needs both the gallery and the search; remove --only',
+    })
   if (await io.isFile(options.save))
     return reportProblem(io, options, {
       file: options.save,
@@ -234,12 +242,17 @@ clusters and faults. It reports every distinct finding, most serious first, and 
 each as a trace. With traces as arguments, it only replays their inputs.`,
   exits: {
     ok: 'no bug was found',
-    failed: 'the implementation violates a safety rule, deviates, gets stuck, crashes or hangs',
+    failed:
+      'the implementation violates a safety rule, deviates, gets stuck, crashes, hangs or lacks a stage',
     invalidInput: 'invalid input, or the adapter did not start or broke the protocol',
     inconclusive: 'inconclusive: too little could be tested',
   },
   examples: [
     ['raft-conformance fuzz --adapter "python3 adapter.py"', 'look for bugs for one minute'],
+    [
+      'raft-conformance fuzz --adapter ./adapter --stage elections',
+      'test a Raft that has only elections',
+    ],
     [
       'raft-conformance fuzz --adapter ./adapter --seconds 3600 --jobs 4',
       'search for an hour on four cores',
@@ -257,6 +270,13 @@ const phases = (text: string): readonly FuzzPhase[] =>
 
 const fuzzOptions = (): readonly Option[] => [
   new Option('--adapter <command>', 'shell command that starts the adapter').makeOptionMandatory(),
+  new Option(
+    '--stage <name>',
+    `check that a Raft is complete up to this stage; implies --fail-fast and --runs ${STAGE_RUNS}`,
+  )
+    .choices(STAGES)
+    .conflicts('seconds')
+    .implies({ failFast: true, runs: STAGE_RUNS }),
   new Option('--seconds <n>', 'duration of the search, not counting the gallery and shrinking')
     .argParser(integer(1))
     .default(60),

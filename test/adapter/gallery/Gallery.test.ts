@@ -4,6 +4,7 @@ import {
   type GallerySubject,
 } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
 import { coreSubject, findingsOf } from './coreSubject.ts'
@@ -63,6 +64,19 @@ test('a leader that resets the progress of a re-added server and ignores its old
       : ask(input)
   }
   t.deepEqual(await outcomesFor({ begin, ask: fixed }, REJOINS), ['not affected'])
+})
+
+test('a server that saves its vote only along with a new term is affected', async (t) => {
+  const { begin, ask } = coreSubject()
+  let saved: ObservedState = {}
+  const forgetful: GallerySubject['ask'] = async (input) => {
+    const response = await ask(input)
+    if (input.server !== 's2' || !('state' in response)) return response
+    if (response.state.currentTerm !== saved.currentTerm) saved = response.state
+    if (input.action !== 'Restart') return response
+    return { ...response, state: { ...response.state, votedFor: saved.votedFor ?? null } }
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: forgetful }, 'VoteForgottenAtRestart'), ['affected'])
 })
 
 test('a shared symptom is attributed to the more general bug, which comes first in the gallery', async (t) => {

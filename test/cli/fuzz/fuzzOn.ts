@@ -55,6 +55,7 @@ export const firstIn = (runs: number): readonly string[] => [...searchOnly(runs)
 /** The parts of the output of `fuzz --json` that tests and benchmarks read. */
 export interface FuzzOutput {
   readonly verdict: string
+  readonly why?: string
   readonly findings: readonly {
     readonly name: string
     readonly source: string

@@ -6,6 +6,8 @@ import sys
 
 from myraft import OPTIONS, Disk, Raft, give
 
+REFUSED = os.environ.get("REFUSE", "").split()
+
 
 class Crash(Exception):
     pass
@@ -30,6 +32,8 @@ class Cluster:
         self.count_effect()
 
     def step(self, event):
+        if event["action"] in REFUSED:
+            return dict(refused="not implemented")
         raft = self.servers[event["server"]]
         self.sent, self.effects_left, raft.did_reset = [], event.get("crash"), False
         restarts = event["action"] == "Restart"
@@ -57,7 +61,7 @@ def ready(init):
     if set(init["options"]) - set(OPTIONS):
         return dict(refused="not implemented")
     does = "UpdateTerm BecomeLeader AdvanceCommitIndex ApplyEntry RequestVote AppendEntries".split()
-    may_decline = os.environ.get("DECLINE", "").split()
+    may_decline = os.environ.get("DECLINE", "").split() + REFUSED
     if "Compaction" in OPTIONS:
         does.append("InstallSnapshot")
     if "SingleServerChanges" in OPTIONS:

@@ -1,0 +1,64 @@
+/**
+ * The stages in which a Raft can be written (docs/learn/write-your-own-raft.md), and the inputs and
+ * options that each one adds. A run without a stage may use all of them.
+ */
+import type { ActionName } from '../raft/Actions.ts'
+import type { OptionName } from '../raft/Server.ts'
+import type { AdapterInput } from '../trace/Adapter.ts'
+
+export const STAGES = ['elections', 'replication', 'crashes', 'compaction', 'membership'] as const
+export type FuzzStage = (typeof STAGES)[number]
+
+/** The default number of runs in a stage's search. A time limit would make the verdict depend on the machine. */
+export const STAGE_RUNS = 40
+
+/** The actions that each stage adds to those of elections, including those of options that no stage needs. */
+const ADDED_ACTIONS: Readonly<Partial<Record<FuzzStage, readonly ActionName[]>>> = {
+  replication: [
+    'ClientRequest',
+    'AdvanceCommitIndex',
+    'ApplyEntry',
+    'RegisterClient',
+    'SessionRequest',
+    'BeginReadRound',
+    'ServeLeaseRead',
+    'TransferLeadership',
+  ],
+  crashes: ['Restart'],
+  compaction: ['TakeSnapshot', 'InstallSnapshot'],
+  membership: [
+    'AddServer',
+    'RemoveServer',
+    'ChangeConfiguration',
+    'AddLearner',
+    'RemoveLearner',
+    'StartRound',
+  ],
+}
+
+/** The options that implement each stage. A Raft needs only one of a stage's options. */
+export const STAGE_OPTIONS: Readonly<Partial<Record<FuzzStage, readonly OptionName[]>>> = {
+  compaction: ['Compaction'],
+  membership: ['SingleServerChanges', 'JointConsensus'],
+}
+
+/** Returns a stage and the ones before it, in order. */
+export const stagesThrough = (stage: FuzzStage): readonly FuzzStage[] =>
+  STAGES.slice(0, STAGES.indexOf(stage) + 1)
+
+export const stagesAfter = (stage: FuzzStage): readonly FuzzStage[] =>
+  STAGES.slice(STAGES.indexOf(stage) + 1)
+
+/** Returns true if a run in `stage` also tests `other`. */
+export const includesStage = (stage: FuzzStage | undefined, other: FuzzStage): boolean =>
+  stage === undefined || stagesThrough(stage).includes(other)
+
+/** Returns false if the input belongs to a later stage. */
+export const isInStage = (
+  stage: FuzzStage | undefined,
+  { action, crash }: Pick<AdapterInput, 'action' | 'crash'>,
+): boolean => {
+  if (stage === undefined) return true
+  if (crash !== undefined && !includesStage(stage, 'crashes')) return false
+  return !stagesAfter(stage).some((later) => ADDED_ACTIONS[later]?.includes(action))
+}

@@ -1,0 +1,91 @@
+import test from 'ava'
+import type { FuzzResults } from '../../../src/adapter/Campaign.ts'
+import { emptyTotals } from '../../../src/adapter/RunTotals.ts'
+import { findMissingParts } from '../../../src/adapter/StageGaps.ts'
+import { STAGE_RUNS } from '../../../src/adapter/Stages.ts'
+import { basic, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
+
+/** Returns an adapter that also reports its timers, and that crashes on a request that matches `unknown`. */
+const staged =
+  (core: Responder, unknown?: RegExp): Responder =>
+  (line) => {
+    if (unknown?.test(line)) throw new Error(`unknown event: ${line}`)
+    const response = core(line)
+    const timer = response.includes('"role":"Leader"') ? 'heartbeat' : 'election'
+    return response.replace('"sent":', `"timers":["${timer}"],$&`)
+  }
+
+const declining =
+  (action: string, core = basic()): Responder =>
+  (line) =>
+    line.includes(`"action":"${action}"`)
+      ? '{"refused":"not implemented"}'
+      : core(line).replace('"ready":true', `$&,"mayDecline":["${action}"]`)
+
+const flagsFor = (stage: string) => ['--stage', stage, '--runs', '1']
+
+test('the elections stage sends a finished Raft no later event, and lists the untested stages', async (t) => {
+  const core = basic({ options: ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote'] })
+  const later = /"(ClientRequest|Restart|crash|\w+Snapshot|\w+Server|\w+Learner)"/
+  const { code, stdout } = await fuzzOn(staged(core, later), flagsFor('elections'))
+  t.is(code, 0, stdout)
+  t.regex(stdout, /is complete\. Not tested:\n {2}replication [^]*\nNext: --stage replication\n/)
+})
+
+test('a leader without heartbeats fails the elections stage, and the saved run keeps its stage', async (t) => {
+  const silent = staged(declining('AppendEntries'), /ClientRequest/)
+  const found = await fuzzOn(silent, flagsFor('elections'))
+  const replay = await fuzzOn(silent, ['run.ndjson'], savedRun(found.files))
+  for (const { code, stdout } of [found, replay]) {
+    t.is(code, 1)
+    t.regex(stdout, /stuck: leader s\d sends no heartbeat to s\d/)
+  }
+})
+
+test('a stage is inconclusive if some responses omit the timer reset', async (t) => {
+  const core = staged(basic())
+  const partial: Responder = (line) => core(line).replace(',"electionTimerReset":false', '')
+  const { code, stdout } = await fuzzOn(partial, flagsFor('elections'))
+  t.is(code, 3)
+  t.regex(stdout, /report "electionTimerReset" after every step/)
+})
+
+test('a stage names every missing option and capability', async (t) => {
+  const core = basic()
+  const { code, stdout } = await fuzzOn(
+    (line) => core(line).replace('"crash",', ''),
+    flagsFor('membership'),
+  )
+  t.is(code, 1)
+  t.regex(stdout, /cannot crash.*\n.*Compaction.*\n.*SingleServerChanges or JointConsensus/)
+})
+
+test('an adapter that crashes only at the end of a step fails the crashes stage', async (t) => {
+  const core = staged(basic())
+  const late: Responder = (line) => core(line.replace(/"crash":\d+/, '"crash":99'))
+  const { code, stdout } = await fuzzOn(late, flagsFor('crashes'))
+  t.is(code, 1)
+  t.regex(stdout, /sent messages after its crash point/)
+})
+
+test('an action that no run took is missing only after a full search', (t) => {
+  const actions = { HandleRequestVoteResponse: 1, HandleAppendEntriesRequest: 1 }
+  const after = (runs: number): FuzzResults => ({
+    stage: 'elections',
+    totals: { ...emptyTotals(), runs, actions },
+    findings: [],
+    reported: {},
+    mayDecline: ['BecomeLeader'],
+  })
+  t.deepEqual(findMissingParts(after(STAGE_RUNS - 1)), [])
+  t.regex(
+    findMissingParts(after(STAGE_RUNS)).join(),
+    /^no server took the action BecomeLeader .*"mayDecline"$/,
+  )
+})
+
+test('a stage cannot leave out a phase', async (t) => {
+  const { code, stderr } = await fuzzOn(basic(), ['--stage', 'crashes', '--only', 'gallery'])
+  t.is(code, 2)
+  t.regex(stderr, /remove --only/)
+})
