@@ -89,7 +89,8 @@ func (s *server) commands() []string {
 }
 
 // The remaining stubs are called only with the options that they name. With Compaction, add
-// "snapshot" to the state. With membership changes, add "configuration".
+// "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With
+// membership changes, add "configuration". A configuration entry executes no command.
 
 // takeSnapshot takes a snapshot at lastApplied, and compacts the log (Compaction). It returns false
 // if the server rejects the request.

@@ -76,7 +76,8 @@ public class Adapter {
     }
 
     // The remaining stubs are called only with the options that they name. With Compaction, add
-    // "snapshot" to the state. With membership changes, add "configuration".
+    // "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With
+    // membership changes, add "configuration". A configuration entry executes no command.
 
     /**
      * Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the
