@@ -54,8 +54,10 @@ export interface FuzzResults {
   /** The last response to `init`, and the optional fields of any response to an event. */
   ready?: ReadyResponse
   readonly reported: { digest?: true; timers?: true }
-  /** True if the response to some step lacked `timers`. */
-  omitsTimers?: true
+  /** The fields that have a value after every step, but that some response lacked. */
+  omitted?: readonly string[]
+  /** The first two distinct digests. If there is only one, comparing digests has shown nothing. */
+  digests?: readonly string[]
   /** True if a step sent more messages than its crash point allows. */
   ignoresCrashPoint?: true
   /** The stage that must be complete. A replay has none. */
@@ -94,10 +96,28 @@ export interface Campaign {
 const SEVERE_SHRINK_MS = 30_000
 const SHRINK_MS = 10_000
 
-/** Notes the ways in which a step's response keeps timers or crashes from being tested. */
+const SCALAR_FIELDS = ['role', 'currentTerm', 'commitIndex', 'lastApplied'] as const
+
+/** Adds the limits of one response, or of another search, to `results`. */
+export const addLimits = (
+  results: FuzzResults,
+  {
+    omitted = [],
+    digests = [],
+    ignoresCrashPoint,
+  }: Pick<FuzzResults, 'omitted' | 'digests' | 'ignoresCrashPoint'>,
+): void => {
+  results.omitted = [...new Set(omitted.concat(results.omitted ?? []))]
+  results.digests = [...new Set((results.digests ?? []).concat(digests))].slice(0, 2)
+  if (ignoresCrashPoint) results.ignoresCrashPoint = true
+}
+
+/** Notes the ways in which a step's response keeps a part of a stage from being tested. */
 const noteLimits = (results: FuzzResults, { crash }: AdapterInput, step: StepResponse): void => {
   if (step.sent.length > (crash ?? Infinity)) results.ignoresCrashPoint = true
-  if (step.timers === undefined) results.omitsTimers = true
+  const omitted: string[] = SCALAR_FIELDS.filter((name) => step.state[name] === undefined)
+  if (step.timers === undefined) omitted.push('timers')
+  addLimits(results, { omitted, digests: step.digest === undefined ? [] : [step.digest] })
 }
 
 /** Returns a client that notes in `results` which parts of the protocol the adapter uses. */

@@ -14,6 +14,7 @@ import {
   uncheckedRun,
 } from './AdapterRun.ts'
 import {
+  addLimits,
   type Campaign,
   exhaustPlan,
   type FuzzResults,
@@ -183,10 +184,9 @@ export const fuzz = async (
 }
 
 /** Adds the findings and totals of another seed's search to `results`. */
-export const addSearch = (
-  results: FuzzResults,
-  { findings, totals, search }: FuzzResults,
-): void => {
+export const addSearch = (results: FuzzResults, others: FuzzResults): void => {
+  const { findings, totals, search } = others
+  addLimits(results, others)
   results.findings.push(...findings)
   addTotals(results.totals, totals)
   if (search === undefined) return

@@ -60,10 +60,10 @@ const findUntaken = ({ stage, totals }: FuzzResults): readonly ActionName[] =>
     .flatMap((part) => REQUIRED_ACTIONS[part] ?? [])
     .filter((action) => (totals.actions[action] ?? 0) === 0)
 
-const findUnreportedFields = ({ stage, totals }: FuzzResults): readonly string[] =>
+const findUnreportedFields = ({ stage, totals, omitted = [] }: FuzzResults): readonly string[] =>
   (stage === undefined ? [] : stagesThrough(stage))
     .flatMap((each) => REQUIRED_FIELDS[each] ?? [])
-    .filter((name) => !(`state.${name}` in totals.fields))
+    .filter((name) => omitted.includes(name) || !(`state.${name}` in totals.fields))
 
 /** Returns a sentence for each part of the stage that the implementation is known to lack. */
 export const findMissingParts = (results: FuzzResults): readonly string[] => {
@@ -82,18 +82,19 @@ export const findMissingParts = (results: FuzzResults): readonly string[] => {
 
 /** Returns the reason that the results cannot show the stage to be complete, if there is one. */
 export const findStageUncertainty = (results: FuzzResults): string | undefined => {
-  const { stage, totals, omitsTimers, reported } = results
+  const { stage, totals, omitted = [], digests = [], reported } = results
   if (stage === undefined) return undefined
   const unreported = [
     ...findUnreportedFields(results).map((name) => `state.${name}`),
-    ...(omitsTimers ? ['timers'] : []),
+    ...(omitted.includes('timers') ? ['timers'] : []),
     ...('unreported' in totals.resets ? ['electionTimerReset'] : []),
     ...(includesStage(stage, 'compaction') && !reported.digest ? ['digest'] : []),
   ]
   if (unreported.length > 0)
     return `the responses show too little for the ${stage} stage; report ${unreported.map((name) => `"${name}"`).join(', ')} after every step`
-  const untaken = findUntaken(results)
-  return untaken.length === 0
-    ? undefined
-    : `the search did not reach ${untaken.join(', ')}; use at least ${STAGE_RUNS} runs`
+  if (totals.runs < STAGE_RUNS)
+    return `the search is too short to complete a stage; use at least ${STAGE_RUNS} runs`
+  return includesStage(stage, 'compaction') && digests.length < 2
+    ? 'the "digest" never changed, so the contents of snapshots are untested; compute it from every executed command'
+    : undefined
 }

@@ -1,7 +1,8 @@
 import test from 'ava'
 import type { FuzzResults } from '../../../src/adapter/Campaign.ts'
+import { addSearch } from '../../../src/adapter/Fuzz.ts'
 import { emptyTotals } from '../../../src/adapter/RunTotals.ts'
-import { findMissingParts } from '../../../src/adapter/StageGaps.ts'
+import { findMissingParts, findStageUncertainty } from '../../../src/adapter/StageGaps.ts'
 import { STAGE_RUNS } from '../../../src/adapter/Stages.ts'
 import { basic, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
 
@@ -27,7 +28,7 @@ const flagsFor = (stage: string) => ['--stage', stage, '--runs', '1']
 test('the elections stage sends a finished Raft no later event, and lists the untested stages', async (t) => {
   const core = basic({ options: ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote'] })
   const later = /"(ClientRequest|Restart|crash|\w+Snapshot|\w+Server|\w+Learner)"/
-  const { code, stdout } = await fuzzOn(staged(core, later), flagsFor('elections'))
+  const { code, stdout } = await fuzzOn(staged(core, later), ['--stage', 'elections'])
   t.is(code, 0, stdout)
   t.regex(stdout, /is complete\. Not tested:\n {2}replication [^]*\nNext: --stage replication\n/)
 })
@@ -88,4 +89,46 @@ test('a stage cannot leave out a phase', async (t) => {
   const { code, stderr } = await fuzzOn(basic(), ['--stage', 'crashes', '--only', 'gallery'])
   t.is(code, 2)
   t.regex(stderr, /remove --only/)
+})
+
+test('a short search does not complete a stage', async (t) => {
+  const { code, stdout } = await fuzzOn(staged(basic()), flagsFor('elections'))
+  t.is(code, 3)
+  t.regex(stdout, /too short to complete a stage/)
+})
+
+test('a stage is inconclusive if only leaders report lastApplied', async (t) => {
+  const core = staged(basic())
+  const partial: Responder = (line) => {
+    const response = core(line)
+    return response.includes('"role":"Leader"')
+      ? response
+      : response.replace(/,"lastApplied":\d+/, '')
+  }
+  const { stdout } = await fuzzOn(partial, flagsFor('replication'))
+  t.regex(stdout, /inconclusive: .*report "state.lastApplied" after every step/)
+})
+
+test('a stage considers the digests and omissions of every job', (t) => {
+  const names = 'role currentTerm votedFor log commitIndex lastApplied snapshot'.split(' ')
+  const job = (digest: string): FuzzResults => ({
+    stage: 'compaction',
+    totals: {
+      ...emptyTotals(),
+      runs: STAGE_RUNS,
+      fields: Object.fromEntries(names.map((name) => [`state.${name}`, 1])),
+    },
+    findings: [],
+    reported: { digest: true },
+    digests: [digest],
+    mayDecline: [],
+  })
+  const results = job('a')
+  addSearch(results, job('a'))
+  t.regex(findStageUncertainty(results) ?? '', /"digest" never changed/)
+  addSearch(results, job('b'))
+  t.is(findStageUncertainty(results), undefined)
+  addSearch(results, { ...job('b'), omitted: ['timers'], ignoresCrashPoint: true })
+  t.regex(findStageUncertainty(results) ?? '', /report "timers"/)
+  t.regex(findMissingParts(results).join(), /after its crash point/)
 })
