@@ -34,17 +34,26 @@ interface TimedStep {
 /** `free` means that both a reset and its absence are correct. */
 type Occasion = ResetCause | 'denied-vote' | 'free' | 'other'
 
+/** Returns the step's decision on a vote or pre-vote request, or undefined if it sent none. */
+const decisionIn = ({ input, response }: TimedStep): boolean | undefined =>
+  response.sent.findLast(
+    ({ message }) =>
+      message.dest === input.received?.message.source && message.voteGranted !== undefined,
+  )?.message.voteGranted
+
+/** A denial may come with another reason for a reset: a new term, or a leader that steps down. */
+const denialOccasion = (before: ElectionView, after: ElectionView): Occasion =>
+  before.currentTerm === after.currentTerm && before.role !== 'Leader' ? 'denied-vote' : 'other'
+
 const voteOccasion = (step: TimedStep, before: ElectionView, after: ElectionView): Occasion => {
   const { source, term } = step.input.received?.message ?? {}
-  const isSameTerm = before.currentTerm === after.currentTerm
-  const isGranted = step.response.sent.findLast(
-    ({ message }) => message.dest === source && message.voteGranted !== undefined,
-  )?.message.voteGranted
-  if (isGranted === true) return 'granted-vote'
+  const hasVoted = ({ votedFor, currentTerm }: ElectionView): boolean =>
+    votedFor === source && currentTerm === term
   // A server may respond in a later step, once its vote is durable.
-  if (isGranted === undefined && after.votedFor === source && term === after.currentTerm)
-    return isSameTerm && before.votedFor === source ? 'free' : 'granted-vote'
-  return isSameTerm ? 'denied-vote' : 'other'
+  const isGranted = decisionIn(step) ?? hasVoted(after)
+  if (!isGranted) return denialOccasion(before, after)
+  // A repeated vote needs no reset, because the first one gave the candidate a whole timeout.
+  return hasVoted(before) ? 'free' : 'granted-vote'
 }
 
 const occasionOf = (step: TimedStep, before: ElectionView, after: ElectionView): Occasion => {
@@ -54,6 +63,8 @@ const occasionOf = (step: TimedStep, before: ElectionView, after: ElectionView):
   if (received === undefined) return 'other'
   if (received.message.term === undefined) return 'free'
   if (action === 'HandleRequestVoteRequest') return voteOccasion(step, before, after)
+  if (action === 'HandlePreVoteRequest' && decisionIn(step) === false)
+    return denialOccasion(before, after)
   if (received.message.term !== after.currentTerm) return 'other'
   // A rejected request counts too, or a follower would campaign while the leader repairs its log.
   if (action === 'HandleAppendEntriesRequest') return 'append-entries'

@@ -16,7 +16,7 @@ export const RESET_MISTAKES: Readonly<Record<ResetMistake, readonly [string, ...
   'no-reset-on-granted-vote': [
     'did not reset its election timer when it granted a vote',
     'The server may time out and depose the leader that it has just elected (Figure 2).',
-    'Next: reset the timer for every granted vote, including a repeated one.',
+    'Next: reset the timer whenever the server grants its vote.',
   ],
   'no-reset-on-append-entries': [
     'did not reset its election timer on AppendEntries from the current leader',
@@ -29,7 +29,7 @@ export const RESET_MISTAKES: Readonly<Record<ResetMistake, readonly [string, ...
     'Next: reset the timer for every request of the current term, even if the snapshot is not needed.',
   ],
   [RESET_ON_DENIED_VOTE]: [
-    'reset its election timer when it denied a vote, although its term did not change',
+    'reset its election timer when it denied a vote or pre-vote, although its term did not change',
     'A candidate that cannot win can keep the other servers from starting an election (Figure 2).',
     'This is bug 1 in docs/results/common-bugs.md.',
     `Next: reset the timer only if the vote is granted. If the reset is intended, pass --accept ${RESET_ON_DENIED_VOTE}.`,

@@ -98,3 +98,31 @@ test('unreported resets are listed as untested', async (t) => {
   const sometimes = await replay(reporting('Timeout', undefined))
   t.regex(sometimes.stdout, /timer resets +untested in \d+ steps/)
 })
+
+test('a repeated vote needs no reset', async (t) => {
+  const request = receive('RequestVoteRequest', 's1', 's2')
+  const core = basic()
+  let requests = 0
+  const resetsOnce: Responder = (line) =>
+    /"HandleRequestVoteRequest".*"dest":"s2","term":1,/.test(line) && ++requests > 1
+      ? reporting('HandleRequestVoteRequest', false, core)(line)
+      : core(line)
+  const { code, stdout } = await replay(
+    resetsOnce,
+    traceOf({ servers }, timeout('s1'), request, request),
+  )
+  t.is(code, 0, stdout)
+  t.is(requests, 2)
+})
+
+test('a reset on a denied pre-vote fails, as it does in the vectors', async (t) => {
+  const run = traceOf(
+    { servers, options: ['PreVote'] },
+    { server: 's1', action: 'BecomePreCandidate' },
+    ...roundTrip('PreVote', 's2'),
+    { server: 's3', action: 'BecomePreCandidate' },
+    receive('PreVoteRequest', 's3', 's1'),
+  )
+  const { stdout } = await replay(reporting('HandlePreVoteRequest', true), run)
+  t.regex(stdout, /^fuzz-reset-on-denied-vote.ndjson:\d+: s1 reset/)
+})
