@@ -123,25 +123,15 @@ export const serializeOutcome = (setting: Setting, done: ActionResult): VectorOu
   electionTimerReset: done.electionTimerReset,
 })
 
-const repeatsVote = (before: Server, { sent }: VectorStep): boolean =>
-  sent.some(
-    (m) =>
-      m.type === 'RequestVoteResponse' &&
-      m.voteGranted &&
-      m.term === before.currentTerm &&
-      m.dest === before.votedFor,
-  )
-
 /**
  * Returns true if a step is correct with or without a reset of the election timer. Leaders and
  * non-voters need no timer, a restart replaces it, and a leader that steps down needs a reset only if
- * it had stopped its timer. A server that repeats a vote reset its timer the first time.
+ * it had stopped its timer.
  */
 const isResetOptional = ({ constants }: Setting, before: Server, done: VectorStep): boolean =>
   done.server.role._tag === 'Leader' ||
   !isVoter(configurationOf(constants, done.server), before.id) ||
   done.actions.includes('Restart') ||
-  repeatsVote(before, done) ||
   (before.role._tag === 'Leader' && !done.electionTimerReset)
 
 /**

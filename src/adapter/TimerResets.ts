@@ -49,10 +49,11 @@ const voteOccasion = (step: TimedStep, before: ElectionView, after: ElectionView
   const { source, term } = step.input.received?.message ?? {}
   const hasVoted = ({ votedFor, currentTerm }: ElectionView): boolean =>
     votedFor === source && currentTerm === term
-  // A server may respond in a later step, once its vote is durable.
-  const isGranted = decisionIn(step) ?? hasVoted(after)
-  if (!isGranted) return denialOccasion(before, after)
-  // A repeated vote needs no reset, because the first one gave the candidate a whole timeout.
+  const isGranted = decisionIn(step)
+  if (isGranted === true) return 'granted-vote'
+  if (isGranted === false || !hasVoted(after)) return denialOccasion(before, after)
+  // A server may respond in a later step, once its vote is durable. Until then, its state shows a
+  // new vote, but not whether it granted or ignored a repeated request.
   return hasVoted(before) ? 'free' : 'granted-vote'
 }
 

@@ -16,7 +16,7 @@ export const RESET_MISTAKES: Readonly<Record<ResetMistake, readonly [string, ...
   'no-reset-on-granted-vote': [
     'did not reset its election timer when it granted a vote',
     'The server may time out and depose the leader that it has just elected (Figure 2).',
-    'Next: reset the timer whenever the server grants its vote.',
+    'Next: reset the timer for every granted vote, including a repeated one.',
   ],
   'no-reset-on-append-entries': [
     'did not reset its election timer on AppendEntries from the current leader',

@@ -99,20 +99,22 @@ test('unreported resets are listed as untested', async (t) => {
   t.regex(sometimes.stdout, /timer resets +untested in \d+ steps/)
 })
 
-test('a repeated vote needs no reset', async (t) => {
+test('a repeated vote needs a reset too', async (t) => {
   const request = receive('RequestVoteRequest', 's1', 's2')
   const core = basic()
   let requests = 0
-  const resetsOnce: Responder = (line) =>
-    /"HandleRequestVoteRequest".*"dest":"s2","term":1,/.test(line) && ++requests > 1
+  const resetsOnce: Responder = (line) => {
+    if (!line.includes('"event"')) requests = 0
+    return /"HandleRequestVoteRequest".*"dest":"s2","term":1,/.test(line) && ++requests > 1
       ? reporting('HandleRequestVoteRequest', false, core)(line)
       : core(line)
+  }
   const { code, stdout } = await replay(
     resetsOnce,
     traceOf({ servers }, timeout('s1'), request, request),
   )
-  t.is(code, 0, stdout)
-  t.is(requests, 2)
+  t.is(code, 1, stdout)
+  t.regex(stdout, /no-reset-on-granted-vote[^]*including a repeated one/)
 })
 
 test('a reset on a denied pre-vote fails, as it does in the vectors', async (t) => {
