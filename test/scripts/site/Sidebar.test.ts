@@ -17,9 +17,10 @@ test('the sidebar calls each page by its title', (t) => {
     t.is(readFileSync(`docs${link}.md`, 'utf8').split('\n')[0], `# ${text}`)
 })
 
-test('each sidebar group is one directory', (t) => {
+test('each sidebar group is one directory, except for the page that ends the lessons', (t) => {
+  t.is(sidebar[2]?.items.at(-1)?.link, '/learn/write-your-own-raft')
   t.deepEqual(
     sidebar.flatMap((group) => [...new Set(group.items.map(({ link }) => link.split('/')[1]))]),
-    ['check', 'learn', 'practice', 'results', 'reference', 'internals'],
+    ['check', 'learn', 'practice', 'learn', 'results', 'reference', 'internals'],
   )
 })
