@@ -10,6 +10,16 @@ export type Responder = (line: string) => string
 export const basic = (config: Partial<CoreAdapterOptions> = {}): Responder =>
   coreAdapter({ grain: 'step', options: [], ...config })
 
+/** Returns an adapter that also reports its timers, and that crashes on a request that matches `unknown`. */
+export const staged =
+  (core: Responder, unknown?: RegExp): Responder =>
+  (line) => {
+    if (unknown?.test(line)) throw new Error(`unknown event: ${line}`)
+    const response = core(line)
+    const timer = response.includes('"role":"Leader"') ? 'heartbeat' : 'election'
+    return response.replace('"sent":', `"timers":["${timer}"],$&`)
+  }
+
 /** Returns the text of the first file that a command saved, as a file to replay. */
 export const savedRun = (files: ReadonlyMap<string, string>) => ({
   'run.ndjson': [...files].find(([name]) => name.startsWith('fuzz-'))?.[1] ?? '',

@@ -4,17 +4,8 @@ import { addSearch } from '../../../src/adapter/Fuzz.ts'
 import { emptyTotals } from '../../../src/adapter/RunTotals.ts'
 import { findMissingParts, findStageUncertainty } from '../../../src/adapter/StageGaps.ts'
 import { STAGE_RUNS } from '../../../src/adapter/Stages.ts'
-import { basic, fuzzOn, type Responder, savedRun } from './fuzzOn.ts'
-
-/** Returns an adapter that also reports its timers, and that crashes on a request that matches `unknown`. */
-const staged =
-  (core: Responder, unknown?: RegExp): Responder =>
-  (line) => {
-    if (unknown?.test(line)) throw new Error(`unknown event: ${line}`)
-    const response = core(line)
-    const timer = response.includes('"role":"Leader"') ? 'heartbeat' : 'election'
-    return response.replace('"sent":', `"timers":["${timer}"],$&`)
-  }
+import { showCompleteStage } from '../../../src/report/FuzzStage.ts'
+import { basic, fuzzOn, type Responder, savedRun, staged } from './fuzzOn.ts'
 
 const declining =
   (action: string, core = basic()): Responder =>
@@ -24,14 +15,6 @@ const declining =
       : core(line).replace('"ready":true', `$&,"mayDecline":["${action}"]`)
 
 const flagsFor = (stage: string) => ['--stage', stage, '--runs', '1']
-
-test('the elections stage sends a finished Raft no later event, and lists the untested stages', async (t) => {
-  const core = basic({ options: ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote'] })
-  const later = /"(ClientRequest|Restart|crash|\w+Snapshot|\w+Server|\w+Learner)"/
-  const { code, stdout } = await fuzzOn(staged(core, later), ['--stage', 'elections'])
-  t.is(code, 0, stdout)
-  t.regex(stdout, /is complete\. Not tested:\n {2}replication [^]*\nNext: --stage replication\n/)
-})
 
 test('a leader without heartbeats fails the elections stage, and the saved run keeps its stage', async (t) => {
   const silent = staged(declining('AppendEntries'), /ClientRequest/)
@@ -131,4 +114,9 @@ test('a stage considers the digests and omissions of every job', (t) => {
   addSearch(results, { ...job('b'), omitted: ['timers'], ignoresCrashPoint: true })
   t.regex(findStageUncertainty(results) ?? '', /report "timers"/)
   t.regex(findMissingParts(results).join(), /after its crash point/)
+})
+
+test('a complete stage names the next one, if there is one', (t) => {
+  t.is(showCompleteStage('elections').at(-1), 'Next: --stage replication')
+  t.regex(showCompleteStage('membership').join(), /without --stage/)
 })
