@@ -58,6 +58,14 @@ export interface AdapterTimeouts {
   readonly responseTimeout: number
 }
 
+/** A skeleton's stub responds with this line, after it has named itself on standard error. */
+const STUB_RESPONSE = /^"?STUB"?\s*$/
+
+const stubFailure = (request: string, stderr: string): AdapterFailure => {
+  const remedy = stderr.match(/fill in .+/g)?.at(-1) ?? 'fill in each STUB'
+  return { kind: 'protocol', message: `it reached a stub; ${remedy}`, request, stderr: '' }
+}
+
 /**
  * Returns a client for the adapter that `spawn` starts. Until the adapter has responded once, every
  * failure is a protocol error, because its command line may simply be wrong.
@@ -82,7 +90,8 @@ export const createClient = (
     parse: (line: string) => E.Either<string, A>,
   ): AdapterResult<A> => {
     const adapter = (running ??= spawn())
-    const response = E.flatMap(await adapter.request(request, timeoutSeconds), (line) =>
+    const received = await adapter.request(request, timeoutSeconds)
+    const response = E.flatMap(received, (line) =>
       E.mapLeft((message: string): ProcessFailure => ({ kind: 'protocol', message }))(parse(line)),
     )
     if (E.isRight(response)) {
@@ -92,6 +101,8 @@ export const createClient = (
     await close()
     const { kind, message } = response.left
     const stderr = adapter.stderrTail()
+    if (E.isRight(received) && STUB_RESPONSE.test(received.right))
+      return E.left(stubFailure(request, stderr))
     return E.left({ kind: hasResponded ? kind : 'protocol', message, request, stderr })
   }
   return {

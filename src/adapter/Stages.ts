@@ -4,6 +4,7 @@
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Server.ts'
+import { SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
 import type { AdapterInput } from '../trace/Adapter.ts'
 
 export const STAGES = ['elections', 'replication', 'crashes', 'compaction', 'membership'] as const
@@ -61,4 +62,29 @@ export const isInStage = (
   if (stage === undefined) return true
   if (crash !== undefined && !includesStage(stage, 'crashes')) return false
   return !stagesAfter(stage).some((later) => ADDED_ACTIONS[later]?.includes(action))
+}
+
+/** The safety rules that a run with empty logs can violate. */
+const ELECTION_RULES: readonly SafetyRule[] = [
+  'ElectionSafety',
+  'TermMonotonicity',
+  'SingleVote',
+  'VoteRetention',
+  'CandidateLogClaim',
+  'ElectionQuorum',
+]
+
+/** Returns false if the rule is about a later stage, or about reads, which no stage needs. */
+export const isRuleInStage = (stage: FuzzStage | undefined, rule: SafetyRule): boolean => {
+  switch (SAFETY_RULES[rule].feature) {
+    case 'reads':
+      return stage === undefined
+    case 'asynchronousStorage':
+      return includesStage(stage, 'crashes')
+    case 'membership':
+    case 'snapshotsOfMembership':
+      return includesStage(stage, 'membership')
+    case undefined:
+      return includesStage(stage, 'replication') || ELECTION_RULES.includes(rule)
+  }
 }

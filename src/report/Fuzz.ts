@@ -6,7 +6,7 @@ import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
 import { MAX_CLUSTER_SIZE } from '../adapter/search/Plans.ts'
 import { scheduleOf } from '../adapter/Shrink.ts'
 import { findMissingParts } from '../adapter/StageGaps.ts'
-import { includesStage, stagesAfter } from '../adapter/Stages.ts'
+import { includesStage, isRuleInStage, stagesAfter } from '../adapter/Stages.ts'
 import { failsRun } from '../check/ConformanceResult.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import { OPTIONS } from '../trace/RaftTrace.ts'
@@ -149,11 +149,22 @@ const showOffers = ({
   )
 }
 
+const showUncheckedRules = ({ totals, stage }: FuzzResults): readonly string[] => {
+  const rules = SAFETY_RULE_NAMES.filter(
+    (rule) => totals.rules[rule] === 0 && isRuleInStage(stage, rule),
+  )
+  return labeled(
+    'safety rules',
+    ...wrapList(rules),
+    rules.includes('AcknowledgedEntriesDurable')
+      ? 'AcknowledgedEntriesDurable is only for asynchronous writes ("durableIndex")'
+      : '',
+  )
+}
+
 const showNotReached = (results: FuzzResults): readonly string[] => {
   const { totals, gallery = [], search, replay } = results
-  const never = (counts: Counts): string =>
-    totals.runs === 0 ? '' : namesWith(counts, (n) => n === 0).join(', ')
-  const rules = SAFETY_RULE_NAMES.filter((rule) => totals.rules[rule] === 0)
+  const untaken = totals.runs === 0 ? [] : namesWith(totals.actions, (n) => n === 0)
   return [
     ...labeled('gallery', ...showUntested(gallery)),
     ...labeled(
@@ -165,8 +176,8 @@ const showNotReached = (results: FuzzResults): readonly string[] => {
       ...(replay?.gaps ?? []),
     ),
     ...labeled('situations', ...wrapList(totals.runs === 0 ? [] : notReached(totals.situations))),
-    ...labeled('actions', never(totals.actions)),
-    ...labeled('safety rules', rules.join(', ')),
+    ...labeled('actions', ...wrapList(untaken)),
+    ...showUncheckedRules(results),
     ...showUntestedResets(totals),
     ...showOffers(results),
   ]

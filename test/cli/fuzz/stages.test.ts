@@ -120,3 +120,18 @@ test('a complete stage names the next one, if there is one', (t) => {
   t.is(showCompleteStage('elections').at(-1), 'Next: --stage replication')
   t.regex(showCompleteStage('membership').join(), /without --stage/)
 })
+
+test('a stage lists only its own unchecked rules, and explains the one on durability', async (t) => {
+  const elections = await fuzzOn(staged(basic()), flagsFor('elections'))
+  t.notRegex(elections.stdout, /CommitQuorum|QuorumOverlap|ReadFreshness|EntriesDurable/)
+  const crashes = await fuzzOn(staged(basic()), flagsFor('crashes'))
+  t.regex(crashes.stdout, /AcknowledgedEntriesDurable is only for asynchronous writes/)
+})
+
+test("a skeleton's stub is reported as a stub", async (t) => {
+  for (const response of ['STUB', '"STUB"']) {
+    const { code, stderr } = await fuzzOn(() => response, flagsFor('elections'))
+    t.is(code, 2)
+    t.regex(stderr, /^.*reached a stub; fill in/)
+  }
+})
