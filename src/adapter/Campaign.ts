@@ -117,6 +117,7 @@ const noteLimits = (results: FuzzResults, { crash }: AdapterInput, step: StepRes
   if (step.sent.length > (crash ?? Infinity)) results.ignoresCrashPoint = true
   const omitted: string[] = SCALAR_FIELDS.filter((name) => step.state[name] === undefined)
   if (step.timers === undefined) omitted.push('timers')
+  if (step.digest === undefined && (step.state.lastApplied ?? 0) > 0) omitted.push('digest')
   addLimits(results, { omitted, digests: step.digest === undefined ? [] : [step.digest] })
 }
 

@@ -84,11 +84,12 @@ export const findMissingParts = (results: FuzzResults): readonly string[] => {
 export const findStageUncertainty = (results: FuzzResults): string | undefined => {
   const { stage, totals, omitted = [], digests = [], reported } = results
   if (stage === undefined) return undefined
+  const lacksDigest = !reported.digest || omitted.includes('digest')
   const unreported = [
     ...findUnreportedFields(results).map((name) => `state.${name}`),
     ...(omitted.includes('timers') ? ['timers'] : []),
     ...('unreported' in totals.resets ? ['electionTimerReset'] : []),
-    ...(includesStage(stage, 'compaction') && !reported.digest ? ['digest'] : []),
+    ...(includesStage(stage, 'compaction') && lacksDigest ? ['digest'] : []),
   ]
   if (unreported.length > 0)
     return `the responses show too little for the ${stage} stage; report ${unreported.map((name) => `"${name}"`).join(', ')} after every step`

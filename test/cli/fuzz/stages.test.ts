@@ -111,8 +111,8 @@ test('a stage considers the digests and omissions of every job', (t) => {
   t.regex(findStageUncertainty(results) ?? '', /"digest" never changed/)
   addSearch(results, job('b'))
   t.is(findStageUncertainty(results), undefined)
-  addSearch(results, { ...job('b'), omitted: ['timers'], ignoresCrashPoint: true })
-  t.regex(findStageUncertainty(results) ?? '', /report "timers"/)
+  addSearch(results, { ...job('b'), omitted: ['timers', 'digest'], ignoresCrashPoint: true })
+  t.regex(findStageUncertainty(results) ?? '', /report "timers", "digest"/)
   t.regex(findMissingParts(results).join(), /after its crash point/)
 })
 
