@@ -1,7 +1,7 @@
 /**
  * The import rules. Each layer of `src` may import only the layers to its left:
  *
- *   raft, tla <- trace, host <- safety, mapping, sim, node <- check <- conform, adapter
+ *   raft, tla <- trace, host <- safety, mapping, sim, node <- progress <- check <- conform, fuzz
  *     <- report <- cli
  *
  * Directories in the same layer do not import each other. Only `src/cli` and `src/node` may use Node
@@ -12,8 +12,9 @@ const LAYERS = [
   ['raft', 'tla'],
   ['trace', 'host'],
   ['safety', 'mapping', 'sim', 'node'],
+  ['progress'],
   ['check'],
-  ['conform', 'adapter'],
+  ['conform', 'fuzz'],
   ['report'],
   ['cli'],
 ]
@@ -28,7 +29,6 @@ const CHECK_LAYERS = [
   'reasons',
   'deviations',
   'merge',
-  'progress',
   'runs',
 ].map((name) => [name])
 

@@ -12,9 +12,9 @@ const METRICS = ['lines', 'functions', 'branches'] as const
 
 /**
  * The coverage of these directories is added up and checked as a whole, because parts of `conform`
- * and `adapter` run only in the slow tests, which do not record coverage.
+ * and `fuzz` run only in the slow tests, which do not record coverage.
  */
-const POOLED = ['adapter', 'check', 'conform', 'mapping']
+const POOLED = ['check', 'conform', 'fuzz', 'mapping']
 
 const groupOf = (directory: string): string =>
   POOLED.includes(directory) ? `{${POOLED.join()}}` : directory

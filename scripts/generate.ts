@@ -33,12 +33,8 @@ const schemas = () =>
   )
 
 export const generated = {
-  golden: {
-    directory: 'traces',
-    pattern: /^(?!deviations|examples|libraries|monitor|progress).*\.ndjson$/,
-    texts: golden,
-  },
-  scenarios: { directory: 'traces', pattern: /\.scenario$/, texts: scenarios },
+  golden: { directory: 'traces/golden', pattern: /./, texts: golden },
+  scenarios: { directory: 'traces/scenarios', pattern: /./, texts: scenarios },
   schemas: { directory: 'traces/schema', pattern: /./, texts: schemas },
   vectors: { directory: VECTORS_DIRECTORY, pattern: /./, texts: () => vectorFiles() },
   examples: { directory: 'traces/examples', pattern: /./, texts: examples },

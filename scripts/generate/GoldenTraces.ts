@@ -193,7 +193,7 @@ const walks = (machine: CompiledSpec, options: readonly string[], first: number)
   })
 
 /**
- * Returns the content of every golden trace, keyed by its path under `traces/`.
+ * Returns the content of every golden trace, keyed by its path under `traces/golden`.
  *
  * @param machineFor compiles `spec/models/MCRaft.tla` with the given TLC configuration
  */

@@ -3,9 +3,9 @@ import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { runScenario } from '../../docs/site/scenario/Scenario.ts'
 
-const DIRECTORY = 'traces'
+const DIRECTORY = 'traces/scenarios'
 
-/** Runs a scenario, given its path relative to `traces`. Throws if the scenario is invalid. */
+/** Runs a scenario, given its path relative to `traces/scenarios`. Throws if the scenario is invalid. */
 export const runScenarioFile = (file: string) => {
   const path = join(DIRECTORY, file)
   const result = runScenario(readFileSync(path, 'utf8'))

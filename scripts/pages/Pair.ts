@@ -31,7 +31,7 @@ type Language = keyof RaftVersion
 
 export interface Pair {
   readonly options: readonly string[]
-  /** The name of a scenario in `traces`, if this is the block of an action. */
+  /** The name of a scenario in `traces/scenarios`, if this is the block of an action. */
   readonly scenario: string | undefined
   /** Text that the narration of the linked step must contain. */
   readonly phrase: string

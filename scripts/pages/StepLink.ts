@@ -34,7 +34,7 @@ export const stepLink = (
   read: (file: string) => string | undefined,
   { scenario, options, action, phrase }: LinkedStep,
 ): E.Either<string, string> => {
-  const file = `traces/${scenario}.scenario`
+  const file = `traces/scenarios/${scenario}.scenario`
   const text = read(file)
   if (text === undefined) return E.left(`${file}: no such file`)
   const run = play(text)

@@ -24,7 +24,7 @@ export const hrefOf = (
   if (/^([a-z]+:|#|\/)/i.test(link)) return link
   const path = normalize(join('docs', dirname(page), link))
   const [, scenario, step = ''] =
-    /^traces\/(.+)\.scenario(?:\?step=(\d+:\w+)#L\d+)?$/.exec(path) ?? []
+    /^traces\/scenarios\/(.+)\.scenario(?:\?step=(\d+:\w+)#L\d+)?$/.exec(path) ?? []
   if (scenario !== undefined) return `/learn/playground#${scenario}${step && `@${step}`}`
   const [, mutant] = /^docs\/site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
   if (mutant !== undefined) return `/learn/playground#break/${mutant}`

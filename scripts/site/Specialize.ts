@@ -39,7 +39,7 @@ export const lessonRuns = (): ReadonlyMap<string, ScenarioRun> => {
     .flatMap((page) => textOf(page).match(/site\/counterexamples\/\w+\.ndjson/g) ?? [])
     .map((link) => `docs/${link}`)
   return new Map([
-    ...filesIn('traces', '.scenario').map((file) => playScenario(file, textOf(file))),
+    ...filesIn('traces/scenarios', '.scenario').map((file) => playScenario(file, textOf(file))),
     ...Object.entries(goals)
       // The other exercises name one of the scenario files.
       .filter(([, { scenario }]) => scenario.startsWith('cluster '))

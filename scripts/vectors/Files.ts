@@ -6,7 +6,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { gallery } from '../../src/adapter/gallery/Gallery.ts'
+import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { coverageOf, coverageErrors, coveragePage, table } from './Coverage.ts'
 import { schema } from './Schema.ts'
 import { search } from './Search.ts'

@@ -1,5 +1,5 @@
 /** Formats the lines that end the report of `fuzz --stage`. */
-import { type FuzzStage, stagesAfter } from '../adapter/Stages.ts'
+import { type FuzzStage, stagesAfter } from '../fuzz/Stages.ts'
 import { labeled } from './Reach.ts'
 
 const SUBJECTS: Readonly<Record<FuzzStage, string>> = {

@@ -1,5 +1,5 @@
 /** Formats the results of testing an implementation for the known bugs in the bug gallery. */
-import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
+import type { GalleryFinding } from '../fuzz/gallery/GalleryBug.ts'
 import { plural } from './Format.ts'
 import { showTable } from './Table.ts'
 

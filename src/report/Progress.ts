@@ -10,7 +10,7 @@ import {
   type RequestOutline,
   type ResponseOutline,
   STALL_EXCHANGES,
-} from '../check/progress/ProgressResult.ts'
+} from '../progress/ProgressResult.ts'
 import { count, plural } from './Format.ts'
 import { showLocation } from './Safety.ts'
 

@@ -1,5 +1,5 @@
 /** Formats the conditions under which a cluster was stuck. */
-import type { RecoveryPhase } from '../adapter/Recovery.ts'
+import type { RecoveryPhase } from '../fuzz/Recovery.ts'
 
 const list = new Intl.ListFormat('en-US')
 

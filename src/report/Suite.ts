@@ -7,7 +7,7 @@ import {
   type SituationCounts,
   sumSituations,
 } from '../safety/situations/Situations.ts'
-import { ETCD_NOTE } from '../trace/EtcdHeader.ts'
+import { ETCD_NOTE } from '../trace/etcd/Header.ts'
 import {
   gapsOf,
   locationOf,

@@ -1,6 +1,6 @@
 /** Formats the results of checking the resets of the election timer. */
-import type { RunTotals } from '../adapter/RunTotals.ts'
-import { RESET_ON_DENIED_VOTE, type ResetMistake } from '../adapter/TimerResets.ts'
+import type { RunTotals } from '../fuzz/RunTotals.ts'
+import { RESET_ON_DENIED_VOTE, type ResetMistake } from '../fuzz/TimerResets.ts'
 import { plural } from './Format.ts'
 import { labeled } from './Reach.ts'
 

@@ -1,5 +1,5 @@
 /** The summary of one checked trace that the JUnit, GitHub Actions, and HTML reports share. */
-import type { ProgressWarning } from '../check/progress/ProgressResult.ts'
+import type { ProgressWarning } from '../progress/ProgressResult.ts'
 import type { Verdict } from '../check/Verdict.ts'
 import { type ReportedRun, sectionsOf, showCheckedRun } from './Check.ts'
 import { plural } from './Format.ts'

@@ -39,7 +39,7 @@ const actionsTaken = (before: RunMoment, after: RunMoment): readonly string[] =>
   })
 
 const loadScenario = (name: string) =>
-  Promise.resolve(readFileSync(`traces/${name}.scenario`, 'utf8'))
+  Promise.resolve(readFileSync(`traces/scenarios/${name}.scenario`, 'utf8'))
 
 for (const { action, text } of blocks)
   test(`the block for ${action} cites its rule and links to a step that takes it`, async (t) => {

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { anchorOf } from '../../scripts/site/Links.ts'
-import { gallery } from '../../src/adapter/gallery/Gallery.ts'
+import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { specMutants } from '../mutants/spec.ts'
 import { catalog, fieldOf } from './bugCatalog.ts'
 import { testTitles } from './testTitles.ts'

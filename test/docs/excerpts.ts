@@ -35,7 +35,7 @@ const rulesIn = (source: string): Rules => {
 
 /** Returns the results of a specialized core and of the full core for each step of a scenario. */
 export const stepsOfBoth = (source: string, options: readonly string[], scenario: string) => {
-  const run = play(readFileSync(`traces/${scenario}.scenario`, 'utf8'))
+  const run = play(readFileSync(`traces/scenarios/${scenario}.scenario`, 'utf8'))
   if (run._tag === 'Left') throw new Error(run.left.message)
   const constants = { ...run.right[0].cluster.constants, options: optionsNamed(options) }
   const rules = rulesIn(source)

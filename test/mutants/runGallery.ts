@@ -3,8 +3,8 @@
  * run only each bug's own gallery entry, whereas this command also shows which other gallery
  * entries detect the bug.
  */
-import { gallery } from '../../src/adapter/gallery/Gallery.ts'
-import { coreSubject, findingsOf } from '../adapter/gallery/coreSubject.ts'
+import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
+import { coreSubject, findingsOf } from '../fuzz/gallery/coreSubject.ts'
 import { faultyCores } from './faultyCores.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 

@@ -2,7 +2,7 @@
  * Encodes playground runs as URL fragments. A fragment has one of these forms:
  *
  * - A scenario with semicolons instead of newlines: `cluster+s1+s2;timeout+s1`.
- * - The name of a scenario in `traces/`: `Commitment/Figure8e`.
+ * - The name of a scenario in `traces/scenarios`: `Commitment/Figure8e`.
  * - Such a scenario, paused at a step: `LeaderElection/Wins@1`, or `@1:Timeout` to open an action.
  * - A mutant's counterexample: `break/MUTANT`.
  * - A counterexample up to some step, followed by commands: `break/MUTANT@7;crash+s1`.

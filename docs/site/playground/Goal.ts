@@ -11,7 +11,7 @@ import { leaderOf } from './Display.ts'
 import { advance, momentIndexOf, type Player, playerOf, seek } from './Player.ts'
 
 export interface ExerciseGoal {
-  /** The text of the starting scenario, or the name of a scenario in `traces/`. */
+  /** The text of the starting scenario, or the name of a scenario in `traces/scenarios`. */
   readonly scenario: string
   /**
    * The start of the scenario comment at which the reader takes over. If absent, the whole scenario

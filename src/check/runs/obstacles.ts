@@ -3,7 +3,7 @@
  * the specification does not describe the implementation. A mismatch is then no evidence of a bug.
  */
 import type { TraceLocation } from '../../safety/Findings.ts'
-import type { SkippedEvent } from '../../trace/EtcdUnknown.ts'
+import type { SkippedEvent } from '../../trace/etcd/Unknown.ts'
 import { showsMembershipChange } from '../../trace/InferredOptions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'

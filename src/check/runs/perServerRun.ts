@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
-import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
+import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/etcd/Header.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import {
   type LineLocation,

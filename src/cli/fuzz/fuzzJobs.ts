@@ -1,7 +1,7 @@
 /** Implements `fuzz --jobs`, which searches with one seed per process and combines the results. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { FuzzResults } from '../../adapter/Campaign.ts'
-import { addSearch } from '../../adapter/Fuzz.ts'
+import type { FuzzResults } from '../../fuzz/Campaign.ts'
+import { addSearch } from '../../fuzz/Fuzz.ts'
 import { parseJson } from '../../trace/Json.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'

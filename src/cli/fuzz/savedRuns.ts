@@ -1,8 +1,8 @@
 /** Reads the traces that `fuzz` replays, and saves the runs that it finds. */
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { type FuzzFinding, findingName } from '../../adapter/Findings.ts'
-import type { SavedRun } from '../../adapter/Fuzz.ts'
+import { type FuzzFinding, findingName } from '../../fuzz/Findings.ts'
+import type { SavedRun } from '../../fuzz/Fuzz.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
 import { count } from '../../report/Format.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'

@@ -1,5 +1,5 @@
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { AdapterProcess } from '../../adapter/Client.ts'
+import type { AdapterProcess } from '../../fuzz/Client.ts'
 import type { Problem } from '../Problem.ts'
 
 /**

@@ -4,7 +4,7 @@
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
-import type { AdapterProcess, ProcessFailure } from '../../adapter/Client.ts'
+import type { AdapterProcess, ProcessFailure } from '../../fuzz/Client.ts'
 import { show } from '../../trace/explain.ts'
 
 /** The number of characters of standard error to keep. */

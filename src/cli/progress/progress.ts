@@ -1,7 +1,7 @@
 /** The `progress` command, which reports the leader in a trace and whether the cluster is stuck. */
 import { Option } from 'commander'
 import { flow } from 'fp-ts/lib/function.js'
-import { STALL_EXCHANGES } from '../../check/progress/ProgressResult.ts'
+import { STALL_EXCHANGES } from '../../progress/ProgressResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { showProgressResult } from '../../report/Progress.ts'

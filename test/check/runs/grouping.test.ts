@@ -4,7 +4,7 @@ import { groupIntoRuns } from '../../../src/check/runs/grouping.ts'
 import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { bootstrapped, event } from '../../trace/etcdEvents.ts'
+import { bootstrapped, event } from '../../trace/etcd/Events.ts'
 
 const ndjson = (lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('')

@@ -58,7 +58,7 @@ const acknowledgment = {
 /** A title, the files of a run, the exit code, and a pattern that the report must or must not match. */
 type Case = readonly [title: string, files: Files, code: number, has?: RegExp, lacks?: RegExp]
 
-const REJOIN = readFileSync('test/check/progress/rejoin-fixed.ndjson', 'utf8')
+const REJOIN = readFileSync('test/progress/rejoin-fixed.ndjson', 'utf8')
 const VOTER_WIPED = REJOIN.replace('"s3","action":"Restart"', '"s2","action":"Restart"')
 
 const cases: readonly Case[] = [

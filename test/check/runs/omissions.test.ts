@@ -174,9 +174,9 @@ test('omitted entries can have replaced a longer, conflicting suffix', async (t)
   t.regex(run.conformance?.stop?.reason ?? '', /log-shorter/)
 })
 
-for (const name of ['principles/busy-follower', 'progress/braft-transfer-blocked-by-lease'])
+for (const name of ['check/principles/busy-follower', 'progress/braft-transfer-blocked-by-lease'])
   test(`an unlogged rejection is inconclusive in ${name}`, async (t) => {
-    const [header, ...lines] = readLines(`test/check/${name}.ndjson`, 40)
+    const [header, ...lines] = readLines(`test/${name}.ndjson`, 40)
     const checked = await checkedRunOf([header, ...lines.map(({ sent: _sent, ...line }) => line)])
     t.like(checked, {
       verdict: 'inconclusive',

@@ -2,7 +2,7 @@
 import test from 'ava'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
-import { coreAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { basic, fuzzOn, type Responder, searchOnly } from './fuzzOn.ts'
 

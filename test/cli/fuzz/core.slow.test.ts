@@ -1,7 +1,7 @@
 /** Fuzzes the core with all of its options. Any finding is a bug in `fuzz` or in the core. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { coreAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { fuzzOn, searchOnly } from './fuzzOn.ts'
 
 for (const grain of ['step', 'rule'] as const)
@@ -20,9 +20,9 @@ test('the gallery finds nothing in the core', async (t) => {
 })
 
 const golden = Object.fromEntries(
-  readdirSync('traces', { recursive: true, encoding: 'utf8' })
-    .filter((name) => /^([A-Z]|walks).*\.ndjson$/.test(name))
-    .map((name) => [name, readFileSync(`traces/${name}`, 'utf8')]),
+  readdirSync('traces/golden', { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ndjson'))
+    .map((name) => [name, readFileSync(`traces/golden/${name}`, 'utf8')]),
 )
 
 test('a core that takes one rule per input replays every input of the golden traces', async (t) => {

@@ -3,7 +3,7 @@ import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
-import type { CoreAdapterOptions } from '../../adapter/coreAdapter.ts'
+import type { CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import {
   basic,

@@ -8,7 +8,7 @@ import { Timeout } from '../../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts'
 import { taken } from '../../../src/raft/Rule.ts'
 import type { StepResponse } from '../../../src/trace/Adapter.ts'
-import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
 import {
   basic,

@@ -1,6 +1,6 @@
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
-import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 
 /** An adapter as a function from a request line to a response line. */

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
-import { inMemoryAdapter } from '../../adapter/coreAdapter.ts'
+import { inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { basic, fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
 

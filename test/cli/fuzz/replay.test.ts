@@ -2,7 +2,7 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
-import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
+import { type AdapterEvent, coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
 

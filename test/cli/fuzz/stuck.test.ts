@@ -1,7 +1,7 @@
 import test from 'ava'
-import { headerOf } from '../../../src/adapter/Transcript.ts'
+import { headerOf } from '../../../src/fuzz/Transcript.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
-import { coreAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { fuzzOn } from './fuzzOn.ts'
 
 test('the report of a stuck cluster says which servers were down and which links were cut', async (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { type AdapterEvent, coreAdapter } from '../../adapter/coreAdapter.ts'
+import { type AdapterEvent, coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { basic, firstIn, fuzzOn, receive, type Responder, savedRun, traceOf } from './fuzzOn.ts'
 
 /** Returns the core, except that it reports `value` as the reset in every step with the given action. */

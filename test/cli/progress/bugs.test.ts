@@ -5,7 +5,7 @@ import { main } from '../../../src/cli/program.ts'
 import { preCampaign, preVote, preVoteRequest, receive } from '../../check/principles/traceLines.ts'
 import { specIo } from '../specIo.ts'
 
-const buggy = (name: string): string => `test/check/progress/${name}.ndjson`
+const buggy = (name: string): string => `test/progress/${name}.ndjson`
 const fixed = (name: string): string => `test/check/runs/cases/fixed-${name}.ndjson`
 
 /** A trace, its exit code, and parts of its report. */

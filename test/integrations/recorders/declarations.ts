@@ -6,7 +6,7 @@
  */
 import { createReadStream } from 'node:fs'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { etcdHeaderCompletion } from '../../../src/trace/EtcdHeader.ts'
+import { etcdHeaderCompletion } from '../../../src/trace/etcd/Header.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { openTrace } from '../../../src/trace/read.ts'

@@ -1,6 +1,6 @@
 /** Tests whether a failed run has the cause of a known bug. */
 import { isDeepStrictEqual } from 'node:util'
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {

@@ -1,6 +1,6 @@
 /** Recognizes the causes of dragonboat's known bugs in a failed run. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { crashPointOf } from '../../../src/adapter/Transcript.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { crashPointOf } from '../../../src/fuzz/Transcript.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { finalStatesOf, lastPhaseStartOf } from '../runner/RunSteps.ts'
 

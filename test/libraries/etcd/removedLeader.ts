@@ -1,5 +1,5 @@
 /** Recognizes a bug that etcd-io/raft shares with its port, raft-rs. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 
 /** Matches a read that its leader did not confirm, whether or not the read was stale. */
 export const UNCONFIRMED_READ = /^(BeginReadRound\.readIndex-lower|ReadFreshness)$/

@@ -1,6 +1,6 @@
 /** Recognizes the cause of each MicroRaft bug in a failed run. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { termAt } from '../../../src/adapter/search/InputClasses.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { termAt } from '../../../src/fuzz/search/InputClasses.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {

@@ -1,7 +1,7 @@
 /** Recognizes the cause of each PySyncObj bug in a failed run. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { termAt } from '../../../src/adapter/search/InputClasses.ts'
-import { STALL_EXCHANGES } from '../../../src/check/progress/ProgressResult.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { termAt } from '../../../src/fuzz/search/InputClasses.ts'
+import { STALL_EXCHANGES } from '../../../src/progress/ProgressResult.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import {
   atLastStep,

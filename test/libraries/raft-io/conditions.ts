@@ -1,6 +1,6 @@
 /** Tests whether a failed run has the cause of a known bug. */
 import { isDeepStrictEqual } from 'node:util'
-import { termAt } from '../../../src/adapter/search/InputClasses.ts'
+import { termAt } from '../../../src/fuzz/search/InputClasses.ts'
 import {
   indexedLog,
   inFailedStep,

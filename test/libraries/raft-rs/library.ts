@@ -1,4 +1,4 @@
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from '../etcd/removedLeader.ts'
 import { cargoReproducer } from '../runner/cargo.ts'

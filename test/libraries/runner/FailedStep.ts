@@ -1,5 +1,5 @@
 /** Helps to write the `condition` of a bug, for adapters that report whole logs. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { lastPhaseStartOf } from './RunSteps.ts'

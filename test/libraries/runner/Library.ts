@@ -3,7 +3,7 @@
  * pages of `docs/results`. Only `bugs` and `accepted` may describe a bug that is not public.
  */
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { OptionName } from '../../../src/raft/Server.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 

@@ -1,8 +1,8 @@
 /** The measured results of a library, and their comparison with its description. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
-import type { GalleryBug } from '../../../src/adapter/gallery/GalleryBug.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import type { GalleryBug } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { isExplained } from './attribution.ts'
 import type { Library, LibraryFeature } from './Library.ts'
 import { type SearchTotals, traceDirectoryOf } from './search.ts'

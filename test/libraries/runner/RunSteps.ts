@@ -1,6 +1,6 @@
 /** Presents the run of an adapter as steps, for the `condition` of a bug. The adapter must report `log`. */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { completesCrash, crashPointOf } from '../../../src/adapter/Transcript.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { completesCrash, crashPointOf } from '../../../src/fuzz/Transcript.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import type { Index, ServerId } from '../../../src/raft/Server.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'

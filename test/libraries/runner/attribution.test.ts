@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { type RunResult, uncheckedRun } from '../../../src/adapter/AdapterRun.ts'
+import { type RunResult, uncheckedRun } from '../../../src/fuzz/AdapterRun.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'

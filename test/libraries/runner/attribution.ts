@@ -2,8 +2,8 @@
  * Chooses the name under which a search counts a failed run. The name is that of the failure, unless
  * the run misses the condition of every bug that the name suggests, or meets one that makes it harmless.
  */
-import type { RunResult } from '../../../src/adapter/AdapterRun.ts'
-import { failureName } from '../../../src/adapter/Failure.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { failureName } from '../../../src/fuzz/Failure.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
 import { LIBRARIES } from './libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'

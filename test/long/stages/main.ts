@@ -5,7 +5,7 @@
  * arguments, it runs only the cases whose line contains one of them.
  */
 import { printLine, reportError } from '../../../scripts/running/CommandLine.ts'
-import { type FuzzStage, STAGES } from '../../../src/adapter/Stages.ts'
+import { type FuzzStage, STAGES } from '../../../src/fuzz/Stages.ts'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main as run } from '../../../src/cli/program.ts'
 import { duration } from '../../../src/report/Format.ts'

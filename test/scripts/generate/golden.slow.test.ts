@@ -5,7 +5,7 @@ import { specIo } from '../../cli/specIo.ts'
 import { runCheck } from '../../../src/cli/check/check.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
-const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')
+const read = (name: string): string => readFileSync(`traces/golden/${name}`, 'utf8')
 const ndjson = existingFiles(generated.golden).filter((name) => name.endsWith('.ndjson'))
 
 test('the golden traces include a shortest run to every action', (t) => {

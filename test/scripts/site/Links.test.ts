@@ -32,7 +32,7 @@ test('a link to a decision record leaves the site', (t) => {
 })
 
 test('a link to a scenario opens the scenario in the playground', (t) => {
-  const link = '../../traces/Commitment/Figure8e.scenario'
+  const link = '../../traces/scenarios/Commitment/Figure8e.scenario'
   t.is(hrefOf(sources, 'learn/safety.md', link), '/learn/playground#Commitment/Figure8e')
 })
 

@@ -22,7 +22,7 @@ import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../docs/site/s
 const root = new URL('../../../../', import.meta.url)
 
 const loadScenario = (name: string): Promise<string | undefined> => {
-  const file = new URL(`traces/${name}.scenario`, root)
+  const file = new URL(`traces/scenarios/${name}.scenario`, root)
   return Promise.resolve(existsSync(file) ? readFileSync(file, 'utf8') : undefined)
 }
 

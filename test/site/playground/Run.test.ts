@@ -6,7 +6,7 @@ import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/pla
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 
-const traces = new URL('../../../../traces/', import.meta.url)
+const traces = new URL('../../../../traces/scenarios/', import.meta.url)
 
 const scenarios = readdirSync(traces, { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.scenario'))

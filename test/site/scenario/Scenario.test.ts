@@ -6,7 +6,7 @@ import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 import { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 
-const traces = new URL('../../../../traces/', import.meta.url)
+const traces = new URL('../../../../traces/scenarios/', import.meta.url)
 
 const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'utf8' })
   .map((name) => name.replaceAll('\\', '/'))

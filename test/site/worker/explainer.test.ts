@@ -109,7 +109,7 @@ test('each condition lists the updates that it selects, even as a conjunct of an
 })
 
 test('the rule panel expands to the reason that a snapshot replaces the whole log', async (t) => {
-  const { run } = playerFor(read('traces/Compaction/ConflictingLogDiscarded.scenario'))
+  const { run } = playerFor(read('traces/scenarios/Compaction/ConflictingLogDiscarded.scenario'))
   const [before, after] = run.slice(21)
   const main = before && after && mainActionOf(stepActions(before, after))
   const deciding = main === undefined ? [] : decidingConditions(await explain(main))
@@ -142,10 +142,10 @@ test('the faults of the network and a restart have rules too', async (t) => {
     })
 })
 
-const STEPS = readdirSync('traces', { recursive: true, encoding: 'utf8' })
+const STEPS = readdirSync('traces/scenarios', { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.scenario'))
   .flatMap((file) => {
-    const { run } = playerFor(read(`traces/${file}`))
+    const { run } = playerFor(read(`traces/scenarios/${file}`))
     return run.slice(1).map((after, k) => {
       const before = run[k] ?? after
       const logged = after.cluster.lines.slice(before.cluster.lines.length).flatMap(namesOf)

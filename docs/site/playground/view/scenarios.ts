@@ -1,6 +1,6 @@
-/** Lazy loaders for the scenarios in `traces/` and for the counterexamples, keyed by file path. */
+/** Lazy loaders for the scenarios in `traces/scenarios` and for the counterexamples, keyed by file path. */
 const files = import.meta.glob<string>(
-  ['../../../../traces/*/*.scenario', '../../counterexamples/*.ndjson'],
+  ['../../../../traces/scenarios/*/*.scenario', '../../counterexamples/*.ndjson'],
   {
     query: '?raw',
     import: 'default',
@@ -8,7 +8,7 @@ const files = import.meta.glob<string>(
 )
 
 const nameOf = (file: string): string =>
-  file.replace(/^.*\/traces\/|\.\w+$/g, '').replace(/^.*\/counterexamples/, 'break')
+  file.replace(/^.*\/traces\/scenarios\/|\.\w+$/g, '').replace(/^.*\/counterexamples/, 'break')
 
 const loaders = new Map(Object.entries(files).map(([file, load]) => [nameOf(file), load]))
 

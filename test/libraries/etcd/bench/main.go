@@ -1,5 +1,5 @@
 // This program is the etcd-io/raft contestant of `npm run verify -- core`. It has the same
-// arguments and output as test/long/core/contestant.ts.
+// arguments and output as test/benchmarks/core/contestant.ts.
 package main
 
 import (

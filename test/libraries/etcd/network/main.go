@@ -1,6 +1,6 @@
 // This program is the etcd-io/raft contestant of `npm run verify -- network`. Its argument has the
 // settings as JSON. It answers each TurnInput on stdin with a TurnOutput on stdout, which
-// test/long/network/Contestant.ts describes.
+// test/benchmarks/network/Contestant.ts describes.
 package main
 
 import (

@@ -1,0 +1,334 @@
+/**
+ * The end of a run. The cluster must commit a command in up to three phases: with a bare quorum,
+ * with another bare quorum or under a partial partition, and with every server. The phases depend only on
+ * the servers' states, so a replay repeats them. The elections stage has no commands, so there the servers
+ * must only follow a leader that sends heartbeats.
+ *
+ * Time passes in rounds. In each round, the leader sends heartbeats, at most one server's election timer
+ * expires, and the network delivers messages in order. A server that hears from a leader never times out,
+ * because a new election could hide a follower that its leader cannot bring up to date.
+ */
+import { STALL_EXCHANGES } from '../progress/ProgressResult.ts'
+import type { ActionName } from '../raft/Actions.ts'
+import { membersOf, votersOf } from '../raft/Configuration.ts'
+import { isQuorum } from '../raft/Quorum.ts'
+import type { Index, ServerId, Term } from '../raft/Server.ts'
+import { internalActions } from '../raft/step.ts'
+import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
+import {
+  canSpecificationProgress,
+  connectedMembers,
+  leaderOf,
+  NO_OUTAGE,
+  type Outage,
+  OUTAGES,
+  reaches,
+  runningServers,
+} from './Outage.ts'
+import {
+  compareLogs,
+  electionAction,
+  handlerOf,
+  HEARTBEAT_ACTIONS,
+  type Inputs,
+  mayRequest,
+  reportedState,
+  type ScheduleView,
+  takeOwnSteps,
+} from './Schedule.ts'
+
+export interface RecoveryPhase extends Outage {
+  /** The number of the phase's first line in the trace, where the header is line 1. */
+  readonly line: number
+}
+
+interface Shortfall {
+  /** The same bug has the same symptom in any cluster and in any phase. */
+  readonly symptom:
+    | 'no-leader'
+    | 'leader-without-quorum'
+    | 'no-heartbeat'
+    | 'not-followed'
+    | 'no-command'
+    | 'no-commit'
+    | 'member-lags'
+    | 'no-apply'
+  /** A sentence without a final period. */
+  readonly why: string
+}
+
+export type Recovery =
+  | { readonly kind: 'recovered' }
+  /** The servers report too little of their state, were still making progress at the end, or are stuck as the specification would be. */
+  | { readonly kind: 'unknown' }
+  /** The cluster is stuck in the last of the `phases`. */
+  | ({ readonly kind: 'stuck'; readonly phases: readonly RecoveryPhase[] } & Shortfall)
+
+/** The number of rounds without progress after which a leader counts as stuck, and `progress` can say why. */
+const MAX_IDLE_ROUNDS = STALL_EXCHANGES + 2
+/** The number of rounds without progress after which servers that hear from no leader time out. */
+const ELECTION_TIMEOUT_ROUNDS = 3
+/** A server times out twice in a row, because its first election may only teach it the current term. */
+const TIMEOUTS_PER_TURN = 2
+const TURNS_PER_SERVER = 4
+/** Ends a round in which the servers never stop sending. */
+const DELIVERIES_PER_SERVER = 30
+/** Ends a phase in which the servers make progress but never finish. */
+const MAX_ROUNDS = 500
+
+const OWN_STEPS: readonly ActionName[] = [
+  'CompleteWrite',
+  ...internalActions.filter((action) => action !== 'UpdateTerm'),
+]
+
+interface RecoveryState {
+  readonly view: ScheduleView
+  readonly outage: Outage
+  /** The log positions that servers have reached or leaders have tried. A new one counts as progress. */
+  readonly positions: Set<string>
+  /** The replication messages of the current round. */
+  delivered: AdapterEnvelope['message'][]
+  /** The command that must be committed. */
+  command?: { readonly term: Term; readonly index: Index }
+  /** The messages that a leader sent when its heartbeat timer last expired. */
+  heartbeats?: readonly AdapterEnvelope[]
+  timeouts: number
+}
+
+function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inputs {
+  const input = choices.find((each) => mayRequest(view, each))
+  if (input !== undefined) yield input
+}
+
+/** Has a server finish its work after an input. A new candidate requests votes. */
+export function* finishStep(view: ScheduleView, server: ServerId, roleBefore?: string): Inputs {
+  yield* takeOwnSteps(view, server, OWN_STEPS)
+  const { role, configuration } = view.statusOf(server)
+  if (role === roleBefore || (role !== 'Candidate' && role !== 'PreCandidate')) return
+  const action = role === 'Candidate' ? 'RequestVote' : 'RequestPreVote'
+  for (const j of votersOf(configuration)) yield* tryInput(view, { server, action, args: { j } })
+}
+
+function* deliverAll(recovery: RecoveryState): Inputs {
+  const { view, outage, positions } = recovery
+  for (let k = 0; k < DELIVERIES_PER_SERVER * view.servers.length; k++) {
+    const [envelope] = view.network.inFlight()
+    if (envelope === undefined) break
+    const { message } = envelope
+    const { role } = view.statusOf(message.dest)
+    view.network.remove(envelope)
+    if (!reaches(outage, message.source ?? '', message.dest)) continue
+    const handler = handlerOf(envelope)
+    yield* tryInput(view, { ...handler, action: 'UpdateTerm' })
+    yield* tryInput(view, handler)
+    yield* finishStep(view, message.dest, role)
+    if (!('type' in message) || message.type.includes('Vote')) continue
+    recovery.delivered.push(message)
+    positions.add([message.dest, message.term, message.prevLogIndex, message.offset].join())
+  }
+  for (const server of view.servers) {
+    const { commitIndex, lastApplied } = reportedState(view, server)
+    positions.add([server, view.statusOf(server).end, commitIndex, lastApplied].join())
+  }
+}
+
+export function* sendHeartbeats(view: ScheduleView, server: ServerId): Inputs {
+  if (view.does.has('AppendEntries'))
+    return yield* tryInput(view, ...HEARTBEAT_ACTIONS.map((action) => ({ server, action })))
+  const { configuration, end } = view.statusOf(server)
+  for (const j of membersOf(configuration)) {
+    const missing = end[1] + 1 - (reportedState(view, server).nextIndex?.[j] ?? end[1])
+    yield* tryInput(
+      view,
+      ...[missing, 1, 0].map((n) => ({ server, action: 'AppendEntries', args: { j, n } }) as const),
+      { server, action: 'InstallSnapshot', args: { j, n: 1 } },
+    )
+  }
+}
+
+/** Returns true if the server reports a snapshot from before one of the current members joined. */
+const hasOutdatedSnapshot = (view: ScheduleView, server: ServerId): boolean => {
+  const { configuration: kept } = reportedState(view, server).snapshot ?? {}
+  const listed = [kept?.voters, kept?.newVoters, kept?.learners].flat()
+  return (
+    kept !== undefined &&
+    membersOf(view.statusOf(server).configuration).some((j) => !listed.includes(j))
+  )
+}
+
+function* lead(recovery: RecoveryState, server: ServerId): Inputs {
+  const { view } = recovery
+  const { currentTerm: term, end } = view.statusOf(server)
+  // In etcd-io/raft and its ports, the application must provide a snapshot that lists its recipient.
+  if (view.options.ConfigurationAppliedLate && hasOutdatedSnapshot(view, server))
+    yield* tryInput(view, { server, action: 'TakeSnapshot' })
+  if (recovery.command?.term !== term) {
+    yield* tryInput(view, { server, action: 'AbortTransfer' })
+    yield* tryInput(view, {
+      server,
+      action: 'ClientRequest',
+      args: { v: `final-${term}-${end[1] + 1}` },
+    })
+    const [, index] = view.statusOf(server).end
+    if (index > end[1]) recovery.command = { term, index }
+    yield* finishStep(view, server)
+  }
+  const since = view.network.history().length
+  if (view.statusOf(server).role === 'Leader') yield* sendHeartbeats(view, server)
+  recovery.heartbeats = view.network.history().slice(since)
+}
+
+/** Expires the timers of the servers that have heard from no leader, or no quorum, in the last round. */
+function* expireTimers(recovery: RecoveryState, leader: ServerId | undefined): Inputs {
+  const { view, outage, delivered } = recovery
+  const sendersTo = (server: ServerId): readonly ServerId[] =>
+    delivered
+      .filter(
+        ({ dest, term = Infinity }) => dest === server && term >= view.statusOf(server).currentTerm,
+      )
+      .map(({ source = '' }) => source)
+  const hasQuorum = (server: ServerId): boolean =>
+    isQuorum(view.statusOf(server).configuration, [server, ...sendersTo(server)])
+  // Removed servers can disrupt a working leader forever (dissertation §4.2.3), so they stay quiet.
+  const awake =
+    leader !== undefined && hasQuorum(leader)
+      ? connectedMembers(view, outage, leader)
+      : runningServers(view, outage)
+  const silent = awake.filter((server) =>
+    view.statusOf(server).role === 'Leader'
+      ? !hasQuorum(server)
+      : !sendersTo(server).includes(leader ?? ''),
+  )
+  for (const server of silent) {
+    yield* tryInput(view, { server, action: 'QuorumContactLapsed' })
+    yield* tryInput(view, { server, action: 'LeaderContactLapsed' })
+  }
+  const action = electionAction(view)
+  const candidates = silent
+    .filter(
+      (server) => view.statusOf(server).role !== 'Leader' && mayRequest(view, { server, action }),
+    )
+    .toSorted((a, b) => compareLogs(view, b, a))
+  const turn = Math.floor(recovery.timeouts / TIMEOUTS_PER_TURN)
+  const server = candidates[turn % candidates.length]
+  if (server === undefined && leader !== undefined) return
+  recovery.timeouts++
+  if (server === undefined) return
+  yield { server, action }
+  yield* finishStep(view, server)
+}
+
+/** Returns the reason that a leader has not established its authority (§5.2), or undefined if it has. */
+const findElectionShortfall = (
+  { view, outage, heartbeats = [] }: RecoveryState,
+  leader: ServerId,
+): Shortfall | undefined => {
+  const { currentTerm: term } = view.statusOf(leader)
+  for (const peer of connectedMembers(view, outage, leader).filter((j) => j !== leader)) {
+    if (!heartbeats.some(({ message }) => message.source === leader && message.dest === peer))
+      return { symptom: 'no-heartbeat', why: `leader ${leader} sends no heartbeat to ${peer}` }
+    const { role, currentTerm } = view.statusOf(peer)
+    if (role !== 'Follower' || currentTerm !== term)
+      return { symptom: 'not-followed', why: `${peer} does not follow leader ${leader}` }
+  }
+  return undefined
+}
+
+/** Returns the reason that the cluster has not recovered yet, or undefined if it has. */
+const findShortfall = (recovery: RecoveryState): Shortfall | undefined => {
+  const { view, outage, command, timeouts } = recovery
+  const leader = leaderOf(view, outage)
+  if (leader === undefined)
+    return { symptom: 'no-leader', why: `no server became leader in ${timeouts} election timeouts` }
+  const fault = (symptom: Shortfall['symptom'], predicate: string): Shortfall => ({
+    symptom,
+    why: `leader ${leader} ${predicate}`,
+  })
+  const { currentTerm, configuration } = view.statusOf(leader)
+  const members = connectedMembers(view, outage, leader)
+  if (!isQuorum(configuration, members))
+    return fault('leader-without-quorum', 'hears from no quorum, but is not replaced')
+  if (view.stage === 'elections') return findElectionShortfall(recovery, leader)
+  if (command?.term !== currentTerm) return fault('no-command', 'accepts no command')
+  const { index } = command
+  const lagging = (field: 'commitIndex' | 'lastApplied', servers: readonly ServerId[]) =>
+    servers.filter((server) => {
+      const state = view.latest(server)?.state ?? { commitIndex: 0 }
+      return (state[field] ?? Infinity) < index
+    })
+  if (lagging('commitIndex', [leader]).length > 0)
+    return fault('no-commit', `does not commit its entry at index ${index}`)
+  // The last phase checks the followers, which can take another round to learn of the commit.
+  if (outage !== NO_OUTAGE) return undefined
+  for (const [symptom, field, verb] of [
+    ['member-lags', 'commitIndex', 'commit'],
+    ['no-apply', 'lastApplied', 'apply'],
+  ] as const) {
+    const servers = lagging(field, members).join(' and ')
+    if (servers !== '')
+      return fault(symptom, `committed index ${index}, but ${servers} did not ${verb} it`)
+  }
+  return undefined
+}
+
+const reportsProgress = ({ servers, latest, stage }: ScheduleView): boolean =>
+  servers.every((server) => {
+    const state = latest(server)?.state
+    if (state === undefined) return true
+    return state.role !== undefined && (state.commitIndex !== undefined || stage === 'elections')
+  })
+
+/** Yields the inputs of one phase, until the cluster has committed a command or is stuck. */
+function* runPhase(
+  view: ScheduleView,
+  outage: Outage,
+): Inputs<Shortfall | 'recovered' | 'unknown'> {
+  const recovery: RecoveryState = { view, outage, positions: new Set(), delivered: [], timeouts: 0 }
+  const running = runningServers(view, outage)
+  const maxTimeouts = TIMEOUTS_PER_TURN * TURNS_PER_SERVER * view.servers.length
+  const currentLeader = () => leaderOf(view, outage)
+  for (let round = 0, idle = 0; round < MAX_ROUNDS; round++) {
+    const [positions, timeouts] = [recovery.positions.size, recovery.timeouts]
+    if (currentLeader() === undefined || idle >= ELECTION_TIMEOUT_ROUNDS)
+      yield* expireTimers(recovery, currentLeader())
+    recovery.delivered = []
+    const leader = currentLeader()
+    // An election gets a round to itself, because it is faster than the heartbeat interval.
+    if (recovery.timeouts > timeouts) yield* deliverAll(recovery)
+    if (leader !== undefined && leader === currentLeader()) yield* lead(recovery, leader)
+    yield* deliverAll(recovery)
+    if (!reportsProgress(view)) return 'unknown'
+    const shortfall = findShortfall(recovery)
+    if (shortfall === undefined) return 'recovered'
+    idle = recovery.positions.size > positions || recovery.timeouts > timeouts ? 0 : idle + 1
+    const isOutOfTimeouts =
+      recovery.timeouts >= maxTimeouts + (currentLeader() === undefined ? 0 : 1)
+    if (idle >= MAX_IDLE_ROUNDS || isOutOfTimeouts)
+      return running.every(view.isStatusKnown) && canSpecificationProgress(view, outage)
+        ? shortfall
+        : 'unknown'
+  }
+  return 'unknown'
+}
+
+/**
+ * Yields the inputs of a recovery, until the cluster has recovered or is stuck. The messages that are in
+ * flight at the start are lost, so that a replay does not depend on them.
+ */
+export function* recover(view: ScheduleView): Inputs<Recovery> {
+  const phases: RecoveryPhase[] = []
+  let hasRecovered = false
+  view.network.inFlight().forEach(view.network.remove)
+  for (const server of view.servers) yield* finishStep(view, server)
+  for (const chooseOutage of OUTAGES) {
+    // A lease also expires while its holder is down, and its followers vote for no one until then.
+    for (const server of view.servers) yield* tryInput(view, { server, action: 'LeaseLapsed' })
+    const outage = chooseOutage(view)
+    if (outage === undefined) continue
+    phases.push({ ...outage, line: view.nextLine() })
+    const result = yield* runPhase(view, outage)
+    if (typeof result === 'object') return { kind: 'stuck', ...result, phases }
+    hasRecovered = result === 'recovered'
+  }
+  return { kind: hasRecovered ? 'recovered' : 'unknown' }
+}

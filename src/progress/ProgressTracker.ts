@@ -1,0 +1,325 @@
+/**
+ * Detects a cluster that is stuck. A trace has no clock, so the tracker counts exchanges: a warning
+ * says that the same thing happened many times, not that it always would.
+ *
+ * The tracker follows the leader of the highest term, and each server only by its own lines.
+ * The lines of different servers may therefore come in any order, and memory does not grow with the
+ * length of the trace. It is independent of the safety monitor and the search.
+ */
+import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { TraceLocation } from '../safety/Findings.ts'
+import type { LoggedMessage } from '../safety/MonitoredStep.ts'
+import { sameVoters, type VoterSets } from '../safety/Voters.ts'
+import type { ObservedState } from '../trace/Observed.ts'
+import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import { lacks, newFollower, type TrackedFollower } from './Exchanges.ts'
+import {
+  allVoters,
+  configurationIn,
+  currentVoters,
+  type LeaderTerm,
+  logEndOf,
+  newLeaderTerm,
+  quorumTestOf,
+  recordLeaderLine,
+  responseOn,
+  type RunTraits,
+  votersOf,
+} from './LeaderTerm.ts'
+import {
+  findElectionStall,
+  newParticipant,
+  type Participant,
+  recordOwnLine,
+} from './Participant.ts'
+import { findReadStall, isOverdue } from './UnservedRead.ts'
+import {
+  type ProgressGap,
+  type ProgressResult,
+  type ProgressWarning,
+  type ReplicationStatus,
+  STALL_EXCHANGES,
+} from './ProgressResult.ts'
+
+export interface ProgressTracker {
+  /** Reads the next line. Each server's lines must be in order. */
+  readonly add: (line: TraceLine, at: TraceLocation) => void
+  /** Returns the stalls that persist after the lines so far. A stall that has ended is omitted. */
+  readonly warnings: () => readonly ProgressWarning[]
+  /** Returns the warnings, and whether their absence means anything. */
+  readonly result: () => ProgressResult
+}
+
+const followerStalls = ({ id, term, followers, lastLogIndex }: LeaderTerm) =>
+  [...followers].flatMap(([server, follower]): readonly ProgressWarning[] => {
+    const { ineffective, match, request, response } = follower
+    if (ineffective === undefined || response === undefined) return []
+    const kind = lacks(follower, lastLogIndex) ? 'follower-stuck' : 'exchange-repeats'
+    const details = { matchIndex: match, lastLogIndex, request, response: response.outline }
+    return [{ kind, leader: id, term, follower: server, ...ineffective, ...details }]
+  })
+
+const commitStalls = (leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, followers, commitIndex, committable } = leader
+  const [longest] = [...followers.values()]
+    .flatMap(({ uncommitted }) => uncommitted ?? [])
+    .toSorted((a, b) => b.exchanges - a.exchanges)
+  return longest === undefined || commitIndex === undefined || committable === undefined
+    ? []
+    : [{ kind: 'commit-stalled', leader: id, term, ...longest, commitIndex, committable }]
+}
+
+/** Returns the other members. Unless the trace lists the learners, any follower may be one. */
+const followerIdsOf = (run: RunTraits, leader: LeaderTerm): readonly ServerId[] => {
+  const learners = leader.learners ?? leader.followers.keys()
+  const members = [...allVoters(run.fixedVoters ?? leader.voters), ...learners]
+  return [...run.servers].filter((id) => id !== leader.id && members.includes(id))
+}
+
+const readStalls = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, read, hidesRecipients } = leader
+  const voters = allVoters(currentVoters(run, leader))
+  if (hidesRecipients || run.mayLoseLines) return []
+  const stall = read && findReadStall(read, id, voters, quorumTestOf(run, leader))
+  return stall ? [{ ...stall, leader: id, term }] : []
+}
+
+/** Returns the members that ignore the leader, unless it has received a recent response. */
+const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =>
+  followerIdsOf(run, leader).flatMap((follower): readonly ProgressWarning[] => {
+    const { ignored } = servers.get(follower)?.participant ?? {}
+    const { response, unanswered } = leader.followers.get(follower) ?? newFollower()
+    return ignored?.term === leader.term &&
+      (unanswered >= STALL_EXCHANGES || response === undefined)
+      ? [{ kind: 'leader-ignored', leader: leader.id, follower, ...ignored }]
+      : []
+  })
+
+const warningsOf = (
+  run: RunTraits,
+  leader: LeaderTerm | undefined,
+  servers: Servers,
+): readonly ProgressWarning[] => {
+  const elections = findElectionStall(run, servers, leader)
+  const stalls =
+    leader === undefined
+      ? []
+      : [
+          ...commitStalls(leader),
+          ...readStalls(run, leader),
+          ...followerStalls(leader),
+          ...ignoredRequests(run, leader, servers),
+        ]
+  return [...(elections === undefined ? [] : [elections]), ...stalls].filter(
+    ({ exchanges }) => exchanges >= STALL_EXCHANGES,
+  )
+}
+
+const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
+  const { id, term, followers, showsLogEnd, commitIndex } = leader
+  return {
+    ...{ leader: id, term, commitIndex },
+    lastLogIndex: showsLogEnd ? leader.lastLogIndex : undefined,
+    followers: followerIdsOf(run, leader).map((server) => {
+      const { match, hiddenMatch, response } = followers.get(server) ?? newFollower()
+      return {
+        server,
+        matchIndex: hiddenMatch > match ? undefined : match,
+        lastResponse: response?.at,
+      }
+    }),
+  }
+}
+
+/** Returns the reasons why a stall could have gone unnoticed. */
+const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
+  const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit, read } = leader
+  const followers = [...leader.followers.values()]
+  const commits =
+    (lastLogIndex > 0 && (commitIndex ?? 0) >= lastLogIndex) ||
+    linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
+  const voters = run.fixedVoters ?? leader.voters
+  const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
+  const isSilent = (follower: TrackedFollower): boolean =>
+    follower.unanswered >= STALL_EXCHANGES && lacks(follower, lastLogIndex)
+  const gaps: readonly (ProgressGap | false)[] = [
+    !isAlone && !leader.hasResponse && 'responses',
+    leader.hasResponse && followers.some(isSilent) && 'silence',
+    followers.some(({ match, hiddenMatch }) => hiddenMatch > match) && 'matchIndex',
+    followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
+    !showsLogEnd && 'lastLogIndex',
+    commitIndex === undefined ? 'commitIndex' : !commits && 'commit',
+    read !== undefined && isOverdue(read, followers.length + 1) && 'read',
+  ]
+  return gaps.filter((gap) => gap !== false)
+}
+
+/** Returns the omitted fields that cause a gap. A gap can also mean that the run is too short. */
+const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readonly string[] => {
+  switch (gap) {
+    case 'responses':
+      if (leader.omittedFields.has('message.source')) return ['message.source']
+      return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
+    case 'matchIndex':
+      return [...leader.omittedFields]
+    case 'nextIndex': {
+      const requests = leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'
+      return [run.pipelines ? requests : `state.nextIndex (or ${requests})`]
+    }
+    case 'lastLogIndex':
+    case 'commitIndex':
+      return [`state.${gap}`]
+    case 'read':
+      if (leader.hidesRecipients) return ['type and dest in sent']
+      return currentVoters(run, leader) === undefined ? ['state.configuration'] : []
+    case 'leader':
+    case 'silence':
+    case 'commit':
+      return []
+  }
+}
+
+/** Returns the result if there is a leader and no warning. */
+const resultOf = (run: RunTraits, leader: LeaderTerm): ProgressResult => {
+  const gaps = gapsOf(run, leader)
+  const missingFields = [...new Set(gaps.flatMap((gap) => fieldsFor(run, leader, gap)))]
+  const progress = gaps.length > 0 ? 'inconclusive' : 'no stall found'
+  return { progress, warnings: [], gaps, missingFields, replication: statusOf(run, leader) }
+}
+
+/** Returns the result if no leader is known. A field is missing if an active server never logs it. */
+const leaderlessResult = (servers: readonly LatestValues[]): ProgressResult => {
+  const missingFields = (['role', 'currentTerm'] as const)
+    .filter((field) => servers.some(({ logs }) => logs?.[field] === false))
+    .map((field) => `state.${field}`)
+  return { progress: 'inconclusive', warnings: [], gaps: ['leader'], missingFields }
+}
+
+const traitsOf = (header: TraceHeader): RunTraits => {
+  const { servers, initialVoters = servers, options = [], complete = [], membership } = header
+  const mayChange = options.includes('JointConsensus') || options.includes('SingleServerChanges')
+  const isFixed = membership === undefined ? !mayChange : membership === 'fixed'
+  return {
+    servers: new Set(servers),
+    logsChanges: complete.includes('changes') && header.mayLoseLines !== true,
+    mayLoseLines: header.mayLoseLines === true,
+    isOrdered: header.order !== 'per-server',
+    mayCompact: options.includes('Compaction'),
+    writesInBackground: options.includes('AsynchronousStorage'),
+    appliesLate: membership === 'on-apply' || options.includes('ConfigurationAppliedLate'),
+    pipelines: options.includes('Pipelining'),
+    fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
+    logsResponses: false,
+  }
+}
+
+/** Stops assuming fixed voters if a state shows other voters. */
+const noteVoters = (run: RunTraits, { configuration, snapshot }: ObservedState): void => {
+  const { voters, newVoters = [] } = configuration ?? snapshot?.configuration ?? {}
+  if (voters && run.fixedVoters && !sameVoters({ voters, newVoters }, run.fixedVoters))
+    run.fixedVoters = undefined
+}
+
+/** The latest values that a server has logged. */
+interface LatestValues {
+  /** 0 until the server logs a term. */
+  term: Term
+  voters: VoterSets
+  readonly participant: Participant
+  lastLogIndex?: Index | undefined
+  commitIndex?: Index | undefined
+  /** Whether any line of the server has each field. Absent until its first line. */
+  logs?: { role: boolean; currentTerm: boolean }
+}
+
+type Servers = ReadonlyMap<ServerId, LatestValues>
+
+const noteLoggedFields = (run: RunTraits, latest: LatestValues, line: TraceLine): void => {
+  const logs = (latest.logs ??= { role: false, currentTerm: false })
+  logs.role ||= line.state?.role !== undefined
+  logs.currentTerm ||= line.state?.currentTerm !== undefined
+  run.logsResponses ||= line.message?.source !== undefined && responseOn(line) !== undefined
+}
+
+/** Returns the variables that a new leader is known to have even if its line omits them. */
+const carriedOver = (run: RunTraits, { lastLogIndex, commitIndex }: LatestValues): ObservedState =>
+  run.logsChanges
+    ? {
+        ...(lastLogIndex !== undefined && { lastLogIndex }),
+        ...(commitIndex !== undefined && { commitIndex }),
+      }
+    : {}
+
+const isAppendEntries = ({ type }: LoggedMessage): boolean => type === 'AppendEntriesRequest'
+
+/** Returns the term that a line shows its server to lead, if any. */
+const termLedOn = ({ state, sent }: TraceLine, latest: LatestValues): Term | undefined => {
+  const role = state?.role
+  if (role !== undefined && role !== 'Leader') return undefined
+  const request = sent?.find(isAppendEntries)
+  if (role === undefined && request === undefined) return undefined
+  const term = state?.currentTerm ?? request?.term ?? (latest.term > 0 ? latest.term : undefined)
+  return term !== undefined && term >= latest.term ? term : undefined
+}
+
+const STEPPING_DOWN: ReadonlySet<string> = new Set(['Restart', 'StepDown', 'UpdateTerm', 'Timeout'])
+
+/** Returns true if a line of the leader shows that it no longer leads its term. */
+const stepsDown = ({ term }: LeaderTerm, line: TraceLine): boolean => {
+  const { role, currentTerm = term } = line.state ?? {}
+  if (currentTerm !== term) return true
+  if (role !== undefined) return role !== 'Leader'
+  return namesOf(line).some((name) => STEPPING_DOWN.has(name))
+}
+
+/**
+ * Returns a tracker for one run of one Raft group. It accepts lines with any subset of the fields.
+ * The voters are assumed to be fixed unless the header or a logged `configuration` says otherwise.
+ */
+export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
+  const run = traitsOf(header)
+  const voters = { voters: header.initialVoters ?? header.servers, newVoters: [] }
+  const newServer = (term = 0): LatestValues => ({ term, voters, participant: newParticipant() })
+  const servers = new Map(header.servers.map((id) => [id, newServer()]))
+  let leader: LeaderTerm | undefined
+  let highestTerm = -1
+
+  const elect = (id: ServerId, term: Term): LeaderTerm => {
+    highestTerm = term
+    return (leader = newLeaderTerm(run, id, term))
+  }
+
+  const add: ProgressTracker['add'] = (line, at) => {
+    const { server, state = {} } = line
+    const latest = servers.get(server)
+    if (latest === undefined) return
+    noteVoters(run, state)
+    noteLoggedFields(run, latest, line)
+    latest.term = state.currentTerm ?? latest.term
+    latest.lastLogIndex = logEndOf(run, state) ?? latest.lastLogIndex
+    latest.commitIndex = state.commitIndex ?? latest.commitIndex
+    latest.voters = votersOf(configurationIn(run, state)) ?? latest.voters
+    recordOwnLine(latest.participant, line, latest, at)
+    if (leader?.id === server && stepsDown(leader, line)) leader = undefined
+    const term = termLedOn(line, latest)
+    if (term !== undefined && term > highestTerm)
+      recordLeaderLine(run, elect(server, term), { server, state: carriedOver(run, latest) }, at)
+    if (leader?.id === server) recordLeaderLine(run, leader, line, at)
+  }
+
+  for (const [id, state] of Object.entries(header.initial ?? {})) {
+    noteVoters(run, state)
+    const { currentTerm: term, role } = state
+    servers.set(id, newServer(term))
+    if (role === 'Leader' && term !== undefined && term > highestTerm) elect(id, term)
+  }
+  const result = (): ProgressResult => {
+    const warnings = warningsOf(run, leader, servers)
+    const rest =
+      leader === undefined ? leaderlessResult([...servers.values()]) : resultOf(run, leader)
+    return warnings.length === 0
+      ? rest
+      : { ...rest, progress: 'stuck', warnings, gaps: [], missingFields: [] }
+  }
+  return { add, warnings: () => warningsOf(run, leader, servers), result }
+}

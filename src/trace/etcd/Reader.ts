@@ -1,0 +1,140 @@
+/**
+ * Reads the trace log that `go.etcd.io/raft/v3` writes when it is built with the `with_tla` tag.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import {
+  AnyEvent,
+  EtcdEvent,
+  EtcdLine,
+  type NumberedEvent,
+  type UnknownEvent,
+} from './Event.ts'
+import {
+  describeUnknown,
+  findMessageError,
+  isUnknownEvent,
+  type SkippedEvent,
+} from './Unknown.ts'
+import { traceOfEtcd } from './Translator.ts'
+import { show } from '../explain.ts'
+import { withSignedIndexes } from '../ImpossibleValues.ts'
+import { jsonValue, parseJson } from '../Json.ts'
+import type { Lines, NumberedText, TraceProblem } from '../lines.ts'
+import type { OpenTrace } from '../read.ts'
+
+/**
+ * The maximum number of events, which bounds memory use. An etcd log has no header, so it must be
+ * read in full to find all servers.
+ */
+const MAX_EVENTS = 1_000_000
+/**
+ * The maximum number of entries in all messages together. This bounds memory use, because the
+ * translation allocates a placeholder for each entry.
+ */
+const MAX_ENTRIES = 10_000_000
+
+/** Returns true if a line of text is an etcd trace event. */
+export const isEtcdLine = (text: string): boolean => EtcdLine.is(jsonValue(text))
+
+const KEYS =
+  'name, nid, state, role, log, and conf as written by state_trace.go in etcd-io/raft, with no integer above 1000000000'
+
+/** Matches text that may be a damaged trace event. Skipping an event could cause a false alarm. */
+const EVENT_LIKE = /^\s*\{|"tag":\s*"trace"|"nid":/
+
+type ParsedEvent = { readonly known: EtcdEvent } | { readonly unknown: UnknownEvent }
+
+/** Parses a line of an etcd log. Returns undefined for a line that is not a trace event. */
+const eventOf = (text: string): E.Either<string, ParsedEvent | undefined> => {
+  const line = jsonValue(text)
+  // Skip other log lines before checking for duplicate keys, which etcd's logger can produce.
+  if (line === undefined ? !EVENT_LIKE.test(text) : !EtcdLine.is(line)) return E.right(undefined)
+  const parsed = parseJson(text)
+  if (E.isLeft(parsed)) return parsed
+  const event = EtcdLine.is(line) ? line.event : undefined
+  if (AnyEvent.is(event)) {
+    const error = findMessageError(event)
+    if (error !== undefined) return E.left(error)
+    if (isUnknownEvent(event)) return E.right({ unknown: event })
+  }
+  if (EtcdEvent.is(event)) return E.right({ known: event })
+  const known = withSignedIndexes(event)
+  return EtcdEvent.is(known)
+    ? E.right({ known })
+    : E.left(`event is ${show(event)}, expected ${KEYS}; correct or remove the line`)
+}
+
+/** Collects the events of a log, and attaches each unknown event to its server's next known event. */
+const createEventList = () => {
+  const events: NumberedEvent[] = []
+  const skipped: SkippedEvent[] = []
+  /** The unknown events since each server's last known event. */
+  const pending = new Map<unknown, UnknownEvent[]>()
+  const add = (number: number, parsed: ParsedEvent): void => {
+    if ('known' in parsed) {
+      const { known: event } = parsed
+      const before = pending.get(event.nid) ?? []
+      events.push({ number, event, ...(before.length > 0 && { skipped: before }) })
+      pending.set(event.nid, [])
+      return
+    }
+    const { unknown } = parsed
+    skipped.push({ line: number, name: describeUnknown(unknown) })
+    // An event that names no server may belong to any of them.
+    for (const [id, since] of pending)
+      if (id === unknown.nid || typeof unknown.nid !== 'string') since.push(unknown)
+  }
+  return { events, skipped, add }
+}
+
+/**
+ * Reads an entire etcd log, including its first line, and translates it to a raft-trace. Returns an
+ * error if the log is malformed, too large, or still being written.
+ */
+export const openEtcd = async (
+  texts: AsyncIterable<Lines<NumberedText>>,
+): Promise<E.Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
+  const { events, skipped, add } = createEventList()
+  let entries = 0
+  let end: { readonly tornLine?: number } = {}
+  for await (const batch of texts) {
+    if (E.isLeft(batch)) return batch
+    const { lines, pauses, ...rest } = batch.right
+    if (pauses)
+      return E.left({
+        message: 'an etcd log must be read in full before it can be checked; run without --follow',
+      })
+    end = rest
+    for (const line of lines) {
+      const event = eventOf(line.text)
+      if (E.isLeft(event)) return E.left({ line: line.number, message: event.left })
+      if (event.right === undefined) continue
+      add(line.number, event.right)
+      if ('known' in event.right) entries += event.right.known.msg?.entries ?? 0
+      if (entries > MAX_ENTRIES)
+        return E.left({
+          line: line.number,
+          message: `the messages up to this line contain more than ${MAX_ENTRIES} entries, the limit for an etcd log; truncate the file before this line`,
+        })
+    }
+    if (events.length + skipped.length > MAX_EVENTS)
+      return E.left({
+        message: `the file has more than ${MAX_EVENTS} events, the limit for an etcd log; check a shorter prefix of the file`,
+      })
+  }
+  const [unknown] = skipped
+  if (unknown !== undefined && events.length === 0)
+    return E.left({
+      line: unknown.line,
+      message: `the event ${unknown.name} is unknown and so are all others, expected the events of state_trace.go in etcd-io/raft; write a raft-trace instead`,
+    })
+  return pipe(
+    traceOfEtcd(events),
+    E.map(({ header, lines }) => ({
+      header: unknown === undefined ? header : { ...header, mayLoseLines: true },
+      batches: [E.right({ lines, ...end })],
+      skipped,
+    })),
+  )
+}

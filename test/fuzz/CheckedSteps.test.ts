@@ -1,0 +1,120 @@
+/** Tests which timers may expire, and which expiries a server may ignore, with scripted responses. */
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { executeRun } from '../../src/fuzz/AdapterRun.ts'
+import { createClient } from '../../src/fuzz/Client.ts'
+import { copiesOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
+import { createSpecCache } from '../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import type { ActionName } from '../../src/raft/Actions.ts'
+import type { OptionName } from '../../src/raft/Server.ts'
+import {
+  accepted,
+  act,
+  append,
+  ELECTED,
+  entry,
+  FIRST_REQUEST,
+  preCampaign,
+  preVote,
+  preVoteRequest,
+  propose,
+  receive,
+  replicate,
+  send,
+  type TraceLines,
+  vote,
+} from '../check/principles/traceLines.ts'
+import { inMemoryAdapter } from './coreAdapter.ts'
+
+const specFor = createSpecCache(await raftSpecification())
+
+/** Runs an adapter that responds with the given lines. Returns the run's failure and its last view. */
+const play = async (
+  options: readonly OptionName[],
+  does: readonly ActionName[],
+  lines: TraceLines,
+) => {
+  const responses = [{ ready: true, does }, ...lines.map(({ state, sent }) => ({ state, sent }))]
+  const client = createClient(() => inMemoryAdapter(() => JSON.stringify(responses.shift())), {
+    initTimeout: 600,
+    responseTimeout: 600,
+  })
+  const views: ScheduleView[] = []
+  function* schedule(view: ScheduleView) {
+    views.push(view)
+    for (const { server, action = 'Restart', args, message } of lines) {
+      const received = message && copiesOf(view.network, message)[0]
+      yield received !== undefined && 'type' in received.message
+        ? ({ server, action: `Handle${received.message.type}`, received } as const)
+        : { server, action, ...(args && { args }) }
+    }
+    return 0
+  }
+  const cluster = { servers: ['s1', 's2', 's3'], options }
+  const run = await executeRun(
+    { client, specFor, policy: {} },
+    { cluster, schedule, mode: 'schedule' },
+  )
+  if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
+  return { failure: run.right.failure?.kind, view: views[0] }
+}
+
+const AUTOMATIC: readonly ActionName[] = ['UpdateTerm', 'BecomeCandidate', 'BecomeLeader']
+
+test('leader contact can expire once more after the checker has inferred its expiry', async (t) => {
+  const [poll, heartbeat] = [preVoteRequest('s1', 's2', 1), append('s2', [0, 0])]
+  // Like etcd-io/raft, s2 grants a delayed pre-vote for its current term while it hears from s1.
+  const granted = [
+    preCampaign(poll),
+    receive(poll, [preVote(poll, true)]),
+    receive(preVote(poll, true), [FIRST_REQUEST], { role: 'Candidate' }),
+    receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
+    receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' }),
+    send(heartbeat),
+    receive(heartbeat, [accepted(heartbeat, 0)]),
+    receive(poll, [preVote(poll, true)]),
+  ]
+  const lapse = { server: 's2', action: 'LeaderContactLapsed' } as const
+  const outcomeOf = async (lines: TraceLines) => {
+    const { failure, view } = await play(['PreVote', 'CheckQuorum'], AUTOMATIC, lines)
+    return [failure, view?.isEnabled(lapse)]
+  }
+  t.deepEqual(await outcomeOf(granted), [undefined, true])
+  t.deepEqual(await outcomeOf([...granted, act('s2', lapse.action)]), [undefined, false])
+})
+
+test('a voter may ignore its election timeout only while it is writing its log', async (t) => {
+  const request = append('s2', [0, 0], [entry(1)])
+  const writing = { role: 'Follower', lastLogIndex: 1, durableIndex: 0 } as const
+  const written = { ...writing, durableIndex: 1 }
+  const failureAfter = async (...last: TraceLines) => {
+    const lines = [...ELECTED, propose('s1'), send(request), receive(request, [], writing), ...last]
+    return (await play(['AsynchronousStorage'], AUTOMATIC, lines)).failure
+  }
+  const completed = act('s2', 'CompleteWrite', written, [accepted(request, 1)])
+  t.is(await failureAfter(act('s2', 'Timeout', writing)), undefined)
+  t.is(await failureAfter(completed), undefined)
+  t.is(await failureAfter(completed, act('s2', 'Timeout', written)), 'checked')
+})
+
+test('a leader need not commit any more entries once it has applied its own removal', async (t) => {
+  const failureAfterRemoving = async (j: string) => {
+    const voters = ['s1', 's2', 's3'].filter((id) => id !== j)
+    const change = { term: 1, configuration: { voters, newVoters: [], learners: [] } }
+    const lines = [
+      ...[...ELECTED, propose('s1')],
+      ...replicate(append('s2', [0, 0], [entry(1)]), { commitIndex: 1 }),
+      act('s1', 'ApplyEntry'),
+      ...[{ ...act('s1', 'RemoveServer'), args: { j } }, propose('s1')],
+      ...replicate(append('s2', [1, 1], [change], 1), { commitIndex: 2 }),
+      act('s1', 'ApplyEntry'),
+      ...replicate(append('s2', [2, 1], [entry(1)], 2), { commitIndex: 2 }),
+      ...replicate(append('s3', [0, 0], [entry(1), change, entry(1)], 2), { commitIndex: 2 }),
+    ]
+    const does = ['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const
+    return (await play(['SingleServerChanges', 'ConfigurationAppliedLate'], does, lines)).failure
+  }
+  t.is(await failureAfterRemoving('s1'), undefined)
+  t.is(await failureAfterRemoving('s3'), 'omitted')
+})

@@ -1,0 +1,124 @@
+/** Tests each phase of the recovery on the core, with and without a liveness bug. */
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import { recover } from '../../src/fuzz/Recovery.ts'
+import { handlerOf } from '../../src/fuzz/Schedule.ts'
+import type { Rules } from '../../src/raft/Actions.ts'
+import { BecomeLeader, HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
+import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
+import type { OptionName } from '../../src/raft/Server.ts'
+import { serverIds } from '../../src/sim/Config.ts'
+import type { AdapterInput } from '../../src/trace/Adapter.ts'
+import { uncheckedCore } from './uncheckedCore.ts'
+
+type Cluster = ReturnType<typeof uncheckedCore>
+
+const clusterOf = (size: number, options: readonly OptionName[], rules?: Rules): Cluster =>
+  uncheckedCore({ servers: serverIds(size), options }, rules)
+
+/** Returns the symptom and the outages of a stuck cluster, and otherwise the kind of the result. */
+const outcomeOf = ({ run }: Cluster) => {
+  const result = run(recover)
+  if (result.kind !== 'stuck') return result.kind
+  const outages = result.phases.map(({ down, cut }) => [...down, ...cut.map((it) => it.join('->'))])
+  return { symptom: result.symptom, outages }
+}
+
+/** Lets the cluster elect a leader, and gives that leader inputs whose messages are lost. */
+const withLeaderInputs = (cluster: Cluster, inputs: readonly Omit<AdapterInput, 'server'>[]) => {
+  cluster.run(recover)
+  cluster.run(function* ({ servers, statusOf }) {
+    for (const server of servers.filter((id) => statusOf(id).role === 'Leader'))
+      for (const input of inputs) yield { server, ...input }
+  })
+  return cluster
+}
+
+test('a candidate that needs every vote is stuck with a bare quorum', (t) => {
+  const rules: Rules = {
+    BecomeLeader: (constants, s, parameters) =>
+      s.role._tag === 'Candidate' && s.role.votesGranted.length === constants.servers.length
+        ? BecomeLeader(constants, s, parameters)
+        : none,
+  }
+  t.deepEqual(outcomeOf(clusterOf(5, [], rules)), { symptom: 'no-leader', outages: [['s1', 's2']] })
+  t.is(outcomeOf(clusterOf(2, [], rules)), 'recovered')
+})
+
+test('a voter that rejects every shorter log is stuck with the second bare quorum', (t) => {
+  const rules: Rules = {
+    HandleRequestVoteRequest: (constants, s, { m }) =>
+      HandleRequestVoteRequest(constants, s, {
+        m: 'lastLogIndex' in m && m.lastLogIndex < s.log.length ? { ...m, lastLogTerm: -1 } : m,
+      }),
+  }
+  const commands = ['a', 'b'].map((v) => ({ action: 'ClientRequest', args: { v } }) as const)
+  t.like(outcomeOf(withLeaderInputs(clusterOf(3, [], rules), commands)), {
+    symptom: 'no-leader',
+    outages: [['s2'], ['s1']],
+  })
+  t.is(outcomeOf(withLeaderInputs(clusterOf(3, []), commands)), 'recovered')
+})
+
+test('a leader that never steps down is stuck under a partial partition', (t) => {
+  const rules: Rules = { QuorumContactLapsed: () => none }
+  const options = ['PreVote', 'CheckQuorum'] as const
+  t.deepEqual(outcomeOf(clusterOf(3, options, rules)), {
+    symptom: 'leader-without-quorum',
+    outages: [['s1'], ['s2->s1', 's1->s2', 's3->s2']],
+  })
+  t.deepEqual(outcomeOf(clusterOf(5, options, rules)), {
+    symptom: 'leader-without-quorum',
+    outages: [
+      ['s1', 's2'],
+      ['s4', 's3->s1', 's3->s2', 's1->s3', 's2->s3'],
+    ],
+  })
+  for (const size of [3, 5]) t.is(outcomeOf(clusterOf(size, options)), 'recovered')
+  t.is(outcomeOf(clusterOf(3, ['CheckQuorum'], rules)), 'recovered')
+})
+
+test('a follower that ignores leaderCommit is stuck once every server is up', (t) => {
+  const rules: Rules = {
+    HandleAppendEntriesRequest: (constants, s, { m }) =>
+      HandleAppendEntriesRequest(constants, s, {
+        m: 'leaderCommit' in m ? { ...m, leaderCommit: 0 } : m,
+      }),
+  }
+  t.deepEqual(outcomeOf(clusterOf(3, [], rules)), {
+    symptom: 'member-lags',
+    outages: [['s1'], []],
+  })
+})
+
+test('with late configurations, a leader replaces a snapshot that omits a member', (t) => {
+  const snapshotsWith = (...options: readonly OptionName[]): number => {
+    const cluster = uncheckedCore({
+      ...{ servers: serverIds(2), initialVoters: ['s1'] },
+      options: ['SingleServerChanges', 'Compaction', ...options],
+    })
+    const inputs = [
+      { action: 'TakeSnapshot' },
+      { action: 'AddLearner', args: { j: 's2' } },
+    ] as const
+    t.is(outcomeOf(withLeaderInputs(cluster, inputs)), 'recovered')
+    return cluster.lines.filter(({ action }) => action === 'TakeSnapshot').length
+  }
+  t.is(snapshotsWith('ConfigurationAppliedLate'), 2)
+  t.is(snapshotsWith(), 1)
+})
+
+test('a deadlock of the specification is not a stuck cluster', (t) => {
+  // s1 commits and applies its own removal, but s2 never learns of the commit and needs its vote.
+  const cluster = withLeaderInputs(
+    clusterOf(2, ['SingleServerChanges', 'ConfigurationAppliedLate']),
+    [{ action: 'RemoveServer', args: { j: 's1' } }],
+  )
+  cluster.run(function* (view) {
+    yield { server: 's1', action: 'AppendEntries', args: { j: 's2', n: 1 } }
+    yield { server: 's1', action: 'ClientRequest', args: { v: 'lost' } }
+    for (let k = 0; k < 2; k++)
+      for (const envelope of view.network.history().slice(-1)) yield handlerOf(envelope)
+  })
+  t.is(outcomeOf(cluster), 'unknown')
+})

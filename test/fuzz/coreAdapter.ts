@@ -1,0 +1,193 @@
+/**
+ * Exposes the core through the adapter protocol, with any options and at one of two granularities.
+ * With 'step', the adapter handles an input and then takes all automatic actions. With 'rule', it
+ * runs one rule per input.
+ */
+import { tryCatch } from 'fp-ts/lib/Either.js'
+import { isNone, none } from 'fp-ts/lib/Option.js'
+import type { AdapterProcess } from '../../src/fuzz/Client.ts'
+import { eventsIn } from '../../src/conform/StepReplay.ts'
+import { bind, kindOf } from '../../src/mapping/Correspondence.ts'
+import { type ActionName, type Rules, runRule } from '../../src/raft/Actions.ts'
+import { afterCrash, diskAfter, emptyDisk, initialServer, afterWrite } from '../../src/raft/Disk.ts'
+import type { Effect } from '../../src/raft/Effect.ts'
+import type { Event } from '../../src/raft/Event.ts'
+import type { Message } from '../../src/raft/Message.ts'
+import {
+  constantsOf,
+  type Constants,
+  type Disk,
+  type Server,
+  type OptionName,
+} from '../../src/raft/Server.ts'
+import { eventActions, step } from '../../src/raft/step.ts'
+import type { InitRequest } from '../../src/trace/Adapter.ts'
+import { sentIn, observedMessage, stateOf } from '../../src/trace/observe.ts'
+import { ACTIONS, isSend, type ObservedArguments } from '../../src/trace/RaftTrace.ts'
+
+export interface AdapterEvent {
+  readonly server: string
+  readonly action: ActionName
+  readonly args?: ObservedArguments
+  readonly message?: Message
+  readonly crash?: number
+  readonly meanwhile?: Message
+}
+
+type StepResult = { readonly server: Server; readonly effects: readonly Effect[] } | undefined
+
+const AUTOMATIC_ACTIONS = ACTIONS.filter((name) => kindOf(name) === 'internal' || isSend(name))
+
+/** Returns the event that makes `step` take the requested action with the fewest other actions. */
+const eventOf = ({ server, action, args = {}, message }: AdapterEvent): Event => {
+  if (message !== undefined) return { _tag: 'Receive', message }
+  const { j = '', v = '', c = 0, n = 0, newVoters = [] } = args
+  const sessions = { clientIds: [c], sequenceNums: [n] }
+  return (
+    eventsIn({ servers: [j], commands: [v], voterSets: [newVoters], ...sessions, maxLog: 0 })
+      .filter((event) => eventActions(server, event).some((label) => label.action === action))
+      .toSorted((a, b) => eventActions(server, a).length - eventActions(server, b).length)[0] ?? {
+      _tag: 'HeartbeatTimeout',
+    }
+  )
+}
+
+const byStep = (
+  constants: Constants,
+  server: Server,
+  request: AdapterEvent,
+  rules: Rules,
+): StepResult => {
+  if (request.action === 'Restart') return byRule(constants, server, request, rules)
+  const {
+    server: after,
+    effects,
+    labels,
+  } = step(constants, server, eventOf(request), undefined, rules)
+  return labels.length === 0 ? undefined : { server: after, effects }
+}
+
+const byRule = (
+  constants: Constants,
+  server: Server,
+  request: AdapterEvent,
+  rules: Rules,
+): StepResult => {
+  const { action, args, message } = request
+  const label = bind(action, { i: server.id, ...args, ...(message && { m: message }) })
+  const taken = label === undefined ? none : runRule(constants, server, label, rules)
+  return isNone(taken) ? undefined : taken.value
+}
+
+export interface CoreAdapterOptions {
+  readonly grain: 'step' | 'rule'
+  readonly rules?: Rules
+  /** The options to use. Defaults to the options that the `init` message requests. */
+  readonly options?: readonly OptionName[]
+  /** Actions that the adapter takes only on request, even at 'step' granularity. */
+  readonly waitsFor?: readonly ActionName[]
+  /**
+   * Injects a race. If a request includes a `meanwhile` message, the adapter handles that message
+   * first. It then handles the request with the rules that this function returns, given the
+   * server's stale state from before the message.
+   */
+  readonly interrupted?: (before: Server) => Rules
+  /** If set, each reply includes the last executed command. */
+  readonly executes?: true
+  /** Alters the server state that the adapter reports, without changing the actual state. */
+  readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
+}
+
+/** Returns a function that maps each request line to its reply line, like an adapter process. */
+export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => string) => {
+  const { grain, rules = {}, waitsFor = [], show = (state: object): object => state } = config
+  const does = grain === 'step' ? AUTOMATIC_ACTIONS.filter((name) => !waitsFor.includes(name)) : []
+  const waiting: Rules = Object.fromEntries(waitsFor.map((name) => [name, () => none]))
+  let constants = constantsOf([])
+  const cluster = new Map<string, Server>()
+  const disks = new Map<string, Disk>()
+  const begin = (): string => {
+    cluster.clear()
+    disks.clear()
+    const implementation = { name: 'the core', version: '1' }
+    return JSON.stringify({
+      ready: true,
+      implementation,
+      does,
+      can: ['crash', 'meanwhile'],
+      options: config.options,
+    })
+  }
+  const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
+  /**
+   * Runs one input. Returns the effects that took place, or undefined if no rule is
+   * enabled for the input.
+   */
+  const take = (request: AdapterEvent, by: Rules = rules): readonly Effect[] | undefined => {
+    const { server, action, crash } = request
+    const known = disks.get(server) ?? emptyDisk(constants)
+    const disk =
+      action === 'Restart'
+        ? afterCrash(known)
+        : action === 'CompleteWrite'
+          ? afterWrite(known)
+          : known
+    const { currentTerm, votedFor, log, snapshot } = disk
+    const before = {
+      ...serverOf(server),
+      ...(action === 'Restart' && { currentTerm, votedFor, log, snapshot }),
+    }
+    const taken =
+      grain === 'step' && !waitsFor.includes(action)
+        ? byStep(constants, before, request, { ...by, ...waiting })
+        : byRule(constants, before, request, by)
+    if (taken === undefined) return undefined
+    const effects =
+      crash === undefined
+        ? taken.effects
+        : taken.effects
+            .filter(({ _tag }) => ['Persist', 'Write', 'Send'].includes(_tag))
+            .slice(0, crash)
+    cluster.set(server, taken.server)
+    disks.set(server, diskAfter(disk, effects))
+    if (crash !== undefined) take({ server, action: 'Restart' })
+    return effects
+  }
+  const takeBoth = (request: AdapterEvent, message: Message): readonly Effect[] => {
+    const stale = config.interrupted?.(serverOf(request.server))
+    const first = take({ server: request.server, action: `Handle${message.type}`, message })
+    return [...(first ?? []), ...(take(request, { ...rules, ...stale }) ?? [])]
+  }
+  return (line) => {
+    const { init, event } = JSON.parse(line) as {
+      readonly init?: InitRequest
+      readonly event?: AdapterEvent
+    }
+    if (init !== undefined)
+      constants = constantsOf(init.servers, { ...init, options: config.options ?? init.options })
+    if (event === undefined) return begin()
+    const effects = event.meanwhile ? takeBoth(event, event.meanwhile) : take(event)
+    if (effects === undefined) return JSON.stringify({ refused: 'no rule is enabled' })
+    const server = serverOf(event.server)
+    const state = show(stateOf(constants, server), server)
+    return JSON.stringify({
+      state,
+      sent: sentIn(effects).map(observedMessage),
+      electionTimerReset: effects.some(({ _tag }) => _tag === 'ResetElectionTimer'),
+      ...(config.executes && { executed: server.machine.state }),
+    })
+  }
+}
+
+/** Wraps a synchronous adapter function as an `AdapterProcess`. An exception counts as a crash. */
+export const inMemoryAdapter = (respond: (line: string) => string): AdapterProcess => ({
+  request: (line) =>
+    Promise.resolve(
+      tryCatch(
+        () => respond(line),
+        (error) => ({ kind: 'crash', message: String(error) }) as const,
+      ),
+    ),
+  stderrTail: () => '',
+  close: () => Promise.resolve(),
+})

@@ -1,0 +1,124 @@
+import test from 'ava'
+import {
+  type GalleryFinding,
+  type GallerySubject,
+} from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
+import { faultyCores } from '../../mutants/faultyCores.ts'
+import { coreSubject, findingsOf } from './coreSubject.ts'
+
+const REJOINS = 'AnswerFromBeforeTheRemovalCounts'
+
+const outcomeOf = (finding: GalleryFinding): string =>
+  'why' in finding ? finding.why : finding.verdict
+
+const outcomesFor = async (subject: GallerySubject, ...names: string[]) =>
+  (
+    await findingsOf(
+      gallery.filter(({ name }) => names.includes(name)),
+      subject,
+    )
+  ).map(outcomeOf)
+
+const coreWithBug = (bug: string) => coreSubject(faultyCores.find(({ name }) => name === bug)?.core)
+
+for (const [how, subject] of Object.entries({
+  'with no extra options': coreSubject(),
+  'with no-ops, PreVote and CheckQuorum': coreSubject({}, ['LeaderNoOp', 'PreVote', 'CheckQuorum']),
+  'with sends on request only': coreSubject({
+    waitsFor: ['ApplyEntry', ...ACTIONS.filter(isSend)],
+  }),
+}))
+  test(`the core ${how} is not affected by any gallery bug`, async (t) => {
+    const open = (await findingsOf(gallery, subject)).filter(
+      (finding) =>
+        ![
+          'not affected',
+          'the test needs PreVote to be disabled, but the adapter enables it',
+        ].includes(outcomeOf(finding)),
+    )
+    t.deepEqual(
+      open.map(({ name, verdict }) => [name, verdict]),
+      [[REJOINS, 'not tested']],
+    )
+  })
+
+test('every bug injected into the core is detected by its own gallery run', async (t) => {
+  t.deepEqual(
+    [...new Set(faultyCores.map(({ bug }) => bug))],
+    gallery.map(({ name }) => name),
+  )
+  for (const { name, bug, core } of faultyCores)
+    t.deepEqual(await outcomesFor(coreSubject(core), bug), ['affected'], name)
+})
+
+test('a leader that resets the progress of a re-added server and ignores its old responses is not affected', async (t) => {
+  const { begin, ask } = coreWithBug(REJOINS)
+  let hasRejoined = false
+  const fixed: GallerySubject['ask'] = (input) => {
+    hasRejoined ||= input.action === 'AddServer'
+    return hasRejoined && input.received?.message.source === 's3'
+      ? Promise.resolve({ lost: 'old' })
+      : ask(input)
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: fixed }, REJOINS), ['not affected'])
+})
+
+test('a server that saves its vote only along with a new term is affected', async (t) => {
+  const { begin, ask } = coreSubject()
+  let saved: ObservedState = {}
+  const forgetful: GallerySubject['ask'] = async (input) => {
+    const response = await ask(input)
+    if (input.server !== 's2' || !('state' in response)) return response
+    if (response.state.currentTerm !== saved.currentTerm) saved = response.state
+    if (input.action !== 'Restart') return response
+    return { ...response, state: { ...response.state, votedFor: saved.votedFor ?? null } }
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: forgetful }, 'VoteForgottenAtRestart'), ['affected'])
+})
+
+test('a shared symptom is attributed to the more general bug, which comes first in the gallery', async (t) => {
+  t.deepEqual(
+    await outcomesFor(
+      coreWithBug('TwoVotesInOneTerm'),
+      'TwoVotesInOneTerm',
+      'VoteForgottenAtRestart',
+    ),
+    ['affected', 'masked by TwoVotesInOneTerm, which has the same symptom'],
+  )
+  for (const [k, { maskedBy = [] }] of gallery.entries())
+    for (const maskingBug of maskedBy)
+      t.true(
+        gallery.slice(0, k).some(({ name }) => name === maskingBug),
+        maskingBug,
+      )
+})
+
+test('a bug is not tested if the adapter omits a required field or automatic action', async (t) => {
+  const partial = coreSubject({
+    show: ({ role, log }) => ({ role, logTail: { from: 1, entries: log } }),
+  })
+  t.deepEqual(await outcomesFor(partial, 'CutsWhatMatches', 'MatchIndexGoesBack'), [
+    'not affected',
+    'the test needs matchIndex, but the adapter does not report it',
+  ])
+  t.deepEqual(await outcomesFor(coreSubject({ grain: 'rule' }), 'TermGoesBack'), [
+    'the test needs the implementation to take UpdateTerm automatically, but the adapter does not list it in "does"',
+  ])
+})
+
+for (const [type, why] of Object.entries({
+  RequestVoteRequest: 'the test needs s1 to be elected by s2 and s3, but it did not become leader',
+  PreVoteRequest: 'the test needs s1 to become a candidate, but it did not',
+  AppendEntriesRequest:
+    'the test needs s2 and s3 to catch up with s1, but replication did not finish',
+  InstallSnapshotRequest: 'the test needs one snapshot between s2 and s3, but none was sent',
+}))
+  test(`an implementation that ignores every ${type} is reported as not tested`, async (t) => {
+    const { begin, ask } = coreSubject({}, ['PreVote'])
+    const ignoring: GallerySubject['ask'] = (input) =>
+      input.action === `Handle${type}` ? Promise.resolve({ lost: 'deaf' }) : ask(input)
+    t.deepEqual(await outcomesFor({ begin, ask: ignoring }, 'SnapshotLowersTheTerm'), [why])
+  })

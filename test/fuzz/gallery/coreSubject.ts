@@ -1,0 +1,71 @@
+/** Connects the core, with or without injected bugs, to the bug gallery. */
+import type { OptionName } from '../../../src/raft/Server.ts'
+import {
+  type GalleryBug,
+  type GalleryFinding,
+  type GallerySubject,
+  testForBugs,
+} from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { abortRun } from '../../../src/fuzz/gallery/GalleryCluster.ts'
+import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
+import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
+import {
+  type AdapterEnvelope,
+  type EventResponse,
+  initText,
+  inputText,
+  type ReadyResponse,
+} from '../../../src/trace/Adapter.ts'
+import { coreAdapter, type CoreAdapterOptions } from '../coreAdapter.ts'
+
+/**
+ * Returns a gallery subject that runs the core in this process.
+ *
+ * @param always Options to enable in addition to those that a run requests.
+ */
+export const coreSubject = (
+  core: Partial<CoreAdapterOptions> = {},
+  always: readonly OptionName[] = [],
+): GallerySubject => {
+  const respond = coreAdapter({
+    grain: 'step',
+    waitsFor: ['ApplyEntry'],
+    executes: true,
+    show: (state, s) => ({ ...state, configuration: configurationUpTo(s, s.log.length) }),
+    ...core,
+  })
+  return {
+    begin: (cluster) => {
+      const options = [...new Set([...cluster.options, ...always])]
+      const refused = findOptionConflict(options)
+      return Promise.resolve(
+        refused === undefined
+          ? {
+              ...(JSON.parse(respond(initText({ ...cluster, options }))) as ReadyResponse),
+              options,
+            }
+          : { refused },
+      )
+    },
+    ask: (input) => {
+      try {
+        const { sent, ...rest } = JSON.parse(respond(inputText(input))) as {
+          sent?: AdapterEnvelope['message'][]
+        }
+        return Promise.resolve({
+          ...rest,
+          ...(sent && { sent: sent.map((message) => ({ message })) }),
+        } as EventResponse)
+      } catch (error) {
+        return abortRun(`the core threw an exception: ${String(error)}`)
+      }
+    },
+  }
+}
+
+/** Returns the findings of the given gallery tests. */
+export const findingsOf = async (bugs: readonly GalleryBug[], subject: GallerySubject) => {
+  const findings: GalleryFinding[] = []
+  for await (const finding of testForBugs(bugs, subject)) findings.push(finding)
+  return findings
+}

@@ -1,0 +1,32 @@
+/** Executes single runs of an adapter in memory. */
+import * as E from 'fp-ts/lib/Either.js'
+import { executeRun, type RunPlan, type RunResult } from '../../src/fuzz/AdapterRun.ts'
+import { createClient } from '../../src/fuzz/Client.ts'
+import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
+import { createSpecCache } from '../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import type { OptionName } from '../../src/raft/Server.ts'
+import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import { inMemoryAdapter } from './coreAdapter.ts'
+
+const specFor = createSpecCache(await raftSpecification())
+
+export const runOn = async (
+  respond: (line: string) => string,
+  plan: RunPlan,
+): Promise<RunResult> => {
+  const client = createClient(() => inMemoryAdapter(respond), {
+    initTimeout: 1,
+    responseTimeout: 1,
+  })
+  const run = await executeRun({ client, specFor, policy: {} }, plan)
+  if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
+  return run.right
+}
+
+/** Returns the plan that replays lines on three servers, without a recovery. */
+export const replayOf = (options: readonly OptionName[], lines: readonly TraceLine[]): RunPlan => ({
+  cluster: { servers: ['s1', 's2', 's3'], options },
+  schedule: recordedSchedule(lines),
+  mode: 'schedule',
+})

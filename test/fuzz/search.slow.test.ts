@@ -1,0 +1,81 @@
+/** Tests that the search finds bugs that need a particular kind of input or fault. */
+import test from 'ava'
+import type { RunResult } from '../../src/fuzz/AdapterRun.ts'
+import { failureName } from '../../src/fuzz/Failure.ts'
+import { searchPlans } from '../../src/fuzz/search/Plans.ts'
+import type { OptionName } from '../../src/raft/Server.ts'
+import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
+import { mutants } from '../mutants/mutants.ts'
+import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
+import { replayOf, runOn } from './runs.ts'
+
+const MAX_RUNS = 300
+
+/** Returns the first run that fails. */
+const search = async (
+  respond: (line: string) => string,
+  required: readonly OptionName[],
+  size: number,
+): Promise<RunResult> => {
+  const plans = searchPlans(1, { sizes: [size], features: new Map(), required }, new Map())
+  for (let k = 0; k < MAX_RUNS; k++) {
+    const run = await runOn(respond, { ...plans.next().value, mode: 'schedule' })
+    if (run.failure !== undefined) return run
+  }
+  throw new Error(`${MAX_RUNS} runs passed`)
+}
+
+for (const [name, options, size] of [
+  ['ServerRemovedDuringAChange', ['SingleServerChanges'], 3],
+  ['ReadsBeforeItsTermIsCommitted', ['ReadIndex'], 3],
+  ['CommandsDuringATransfer', ['LeadershipTransfer'], 3],
+  ['CommitsWhatTheLeaderHas', [], 3],
+  ['CandidateIgnoresTheLeader', [], 5],
+  ['SuccessCoversEntriesInFlight', ['ConflictHint', 'Pipelining'], 3],
+] as const)
+  test(`the search finds the mutant ${name}, and a replay repeats the run`, async (t) => {
+    const rules = mutants.find((mutant) => mutant.name === name)?.replaces ?? {}
+    const respond = coreAdapter({ grain: 'step', rules })
+    const run = await search(respond, options, size)
+    const { servers, initialVoters = servers } = run.header
+    const cluster = { servers, initialVoters, options }
+    const replay = await runOn(respond, { ...replayOf(options, run.lines), cluster })
+    t.deepEqual(replay.lines, run.lines)
+    t.deepEqual(replay.failure, run.failure)
+  })
+
+type Numbered = ObservedMessage & { readonly note?: number }
+
+/**
+ * Returns an adapter that numbers requests, as RedisLabs/raft does. A leader serves a read once a follower has
+ * echoed a number from after the read began. The bug is that a restart resets the numbers, and that the
+ * rejection of a request from an earlier term echoes its number too.
+ */
+const reusesRequestNumbers = () => {
+  const core = coreAdapter({ grain: 'step' })
+  const counters = new Map<string, { sent: number; echoed: number }>()
+  let reads = 0
+  return (line: string): string => {
+    const { event } = JSON.parse(line) as { event?: AdapterEvent & { message?: Numbered } }
+    const response = JSON.parse(core(line)) as { state?: ObservedState; sent?: Numbered[] }
+    if (event === undefined) counters.clear()
+    if (event === undefined || response.state === undefined) return JSON.stringify(response)
+    const { server, action, message, crash } = event
+    const own = counters.get(server) ?? { sent: 0, echoed: 0 }
+    counters.set(server, own)
+    if (action === 'HandleAppendEntriesResponse' && message?.term === response.state.currentTerm)
+      own.echoed = Math.max(own.echoed, message?.note ?? 0)
+    if (response.state.role !== 'Leader') own.echoed = 0
+    const begun = action === 'BeginReadRound' ? [String(++reads)] : []
+    const served = own.echoed > own.sent ? begun : []
+    const number = action === 'HandleAppendEntriesRequest' ? message?.note : ++own.sent
+    if (action === 'Restart' || crash !== undefined) counters.delete(server)
+    const sent = response.sent?.map((each) => ({ ...each, note: number }))
+    return JSON.stringify({ ...response, sent, reads: { begun, served } })
+  }
+}
+
+test("the search holds a request across its sender's restart and reelection, and then reads at the deposed leader", async (t) => {
+  const run = await search(reusesRequestNumbers(), ['LeaderNoOp', 'ReadIndex'], 3)
+  t.is(run.failure && failureName(run.failure), 'ReadFreshness')
+})
