@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
-import { licensesIn } from './build/licenses.ts'
+import { licensesIn } from './build/Licenses.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 
 const DIRECTORY = 'build/binary'
@@ -52,8 +52,8 @@ const bundle = async (): Promise<Metafile> => {
     format: 'cjs',
     logLevel: 'warning',
     alias: {
-      'node:fs/promises': './build/scripts/binary/ownFiles.js',
-      tinypool: './build/scripts/binary/oneThread.js',
+      'node:fs/promises': './build/scripts/binary/OwnFiles.js',
+      tinypool: './build/scripts/binary/OneThread.js',
     },
     define: { 'import.meta.url': 'moduleUrl', 'import.meta.resolve': 'packageUrl' },
     banner: {

@@ -7,7 +7,7 @@ import { delimiter, join, resolve } from 'node:path'
 import { expandPage, runBlockCommands } from './pages/Page.ts'
 import type { ShellResult, PageSources } from './pages/Page.ts'
 import { COLUMNS, optionSetsOf, pairsIn } from './pages/Pair.ts'
-import { type RaftVersion, raftWith } from './generate/basic.ts'
+import { type RaftVersion, raftWith } from './generate/Basic.ts'
 import { run } from './running/Process.ts'
 
 /** Returns the paths of the Markdown files in the repository root and in docs, except docs/site. */

@@ -17,7 +17,7 @@ import {
 import { dataOf, initialMachine } from '../src/raft/StateMachine.ts'
 import { step } from '../src/raft/step.ts'
 import { narrate } from '../docs/site/scenario/narrate.ts'
-import { sentIn } from '../src/trace/observe.ts'
+import { sentIn } from '../src/trace/Observe.ts'
 
 const servers = ['s1', 's2', 's3', 's4', 's5']
 const constants = constantsOf(servers, {

@@ -5,7 +5,7 @@
 import process from 'node:process'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { compareModels, uncoveredActions } from '../src/cli/conform/conform.ts'
+import { compareModels, uncoveredActions } from '../src/cli/conform/Conform.ts'
 import type { Io } from '../src/cli/io/Io.ts'
 import { nodeIo } from '../src/cli/io/nodeIo.ts'
 import { showProblem } from '../src/cli/Problem.ts'

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { writeBatches } from './batches/writeBatches.ts'
-import { coverageEnvironment, isCovered } from './coverage.ts'
+import { coverageEnvironment, isCovered } from './Coverage.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 

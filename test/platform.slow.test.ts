@@ -10,9 +10,9 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { spawnAdapter } from '../src/cli/io/adapterProcess.ts'
+import { spawnAdapter } from '../src/cli/io/AdapterProcess.ts'
 import { createJournal, openJournal, repairJournal } from '../src/node/Node.ts'
-import { scratchDirectory } from './node/helpers.ts'
+import { scratchDirectory } from './node/Helpers.ts'
 
 /** Runs the command-line program, and rejects unless it exits with 0. */
 const run = (...args: readonly string[]) =>

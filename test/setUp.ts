@@ -1,6 +1,6 @@
 /** Runs before each test file, so that tests use the program's V8 flags. */
 import { setFlagsFromString } from 'node:v8'
-import { setV8Flags } from '../src/cli/v8Flags.ts'
+import { setV8Flags } from '../src/cli/V8Flags.ts'
 
 setV8Flags()
 // The tests keep every core busy, so the optimizing compiler competes with them. Optimize only

@@ -3,9 +3,9 @@ import { getAsset } from 'node:sea'
 import { isMainThread } from 'node:worker_threads'
 import type { Io } from '../../src/cli/io/Io.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
-import { workerStarter } from '../../src/cli/io/workerThread.ts'
+import { workerStarter } from '../../src/cli/io/WorkerThread.ts'
 import { main, workerMain } from '../../src/cli/program.ts'
-import { setV8Flags } from '../../src/cli/v8Flags.ts'
+import { setV8Flags } from '../../src/cli/V8Flags.ts'
 
 const io: Io = {
   ...nodeIo(),

@@ -6,8 +6,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
-import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/bundled.ts'
-import { licensesIn } from './licenses.ts'
+import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/Bundled.ts'
+import { licensesIn } from './Licenses.ts'
 
 const outfile = fileURLToPath(BUNDLE)
 const directory = dirname(outfile)

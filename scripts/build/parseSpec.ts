@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { parseModule } from '../../src/tla/Embedding.ts'
 
 const PACKAGE = 'node_modules/@tlaplus/tree-sitter-tlaplus'

@@ -2,7 +2,7 @@
  * Generates random behaviors of Ongaro's raft.tla. Neither the core nor its specification takes
  * part, so the behaviors are independent of both.
  */
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import type { ServerId } from '../../src/raft/Server.ts'
 import { newRng, type Rng } from '../../src/sim/Rng.ts'
 import type { CompiledSpec, Value } from '../../src/tla/Tla.ts'

@@ -9,9 +9,9 @@ import { invariantViolated } from '../../src/raft/Invariant.ts'
 import { lastTerm } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Server, type ServerId } from '../../src/raft/Server.ts'
-import { sentIn, observedMessage } from '../../src/trace/observe.ts'
+import { sentIn, observedMessage } from '../../src/trace/Observe.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../src/trace/RaftTrace.ts'
-import { headerText, lineText } from '../../src/trace/write.ts'
+import { headerText, lineText } from '../../src/trace/Write.ts'
 
 export interface ToyCluster {
   /** Takes the given actions on one server and logs them as a single trace line. */

@@ -1,7 +1,7 @@
 /** Generates the golden traces from the specification. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { compileSpecification, loadSpecification } from '../../src/tla/Embedding.ts'
 import { goldenTraces } from './GoldenTraces.ts'
 

@@ -18,7 +18,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
-import type { RaftVersion } from '../generate/basic.ts'
+import type { RaftVersion } from '../generate/Basic.ts'
 import { diffLines } from './Diff.ts'
 import { narrowTla, narrowTypeScript } from './Narrow.ts'
 import { extractRegion, fenced } from './Region.ts'

@@ -11,9 +11,9 @@ import {
   specializedFileOf,
   type SpecializedRaft,
 } from '../../docs/site/worker/SpecializedRaft.ts'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { parseModule } from '../../src/tla/Embedding.ts'
-import { raftWith } from '../generate/basic.ts'
+import { raftWith } from '../generate/Basic.ts'
 import { COLUMNS } from '../pages/Pair.ts'
 
 const OUTPUT = 'build/specialized'

@@ -4,7 +4,7 @@
 import { type ClosedForm, flag, type Form, name, text } from '../../src/trace/Codec.ts'
 import { Natural, ObservedMessage, ObservedState, ServerId } from '../../src/trace/Observed.ts'
 import { ACTIONS, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { schemaDocument } from '../generate/schema.ts'
+import { schemaDocument } from '../generate/Schema.ts'
 import { variables } from '../../src/trace/Variables.ts'
 import { CAPABILITIES } from './Capabilities.ts'
 import { VECTOR_OPTIONS } from './Step.ts'

@@ -15,7 +15,7 @@ import { diskOf } from '../../src/raft/Disk.ts'
 import { commonPrefixLength, entryAt } from '../../src/raft/Log.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import type { Value } from '../../src/tla/Tla.ts'
-import { variablesOf } from '../../src/trace/observe.ts'
+import { variablesOf } from '../../src/trace/Observe.ts'
 import { type ConditionMutation, withMutations } from './Conditions.ts'
 import type { ActionExecutor, StepAttempt, Setting } from './Step.ts'
 

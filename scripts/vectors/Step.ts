@@ -11,7 +11,7 @@ import type { Entry } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { type Constants, constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
 import { internalActions } from '../../src/raft/step.ts'
-import { sentIn } from '../../src/trace/observe.ts'
+import { sentIn } from '../../src/trace/Observe.ts'
 import { isSend, OPTIONS } from '../../src/trace/RaftTrace.ts'
 
 /**

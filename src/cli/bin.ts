@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The entry point of the command-line tool. Importing this module runs the program. */
-import { loadBundle, type Program } from './bundled.ts'
-import { setV8Flags } from './v8Flags.ts'
+import { loadBundle, type Program } from './Bundled.ts'
+import { setV8Flags } from './V8Flags.ts'
 
 const args = process.argv.slice(2)
 

@@ -1,5 +1,5 @@
 /** The entry point of the worker threads of `check`. */
-import { loadBundle } from './bundled.ts'
+import { loadBundle } from './Bundled.ts'
 
 const { workerMain, nodeIo } = loadBundle()
 await workerMain(nodeIo())

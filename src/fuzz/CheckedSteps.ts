@@ -9,7 +9,7 @@ import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
 import { isVoter, membersOf } from '../raft/Configuration.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
-import { createTolerantMonitor } from '../check/runs/tolerantMonitor.ts'
+import { createTolerantMonitor } from '../check/runs/TolerantMonitor.ts'
 import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type {

@@ -7,7 +7,7 @@ import { constantsOf, type Constants, type ServerId } from '../raft/Server.ts'
 import type { Interner, SetValue } from '../tla/Embedding.ts'
 import type { ConfigValue, Specification, Value } from '../tla/Tla.ts'
 import type { Bijection } from './Bijection.ts'
-import { setItemsOf, textOf } from './readValue.ts'
+import { setItemsOf, textOf } from './ReadValue.ts'
 
 /** Converters for server IDs and commands, and the specification's Nil value. */
 export interface Names {

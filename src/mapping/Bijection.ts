@@ -1,7 +1,7 @@
 /** Combinators for one-to-one conversions between the core's values and TLA+ values. */
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
-import { booleanOf, elementsOf, mappingOf, numberOf, textOf } from './readValue.ts'
+import { booleanOf, elementsOf, mappingOf, numberOf, textOf } from './ReadValue.ts'
 
 /**
  * `alpha` (abstraction) converts a core value to a TLA+ value, and `gamma` (concretization)

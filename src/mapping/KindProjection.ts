@@ -36,7 +36,7 @@ import {
   recordOf,
   sequenceOf,
 } from './Bijection.ts'
-import { fieldOf, mappingOf, numberMappingOf, numberOf, textOf } from './readValue.ts'
+import { fieldOf, mappingOf, numberMappingOf, numberOf, textOf } from './ReadValue.ts'
 
 const entryProjection = (
   { nil, command }: Names,

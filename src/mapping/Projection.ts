@@ -12,12 +12,12 @@ import { appendAll, startAfter, toEntries } from '../raft/Log.ts'
 import type { Constants, Role, Server, ServerId } from '../raft/Server.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
-import { variablesOf } from '../trace/observe.ts'
+import { variablesOf } from '../trace/Observe.ts'
 import { type RoleTag, roleVariables, type Variables, variables } from '../trace/Variables.ts'
 import type { Atoms } from './Atoms.ts'
 import { alphaEach, type Bijection, gammaEach, sequenceOf } from './Bijection.ts'
 import { type KindProjection, kindProjection, messageProjection } from './KindProjection.ts'
-import { mappingOf, numberOf } from './readValue.ts'
+import { mappingOf, numberOf } from './ReadValue.ts'
 
 /**
  * One value per server variable. The keys come from the core's types, so a field added to the core

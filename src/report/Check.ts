@@ -2,7 +2,7 @@
 import type { LineExplanation } from '../check/LineExplanation.ts'
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
-import { locate } from '../check/runs/perServerRun.ts'
+import { locate } from '../check/runs/PerServerRun.ts'
 import { isWaived } from '../check/Verdict.ts'
 import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'

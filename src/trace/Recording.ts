@@ -3,5 +3,5 @@
  * `check`. Write each returned object as one line of JSON: the header first, and then the lines for
  * each restart and for each step that took at least one action.
  */
-export { headerWith, lineOf, restartLine, stepLines } from './observe.ts'
-export type { LoggedStep } from './observe.ts'
+export { headerWith, lineOf, restartLine, stepLines } from './Observe.ts'
+export type { LoggedStep } from './Observe.ts'

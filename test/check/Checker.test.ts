@@ -4,7 +4,7 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
-import { checkLines, deviationsOf } from './testTraces.ts'
+import { checkLines, deviationsOf } from './TestTraces.ts'
 
 test('commitIndex may decrease on a restart but not on other lines', async (t) => {
   const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }

@@ -5,7 +5,7 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { createRecentHistory, type ExplainedHistory } from '../../src/check/RecentHistory.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checkedRunOf } from './testTraces.ts'
+import { checkedRunOf } from './TestTraces.ts'
 
 const servers = ['s1', 's2', 's3']
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers }

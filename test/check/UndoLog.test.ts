@@ -7,14 +7,14 @@ import { showView } from '../../src/check/reasons/Divergence.ts'
 import { defaultLimits } from '../../src/check/state/CheckerState.ts'
 import { createUndoLog, type UndoMark } from '../../src/check/UndoLog.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { membershipRun } from './partialRuns.ts'
+import { membershipRun } from './PartialRuns.ts'
 import {
   checkLines,
   corrupted,
   deviationsOf,
   type InMemoryTrace,
   validTrace,
-} from './testTraces.ts'
+} from './TestTraces.ts'
 
 test('rolling back undoes recorded changes in reverse order, and only once', (t) => {
   const undo = createUndoLog()

@@ -5,7 +5,7 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checkLines, deviationsOf, firstFinding } from './testTraces.ts'
+import { checkLines, deviationsOf, firstFinding } from './TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

@@ -3,7 +3,7 @@ import test from 'ava'
 import { checkCorruptions, showMissed } from '../long/corruptions/main.ts'
 import { partiallyLogged } from '../long/corruptions/Missed.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker, validTrace } from './testTraces.ts'
+import { createTraceChecker, validTrace } from './TestTraces.ts'
 import { corruptions } from './corruptions.ts'
 
 const { full, partial } = await checkCorruptions()

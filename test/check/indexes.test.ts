@@ -6,7 +6,7 @@ import test from 'ava'
 import type { ObservedConfiguration } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker } from './TestTraces.ts'
 
 const check = createTraceChecker(await raftSpecification())
 

@@ -11,7 +11,7 @@ import { loadInitialStates } from '../../src/check/state/InitialStates.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checkedRunOf, firstFinding, validTrace } from './testTraces.ts'
+import { checkedRunOf, firstFinding, validTrace } from './TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { clusters, createTraceChecker, unexplainedLine } from './testTraces.ts'
+import { clusters, createTraceChecker, unexplainedLine } from './TestTraces.ts'
 import { randomRun } from './randomRun.ts'
 
 test('random runs with membership changes conform', async (t) => {

@@ -9,7 +9,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker, type InMemoryTrace } from './testTraces.ts'
+import { createTraceChecker, type InMemoryTrace } from './TestTraces.ts'
 
 const OPTIONS: readonly (readonly string[])[] = [
   [],

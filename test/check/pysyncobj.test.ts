@@ -1,7 +1,7 @@
 /** Bugs in released versions of PySyncObj, in saved traces. */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
-import { checkedRunOf, failuresOf, findingsOf } from './testTraces.ts'
+import { checkedRunOf, failuresOf, findingsOf } from './TestTraces.ts'
 
 const findingsIn = async (name: string) => {
   const run = await checkedRunOf(readFileSync(`traces/libraries/pysyncobj-${name}.ndjson`, 'utf8'))

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { checkedRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'

@@ -15,7 +15,7 @@ import {
 } from '../../src/raft/Server.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { type Node, restartNode, startNode, stepNode } from '../../docs/site/scenario/Node.ts'
-import { lineOf, restartLine } from '../../src/trace/observe.ts'
+import { lineOf, restartLine } from '../../src/trace/Observe.ts'
 import { FORMAT, VERSION, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { deepFreeze } from '../raft/deepFreeze.ts'
 

@@ -6,7 +6,7 @@ import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker } from './TestTraces.ts'
 
 const byRounds = ['ReadIndex', 'LeaderNoOp']
 const byLeases = ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeadershipTransfer', 'LeaderNoOp']

@@ -4,7 +4,7 @@ import test from 'ava'
 import { runScenario } from '../../docs/site/scenario/Scenario.ts'
 import { lastOf } from '../../docs/site/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker } from './TestTraces.ts'
 
 const traces = new URL('../../../traces/', import.meta.url)
 

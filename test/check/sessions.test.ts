@@ -3,7 +3,7 @@ import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { randomRun } from './randomRun.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker } from './TestTraces.ts'
 
 interface Logged {
   readonly header: TraceHeader

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker } from './TestTraces.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },

@@ -5,7 +5,7 @@ import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { createTraceChecker, validTrace } from './testTraces.ts'
+import { createTraceChecker, validTrace } from './TestTraces.ts'
 
 const envelopeOnly = ({ message, state: _, sent: __, ...line }: TraceLine): TraceLine => {
   if (message === undefined || !('type' in message)) return line

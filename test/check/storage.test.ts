@@ -6,7 +6,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker, unexplainedLine } from './testTraces.ts'
+import { createTraceChecker, unexplainedLine } from './TestTraces.ts'
 
 const simulated = (seed: number) => {
   const config: SimulationConfig = {

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
-import { TEST_TIMEOUT_MS } from '../timeout.ts'
+import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 
 const program = fileURLToPath(new URL('../../src/cli/bin.js', import.meta.url))
 

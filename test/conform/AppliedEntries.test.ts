@@ -6,7 +6,7 @@ import { entryAt, type Entry, fromEntries } from '../../src/raft/Log.ts'
 import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import type { ClientResponse } from '../../src/raft/StateMachine.ts'
 import { applicationMutants } from '../mutants/Application.ts'
-import { makeModels, killByConform } from '../mutants/kill.ts'
+import { makeModels, killByConform } from '../mutants/Kill.ts'
 
 const log = fromEntries([
   { term: 1, value: 'x' },

@@ -2,7 +2,7 @@ import test from 'ava'
 import { makeBags, NO_CHANGE } from '../../src/conform/Bags.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { makeValueIds, show } from '../../src/tla/Embedding.ts'
-import { projected } from '../mapping/smallModel.ts'
+import { projected } from '../mapping/SmallModel.ts'
 
 const vote = (source: string): Message => ({
   type: 'RequestVoteResponse',

@@ -16,7 +16,7 @@ import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { runRule } from '../../src/raft/Actions.ts'
 import type { RunMoment } from '../../docs/site/scenario/Run.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { LESSONS } from './sections.ts'
+import { LESSONS } from './Sections.ts'
 
 const lessons = [...new Set(Object.values(LESSONS))].map((page) => readFileSync(page, 'utf8'))
 const blocks = lessons.flatMap(actionBlocks)

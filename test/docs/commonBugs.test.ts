@@ -3,8 +3,8 @@ import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { anchorOf } from '../../scripts/site/Links.ts'
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
-import { specMutants } from '../mutants/spec.ts'
-import { catalog, fieldOf } from './bugCatalog.ts'
+import { specMutants } from '../mutants/Spec.ts'
+import { catalog, fieldOf } from './BugCatalog.ts'
 import { testTitles } from './testTitles.ts'
 
 test('the page gives the rule that prevents each bug', (t) => {

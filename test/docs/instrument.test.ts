@@ -14,7 +14,7 @@ import {
   receive,
   type TraceLines,
   voteRequest,
-} from '../check/principles/traceLines.ts'
+} from '../check/principles/TraceLines.ts'
 
 const QUICK_START = readFileSync('docs/check/quick-start.md', 'utf8')
 const GUIDE = readFileSync('docs/check/instrument.md', 'utf8')

@@ -5,10 +5,10 @@ import { narrowTla } from '../../scripts/pages/Narrow.ts'
 import { commandsNotRun, expandPage, shownRegions } from '../../scripts/pages/Page.ts'
 import { actionOf, COLUMNS, optionSetsOf, pairsIn } from '../../scripts/pages/Pair.ts'
 import { extractRegion } from '../../scripts/pages/Region.ts'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { pages, loadSources } from '../../scripts/pages.ts'
-import { stepsOfBoth, syntaxOf } from './excerpts.ts'
+import { stepsOfBoth, syntaxOf } from './Excerpts.ts'
 
 const sources = await loadSources(pages())
 

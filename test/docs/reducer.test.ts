@@ -11,7 +11,7 @@ import { defaultPolicy } from '../../src/raft/Policy.ts'
 import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import { seeded, xoshiro128 } from '../../src/sim/Random.ts'
-import { toFullEffect, toFullMessage, toFullServer } from './fullCore.ts'
+import { toFullEffect, toFullMessage, toFullServer } from './FullCore.ts'
 
 const STEPS_PER_SERVER = 150
 const SEEDS = [1, 2]

@@ -24,7 +24,7 @@ import {
   send,
   type TraceLines,
   vote,
-} from '../check/principles/traceLines.ts'
+} from '../check/principles/TraceLines.ts'
 import { inMemoryAdapter } from './coreAdapter.ts'
 
 const specFor = createSpecCache(await raftSpecification())

@@ -3,7 +3,7 @@ import { failureName } from '../../src/fuzz/Failure.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
-import { replayOf, runOn } from './runs.ts'
+import { replayOf, runOn } from './Runs.ts'
 
 const core = () => coreAdapter({ grain: 'step' })
 

@@ -22,7 +22,7 @@ import {
 } from '../../src/raft/Server.ts'
 import { eventActions, step } from '../../src/raft/step.ts'
 import type { InitRequest } from '../../src/trace/Adapter.ts'
-import { sentIn, observedMessage, stateOf } from '../../src/trace/observe.ts'
+import { sentIn, observedMessage, stateOf } from '../../src/trace/Observe.ts'
 import { ACTIONS, isSend, type ObservedArguments } from '../../src/trace/RaftTrace.ts'
 
 export interface AdapterEvent {

@@ -7,7 +7,7 @@ import type { OptionName } from '../../src/raft/Server.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { mutants } from '../mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
-import { replayOf, runOn } from './runs.ts'
+import { replayOf, runOn } from './Runs.ts'
 
 const MAX_RUNS = 300
 

@@ -12,7 +12,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Server, type ServerId } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import type { AdapterInput, InitRequest } from '../../src/trace/Adapter.ts'
-import { observedMessage, sentIn, stateOf } from '../../src/trace/observe.ts'
+import { observedMessage, sentIn, stateOf } from '../../src/trace/Observe.ts'
 
 /** Returns a cluster that takes one rule per input. `rules` replace the correct ones. */
 export const uncheckedCore = (cluster: InitRequest, rules: Rules = {}) => {

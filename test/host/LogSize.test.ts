@@ -1,7 +1,7 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { toEntries } from '../../src/raft/Log.ts'
-import { appendRequest } from '../raft/fixtures.ts'
+import { appendRequest } from '../raft/Fixtures.ts'
 import {
   executed,
   put,

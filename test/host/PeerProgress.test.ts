@@ -3,7 +3,7 @@ import test from 'ava'
 import { defaultTuning } from '../../src/host/Host.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { OptionName } from '../../src/raft/Server.ts'
-import { appendResponse } from '../raft/fixtures.ts'
+import { appendResponse } from '../raft/Fixtures.ts'
 import { put, sentIn, withLeader } from './virtualCluster.ts'
 
 /** Describes each request as "prevLogIndex+entries". */

@@ -11,7 +11,7 @@ import {
   appendResponse,
   entries,
   fromPlain,
-} from '../raft/fixtures.ts'
+} from '../raft/Fixtures.ts'
 
 const implausibility = flow(findImplausibility, O.toUndefined)
 const lostEntries = flow(findLostEntries, O.toUndefined)

@@ -1,7 +1,7 @@
 /** Pins the result of every saved trace of a released library. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { checkedRunOf } from '../check/testTraces.ts'
+import { checkedRunOf } from '../check/TestTraces.ts'
 
 const DIRECTORY = 'traces/libraries'
 

@@ -2,7 +2,7 @@ import test from 'ava'
 import { atomsOf, numberConstant } from '../../src/mapping/Atoms.ts'
 import { createInterner } from '../../src/tla/Embedding.ts'
 import type { ConfigValue } from '../../src/tla/Tla.ts'
-import { constantsOnly, projected } from './smallModel.ts'
+import { constantsOnly, projected } from './SmallModel.ts'
 
 const text = (value: string): ConfigValue => ({ kind: 'String', value })
 const model = (name: string): ConfigValue => ({ kind: 'ModelValue', name })

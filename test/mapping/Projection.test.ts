@@ -2,13 +2,13 @@ import test from 'ava'
 import fc from 'fast-check'
 import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
-import { mappingOf } from '../../src/mapping/readValue.ts'
+import { mappingOf } from '../../src/mapping/ReadValue.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import { show } from '../../src/tla/Embedding.ts'
-import { projected } from './smallModel.ts'
-import { cluster, message, server } from './clusters.ts'
+import { projected } from './SmallModel.ts'
+import { cluster, message, server } from './Clusters.ts'
 
 /** Serializes a value as JSON with sorted keys. */
 const canonical = (value: unknown): string =>

@@ -7,9 +7,9 @@ import type { Effect } from '../../src/raft/Effect.ts'
 import { entryAt } from '../../src/raft/Log.ts'
 import type { NoParameters, Rule } from '../../src/raft/Rule.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { withEffects } from './patch.ts'
+import { withEffects } from './Patch.ts'
 
 type Applied = Effect & { readonly _tag: 'Apply' }
 

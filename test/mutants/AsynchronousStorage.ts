@@ -8,9 +8,9 @@ import { Restart } from '../../src/raft/Restart.ts'
 import type { Received, Rule } from '../../src/raft/Rule.ts'
 import type { Index, Server } from '../../src/raft/Server.ts'
 import { durableUpTo } from '../../src/raft/Storage.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withAlteredState, mapMessages } from './patch.ts'
+import { mapStep, withAlteredState, mapMessages } from './Patch.ts'
 
 const section = 'D 10.2'
 const options = { AsynchronousStorage: true }

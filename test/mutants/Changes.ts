@@ -17,7 +17,7 @@ import type { Rule } from '../../src/raft/Rule.ts'
 import type { Constants, Server, ServerId } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { AddServer, RemoveServer } from '../../src/raft/SingleServerChanges.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import {
   mapStep,
@@ -26,7 +26,7 @@ import {
   onlyIf,
   withEffects,
   withoutPersist,
-} from './patch.ts'
+} from './Patch.ts'
 
 type OfServer = Rule<{ readonly j: ServerId }>
 type Change = (configuration: Configuration, j: ServerId) => Configuration

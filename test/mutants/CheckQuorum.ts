@@ -6,9 +6,9 @@ import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import type { Received } from '../../src/raft/Rule.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withOptions, mapArgument, withRole } from './patch.ts'
+import { mapStep, withOptions, mapArgument, withRole } from './Patch.ts'
 
 const options = { CheckQuorum: true }
 

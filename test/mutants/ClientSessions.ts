@@ -21,9 +21,9 @@ import {
   type AppliedState,
   type Session,
 } from '../../src/raft/StateMachine.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withEffects } from './patch.ts'
+import { mapStep, withEffects } from './Patch.ts'
 
 /** Returns an ApplyEntry rule that uses `machineAfter` to compute the result of each entry. */
 const applyEntriesWith =

@@ -8,9 +8,9 @@ import { type Rule, taken } from '../../src/raft/Rule.ts'
 import { type Constants, type Leader, ofPeer, peersOf, type Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { isHalf, onlyIf } from './patch.ts'
+import { isHalf, onlyIf } from './Patch.ts'
 
 type Advance = Pick<Arguments, 'N'>
 

@@ -15,7 +15,7 @@ import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.
 import type { Leader, Server, Snapshot } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { initialMachine } from '../../src/raft/StateMachine.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import {
   mapStep,
@@ -25,7 +25,7 @@ import {
   withEffects,
   withoutPersist,
   withRole,
-} from './patch.ts'
+} from './Patch.ts'
 
 const compaction = { Compaction: true }
 

@@ -28,10 +28,10 @@ import {
 import { BeginReadRound } from '../../src/raft/ReadIndex.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import { overrideRequest } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapArgument, mapMessages, mapStep, withEffects, withOptions, withRole } from './patch.ts'
+import { mapArgument, mapMessages, mapStep, withEffects, withOptions, withRole } from './Patch.ts'
 
 const replication: readonly Mutant[] = [
   defineMutant({

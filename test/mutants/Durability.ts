@@ -13,10 +13,10 @@ import {
 import { ClientRequest, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, persistSeparately, persistLast, withEffects, withoutPersist } from './patch.ts'
+import { mapStep, persistSeparately, persistLast, withEffects, withoutPersist } from './Patch.ts'
 
 const breaks = 'durability' as const
 

@@ -17,9 +17,9 @@ import {
   type ServerId,
 } from '../../src/raft/Server.ts'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, isHalf, mapArgument, onlyIf, withRole } from './patch.ts'
+import { mapStep, isHalf, mapArgument, onlyIf, withRole } from './Patch.ts'
 
 /** Returns a RequestVote handler that overrides the candidate's lastLogIndex or lastLogTerm. */
 const overrideRequest = (

@@ -11,9 +11,9 @@ import { ClientRequest } from '../../src/raft/LogReplication.ts'
 import { BecomePreCandidate } from '../../src/raft/PreVote.ts'
 import { type Rule, taken } from '../../src/raft/Rule.ts'
 import { follower, type Leader, type Server } from '../../src/raft/Server.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, mapArgument, withAlteredState, mapMessages, withRole } from './patch.ts'
+import { mapStep, mapArgument, withAlteredState, mapMessages, withRole } from './Patch.ts'
 
 const section = 'D 3.10'
 const options = { LeadershipTransfer: true }

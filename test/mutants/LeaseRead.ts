@@ -7,9 +7,9 @@ import { BeginReadRound } from '../../src/raft/ReadIndex.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import { follower, type Leader, type LeaseWindow, type Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withOptions, withAlteredState, withRole } from './patch.ts'
+import { mapStep, withOptions, withAlteredState, withRole } from './Patch.ts'
 
 const section = 'D 6.4'
 const options = { ReadIndex: true, LeaseRead: true, CheckQuorum: true }

@@ -11,7 +11,7 @@ import type { Server } from '../../src/raft/Server.ts'
 import { persist } from '../../src/raft/Effect.ts'
 import { isSome } from 'fp-ts/lib/Option.js'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import {
   accepts,
@@ -21,7 +21,7 @@ import {
   mapMessages,
   withEntries,
   withRole,
-} from './patch.ts'
+} from './Patch.ts'
 
 /** Returns an AppendEntries handler that applies `change` to each step that accepts a request. */
 export const mapAccepted = (

@@ -16,10 +16,10 @@ import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.
 import { type Constants, follower, type Server, type ServerId } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { advanceIf, isFromCurrentTerm, replicas } from './Commitment.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import { electedIf } from './LeaderElection.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withAlteredState, mapMessages, withOptions, withRole } from './patch.ts'
+import { mapStep, withAlteredState, mapMessages, withOptions, withRole } from './Patch.ts'
 
 const JointConsensus = { JointConsensus: true }
 const CatchUp = { JointConsensus: true, CatchUp: true }

@@ -1,9 +1,9 @@
 /** Mutants of pipelining (dissertation §10.2.2). */
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
 import { type Index, ofPeer, type Server } from '../../src/raft/Server.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withOptions, withRole } from './patch.ts'
+import { mapStep, withOptions, withRole } from './Patch.ts'
 import { overrideProgress } from './Progress.ts'
 
 const pipelining = { section: 'D 10.2', options: { ConflictHint: true, Pipelining: true } } as const

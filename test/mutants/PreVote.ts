@@ -12,7 +12,7 @@ import {
 import type { Received, Rule, Step } from '../../src/raft/Rule.ts'
 import { follower, type Role, type Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import {
   accepts,
@@ -23,7 +23,7 @@ import {
   mapMessages,
   adoptTerm,
   withRole,
-} from './patch.ts'
+} from './Patch.ts'
 
 const section = 'D 9.6'
 const options = { PreVote: true }

@@ -3,9 +3,9 @@ import { HandleAppendEntriesResponse } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesResponse } from '../../src/raft/Message.ts'
 import type { Received, Rule } from '../../src/raft/Rule.ts'
 import { type Index, type Leader, ofPeer, type Server } from '../../src/raft/Server.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, mapArgument, withRole } from './patch.ts'
+import { mapStep, mapArgument, withRole } from './Patch.ts'
 
 interface Progress {
   readonly nextIndex: Index

@@ -12,9 +12,9 @@ import type { AppendEntriesResponse } from '../../src/raft/Message.ts'
 import { BeginReadRound, ServeRead } from '../../src/raft/ReadIndex.ts'
 import { type Received, type Rule, taken } from '../../src/raft/Rule.ts'
 import type { Leader, Server } from '../../src/raft/Server.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, isHalf, mapMessages, withEffects } from './patch.ts'
+import { mapStep, isHalf, mapMessages, withEffects } from './Patch.ts'
 
 const section = 'D 6.4'
 const options = { ReadIndex: true }

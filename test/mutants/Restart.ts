@@ -2,9 +2,9 @@
 import { diskOf, initialServer, recover } from '../../src/raft/Disk.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import { taken } from '../../src/raft/Rule.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withRole } from './patch.ts'
+import { mapStep, withRole } from './Patch.ts'
 
 export const restartMutants: readonly Mutant[] = [
   defineMutant({

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { replaceOnce } from '../oracles/Variant.ts'
-import type { MutantResult } from './kill.ts'
+import type { MutantResult } from './Kill.ts'
 
 export interface SourceMutant {
   readonly name: string

@@ -4,9 +4,9 @@ import { persist } from '../../src/raft/Effect.ts'
 import { taken } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, onlyIf, withoutPersist, withRole } from './patch.ts'
+import { mapStep, onlyIf, withoutPersist, withRole } from './Patch.ts'
 
 export const termMutants: readonly Mutant[] = [
   defineMutant({

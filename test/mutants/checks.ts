@@ -16,10 +16,10 @@ import {
   killByConform,
   killByExplore,
   killByLiveness,
-} from './kill.ts'
+} from './Kill.ts'
 import { noRequirements } from './Mutant.ts'
 import { mutants } from './mutants.ts'
-import { specMutants } from './spec.ts'
+import { specMutants } from './Spec.ts'
 
 export interface Check {
   readonly mutant: string

@@ -14,7 +14,7 @@ import type { CoreAdapterOptions } from '../fuzz/coreAdapter.ts'
 import { electedIf } from './LeaderElection.ts'
 import { commitsIf } from './Membership.ts'
 import { mutants } from './mutants.ts'
-import { accepts, mapStep, withAlteredState, withRole } from './patch.ts'
+import { accepts, mapStep, withAlteredState, withRole } from './Patch.ts'
 
 export type FaultyCore = Omit<CoreAdapterOptions, 'grain'>
 

@@ -14,8 +14,8 @@ import { plural } from '../../src/report/Format.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { completeHeaderOf, simulate } from '../../src/sim/Simulation.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { headerText, lineText } from '../../src/trace/write.ts'
-import type { MutantResult } from './kill.ts'
+import { headerText, lineText } from '../../src/trace/Write.ts'
+import type { MutantResult } from './Kill.ts'
 import type { RequiredOptions } from './Mutant.ts'
 
 /** The number of traces to simulate per mutant. Each has at most LINES lines. */

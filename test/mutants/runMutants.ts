@@ -11,7 +11,7 @@ import { Tinypool } from 'tinypool'
 import { duration, plural } from '../../src/report/Format.ts'
 import { type Check, checks } from './checks.ts'
 import { killedBy, writeKilledBy } from './killedBy.ts'
-import type { TimedResult } from './worker.ts'
+import type { TimedResult } from './Worker.ts'
 import { pages } from '../../scripts/pages.ts'
 import { runBlockCommands } from '../../scripts/pages/Page.ts'
 import { printLine, parseIntegerOption } from '../../scripts/running/CommandLine.ts'
@@ -41,7 +41,7 @@ const lineOf = (completed: CheckResult, width: number): string => {
 const runAll = async (indices: readonly number[]): Promise<readonly CheckResult[]> => {
   const width = Math.max(...checks.map(({ mutant }) => mutant.length))
   const pool = new Tinypool({
-    filename: new URL('./worker.js', import.meta.url).href,
+    filename: new URL('./Worker.js', import.meta.url).href,
     name: 'runCheck',
     minThreads: WORKERS,
     maxThreads: WORKERS,

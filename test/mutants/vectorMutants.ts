@@ -14,7 +14,7 @@ import { RequestPreVote } from '../../src/raft/PreVote.ts'
 import type { Rule, Step } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
-import { defineMutant } from './define.ts'
+import { defineMutant } from './Define.ts'
 import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
 import {
@@ -27,7 +27,7 @@ import {
   withEntries,
   withoutPersist,
   withRole,
-} from './patch.ts'
+} from './Patch.ts'
 
 /**
  * Returns rules in which `logAfter` computes the follower's log after it accepts a request with

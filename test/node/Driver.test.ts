@@ -5,8 +5,8 @@ import { type StableStorage, startNode } from '../../src/node/Node.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import { appendRequest, voteRequest } from '../raft/fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage } from './helpers.ts'
+import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
+import { eventually, memoryNetwork, memoryStorage } from './Helpers.ts'
 
 const MIB = 1024 * 1024
 const identity = { cluster: 'c', id: 's1', initialVoters: ['s1', 's2'] }

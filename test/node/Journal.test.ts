@@ -10,7 +10,7 @@ import { decodeJournal, encodeRecord, noRecord } from '../../src/node/JournalFor
 import { createJournal, openJournal } from '../../src/node/Node.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { DiskChange } from '../../src/raft/Effect.ts'
-import { scratchDirectory } from './helpers.ts'
+import { scratchDirectory } from './Helpers.ts'
 
 /** The tests run one at a time, because some of them replace functions of `fs`. */
 const test = ava.serial

@@ -3,7 +3,7 @@ import { Socket } from 'node:net'
 import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import { openLink } from '../../src/node/PeerLink.ts'
-import { voteRequest } from '../raft/fixtures.ts'
+import { voteRequest } from '../raft/Fixtures.ts'
 
 const start = (t: ExecutionContext) => {
   let nowMs = 0

@@ -2,7 +2,7 @@ import test from 'ava'
 import * as io from 'io-ts'
 import { startNode } from '../../src/node/Node.ts'
 import { withPurityCheck } from '../../src/node/PurityCheck.ts'
-import { memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 type State = Record<string, number[]>
 type Update = (state: State, command: number) => unknown

@@ -4,8 +4,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
 import { type NodeEvent, type StableStorage, startNode } from '../../src/node/Node.ts'
 import type { Json } from '../../src/raft/StateMachine.ts'
-import { appendRequest } from '../raft/fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
+import { appendRequest } from '../raft/Fixtures.ts'
+import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 const json: io.Type<Json> = io.recursion('json', () =>
   io.union([

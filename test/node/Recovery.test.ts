@@ -12,7 +12,7 @@ import {
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
 
 const VOTERS = ['s1', 's2', 's3']
 const configuration = stable(VOTERS)

@@ -12,9 +12,9 @@ import {
   tcpTransport,
 } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { appendRequest, voteRequest } from '../raft/fixtures.ts'
-import { eventually, memoryStorage, scratchDirectory } from './helpers.ts'
-import { closing, listenAnywhere, onFreePort } from './sockets.ts'
+import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
+import { eventually, memoryStorage, scratchDirectory } from './Helpers.ts'
+import { closing, listenAnywhere, onFreePort } from './Sockets.ts'
 
 const line = (value: unknown): string => `${JSON.stringify(value)}\n`
 const quiet = { machine: counter, electionTimeoutMs: 3_600_000, trace: '' }

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import { type TcpAddress, type TcpSettings, tcpTransport } from '../../src/node/Node.ts'
-import { voteRequest } from '../raft/fixtures.ts'
-import { eventually, scratchDirectory } from './helpers.ts'
-import { closing, flood, onFreePort } from './sockets.ts'
+import { voteRequest } from '../raft/Fixtures.ts'
+import { eventually, scratchDirectory } from './Helpers.ts'
+import { closing, flood, onFreePort } from './Sockets.ts'
 
 /** Creates a CA. Returns functions that issue a certificate and start a transport. */
 const setUp = (t: ExecutionContext) => {

@@ -26,7 +26,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
-import { sentIn } from '../../src/trace/observe.ts'
+import { sentIn } from '../../src/trace/Observe.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'raft-trace-'))

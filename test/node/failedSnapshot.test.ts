@@ -15,7 +15,7 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
 
 type State = string | number | readonly State[]
 const state: io.Type<State> = io.recursion('State', () =>

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { proposeWithRetry } from '../../examples/retry.ts'
 import { type NodeResult, type SessionPosition, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 test("the guide's retry loop executes a command once if the leader stops before it responds", async (t) => {
   const [initialVoters, network] = [['s1', 's2', 's3'], memoryNetwork()]

@@ -5,7 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
 import { createJournal, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './helpers.ts'
+import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
 
 for (const [setting, limit, served] of [
   [{}, 4096, 100],

@@ -5,8 +5,8 @@ import * as io from 'io-ts'
 import { withRules } from '../../src/host/ReplacedRules.ts'
 import { type NodeSettings, type StableStorage, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { appendRequest, voteRequest } from '../raft/fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage, onLeader } from './helpers.ts'
+import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
+import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 type Settings = Partial<NodeSettings<number, number, number>>
 

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path'
 import process from 'node:process'
 import { parseTlcOutput } from '../../src/cli/explore/TlcOutput.ts'
 import { count } from '../../src/report/Format.ts'
-import { compareWithRenumbered, LIVENESS, withoutRenumbering } from '../spec/renumbering.ts'
-import { specMutants } from '../mutants/spec.ts'
+import { compareWithRenumbered, LIVENESS, withoutRenumbering } from '../spec/Renumbering.ts'
+import { specMutants } from '../mutants/Spec.ts'
 import { withTemporaryDirectory, run } from '../../scripts/running/Process.ts'
 import {
   checkingSafetyRules,

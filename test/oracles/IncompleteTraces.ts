@@ -2,13 +2,13 @@
  * Generates valid and corrupted traces that depend on a header setting: traces that start mid-run,
  * traces with ordered links, traces that lose lines in a crash, and pipelined traces without sends.
  */
-import { corrupted, pipelinedWithoutSends } from '../check/testTraces.ts'
+import { corrupted, pipelinedWithoutSends } from '../check/TestTraces.ts'
 import {
   membershipRun,
   suffixOfRun,
   withoutOptionalFields,
   runWithLostLines,
-} from '../check/partialRuns.ts'
+} from '../check/PartialRuns.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { OracleTrace } from './TraceData.ts'
 

@@ -4,9 +4,9 @@
  */
 import { copyFileSync, createReadStream, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { createTraceChecker, corruptedTraces, validTrace } from '../check/testTraces.ts'
+import { createTraceChecker, corruptedTraces, validTrace } from '../check/TestTraces.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { openTrace } from '../../src/trace/read.ts'
+import { openTrace } from '../../src/trace/Read.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { incompleteTraceCases } from './IncompleteTraces.ts'

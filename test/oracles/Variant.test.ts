@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { checkingOnly, replaceOnce } from './Variant.ts'
-import { specMutants } from '../mutants/spec.ts'
+import { specMutants } from '../mutants/Spec.ts'
 
 const spec = (name: string): string =>
   readFileSync(fileURLToPath(new URL(`../../../spec/${name}`, import.meta.url)), 'utf8')

@@ -3,7 +3,7 @@ import test from 'ava'
 import { showProgressResult, showProgressWarnings } from '../../src/report/Progress.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { progressOf } from './correctRuns.ts'
+import { progressOf } from './CorrectRuns.ts'
 
 type Lines = readonly TraceLine[]
 

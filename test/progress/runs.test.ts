@@ -6,8 +6,8 @@ import { actions, type Rules } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
 import { thin } from '../safety/adversary/thin.ts'
-import { checkedRunOf } from '../check/testTraces.ts'
-import { firstWarningOf, progressOf, simulatedTrace, variedConfig } from './correctRuns.ts'
+import { checkedRunOf } from '../check/TestTraces.ts'
+import { firstWarningOf, progressOf, simulatedTrace, variedConfig } from './CorrectRuns.ts'
 
 const progressIn = async (path: string) =>
   (await checkedRunOf(readFileSync(path, 'utf8'), { safetyOnly: true })).progress

@@ -1,7 +1,7 @@
 /** Checks the specification's proof after a small change, and compiles as little as possible. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeTranslation } from '../../scripts/proof.ts'
+import { writeTranslation } from '../../scripts/Proof.ts'
 import { type Lake, PROOF_DIRECTORY } from '../../scripts/proof/Lean.ts'
 import { RAFT } from '../../scripts/proof/Signatures.ts'
 import type { ModuleSource } from '../../scripts/proof/Translation.ts'

@@ -9,7 +9,7 @@ import {
   loadSpecification,
 } from '../../src/tla/Embedding.ts'
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
-import { corruptStep, type StatePair } from './corrupt.ts'
+import { corruptStep, type StatePair } from './Corrupt.ts'
 import { formulasOf, moduleNameOf, type Subject } from './Subjects.ts'
 import type { ScriptedBehavior } from './Witness.ts'
 

@@ -1,6 +1,6 @@
 /** A safety theorem would say nothing about an action that no behavior can take. */
 import test from 'ava'
-import { specificationSource } from '../../scripts/proof.ts'
+import { specificationSource } from '../../scripts/Proof.ts'
 import { compileModel, stepsOf } from './Samples.ts'
 import { raft, sourceOf } from './Subjects.ts'
 import { PRINCIPLES_WITNESSES } from './Witness.ts'

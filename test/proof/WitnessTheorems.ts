@@ -10,7 +10,7 @@ import { type ModuleSource, translateSpecification } from '../../scripts/proof/T
 import { printLine } from '../../scripts/running/CommandLine.ts'
 import type { Expr } from '../../src/tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../src/tla/Tla.ts'
-import type { StatePair } from './corrupt.ts'
+import type { StatePair } from './Corrupt.ts'
 import { fieldOf, leanValue } from './leanValue.ts'
 import { compileModel, stepsOf } from './Samples.ts'
 import { raft, rules, sourceOf, type Subject } from './Subjects.ts'

@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { specificationSource, writeCoreTranslation, writeTranslation } from '../../scripts/proof.ts'
+import { specificationSource, writeCoreTranslation, writeTranslation } from '../../scripts/Proof.ts'
 import { findLake, PROOF_DIRECTORY } from '../../scripts/proof/Lean.ts'
 import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts'
 import { coreAgrees } from './core/Differential.ts'

@@ -22,7 +22,7 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const asyncStorage = threeServers({ AsynchronousStorage: true })
 

@@ -19,7 +19,7 @@ import {
   leaderRole,
   run,
   threeServers,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const constants = threeServers({ CheckQuorum: true })
 

@@ -20,7 +20,7 @@ import {
   leaderRole,
   run,
   threeServers,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 
 const sessions = threeServers({ ClientSessions: true })

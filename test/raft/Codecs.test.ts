@@ -20,7 +20,7 @@ import {
 import { constantsOf } from '../../src/raft/Server.ts'
 import { encodeMachine } from '../../src/raft/TypedMachine.ts'
 import { counter } from './counter.ts'
-import { appendRequest } from './fixtures.ts'
+import { appendRequest } from './Fixtures.ts'
 
 const [messages, changes] = [messageCodec(counter), diskChangeCodec(counter)]
 const shared = ['PreVote', 'LeaderNoOp', 'ConflictHint', 'ClientSessions', 'Compaction']

@@ -13,7 +13,7 @@ import {
   joint,
   run,
   withLearners,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 // Figure 2, "Leaders", last rule
 test('a leader commits an entry from its current term once a majority stores it', (t) => {

@@ -20,7 +20,7 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const compacting: Constants = threeServers({ Compaction: true })
 

@@ -13,7 +13,7 @@ import {
   withoutServers,
   withServer,
 } from '../../src/raft/Configuration.ts'
-import { joint, withLearners } from './fixtures.ts'
+import { joint, withLearners } from './Fixtures.ts'
 
 const allServers = ['s1', 's2', 's3', 's4']
 const anyOrder = fc.array(fc.constantFrom(...allServers), { maxLength: 6 })

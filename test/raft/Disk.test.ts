@@ -19,7 +19,7 @@ import {
   threeServers,
   toPlain,
   voteResponse,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const comparable = (disk: Disk) => ({ ...disk, log: toEntries(disk.log) })
 const written: Disk = deepFreeze({

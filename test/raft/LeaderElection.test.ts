@@ -26,7 +26,7 @@ import {
   voteRequest,
   voteResponse,
   withLearners,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const response = (term: number, voteGranted: boolean) =>
   ({

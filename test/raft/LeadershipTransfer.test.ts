@@ -25,7 +25,7 @@ import {
   timeoutNow,
   voteRequest,
   withLearners,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const constants = threeServers({ LeadershipTransfer: true, PreVote: true, CheckQuorum: true })
 

@@ -19,8 +19,8 @@ import {
   threeServers,
   toPlain,
   voteRequest,
-} from './fixtures.ts'
-import { actions, on } from './stepping.ts'
+} from './Fixtures.ts'
+import { actions, on } from './Stepping.ts'
 
 const constants = threeServers({ ReadIndex: true, LeaseRead: true, CheckQuorum: true })
 const withTransfer = threeServers({ ...constants.options, LeadershipTransfer: true })

@@ -27,7 +27,7 @@ import {
   toEntries,
 } from '../../src/raft/Log.ts'
 import { deepFreeze } from './deepFreeze.ts'
-import { entries } from './fixtures.ts'
+import { entries } from './Fixtures.ts'
 
 const aTerm = fc.integer({ min: 1, max: 5 })
 const someServers = fc.subarray(['s1', 's2', 's3'], { minLength: 1 })

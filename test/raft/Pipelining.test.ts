@@ -2,8 +2,8 @@
 import test from 'ava'
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
 import { defaultPolicy, type Policy } from '../../src/raft/Policy.ts'
-import { aLeader, appendRequest, appendResponse, entries, run, threeServers } from './fixtures.ts'
-import { on, receive } from './stepping.ts'
+import { aLeader, appendRequest, appendResponse, entries, run, threeServers } from './Fixtures.ts'
+import { on, receive } from './Stepping.ts'
 
 const pipelining = threeServers({ ConflictHint: true, Pipelining: true })
 const log = entries(1, 1, 1, 1, 1)

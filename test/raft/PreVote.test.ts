@@ -26,7 +26,7 @@ import {
   run,
   threeServers,
   voteResponse,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const constants = threeServers({ PreVote: true })
 const response = (term: number, voteGranted: boolean) =>

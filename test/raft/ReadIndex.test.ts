@@ -20,8 +20,8 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './fixtures.ts'
-import { actions, on, receive } from './stepping.ts'
+} from './Fixtures.ts'
+import { actions, on, receive } from './Stepping.ts'
 
 const constants = threeServers({ ReadIndex: true })
 

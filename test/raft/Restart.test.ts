@@ -11,7 +11,7 @@ import {
   configurationEntry,
   entries,
   run,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 // Figure 2, "State": persistent and volatile state
 test('bug 46: a restarted leader keeps its term, vote and log, and resets commitIndex and lastApplied', (t) => {

@@ -12,7 +12,7 @@ import {
   joint,
   type PlainServer,
   run,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'], { initialVoters: ['s2', 's1'] })
 const appliedLate = constantsOf(['s1', 's2', 's3'], {

@@ -12,7 +12,7 @@ import {
   run,
   withConfiguration,
   withLearners,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const servers = ['s1', 's2', 's3', 's4']
 const initialVoters = ['s1', 's2']

@@ -8,7 +8,7 @@ import {
   machineOf,
   register,
 } from '../../src/raft/StateMachine.ts'
-import { threeServers } from './fixtures.ts'
+import { threeServers } from './Fixtures.ts'
 
 const session = { clientId: 1, sequenceNum: 2, response: 'v', lastIndex: 5 }
 

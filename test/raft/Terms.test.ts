@@ -15,7 +15,7 @@ import {
   timeoutNow,
   voteRequest,
   voteResponse,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 // §5.1
 test('bug 3: a follower adopts a higher term and clears its vote', (t) => {

@@ -9,8 +9,8 @@ import type { OptionName } from '../../src/raft/Server.ts'
 import { configure } from '../../src/raft/Settings.ts'
 import { step } from '../../src/raft/step.ts'
 import { encodeMachine, isEncodingOf } from '../../src/raft/TypedMachine.ts'
-import { aLeader, threeServers } from './fixtures.ts'
-import { actions, on } from './stepping.ts'
+import { aLeader, threeServers } from './Fixtures.ts'
+import { actions, on } from './Stepping.ts'
 
 /** Returns a function that lists the actions that the only server of a cluster takes for an event. */
 const leaderWith = (...options: readonly OptionName[]) => {

@@ -19,7 +19,7 @@ import {
   leaderRole,
   run,
   withLearners,
-} from './fixtures.ts'
+} from './Fixtures.ts'
 
 const initialVoters = ['s1', 's2']
 const clusterWith = (...options: readonly string[]) =>

@@ -21,8 +21,8 @@ import {
   timeoutNow,
   voteRequest,
   voteResponse,
-} from './fixtures.ts'
-import { actions, on, receive } from './stepping.ts'
+} from './Fixtures.ts'
+import { actions, on, receive } from './Stepping.ts'
 
 test('an election timeout persists the new term and vote, and then requests votes', (t) => {
   const request = (dest: string) =>

@@ -8,8 +8,8 @@ import {
   entries,
   threeServers,
   voteRequest,
-} from './fixtures.ts'
-import { actions, on, receive } from './stepping.ts'
+} from './Fixtures.ts'
+import { actions, on, receive } from './Stepping.ts'
 
 const constants = threeServers({ ClientSessions: true, AsynchronousStorage: true })
 const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, stored: [[]] })

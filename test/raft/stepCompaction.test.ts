@@ -11,8 +11,8 @@ import {
   leaderRole,
   type PlainServer,
   threeServers,
-} from './fixtures.ts'
-import { on, receive } from './stepping.ts'
+} from './Fixtures.ts'
+import { on, receive } from './Stepping.ts'
 
 const compacting = threeServers({ Compaction: true })
 const machine = { state: 'x', sessions: [] }

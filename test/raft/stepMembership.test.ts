@@ -10,8 +10,8 @@ import {
   joint,
   threeServers,
   withLearners,
-} from './fixtures.ts'
-import { actions, on, receive } from './stepping.ts'
+} from './Fixtures.ts'
+import { actions, on, receive } from './Stepping.ts'
 
 const changing = (options: Partial<Constants['options']>): Constants => ({
   ...constantsOf(['s1', 's2', 's3'], { initialVoters: ['s1', 's2'] }),

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { checkedRunToJson, type ReportedRun, showCheckedRun } from '../../src/report/Check.ts'
 import { sanitizeLines } from '../../src/report/Sanitize.ts'
-import { RUNS, traceOf } from '../cli/check/runCheck.ts'
+import { RUNS, traceOf } from '../cli/check/RunCheck.ts'
 import { checkedRun } from './checkedRun.ts'
 
 const conforming = await checkedRun(traceOf(RUNS.conforming))

@@ -2,7 +2,7 @@ import test from 'ava'
 import { annotationOf, summaryOf } from '../../src/report/GitHub.ts'
 import { junitOf } from '../../src/report/Junit.ts'
 import { outcomeOf, unusable, type TraceOutcome } from '../../src/report/TraceOutcome.ts'
-import { RUNS, traceOf } from '../cli/check/runCheck.ts'
+import { RUNS, traceOf } from '../cli/check/RunCheck.ts'
 import { checkedRun } from './checkedRun.ts'
 
 const outcomeFor = async (...args: Parameters<typeof checkedRun>) =>

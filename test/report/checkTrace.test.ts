@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { filesOf, RUNS, traceOf } from '../cli/check/runCheck.ts'
+import { filesOf, RUNS, traceOf } from '../cli/check/RunCheck.ts'
 
 const sample = readFileSync('integrations/starter/raft-traces/sample.ndjson', 'utf8')
 

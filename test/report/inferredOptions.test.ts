@@ -1,10 +1,10 @@
 /** Tests that Raft options are inferred from the trace lines when the header omits them. */
 import test from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { headerText, lineText } from '../../src/trace/write.ts'
+import { headerText, lineText } from '../../src/trace/Write.ts'
 import { OPTIONS, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { createInferredOptions } from '../../src/trace/InferredOptions.ts'
-import { validTrace } from '../check/testTraces.ts'
+import { validTrace } from '../check/TestTraces.ts'
 
 /** Options that can change a run's behavior without leaving direct evidence in any trace line. */
 const mayBeUndetected = ['ConfigurationAppliedLate'] as const

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { checkedRunOf, findingsOf } from '../check/testTraces.ts'
-import { leader, monitorLines } from './handWritten.ts'
+import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
+import { leader, monitorLines } from './HandWritten.ts'
 
 const violationsIn = async (name: string) => {
   const trace = readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')

@@ -1,7 +1,7 @@
 import test from 'ava'
-import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/faults.ts'
-import { isDamage } from './adversary/oracle.ts'
-import { alarmsOf } from './adversary/verdicts.ts'
+import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/Faults.ts'
+import { isDamage } from './adversary/Oracle.ts'
+import { alarmsOf } from './adversary/Verdicts.ts'
 
 test('the monitor reports no violation in 10,000 thinned traces of correct runs', (t) => {
   const alarms = Array.from({ length: 500 }, (_, k) => alarmsOf(1000 + k, 20))

@@ -1,10 +1,10 @@
 import test from 'ava'
 import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/faults.ts'
+import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/Faults.ts'
 import { BUGS } from './adversary/Switches.ts'
 import { thin } from './adversary/thin.ts'
-import { alarmsOf, correctRun, monitorTrace } from './adversary/verdicts.ts'
+import { alarmsOf, correctRun, monitorTrace } from './adversary/Verdicts.ts'
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, k) => k)
 

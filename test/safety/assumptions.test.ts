@@ -2,10 +2,10 @@
 import test from 'ava'
 import type { SafetyViolation, TraceAssumption } from '../../src/safety/SafetyResult.ts'
 import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
-import { FAULTS, faultyRun } from './adversary/faults.ts'
+import { FAULTS, faultyRun } from './adversary/Faults.ts'
 import { thin } from './adversary/thin.ts'
-import { monitorTrace } from './adversary/verdicts.ts'
-import { candidate, follower, grantVote, leader, monitorLines } from './handWritten.ts'
+import { monitorTrace } from './adversary/Verdicts.ts'
+import { candidate, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
 
 const DECLARED = { complete: ['changes', 'steps', 'received'], order: 'real-time' } as const
 

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, follower, grantVote, leader, monitorLines } from './handWritten.ts'
+import { acknowledge, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, header).violations.map(({ rule }) => rule)

@@ -6,7 +6,7 @@ import { defaultConfig } from '../../src/sim/Config.ts'
 import { completeHeaderOf, headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
-import { monitorLines } from './handWritten.ts'
+import { monitorLines } from './HandWritten.ts'
 
 const OPTION_SETS: readonly (readonly OptionName[])[] = [
   [],

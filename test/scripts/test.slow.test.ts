@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
-import { TEST_TIMEOUT_MS } from '../timeout.ts'
+import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 const runner = JSON.stringify(new URL('../../scripts/test.js', import.meta.url).href)

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { readGrammar } from '../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { excludedActions, withoutReplacedActions } from '../../src/conform/excludedActions.ts'
 import type { RandomRuns } from '../../src/conform/RandomRuns.ts'
 import {

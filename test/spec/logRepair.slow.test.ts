@@ -1,8 +1,8 @@
 /** Checks that the liveness models for log repair hold, and that they detect faulty rules. */
 import test from 'ava'
 import { explore } from '../../src/tla/Tla.ts'
-import { killByLiveness } from '../mutants/kill.ts'
-import { specMutants } from '../mutants/spec.ts'
+import { killByLiveness } from '../mutants/Kill.ts'
+import { specMutants } from '../mutants/Spec.ts'
 import { configText, loadLivenessModel } from './loadModel.ts'
 
 for (const model of ['LogRepair', 'LogRepairByMajority', 'LogRepairPipelined'])

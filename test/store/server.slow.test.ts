@@ -15,9 +15,9 @@ import {
   waitFor,
 } from '../../examples/store/cluster/Client.ts'
 import { LOOPBACK } from '../../examples/store/cluster/Cluster.ts'
-import { auditDeclarations, readLocatedLines } from '../integrations/recorders/declarations.ts'
-import { TEST_TIMEOUT_MS } from '../timeout.ts'
-import { createTestCluster } from './testCluster.ts'
+import { auditDeclarations, readLocatedLines } from '../integrations/recorders/Declarations.ts'
+import { TEST_TIMEOUT_MS } from '../Timeout.ts'
+import { createTestCluster } from './TestCluster.ts'
 
 const jsonLines = (...values: unknown[]): string =>
   values.map((value) => `${JSON.stringify(value)}\n`).join('')

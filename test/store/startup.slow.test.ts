@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { Config } from '../../examples/store/Config.ts'
 import { sendWithRetry, waitFor } from '../../examples/store/cluster/Client.ts'
-import { TEST_TIMEOUT_MS } from '../timeout.ts'
+import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 import { temporaryDirectory } from './temporaryDirectory.ts'
-import { createTestCluster } from './testCluster.ts'
+import { createTestCluster } from './TestCluster.ts'
 
 const runStore = (...args: string[]) =>
   spawnSync(process.execPath, ['build/examples/store/main.js', ...args], {

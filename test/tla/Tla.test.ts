@@ -1,7 +1,7 @@
 import test from 'ava'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { compile } from '../../src/tla/Tla.ts'
-import { grammar, moduleM } from './support.ts'
+import { grammar, moduleM } from './Support.ts'
 
 const codeOf = (lines: string): string => {
   const text = moduleM(`EXTENDS Naturals\nVARIABLE x\nInit == x = 0\n${lines}`)

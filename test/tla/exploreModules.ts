@@ -1,7 +1,7 @@
 /** A test helper that model checks modules given as strings. */
 import { compile, explore } from '../../src/tla/Tla.ts'
 import type { Exploration, ExploreOptions } from '../../src/tla/Tla.ts'
-import { grammar } from './support.ts'
+import { grammar } from './Support.ts'
 
 /**
  * Compiles and explores the root module M. If either step returns a diagnostic, throws an Error

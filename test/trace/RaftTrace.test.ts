@@ -5,9 +5,9 @@ import { type ActionName, actions } from '../../src/raft/Actions.ts'
 import type { Codec, Form } from '../../src/trace/Codec.ts'
 import { explain } from '../../src/trace/explain.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generate/schema.ts'
-import { accepted, edit, edited } from './arbitraries.ts'
-import { accepts } from './schemaChecker.ts'
+import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generate/Schema.ts'
+import { accepted, edit, edited } from './Arbitraries.ts'
+import { accepts } from './SchemaChecker.ts'
 
 const isLeft = (codec: Codec<unknown>, value: unknown): boolean =>
   codec.decode(value)._tag === 'Left'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { defineConfig } from 'vitepress'
-import { markdownOf } from './markdown.ts'
+import { markdownOf } from './Markdown.ts'
 import { search } from './search.js'
 import { repositoryUrl } from '../../../scripts/site/Links.ts'
 import { sidebarOf } from '../../../scripts/site/Sidebar.ts'

@@ -1,7 +1,7 @@
 /** A drop zone that checks trace files in the browser and displays the results. */
 import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
 import type { FalseCondition } from '../../../src/report/run/FalseCondition.ts'
-import { check, type SerializedRun, type TextFile } from '../worker/client.ts'
+import { check, type SerializedRun, type TextFile } from '../worker/Client.ts'
 import { type TraceFinding, findingsOf, type Paragraph } from './Findings.ts'
 import { RunView } from './RunView.ts'
 import './dropATrace.css'

@@ -12,7 +12,7 @@ import {
 import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/RecentHistory.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
-import { explainAt } from '../worker/client.ts'
+import { explainAt } from '../worker/Client.ts'
 import { chartView } from '../playground/view/ChartView.ts'
 import { renderFrame } from '../playground/view/Cluster.ts'
 import { legend } from '../playground/view/Legend.ts'

@@ -9,7 +9,7 @@ import type { Constants, Index, Server, ServerId, Term } from '../../../src/raft
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import type { Partition } from '../scenario/Partition.ts'
-import { showMessage } from '../scenario/show.ts'
+import { showMessage } from '../scenario/Show.ts'
 import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Timeline.ts'
 import {
   type DisplayEntry,

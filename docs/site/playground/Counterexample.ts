@@ -25,9 +25,9 @@ import {
   momentAfter,
   type ScenarioRun,
 } from '../scenario/Run.ts'
-import { showMessage } from '../scenario/show.ts'
+import { showMessage } from '../scenario/Show.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
-import { sentIn } from '../../../src/trace/observe.ts'
+import { sentIn } from '../../../src/trace/Observe.ts'
 
 /** The first line of a counterexample file. `breaks` is the name of the violated property. */
 export interface CounterexampleHeader {

@@ -10,7 +10,7 @@ import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Constants, Role, Server, ServerId } from '../../../src/raft/Server.ts'
 import { durableIndex } from '../../../src/raft/Storage.ts'
-import { lineOf, restartLine } from '../../../src/trace/observe.ts'
+import { lineOf, restartLine } from '../../../src/trace/Observe.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import type { ScenarioCommand, CrashPoint, Selector } from './Command.ts'
 import { type StrikableRuleName, strikableRules } from './StrikableRule.ts'
@@ -19,7 +19,7 @@ import { narrate } from './narrate.ts'
 import { type Node, restartNode, rulesWithout, startNode, stepNode } from './Node.ts'
 import { noEffectReason } from './noEffectReason.ts'
 import { crosses, describePartition, type Partition } from './Partition.ts'
-import { showBroadcast, showLog, showMessage } from './show.ts'
+import { showBroadcast, showLog, showMessage } from './Show.ts'
 
 /** The state of a scenario's servers and network. */
 export interface Cluster {

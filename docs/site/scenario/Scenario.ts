@@ -5,7 +5,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { headerWith } from '../../../src/trace/observe.ts'
+import { headerWith } from '../../../src/trace/Observe.ts'
 import { lastOf, play, type ScenarioRun, type ScenarioProblem } from './Run.ts'
 import { type CommandLine, parseScript, printCommands } from './Script.ts'
 

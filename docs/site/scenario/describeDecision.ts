@@ -11,7 +11,7 @@ import type {
 import type { Constants, Server } from '../../../src/raft/Server.ts'
 import { hearsFromLeader } from '../../../src/raft/Terms.ts'
 import { mayCampaign, upToDate } from '../../../src/raft/LeaderElection.ts'
-import { showLastEntry } from './show.ts'
+import { showLastEntry } from './Show.ts'
 
 const moreUpToDate = (log: Log): string =>
   `its own log is more up-to-date (${showLastEntry(log.length, lastTerm(log))})`

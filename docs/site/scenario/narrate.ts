@@ -18,11 +18,11 @@ import {
 } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import { durableIndex } from '../../../src/raft/Storage.ts'
-import { sentIn } from '../../../src/trace/observe.ts'
+import { sentIn } from '../../../src/trace/Observe.ts'
 import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'
-import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './show.ts'
+import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './Show.ts'
 
 /** A step to narrate. If the server crashed, this is only the part that took effect. */
 export interface NarratedStep {

@@ -1,8 +1,8 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
 import { explainAction } from './ActionExplanation.ts'
 import { check, type DisplayedRun, type TextFile } from './check.ts'
-import type { WorkerResponse, WorkerRequest, SerializedRun } from './client.ts'
-import { createExplainer } from './explainer.ts'
+import type { WorkerResponse, WorkerRequest, SerializedRun } from './Client.ts'
+import { createExplainer } from './Explainer.ts'
 import { specializedFileOf, type SpecializedRaft } from './SpecializedRaft.ts'
 
 /** Lazy loaders for the files that `scripts/site/Specialize.ts` writes, keyed by path. */

@@ -11,7 +11,7 @@ import type {
 import { forEachKind, variables } from '../../trace/Variables.ts'
 import { at, type FunctionValue, prefix, type SequenceValue, show } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { numberMappingOf } from '../../mapping/readValue.ts'
+import { numberMappingOf } from '../../mapping/ReadValue.ts'
 import { toJson } from '../../mapping/toJson.ts'
 import { field, numberAt, textOf } from './Records.ts'
 import {

@@ -7,7 +7,7 @@ import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from '../ConformanceResult.ts'
 import { type CheckPolicy, isWaived } from '../Verdict.ts'
-import { locate, type RunFiles } from './perServerRun.ts'
+import { locate, type RunFiles } from './PerServerRun.ts'
 import { scanLines, type TraceSource } from './TraceSources.ts'
 
 export interface LoggingMistake {

@@ -1,8 +1,8 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { Lines, TraceProblem } from '../../trace/lines.ts'
-import { type NumberedLine, type OpenTrace, openTrace } from '../../trace/read.ts'
+import type { Lines, TraceProblem } from '../../trace/Lines.ts'
+import { type NumberedLine, type OpenTrace, openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }

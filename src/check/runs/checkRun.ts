@@ -8,7 +8,7 @@ import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
-import { checkInitialStates, noEvent } from '../../trace/read.ts'
+import { checkInitialStates, noEvent } from '../../trace/Read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
 import type { ProgressResult } from '../../progress/ProgressResult.ts'
 import { createProgressTracker } from '../../progress/ProgressTracker.ts'
@@ -22,20 +22,20 @@ import {
   obstacleIn,
   type SkippedLine,
   stopAtObstacle,
-} from './obstacles.ts'
-import { omissionAt } from './omissions.ts'
-import { searchInCausalOrder } from './outOfOrder.ts'
-import { locate, mapFiles, type RunFiles } from './perServerRun.ts'
+} from './Obstacles.ts'
+import { omissionAt } from './Omissions.ts'
+import { searchInCausalOrder } from './OutOfOrder.ts'
+import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
 import { openRun, readInStep, type RunReader } from './RunReader.ts'
 import {
   createRunSearch,
   type RunSearch,
   type RunSearchOptions,
   type SearchDetails,
-} from './searchRun.ts'
-import { createTolerantMonitor } from './tolerantMonitor.ts'
+} from './SearchRun.ts'
+import { createTolerantMonitor } from './TolerantMonitor.ts'
 import { decodeIfShort, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
-import { findUndeclaredOption } from './undeclaredOption.ts'
+import { findUndeclaredOption } from './UndeclaredOption.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
   /** Runs only the safety monitor. */

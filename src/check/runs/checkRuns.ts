@@ -6,9 +6,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { findPolicyError } from '../Verdict.ts'
 import { type CheckedRun, checkRun, type RunOptions } from './checkRun.ts'
-import { groupIntoRuns, type GroupingOptions, type NamedRun } from './grouping.ts'
-import { splitIntoGroups } from './groups.ts'
-import type { RunFiles } from './perServerRun.ts'
+import { groupIntoRuns, type GroupingOptions, type NamedRun } from './Grouping.ts'
+import { splitIntoGroups } from './Groups.ts'
+import type { RunFiles } from './PerServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 
 export type CheckRunsOptions = RunOptions & GroupingOptions

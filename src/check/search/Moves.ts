@@ -15,7 +15,7 @@ import {
   sendsTo,
   sentBy,
 } from '../../trace/RaftTrace.ts'
-import { mappingOf } from '../../mapping/readValue.ts'
+import { mappingOf } from '../../mapping/ReadValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { afterEntries, beforeEntries, beforeSnapshot, withNextIndexOf } from './NextIndex.ts'

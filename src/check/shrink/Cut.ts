@@ -6,14 +6,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import { toJson } from '../../mapping/toJson.ts'
 import { type FunctionValue, items } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { startOf } from '../../trace/initial.ts'
+import { startOf } from '../../trace/Initial.ts'
 import { ObservedState } from '../../trace/Observed.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { forEachKind, variables } from '../../trace/Variables.ts'
 import type { Checker } from '../Checker.ts'
 import { field } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { mappingOf } from '../../mapping/readValue.ts'
+import { mappingOf } from '../../mapping/ReadValue.ts'
 
 /** The maximum number of log entries in a generated header, summed over all servers. */
 const MAX_ENTRIES = 10_000

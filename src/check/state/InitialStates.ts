@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
-import { startOf, type ServerStart } from '../../trace/initial.ts'
+import { startOf, type ServerStart } from '../../trace/Initial.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
 import { type FieldDifference, matchesState, stateDifferences } from '../observed/Observation.ts'

@@ -9,10 +9,10 @@ import type { Io } from '../io/Io.ts'
 import { type Problem, showProblem } from '../Problem.ts'
 import { statusLine } from '../statusLine.ts'
 import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
-import { expandDirectories, sourceOf } from '../traceFiles.ts'
-import { validateCauseFile, writeCauseFile } from './causeFile.ts'
+import { expandDirectories, sourceOf } from '../TraceFiles.ts'
+import { validateCauseFile, writeCauseFile } from './CauseFile.ts'
 import { follow } from './follow.ts'
-import { createRunPool } from './parallelRuns.ts'
+import { createRunPool } from './ParallelRuns.ts'
 
 export type CheckFilesOptions = CheckRunsOptions &
   CommonOptions & { readonly cause?: string; readonly follow?: boolean }

@@ -8,7 +8,7 @@ import { openSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
 import type { Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { expandDirectories } from '../traceFiles.ts'
+import { expandDirectories } from '../TraceFiles.ts'
 
 const PROGRESS_INTERVAL_MS = 1000
 

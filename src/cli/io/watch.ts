@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
-import { MAX_LINE_LENGTH } from '../../trace/read.ts'
+import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import type { Watch } from './Io.ts'
 
 const PAUSE_MS = 50

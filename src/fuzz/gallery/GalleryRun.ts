@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { createChecker } from '../../check/Checker.ts'
 import { type CheckPolicy, isWaived } from '../../check/Verdict.ts'
-import { createTolerantMonitor } from '../../check/runs/tolerantMonitor.ts'
+import { createTolerantMonitor } from '../../check/runs/TolerantMonitor.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { type AdapterInput, inputText } from '../../trace/Adapter.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'

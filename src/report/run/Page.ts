@@ -10,7 +10,7 @@ import type {
   ServerSummary,
 } from '../../check/RecentHistory.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
-import { locate } from '../../check/runs/perServerRun.ts'
+import { locate } from '../../check/runs/PerServerRun.ts'
 import { locationOf, type ReportedRun, sectionsOf } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
@@ -18,7 +18,7 @@ import { outcomeOf, showPlace } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
 import { failureOf, type PageFailure } from './Explanation.ts'
 import { changes, logStrip, panel } from './Panel.ts'
-import { styleFor } from './style.ts'
+import { styleFor } from './Style.ts'
 
 const received = (message: RecentMessage | undefined): readonly Markup[] =>
   message === undefined ? [] : [element('span', { class: 'received' }, `from ${message.from}`)]

@@ -2,7 +2,7 @@
  * Renders the HTML report's detail panel for one step: the acting server's variables and a summary
  * of every server.
  */
-import { isAlwaysShown } from '../alwaysShown.ts'
+import { isAlwaysShown } from '../AlwaysShown.ts'
 import type { RecentHistory, RecentStep, ServerSummary } from '../../check/RecentHistory.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'

@@ -3,7 +3,7 @@ import type { ModuleSyntax } from '../syntax/Ast.ts'
 import { TlaError, reject } from '../syntax/Diagnostic.ts'
 import type { Grammar } from '../syntax/Grammar.ts'
 import { maximumModules } from '../syntax/Limits.ts'
-import { parseModule } from '../syntax/parse.ts'
+import { parseModule } from '../syntax/Parse.ts'
 import { expandTabs, laterModule } from '../syntax/Source.ts'
 import type { SourceText } from '../syntax/Span.ts'
 

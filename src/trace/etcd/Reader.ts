@@ -20,8 +20,8 @@ import { traceOfEtcd } from './Translator.ts'
 import { show } from '../explain.ts'
 import { withSignedIndexes } from '../ImpossibleValues.ts'
 import { jsonValue, parseJson } from '../Json.ts'
-import type { Lines, NumberedText, TraceProblem } from '../lines.ts'
-import type { OpenTrace } from '../read.ts'
+import type { Lines, NumberedText, TraceProblem } from '../Lines.ts'
+import type { OpenTrace } from '../Read.ts'
 
 /**
  * The maximum number of events, which bounds memory use. An etcd log has no header, so it must be

@@ -1,7 +1,7 @@
 /** Derives the initial state of an etcd server from its first events. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { EtcdEvent, NumberedEvent } from './Event.ts'
-import type { TraceProblem } from '../lines.ts'
+import type { TraceProblem } from '../Lines.ts'
 import type { ObservedEntry, ObservedState } from '../Observed.ts'
 
 export interface EtcdStart {

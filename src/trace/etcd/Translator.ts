@@ -21,10 +21,10 @@ import { survivingEvents } from './Restart.ts'
 import { type EtcdStart, startOfServer } from './Start.ts'
 import { add, endStep, skipEvents } from './Steps.ts'
 import type { EtcdCluster, EventHandler, EtcdServer } from './Steps.ts'
-import type { TraceProblem } from '../lines.ts'
+import type { TraceProblem } from '../Lines.ts'
 import type { TraceHeader } from '../RaftTrace.ts'
 import { FORMAT, MAX_SERVERS, VERSION } from '../RaftTrace.ts'
-import type { NumberedLine } from '../read.ts'
+import type { NumberedLine } from '../Read.ts'
 
 export interface EtcdTrace {
   readonly header: TraceHeader

@@ -11,8 +11,8 @@ import { count, megabytes } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory, run } from '../../../scripts/running/Process.ts'
-import { compareWithBaseline } from './baseline.ts'
-import type { Measured } from './measured.ts'
+import { compareWithBaseline } from './Baseline.ts'
+import type { Measured } from './Measured.ts'
 import { writeVariant, variants } from './Variants.ts'
 
 const USAGE = `npm run verify -- bench [--lines N] [--seed N] [--baseline DIRECTORY]
@@ -41,7 +41,7 @@ const runNode = async (...args: readonly string[]): Promise<string> => {
 }
 
 const measureCheck = async (...args: readonly string[]) => {
-  const program = built('test', 'benchmarks', 'check', 'measured.js')
+  const program = built('test', 'benchmarks', 'check', 'Measured.js')
   const measured = JSON.parse(await runNode(program, 'check', '--json', ...args)) as Measured
   const documents = JSON.parse(measured.stdout) as readonly (
     CheckDocument | { readonly verdict: 'unusable' }

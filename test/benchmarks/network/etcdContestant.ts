@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { defaultTuning, type FlowControl } from '../../../src/host/Host.ts'
-import { BUILD_ROOT, runOrThrow } from '../../libraries/runner/tools.ts'
+import { BUILD_ROOT, runOrThrow } from '../../libraries/runner/Tools.ts'
 import {
   type Contestant,
   ELECTION_TIMEOUT_MS,

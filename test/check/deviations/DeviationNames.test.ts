@@ -6,7 +6,7 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
 import { mutants } from '../../mutants/mutants.ts'
 import { configOf, linesOf } from '../../mutants/killByCheck.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const entries = [
   { term: 1, value: 'x' },

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { checkedRunOf, failuresOf } from '../testTraces.ts'
+import { checkedRunOf, failuresOf } from '../TestTraces.ts'
 
 /**
  * Returns the unexplained deviations of a trace in which s2 responds to a vote request with the wrong term. The

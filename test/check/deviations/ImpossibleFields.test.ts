@@ -17,8 +17,8 @@ import {
   TWO_ENTRIES,
   vote,
   voteRequest,
-} from '../principles/traceLines.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+} from '../principles/TraceLines.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const HEADER = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

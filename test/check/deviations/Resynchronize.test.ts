@@ -1,5 +1,5 @@
 import test from 'ava'
-import { checkedRunOf, failuresOf } from '../testTraces.ts'
+import { checkedRunOf, failuresOf } from '../TestTraces.ts'
 
 const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3', 's4'] }
 

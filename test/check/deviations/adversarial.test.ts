@@ -6,8 +6,8 @@ import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
 import { TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { membershipRun } from '../partialRuns.ts'
-import { checkLines, corruptedTraces, deviationsOf } from '../testTraces.ts'
+import { membershipRun } from '../PartialRuns.ts'
+import { checkLines, corruptedTraces, deviationsOf } from '../TestTraces.ts'
 import { corruptions } from '../corruptions.ts'
 
 const RUNS = 40

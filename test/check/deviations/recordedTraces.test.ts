@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const expected: Readonly<Record<string, readonly string[]>> = {
   'ack-beyond-request': ['acknowledged-beyond-request'],

@@ -8,8 +8,8 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker, corruptedTraces, validTrace } from '../testTraces.ts'
-import { membershipRun, runWithLostLines } from '../partialRuns.ts'
+import { createTraceChecker, corruptedTraces, validTrace } from '../TestTraces.ts'
+import { membershipRun, runWithLostLines } from '../PartialRuns.ts'
 import {
   campaigns,
   counting,
@@ -21,7 +21,7 @@ import {
   specFor,
   voteRequest,
   without,
-} from './mergedRuns.ts'
+} from './MergedRuns.ts'
 
 const seeds = Array.from({ length: 24 }, (_, seed) => seed)
 

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import type { InMemoryTrace } from '../testTraces.ts'
-import { counting, deniesVote, header, heartbeat, merged } from './mergedRuns.ts'
+import type { InMemoryTrace } from '../TestTraces.ts'
+import { counting, deniesVote, header, heartbeat, merged } from './MergedRuns.ts'
 
 const readCase = (name: string): InMemoryTrace => {
   const directory = `test/check/cases/${name}`

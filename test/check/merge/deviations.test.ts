@@ -5,7 +5,7 @@ import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../testTraces.ts'
+import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../TestTraces.ts'
 import {
   campaigns,
   counting,
@@ -15,7 +15,7 @@ import {
   merged,
   voteRequest,
   without,
-} from './mergedRuns.ts'
+} from './MergedRuns.ts'
 
 const namesIn = ({ deviations }: { readonly deviations: readonly { readonly name: string }[] }) =>
   deviations.map(({ name }) => name).toSorted()

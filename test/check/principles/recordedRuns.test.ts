@@ -1,7 +1,7 @@
 /** Whole runs, including two in which a step that resembles a benign deviation leads to a safety violation. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const traceOf = (name: string): string =>
   readFileSync(`test/check/principles/${name}.ndjson`, 'utf8')

@@ -3,7 +3,7 @@ import test from 'ava'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../testTraces.ts'
+import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

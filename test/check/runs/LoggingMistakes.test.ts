@@ -5,7 +5,7 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { showAcceptForAll } from '../../../src/report/Deviations.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRun } from '../../report/checkedRun.ts'
-import { act, campaign, receive, vote, voteRequest } from '../principles/traceLines.ts'
+import { act, campaign, receive, vote, voteRequest } from '../principles/TraceLines.ts'
 
 const read = (name: string): string => readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')
 

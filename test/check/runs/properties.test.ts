@@ -3,7 +3,7 @@ import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
-import { checkedRunOf } from '../testTraces.ts'
+import { checkedRunOf } from '../TestTraces.ts'
 
 const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

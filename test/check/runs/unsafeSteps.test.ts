@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 type Trace = readonly [header: Partial<TraceHeader>, ...lines: TraceLine[]]
 

@@ -13,8 +13,8 @@ import {
   receive,
   vote,
   voteRequest,
-} from '../principles/traceLines.ts'
-import { checkedRunOf, findingsOf } from '../testTraces.ts'
+} from '../principles/TraceLines.ts'
+import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], order: 'causal' },

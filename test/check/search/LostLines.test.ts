@@ -5,9 +5,9 @@ import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
-import { ELECTED } from '../principles/traceLines.ts'
-import { createTraceChecker } from '../testTraces.ts'
-import { membershipRun, runWithLostLines } from '../partialRuns.ts'
+import { ELECTED } from '../principles/TraceLines.ts'
+import { createTraceChecker } from '../TestTraces.ts'
+import { membershipRun, runWithLostLines } from '../PartialRuns.ts'
 
 test('a trace that lost the last lines before each crash does not deviate', async (t) => {
   const check = createTraceChecker(await raftSpecification())

@@ -9,7 +9,7 @@ import {
   failuresOf,
   findingsOf,
   pipelinedWithoutSends,
-} from '../testTraces.ts'
+} from '../TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 

@@ -25,8 +25,8 @@ import {
   TWO_ENTRIES,
   vote,
   voteRequest,
-} from '../principles/traceLines.ts'
-import { checkedRunOf, failuresOf, findingsOf } from '../testTraces.ts'
+} from '../principles/TraceLines.ts'
+import { checkedRunOf, failuresOf, findingsOf } from '../TestTraces.ts'
 
 const HEADER = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], order: 'causal' }
 

@@ -15,7 +15,7 @@ import {
   type ObservedArguments,
 } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { firstFinding } from '../testTraces.ts'
+import { firstFinding } from '../TestTraces.ts'
 
 const traces = fileURLToPath(new URL('../../../../traces/', import.meta.url))
 const files = readdirSync(traces, { recursive: true, encoding: 'utf8' })

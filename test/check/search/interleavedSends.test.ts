@@ -5,7 +5,7 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker } from '../testTraces.ts'
+import { createTraceChecker } from '../TestTraces.ts'
 
 const entries = [
   { term: 1, value: 'x' },

@@ -2,7 +2,7 @@
 import test from 'ava'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker, validTrace } from '../testTraces.ts'
+import { createTraceChecker, validTrace } from '../TestTraces.ts'
 
 /**
  * Returns the line with at most one action and without sends, arguments, commitIndex or

@@ -5,7 +5,7 @@ import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { merged } from '../merge/mergedRuns.ts'
+import { merged } from '../merge/MergedRuns.ts'
 import {
   accepted,
   append,
@@ -15,8 +15,8 @@ import {
   replicate,
   send,
   TWO_ENTRIES,
-} from '../principles/traceLines.ts'
-import { firstFinding } from '../testTraces.ts'
+} from '../principles/TraceLines.ts'
+import { firstFinding } from '../TestTraces.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], network: 'ordered' },

@@ -11,7 +11,7 @@ import {
   createTraceChecker,
   type FirstFinding,
   firstFinding,
-} from '../testTraces.ts'
+} from '../TestTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }

@@ -5,8 +5,8 @@ import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../testTraces.ts'
-import { membershipRun, suffixOfRun, withoutOptionalFields } from '../partialRuns.ts'
+import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../TestTraces.ts'
+import { membershipRun, suffixOfRun, withoutOptionalFields } from '../PartialRuns.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

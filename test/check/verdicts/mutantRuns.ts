@@ -6,11 +6,11 @@ import type { Server } from '../../../src/raft/Server.ts'
 import type { SimulationConfig } from '../../../src/sim/Config.ts'
 import { completeHeaderOf } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { headerText, lineText } from '../../../src/trace/write.ts'
+import { headerText, lineText } from '../../../src/trace/Write.ts'
 import { configOf, linesOf, stepsOf } from '../../mutants/killByCheck.ts'
 import type { Mutant } from '../../mutants/Mutant.ts'
 import { mutants } from '../../mutants/mutants.ts'
-import type { PinnedRun } from './pinnedVerdicts.ts'
+import type { PinnedRun } from './PinnedVerdicts.ts'
 
 const SEEDS = 3
 

@@ -7,7 +7,7 @@
  */
 import test from 'ava'
 import { mutantRuns } from './mutantRuns.ts'
-import { assertPinned, runsBelow } from './pinnedVerdicts.ts'
+import { assertPinned, runsBelow } from './PinnedVerdicts.ts'
 
 const DIRECTORIES = ['traces', 'test/check', 'test/cli', 'test/integrations', 'test/progress', 'test/trace']
 

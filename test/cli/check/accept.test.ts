@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkFiles, checkText, RUNS, traceOf } from './runCheck.ts'
+import { checkFiles, checkText, RUNS, traceOf } from './RunCheck.ts'
 
 const offeredBy = (report: string) => /pass --accept (\S+)$/m.exec(report)?.[1]
 

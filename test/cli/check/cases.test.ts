@@ -6,7 +6,7 @@ import { showSection } from '../../../src/report/ReportSection.ts'
 import { main } from '../../../src/cli/program.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { specIo } from '../specIo.ts'
-import { checkFiles, checkText, headlinesOf, RUNS, traceOf } from './runCheck.ts'
+import { checkFiles, checkText, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const DIRECTORY = 'test/cli/check/cases'
 

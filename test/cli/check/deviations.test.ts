@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
-import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './runCheck.ts'
+import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const omitsOwnVote = traceOf(RUNS.unexplained)
 const name = 'Timeout.votedFor-cleared'

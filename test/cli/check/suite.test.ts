@@ -8,7 +8,7 @@ import { main } from '../../../src/cli/program.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { suiteReport } from '../../../src/report/Suite.ts'
 import { specIo } from '../specIo.ts'
-import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './runCheck.ts'
+import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const caseOf = (path: string): string => readFileSync(`test/check/cases/${path}.ndjson`, 'utf8')
 

@@ -1,6 +1,6 @@
 /** Tests the exit codes of `check`, `accept`, `waive`, and the summary line. */
 import test from 'ava'
-import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './runCheck.ts'
+import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const showsNoTerm = traceOf([{ server: 's1', action: 'Timeout' }])
 

@@ -1,6 +1,6 @@
 /** Tests that `fuzz` neither passes nor blames the implementation if its input is invalid or too poor. */
 import test from 'ava'
-import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
 import { coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'

@@ -6,9 +6,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
-import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
-import { TEST_TIMEOUT_S } from '../../timeout.ts'
+import { TEST_TIMEOUT_S } from '../../Timeout.ts'
 import { specIo } from '../specIo.ts'
 
 /** Maps the command of each example to its injectable bugs and the report expected for each bug. */

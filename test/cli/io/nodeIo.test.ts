@@ -17,7 +17,7 @@ import test from 'ava'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import type { Problem } from '../../../src/cli/Problem.ts'
-import { TEST_TIMEOUT_MS } from '../../timeout.ts'
+import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
 
 const directory = (t: ExecutionContext): string => {
   const path = mkdtempSync(join(tmpdir(), 'raft-conformance-'))

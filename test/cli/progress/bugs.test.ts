@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
-import { preCampaign, preVote, preVoteRequest, receive } from '../../check/principles/traceLines.ts'
+import { preCampaign, preVote, preVoteRequest, receive } from '../../check/principles/TraceLines.ts'
 import { specIo } from '../specIo.ts'
 
 const buggy = (name: string): string => `test/progress/${name}.ndjson`

@@ -1,10 +1,10 @@
 /** Checks that the bug catalog, the gallery, and the mutants agree with each other. */
 import test from 'ava'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
-import { catalog } from '../../docs/bugCatalog.ts'
+import { catalog } from '../../docs/BugCatalog.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
 import { mutants } from '../../mutants/mutants.ts'
-import { specMutants } from '../../mutants/spec.ts'
+import { specMutants } from '../../mutants/Spec.ts'
 
 /** Maps the number of each catalog bug that has no core mutant to the reason why it has none. */
 const WITHOUT_MUTANT = {

@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { TEST_TIMEOUT_MS } from '../../timeout.ts'
-import { compilers } from './compiler.ts'
+import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
+import { compilers } from './Compiler.ts'
 
 const SAMPLE = String.raw` {"a":[-0.5e+3,10,true,false,null,{},[]], "\"\\\/\b\f\n\r\t":"é€\u0000\u00E9\u20ac"} `
 

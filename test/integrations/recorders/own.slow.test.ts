@@ -7,8 +7,8 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import test from 'ava'
-import { TEST_TIMEOUT_MS } from '../../timeout.ts'
-import { compilers } from '../c/compiler.ts'
+import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
+import { compilers } from '../c/Compiler.ts'
 
 const PROGRAMS = resolve('test/integrations/recorders/own')
 const NOTE = 'a "quote", a \\ and\na new line'

@@ -1,6 +1,6 @@
 import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
 import { issueLink, type LibraryBug } from '../runner/Library.ts'
-import { REPOSITORY, reproducer } from './build.ts'
+import { REPOSITORY, reproducer } from './Build.ts'
 import {
   acceptsStaleRequest,
   acknowledgesEarlierWrite,
@@ -18,7 +18,7 @@ import {
   snapshotsLaterConfiguration,
   soleVoterKeepsTerm,
   votesForTransferTarget,
-} from './conditions.ts'
+} from './Conditions.ts'
 
 const commit = (hash: string): string => `[${hash}](${REPOSITORY}/commit/${hash})`
 

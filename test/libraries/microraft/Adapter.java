@@ -34,7 +34,7 @@ final class Adapter {
     private static final List<String> DECLINED_WITH_CHANGES = List.of(
             "AddServer", "AddLearner", "ClientRequest", "TransferLeadership", "TakeSnapshot", "QuorumContactLapsed",
             "AdvanceCommitIndex", "BeginReadRound");
-    /** See {@code accepted} in library.ts for the reasons. */
+    /** See {@code accepted} in Library.ts for the reasons. */
     private static final List<String> ACCEPTED = List.of(
             "InstallSnapshotResponse.not-sent",
             "AppendEntriesRequest.leaderCommit-higher",

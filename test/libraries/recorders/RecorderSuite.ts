@@ -1,6 +1,6 @@
 /** Describes a test of a recorder or a trace reader, in which a real program writes the traces. */
 import { resolve } from 'node:path'
-import { runOrThrow } from '../runner/tools.ts'
+import { runOrThrow } from '../runner/Tools.ts'
 
 /** A bug that the program has, and that its trace must show. */
 export interface ExpectedBug {

@@ -1,8 +1,8 @@
 /** Tests the reader of etcd's own trace format against the released library. Requires Go. */
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/go.ts'
+import { compileGo, withRecorder } from '../runner/Go.ts'
 import type { RecorderSuite } from './RecorderSuite.ts'
-import { runOrThrow, SOURCES } from '../runner/tools.ts'
+import { runOrThrow, SOURCES } from '../runner/Tools.ts'
 
 /** The driver's options for each run. Successive seeds cycle through this list. */
 const OPTIONS = [

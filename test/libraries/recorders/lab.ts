@@ -5,8 +5,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/go.ts'
-import { runOrThrow } from '../runner/tools.ts'
+import { compileGo, withRecorder } from '../runner/Go.ts'
+import { runOrThrow } from '../runner/Tools.ts'
 import {
   type ExpectedBug,
   type GoTest,

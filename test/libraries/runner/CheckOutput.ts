@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Verdict } from '../../../src/check/Verdict.ts'
 import type { SafetyResult } from '../../../src/safety/SafetyResult.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { runJson } from './tools.ts'
+import { runJson } from './Tools.ts'
 
 interface Location {
   /** Defaults to the file of the run. */

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { GalleryBug } from '../../../src/fuzz/gallery/GalleryBug.ts'
-import { isExplained } from './attribution.ts'
+import { isExplained } from './Attribution.ts'
 import type { Library, LibraryFeature } from './Library.ts'
-import { type SearchTotals, traceDirectoryOf } from './search.ts'
-import { SOURCES } from './tools.ts'
+import { type SearchTotals, traceDirectoryOf } from './Search.ts'
+import { SOURCES } from './Tools.ts'
 
 export interface LibraryResults extends SearchTotals {
   /** The duration of the search. */

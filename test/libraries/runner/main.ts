@@ -5,9 +5,9 @@ import { parseIntegerOption, printLine, reportError } from '../../../scripts/run
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { GalleryFinding } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { count } from '../../../src/report/Format.ts'
-import { LIBRARIES } from './libraries.ts'
+import { LIBRARIES } from './Libraries.ts'
 import type { Library } from './Library.ts'
-import { writeResultsPages } from './pages.ts'
+import { writeResultsPages } from './Pages.ts'
 import {
   applicableTests,
   hasResult,
@@ -16,8 +16,8 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { searchLibrary, traceDirectoryOf } from './search.ts'
-import { report, runJson, TIMEOUT_SECONDS } from './tools.ts'
+import { searchLibrary, traceDirectoryOf } from './Search.ts'
+import { report, runJson, TIMEOUT_SECONDS } from './Tools.ts'
 
 const IDS = LIBRARIES.map(({ id }) => id).join(', ')
 

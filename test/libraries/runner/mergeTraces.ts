@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { tracesIn } from './CheckOutput.ts'
-import { emptyDirectory } from './tools.ts'
+import { emptyDirectory } from './Tools.ts'
 
 interface NumberedLine {
   readonly initial?: object

@@ -2,9 +2,9 @@ import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
-import { LIBRARIES } from './libraries.ts'
+import { LIBRARIES } from './Libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'
-import { generatedParts, RESULTS_PAGES, withResults } from './pages.ts'
+import { generatedParts, RESULTS_PAGES, withResults } from './Pages.ts'
 import {
   applicableTests,
   hasResult,
@@ -12,8 +12,8 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { checkedReads } from './search.ts'
-import { forgetsVote, toy } from './toyLibrary.ts'
+import { checkedReads } from './Search.ts'
+import { forgetsVote, toy } from './ToyLibrary.ts'
 
 const clean: LibraryResults = {
   ...{ seconds: 1, runs: 10, events: 900, inconclusive: 0, reads: 0 },

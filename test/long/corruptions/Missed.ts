@@ -8,7 +8,7 @@ import {
   type FirstFinding,
   type LoggingFilter,
   type InMemoryTrace,
-} from '../../check/testTraces.ts'
+} from '../../check/TestTraces.ts'
 import { removeRandomFields } from '../../oracles/PartialLogging.ts'
 
 /** Partially logged traces are cut to this length, because their lines take longer to check. */

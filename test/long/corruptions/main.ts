@@ -3,7 +3,7 @@ import process from 'node:process'
 import { plural } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
 import { corruptions } from '../../check/corruptions.ts'
-import { createTraceChecker } from '../../check/testTraces.ts'
+import { createTraceChecker } from '../../check/TestTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { partiallyLogged, countVerdictsByKind, type CorruptionVerdictCounts } from './Missed.ts'
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import type { NodeResult } from '../../../src/node/Node.ts'
-import type { LimitsRequest } from './server.ts'
+import type { LimitsRequest } from './Server.ts'
 
 type Result = Awaited<NodeResult<unknown>>
 
@@ -19,7 +19,7 @@ export const startServerProcess = async (
   directory: string,
   onCrash: (problem: string) => void,
 ): Promise<ServerProcess> => {
-  const script = fileURLToPath(new URL('server.js', import.meta.url))
+  const script = fileURLToPath(new URL('Server.js', import.meta.url))
   const command = [process.execPath, '--max-old-space-size=512', script, id, directory]
   const child = spawn('sh', ['-c', 'ulimit -n 256 && exec "$@"', 'sh', ...command], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

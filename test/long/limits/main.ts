@@ -18,8 +18,8 @@ import {
   reportError,
 } from '../../../scripts/running/CommandLine.ts'
 import { createJournal } from '../../../src/node/Node.ts'
-import { flood } from '../../node/sockets.ts'
-import type { LimitsRequest } from './server.ts'
+import { flood } from '../../node/Sockets.ts'
+import type { LimitsRequest } from './Server.ts'
 import { type ServerProcess, startServerProcess } from './ServerProcess.ts'
 
 const PHASE_TIMEOUT_MS = 600_000

@@ -6,7 +6,7 @@
  */
 import { printLine, reportError } from '../../../scripts/running/CommandLine.ts'
 import { type FuzzStage, STAGES } from '../../../src/fuzz/Stages.ts'
-import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { main as run } from '../../../src/cli/program.ts'
 import { duration } from '../../../src/report/Format.ts'
 import type { FuzzOutput } from '../../cli/fuzz/fuzzOn.ts'

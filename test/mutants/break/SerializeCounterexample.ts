@@ -25,15 +25,15 @@ import {
   serverVariables,
   type SpecVariables,
 } from '../../../src/mapping/Projection.ts'
-import { mappingOf } from '../../../src/mapping/readValue.ts'
+import { mappingOf } from '../../../src/mapping/ReadValue.ts'
 import type { Label as Rule } from '../../../src/raft/Actions.ts'
 import { toEntries } from '../../../src/raft/Log.ts'
 import { newCluster, type Cluster } from '../../../docs/site/scenario/Cluster.ts'
 import { items, labelOf, type SequenceValue, show } from '../../../src/tla/Embedding.ts'
 import type { ActionLabel, CompiledSpec, Value } from '../../../src/tla/Tla.ts'
-import { sentIn } from '../../../src/trace/observe.ts'
+import { sentIn } from '../../../src/trace/Observe.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
-import { exploreMutant } from '../kill.ts'
+import { exploreMutant } from '../Kill.ts'
 import type { SpecMutant } from '../SpecMutant.ts'
 import { changes } from './ShowCounterexample.ts'
 

@@ -1,6 +1,6 @@
 /**
  * Injects a bug into the specification and prints the counterexample that the model checker finds.
- * The bug is either a mutant from `test/mutants/spec.ts` or the removal of one safety rule from
+ * The bug is either a mutant from `test/mutants/Spec.ts` or the removal of one safety rule from
  * `spec/SafetyRules.tla`.
  */
 import { spawnSync } from 'node:child_process'
@@ -11,7 +11,7 @@ import process from 'node:process'
 import { parseArgs } from 'node:util'
 import type { SpecMutant } from '../SpecMutant.ts'
 import { showTable } from '../../../src/report/Table.ts'
-import { specMutants } from '../spec.ts'
+import { specMutants } from '../Spec.ts'
 import { type CounterexampleState, showRun } from './ShowCounterexample.ts'
 import {
   SAFETY_RULE_MODELS,

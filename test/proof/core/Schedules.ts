@@ -26,7 +26,7 @@ import {
 } from '../../../src/raft/Server.ts'
 import type { EncodedMachine, Json } from '../../../src/raft/StateMachine.ts'
 import { newRng, type Rng } from '../../../src/sim/Rng.ts'
-import { sentIn } from '../../../src/trace/observe.ts'
+import { sentIn } from '../../../src/trace/Observe.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import type { ComparedCall } from './Program.ts'
 

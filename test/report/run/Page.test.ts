@@ -4,7 +4,7 @@ import test from 'ava'
 import type { CheckedRun, RunOptions } from '../../../src/check/runs/checkRun.ts'
 import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/RecentHistory.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
-import { RUNS, traceOf } from '../../cli/check/runCheck.ts'
+import { RUNS, traceOf } from '../../cli/check/RunCheck.ts'
 import { checkedRun } from '../checkedRun.ts'
 
 const server: ServerSummary = {

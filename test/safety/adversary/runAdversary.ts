@@ -5,11 +5,11 @@
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { createDice } from './Dice.ts'
-import { digestsOf, headerOf, stateOf } from './logging.ts'
-import { type BrokenRules, createOracle } from './oracle.ts'
-import { beginFollowerRead, beginRead, readUnderLease, serveReads } from './reads.ts'
-import { broadcast, completeWrite } from './replication.ts'
-import { takeSnapshot } from './snapshots.ts'
+import { digestsOf, headerOf, stateOf } from './Logging.ts'
+import { type BrokenRules, createOracle } from './Oracle.ts'
+import { beginFollowerRead, beginRead, readUnderLease, serveReads } from './Reads.ts'
+import { broadcast, completeWrite } from './Replication.ts'
+import { takeSnapshot } from './Snapshots.ts'
 import {
   type AdversaryInput,
   append,
@@ -18,9 +18,9 @@ import {
   receive,
   restart,
   settle,
-} from './steps.ts'
+} from './Steps.ts'
 import type { AdversarySwitch } from './Switches.ts'
-import { campaign } from './voting.ts'
+import { campaign } from './Voting.ts'
 import {
   type AdversaryWorld,
   createServer,

@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { undisclosedDetailsIn } from '../../libraries/runner/disclosure.ts'
-import { LIBRARIES } from '../../libraries/runner/libraries.ts'
-import { forgetsVote, toy } from '../../libraries/runner/toyLibrary.ts'
-import { TEST_TIMEOUT_MS } from '../../timeout.ts'
+import { undisclosedDetailsIn } from '../../libraries/runner/Disclosure.ts'
+import { LIBRARIES } from '../../libraries/runner/Libraries.ts'
+import { forgetsVote, toy } from '../../libraries/runner/ToyLibrary.ts'
+import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
 
 /**
  * Runs a program with an empty environment, so that it cannot find Node on the PATH. Returns its

@@ -4,7 +4,7 @@ import { applyIdentity } from '../../../scripts/generate/fold/Identities.ts'
 import { realignColumns } from '../../../scripts/generate/fold/Layout.ts'
 import { commentFilter } from '../../../scripts/generate/fold/Comments.ts'
 import { childIn, readUnits } from '../../../scripts/generate/fold/Tree.ts'
-import { readGrammar } from '../../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../../src/cli/spec/Grammar.ts'
 
 const grammar = await readGrammar()
 

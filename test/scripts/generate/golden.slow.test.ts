@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { generated, existingFiles } from '../../../scripts/generate.ts'
 import { specIo } from '../../cli/specIo.ts'
-import { runCheck } from '../../../src/cli/check/check.ts'
+import { runCheck } from '../../../src/cli/check/Check.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/golden/${name}`, 'utf8')

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { specificationSource } from '../../../scripts/proof.ts'
+import { specificationSource } from '../../../scripts/Proof.ts'
 import type { ModuleSignature } from '../../../scripts/proof/Signatures.ts'
 import { translateSpecification } from '../../../scripts/proof/Translation.ts'
 import { attempt } from '../../../src/tla/Embedding.ts'

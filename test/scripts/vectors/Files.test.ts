@@ -8,8 +8,8 @@ import { goals } from '../../../scripts/vectors/Goals.ts'
 import { agrees, serializeState } from '../../../scripts/vectors/Serialize.ts'
 import { settingOf, type VectorOption } from '../../../scripts/vectors/Step.ts'
 import { caseOf, outcomeUnder } from '../../../scripts/vectors/Vector.ts'
-import type { JsonSchema } from '../../../scripts/generate/schema.ts'
-import { accepts } from '../../trace/schemaChecker.ts'
+import type { JsonSchema } from '../../../scripts/generate/Schema.ts'
+import { accepts } from '../../trace/SchemaChecker.ts'
 
 const vectors = published()
 

@@ -8,7 +8,7 @@ import { fragmentOf, runAt } from '../../../docs/site/playground/Address.ts'
 import { pages } from '../../../scripts/pages.ts'
 import { PROPERTIES, observeStep } from '../../../docs/site/scenario/Figure3.ts'
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
-import { specMutants } from '../../mutants/spec.ts'
+import { specMutants } from '../../mutants/Spec.ts'
 
 const violatingMutants = specMutants.flatMap(({ breaks, ...rest }) =>
   breaks ? [{ ...rest, breaks }] : [],

@@ -4,7 +4,7 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 import { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { headerText, lineText } from '../../../src/trace/write.ts'
+import { headerText, lineText } from '../../../src/trace/Write.ts'
 
 const traces = new URL('../../../../traces/scenarios/', import.meta.url)
 

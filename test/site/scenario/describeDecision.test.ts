@@ -5,8 +5,8 @@ import type { Message } from '../../../src/raft/Message.ts'
 import { constantsOf, forEachPeer, type Server } from '../../../src/raft/Server.ts'
 import { step } from '../../../src/raft/step.ts'
 import { describeDecision } from '../../../docs/site/scenario/describeDecision.ts'
-import { sentIn } from '../../../src/trace/observe.ts'
-import { leaderRole } from '../../raft/fixtures.ts'
+import { sentIn } from '../../../src/trace/Observe.ts'
+import { leaderRole } from '../../raft/Fixtures.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'], {
   initialVoters: ['s1', 's2'],

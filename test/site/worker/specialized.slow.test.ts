@@ -4,7 +4,7 @@ import test from 'ava'
 import { attemptIn } from '../../../docs/site/playground/AttemptedAction.ts'
 import { counterpartOf } from '../../../docs/site/playground/CoreSource.ts'
 import { mainActionOf, stepActions } from '../../../docs/site/playground/StepActions.ts'
-import { createExplainer } from '../../../docs/site/worker/explainer.ts'
+import { createExplainer } from '../../../docs/site/worker/Explainer.ts'
 import {
   specializedFileOf,
   type SpecializedRaft,

@@ -6,7 +6,7 @@ import { compileSpecification } from '../../../src/tla/compile/Compile.ts'
 import { standardModules } from '../../../src/tla/names/Standard.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
-import { load, parse } from '../support.ts'
+import { load, parse } from '../Support.ts'
 
 const file = readFileSync('spec/SequencesExt.tla', 'utf8')
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { readGrammar } from '../../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../../src/cli/spec/Grammar.ts'
 import { compile } from '../../../src/tla/Tla.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 

@@ -3,7 +3,7 @@ import test from 'ava'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import type { Value } from '../../../src/tla/Tla.ts'
 import { exploreModules } from '../exploreModules.ts'
-import { moduleM } from '../support.ts'
+import { moduleM } from '../Support.ts'
 import { compileSource } from './compileModel.ts'
 
 const evaluate = async (expression: string): Promise<Value> => {

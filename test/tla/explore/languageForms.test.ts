@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { ExplorationOutcome } from '../../../src/tla/Tla.ts'
 import { exploreModules } from '../exploreModules.ts'
-import { errorOf, load, moduleM } from '../support.ts'
+import { errorOf, load, moduleM } from '../Support.ts'
 
 /** Returns a module in which n counts modulo 3, followed by `lines` starting on line 6. */
 const counter = (lines: string) => ({

@@ -7,7 +7,7 @@ import test from 'ava'
 import { verdictOf } from '../../../src/report/Exploration.ts'
 import type { Exploration } from '../../../src/tla/Tla.ts'
 import { compile, explore } from '../../../src/tla/Tla.ts'
-import { readGrammar } from '../../../src/cli/spec/grammar.ts'
+import { readGrammar } from '../../../src/cli/spec/Grammar.ts'
 
 /** TLC's result for one model. Fields that TLC does not report are absent. */
 interface Expected {

@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NamedExpr, Specification } from '../../../src/tla/names/Ir.ts'
-import { load, moduleM, errorOf, showExpr } from '../support.ts'
+import { load, moduleM, errorOf, showExpr } from '../Support.ts'
 
 const head = `EXTENDS Naturals
 VARIABLE x

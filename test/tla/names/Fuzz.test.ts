@@ -1,7 +1,7 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
-import { loadM, load, moduleM } from '../support.ts'
+import { loadM, load, moduleM } from '../Support.ts'
 
 /** Runs `act` and rethrows any error other than a TlaError with a nonempty message. */
 const survives = (act: () => unknown): void => {

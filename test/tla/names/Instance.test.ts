@@ -1,5 +1,5 @@
 import test from 'ava'
-import { definition, load, loadM, moduleM, errorOf, resolved, showExpr } from '../support.ts'
+import { definition, load, loadM, moduleM, errorOf, resolved, showExpr } from '../Support.ts'
 
 const counter = `---- MODULE Counter ----
 EXTENDS Naturals

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { definition, loadM, errorOf, resolved, showExpr } from '../support.ts'
+import { definition, loadM, errorOf, resolved, showExpr } from '../Support.ts'
 
 const rows = [
   ['LET y == 1 z == y + 1 IN z', '(Let y z (M.z))'],

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { levels, loadM, errorOf } from '../support.ts'
+import { levels, loadM, errorOf } from '../Support.ts'
 
 test('the level of a definition is computed from its body', (t) => {
   const specification = loadM(`C == 1

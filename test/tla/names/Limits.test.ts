@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { loadGrammar } from '../../../src/tla/syntax/Grammar.ts'
-import { parseModule } from '../../../src/tla/syntax/parse.ts'
-import { loadM, messageOf, moduleM, errorOf } from '../support.ts'
+import { parseModule } from '../../../src/tla/syntax/Parse.ts'
+import { loadM, messageOf, moduleM, errorOf } from '../Support.ts'
 
 const deep = [
   ['conditionals', (n: number) => `${'IF TRUE THEN 1 ELSE '.repeat(n)}1`],

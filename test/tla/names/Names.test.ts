@@ -1,5 +1,5 @@
 import test from 'ava'
-import { definition, load, loadM, messageOf, moduleM, errorOf, resolved } from '../support.ts'
+import { definition, load, loadM, messageOf, moduleM, errorOf, resolved } from '../Support.ts'
 
 const rows = (
   title: string,

@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { ConfigValue, Specification } from '../../../src/tla/Tla.ts'
-import { definition, load, messageOf, moduleM, errorOf, resolved } from '../support.ts'
+import { definition, load, messageOf, moduleM, errorOf, resolved } from '../Support.ts'
 
 const head = `EXTENDS Naturals
 CONSTANTS Server, N, Op(_)

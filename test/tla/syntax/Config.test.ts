@@ -4,7 +4,7 @@ import { parseConfig } from '../../../src/tla/syntax/Config.ts'
 import type { ModelConfig, ConfigValue } from '../../../src/tla/syntax/Config.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { maximumDepth } from '../../../src/tla/syntax/Limits.ts'
-import { messageOf, errorOf } from '../support.ts'
+import { messageOf, errorOf } from '../Support.ts'
 
 const read = (text: string): ModelConfig => parseConfig({ file: 'M.cfg', text })
 

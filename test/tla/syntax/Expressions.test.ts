@@ -1,5 +1,5 @@
 import test from 'ava'
-import { bodyOf } from '../support.ts'
+import { bodyOf } from '../Support.ts'
 
 const rows = (
   title: string,

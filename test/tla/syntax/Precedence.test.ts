@@ -1,5 +1,5 @@
 import test from 'ava'
-import { parse, errorOf } from '../support.ts'
+import { parse, errorOf } from '../Support.ts'
 
 /** Expressions that SANY, the standard TLA+ parser, also rejects. */
 const rejected = [

@@ -5,7 +5,7 @@ import {
   maximumTextLength,
 } from '../../../src/tla/syntax/Limits.ts'
 import { expandTabs, moduleText } from '../../../src/tla/syntax/Source.ts'
-import { messageOf, moduleM, errorOf } from '../support.ts'
+import { messageOf, moduleM, errorOf } from '../Support.ts'
 
 const prepared = (text: string): string => moduleText({ file: 'M.tla', text }).text
 

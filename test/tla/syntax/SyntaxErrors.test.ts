@@ -1,5 +1,5 @@
 import test from 'ava'
-import { messageOf, parse, errorOf } from '../support.ts'
+import { messageOf, parse, errorOf } from '../Support.ts'
 
 const table = [
   ['A == 1 2', 'TLA001 2:8', 'Unexpected `2`.'],

@@ -5,7 +5,7 @@
 import test from 'ava'
 import type { ExploreOptions } from '../../../src/tla/Tla.ts'
 import { exploreModules } from '../exploreModules.ts'
-import { moduleM } from '../support.ts'
+import { moduleM } from '../Support.ts'
 
 const { raw } = String
 

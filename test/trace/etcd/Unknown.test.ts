@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
-import { checkedRunOf, findingsOf } from '../../check/testTraces.ts'
+import { checkedRunOf, findingsOf } from '../../check/TestTraces.ts'
 
 const linesOf = (path: string): readonly string[] =>
   readFileSync(path, 'utf8').trimEnd().split('\n')

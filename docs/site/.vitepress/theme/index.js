@@ -1,6 +1,6 @@
 import { defineAsyncComponent } from 'vue'
 import DefaultTheme from 'vitepress/theme-without-fonts'
-import { installSymbolTooltips } from '../../symbols/symbolTooltips.ts'
+import { installSymbolTooltips } from '../../symbols/SymbolTooltips.ts'
 import './style.css'
 import './pair.css'
 

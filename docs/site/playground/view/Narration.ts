@@ -26,7 +26,7 @@ const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepA
 
 const inspect = (tried: AttemptedAction): InspectedAction => {
   const { action, ...given } = tried.action
-  const explain = async () => (await import('../../worker/client.ts')).explain(tried)
+  const explain = async () => (await import('../../worker/Client.ts')).explain(tried)
   return { action, given, explain }
 }
 

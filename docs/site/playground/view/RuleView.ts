@@ -70,7 +70,7 @@ const renderRule = async (rule: InspectedAction): Promise<VNode> => {
       (each.definition !== undefined || each.connective !== 'and'),
   )
   const version = specialized && versionTitle(specialized.options)
-  const core = specialized?.core ?? (await import('./sources.ts')).fullCore
+  const core = specialized?.core ?? (await import('./Sources.ts')).fullCore
   const counterparts = sources.flatMap(({ name }) => counterpartOf(core, name) ?? [])
   const guardTitle = isEnabled ? 'Why the action is enabled' : 'Why the action is not enabled'
   // A new key discards the rows that the user expanded or collapsed for the previous action.

@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { onBeforeUnmount, onMounted } from 'vue'
 import type { ScenarioRun } from '../../scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
-import { loadScenario } from './scenarios.ts'
+import { loadScenario } from './Scenarios.ts'
 
 /**
  * Calls `open` with the run in the URL, on mount if there is a fragment and whenever the user

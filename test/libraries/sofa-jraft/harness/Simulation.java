@@ -116,7 +116,7 @@ public final class Simulation {
         return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
-    /** Replaces {@link ExecutorService#submit(Runnable)}. The known exception in library.ts ends only its task. */
+    /** Replaces {@link ExecutorService#submit(Runnable)}. The known exception in Library.ts ends only its task. */
     public static Future<?> submit(ExecutorService pool, Runnable task) {
         Event event = schedule(active, 1, () -> {
             try {

@@ -1,0 +1,182 @@
+/** Groups trace files into runs. */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import {
+  combineIntoRun,
+  isWholeRun,
+  previewOf,
+  type RunFiles,
+  showPartsOfRun,
+  type TracePreview,
+} from './PerServerRun.ts'
+import { forScanning, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
+
+/** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
+export interface GroupingOptions {
+  readonly oneRun?: boolean
+  readonly separateRuns?: boolean
+}
+
+/** A run, or the problem with its files, which must not block the other runs. */
+export interface NamedRun {
+  readonly name: string
+  readonly run: E.Either<InputProblem, RunFiles>
+}
+
+type Grouped = E.Either<InputProblem, readonly NamedRun[]>
+
+/** The number of lines that are read to find out which servers write to a file. */
+const PREVIEW_LINES = 1000
+
+/** A file's preview, or the problem with its header. */
+interface Previewed {
+  readonly file: string
+  readonly preview: E.Either<InputProblem, TracePreview>
+}
+
+const previewSource = async (source: TraceSource, maxLines: number): Promise<Previewed> => {
+  const { file } = source
+  const trace = await openSource(forScanning(source))
+  if (E.isLeft(trace)) return { file, preview: trace }
+  const { header, batches, close } = trace.right
+  const lines: TraceLine[] = []
+  const silent = new Set(header.servers)
+  if (maxLines > 0)
+    for await (const batch of batches) {
+      // The check reports an invalid line later, when it reaches the line.
+      if (E.isLeft(batch)) break
+      for (const { line } of batch.right.lines) {
+        lines.push(line)
+        silent.delete(line.server)
+      }
+      if (lines.length >= maxLines || silent.size === 0) break
+    }
+  await close()
+  return { file, preview: E.right(previewOf(source, header, lines)) }
+}
+
+const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
+  files.map(({ file: name, preview }) => ({
+    name,
+    run: pipe(
+      preview,
+      E.map(({ header, source }): RunFiles => ({ name, header, files: [{ source }] })),
+    ),
+  }))
+
+const combine = (files: readonly Previewed[]) =>
+  pipe(
+    files,
+    E.traverseArray(({ preview }) => preview),
+    E.flatMap(combineIntoRun),
+  )
+
+const previewsOf = (files: readonly Previewed[]): readonly TracePreview[] =>
+  files.flatMap(({ preview }) => (E.isRight(preview) ? [preview.right] : []))
+
+const belongTogether = (files: readonly Previewed[]): boolean =>
+  files.length > 1 && showPartsOfRun(previewsOf(files))
+
+/** The files of each run. */
+type Groups = readonly (readonly Previewed[])[]
+
+/** Groups files by the first directory in which their paths differ. */
+const byDirectory = (files: readonly Previewed[]): Groups => {
+  const paths = files.map(({ file }) =>
+    file
+      .replace(/^(\.\/)+/, '')
+      .split(/[\\/]/)
+      .slice(0, -1),
+  )
+  const [first = []] = paths
+  const differing = first.findIndex((name, k) => paths.some((path) => path[k] !== name))
+  const names = paths.map((path) => path[differing < 0 ? first.length : differing])
+  return [...new Set(names)].map((name) => files.filter((_, k) => names[k] === name))
+}
+
+/** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */
+const split = (files: readonly Previewed[]): Groups => {
+  if (!belongTogether(files)) return files.map((file) => [file])
+  if (E.isRight(combine(files))) return [files]
+  const previews = previewsOf(files)
+  const whole = files.filter(
+    ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),
+  )
+  const parts = files.filter((file) => !whole.includes(file))
+  if (whole.length > 0 && belongTogether(parts))
+    return [...whole.map((file) => [file]), ...split(parts)]
+  const directories = byDirectory(files)
+  const runs = directories.filter(belongTogether)
+  if (directories.length === 1 || runs.length === 0) return [files]
+  // If each server has its own directory, no directory shows that its files are parts of a run.
+  const others = directories.filter((directory) => !runs.includes(directory))
+  return [...runs, others.flat()].flatMap(split)
+}
+
+const directoryOf = (path: string): string => path.replace(/(^|[\\/])[^\\/]*$/, '')
+
+/** Returns the deepest directory that contains all paths, or '' if they name none. */
+const commonDirectory = (paths: readonly string[]): string => {
+  const containsAll = (directory: string): boolean =>
+    paths.every((path) => path.startsWith(`${directory}/`) || path.startsWith(`${directory}\\`))
+  let directory = directoryOf(paths[0] ?? '')
+  while (directory !== '' && !containsAll(directory)) directory = directoryOf(directory)
+  return directory
+}
+
+/** Names a run by its directory, or by its files if that directory also has another run's files. */
+const nameOf = (group: readonly Previewed[], all: readonly Previewed[]): string => {
+  const paths = group.map(({ file }) => file)
+  const directory = commonDirectory(paths)
+  const isShared = all.some(
+    ({ file }) =>
+      file.startsWith(directory) && directoryOf(file) === directory && !paths.includes(file),
+  )
+  return paths.length === 1 || directory === '' || isShared ? paths.join(' + ') : directory
+}
+
+const asOneRun = (files: readonly Previewed[]): Grouped => {
+  const name = nameOf(files, files)
+  return pipe(
+    combine(files),
+    E.map((run) => [{ name, run: E.right({ ...run, name }) }]),
+  )
+}
+
+/** Returns the runs in the order of their first files. A problem names the files of its run. */
+const detectRuns = (files: readonly Previewed[]): Grouped => {
+  const groups = split(files)
+  if (groups.length === 1) return asOneRun(files)
+  const runsOf = (group: readonly Previewed[]): readonly NamedRun[] => {
+    if (group.length === 1) return asSeparateRuns(group)
+    const name = nameOf(group, files)
+    const run = pipe(
+      combine(group),
+      E.bimap(
+        (problem) => ({ file: name, ...problem }),
+        (combined) => ({ ...combined, name }),
+      ),
+    )
+    return [{ name, run }]
+  }
+  return E.right(
+    files.flatMap((file) => groups.filter(([first]) => first === file).flatMap(runsOf)),
+  )
+}
+
+/**
+ * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
+ * inconsistent with each other, or one of the run's files is missing or unreadable.
+ */
+export const groupIntoRuns = async (
+  sources: readonly TraceSource[],
+  { oneRun, separateRuns }: GroupingOptions,
+): Promise<Grouped> => {
+  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
+  const files: Previewed[] = []
+  for (const source of sources)
+    files.push(await previewSource(source, isSeparate ? 0 : PREVIEW_LINES))
+  if (isSeparate) return E.right(asSeparateRuns(files))
+  return oneRun ? asOneRun(files) : detectRuns(files)
+}

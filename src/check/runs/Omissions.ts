@@ -1,0 +1,299 @@
+/**
+ * Recognizes a deviation that may be due to a field that the trace omits. The search tries every value that
+ * Raft can give such a field, but not every value that a benign deviation can. If a leader understates an
+ * unlogged leaderCommit, for example, its follower seems not to commit. Such a run is inconclusive.
+ */
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { MessageType } from '../../trace/Variables.ts'
+import type { CheckedLine } from '../Checker.ts'
+import type { CoverageReport } from '../observed/Coverage.ts'
+import { LOG_FIELDS } from '../observed/Observation.ts'
+import { termOfEntry } from '../observed/ServerView.ts'
+import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
+import { receivedBy } from '../search/Received.ts'
+import type { Obstacle } from './Obstacles.ts'
+import type { ServerHistory } from './ServerHistory.ts'
+
+/** A line, with the failing deviations that no earlier line has. */
+export interface FailingLine {
+  readonly checked: CheckedLine
+  readonly names: readonly string[]
+  /** The lines through the run's first failing line, in the order of checking. A long prefix is cut off. */
+  readonly prefix: readonly TraceLine[]
+  /** What each server has logged through this line. */
+  readonly histories: ReadonlyMap<string, ServerHistory>
+}
+
+interface Evidence extends Pick<FailingLine, 'histories'>, Pick<CheckedLine, 'before'> {
+  readonly line: TraceLine
+  /** Returns true if no line of the run has the field, which is named as in the coverage report. */
+  readonly neverLogs: (field: string) => boolean
+}
+
+interface Omission {
+  /** The field and its place, as the object of "log". */
+  readonly remedy: string
+  readonly applies: (evidence: Evidence) => boolean
+  /** Matches the names of the deviations that a wrong guess at the field can cause. */
+  readonly causes: readonly RegExp[]
+}
+
+/** Returns true if the line logs a received message of the given type, and neither end logs its field. */
+const messageOmits = (
+  { line, histories, neverLogs }: Evidence,
+  type: MessageType,
+  field: keyof ObservedMessage,
+): boolean => {
+  const m = line.message && receivedBy(line)
+  if (m?.type !== type || m[field] !== undefined) return false
+  if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
+  // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
+  return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
+}
+
+const omitsMessages = ({ line, neverLogs }: Evidence): boolean =>
+  line.message === undefined &&
+  neverLogs('message.term') &&
+  (receivedBy(line) !== undefined || (namesOf(line).length === 0 && neverLogs('message.type')))
+
+/** Returns true if neither a response nor any request shows the index that a follower acknowledged. */
+const omitsAcknowledgments = ({ neverLogs, histories }: Evidence): boolean =>
+  neverLogs('sent.matchIndex') &&
+  ['prevLogIndex', 'entries'].some(
+    (field) => neverLogs(`message.${field}`) && neverLogs(`sent.${field}`),
+  ) &&
+  neverLogs('message.matchIndex') &&
+  [...histories.values()].some(({ hasReceivedResponse }) => hasReceivedResponse)
+
+const omitsLog = ({ neverLogs }: Evidence): boolean =>
+  LOG_FIELDS.every((field) => neverLogs(`state.${field}`))
+
+/** Returns true if the log ends with an entry that it did not have, which truncation alone cannot cause. */
+const endsWithNewEntry = ({ line: { state = {} }, before }: Evidence): boolean => {
+  const { lastLogIndex, lastLogTerm } = state
+  if (lastLogIndex === undefined || lastLogTerm === undefined) return false
+  return before().every((view) => termOfEntry(view, lastLogIndex) !== lastLogTerm)
+}
+
+const WRONG_REQUEST = [/^AppendEntriesRequest\.(?!term-)/]
+
+const WRONG_VOTE = [/^(campaigned|stepped-down)-without-cause$/, /^PreVoteResponse\./]
+
+const WRONG_FOLLOWER_COMMIT = [/^commit-index-(behind|unverified)$/]
+
+const WRONG_LEADER_COMMIT = [
+  /^(HandleAppendEntriesResponse|CompleteWrite|Server)\.(commitIndex|matchIndex)-higher$/,
+  /^AdvanceCommitIndex\.disabled/,
+  /^match-index-inferred$/,
+]
+
+const WRONG_ENTRIES = [
+  ...WRONG_FOLLOWER_COMMIT,
+  /^(log-changed-without-cause|message-ignored|acknowledged-beyond-request)$/,
+  /^AppendEntriesResponse\.(matchIndex|success)-/,
+  /^HandleAppendEntriesRequest\.(log-longer|log-higher|commitIndex-higher)$/,
+]
+
+const inMessage = (
+  type: MessageType,
+  field: keyof ObservedMessage,
+  causes: readonly RegExp[],
+): Omission => ({
+  remedy: `"${field}" in each ${type}`,
+  applies: (evidence) => messageOmits(evidence, type, field),
+  causes,
+})
+
+const OMISSIONS: readonly Omission[] = [
+  inMessage('AppendEntriesRequest', 'prevLogIndex', WRONG_ENTRIES),
+  inMessage('AppendEntriesRequest', 'entries', WRONG_ENTRIES),
+  {
+    // A short batch of entries can replace a longer, conflicting suffix.
+    remedy: '"entries" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      messageOmits(evidence, 'AppendEntriesRequest', 'entries') && endsWithNewEntry(evidence),
+    causes: [/^HandleAppendEntriesRequest\.log-(shorter|lower)$/],
+  },
+  inMessage('AppendEntriesRequest', 'leaderCommit', WRONG_FOLLOWER_COMMIT),
+  inMessage('AppendEntriesRequest', 'term', WRONG_REQUEST),
+  {
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: omitsAcknowledgments,
+    causes: WRONG_LEADER_COMMIT,
+  },
+  inMessage('PreVoteResponse', 'voteGranted', WRONG_VOTE),
+  inMessage('RequestVoteResponse', 'voteGranted', WRONG_VOTE),
+  {
+    remedy: 'each received "message"',
+    applies: omitsMessages,
+    causes: [...WRONG_LEADER_COMMIT, ...WRONG_VOTE],
+  },
+  {
+    remedy: 'each received "message"',
+    applies: (evidence) =>
+      omitsMessages(evidence) &&
+      [undefined, 'AppendEntriesRequest'].includes(receivedBy(evidence.line)?.type),
+    causes: WRONG_ENTRIES,
+  },
+  {
+    // etcd ignores a request that starts below commitIndex, and acknowledges commitIndex instead.
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: ({ line: { message, sent = [] }, before, neverLogs }) =>
+      sent.some(({ success }) => success !== false) &&
+      neverLogs('sent.matchIndex') &&
+      before().some(({ commitIndex }) => (message?.prevLogIndex ?? Infinity) < commitIndex),
+    causes: [/^(commit-index-behind|message-ignored)$/],
+  },
+  {
+    remedy: '"entries" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      receivedBy(evidence.line)?.type === 'AppendEntriesResponse' &&
+      omitsLog(evidence) &&
+      ['message.entries', 'sent.entries'].every(evidence.neverLogs),
+    causes: [/^AppendEntriesResponse\.matchIndex-higher$/, ...WRONG_LEADER_COMMIT],
+  },
+  {
+    remedy: '"lastLogIndex" and "lastLogTerm" in "state"',
+    applies: omitsLog,
+    causes: [
+      /^AppendEntriesRequest\.(sent-unexpectedly|entries-longer)$/,
+      /^Restart\.durableIndex-lower$/,
+    ],
+  },
+  {
+    remedy: '"commitIndex" in "state"',
+    applies: ({ line, neverLogs }) => neverLogs('state.commitIndex') && line.interrupted !== true,
+    causes: [/\.(lastApplied-higher|configuration-different)$/, /^Restart\.role-Leader$/],
+  },
+  {
+    // Only its role shows that a leader has kept leading after a restart.
+    remedy: '"role" in "state"',
+    applies: ({ line, histories, neverLogs }) =>
+      neverLogs('state.role') && histories.get(line.server)?.hasRestarted === true,
+    causes: [/^AppendEntriesRequest\.sent-unexpectedly$/, ...WRONG_LEADER_COMMIT],
+  },
+  {
+    remedy: '"snapshot" in "state"',
+    applies: ({ line: { state } }) => state?.log !== undefined && state.snapshot === undefined,
+    causes: [/^TakeSnapshot\.log-longer$/],
+  },
+  {
+    // A follower may record its leader as its vote, which only the message tells from a second vote.
+    remedy: 'each received "message"',
+    applies: (evidence) => omitsMessages(evidence) && namesOf(evidence.line).length === 0,
+    causes: [/\.votedFor-(set|different)$/],
+  },
+  {
+    remedy: 'the "action" of each line',
+    applies: ({ histories }) =>
+      [...histories.values()].every(({ hasNamedAction }) => !hasNamedAction),
+    causes: [/\.readRound-higher$/],
+  },
+  {
+    remedy: '"sent" on each line',
+    applies: ({ line }) => line.sent === undefined,
+    causes: [/^TimeoutNow\.disabled-by-matchIndex$/],
+  },
+  {
+    // A pre-vote leaves no mark on the voter's state, so only its response shows how it decided.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) =>
+      receivedBy(line)?.type === 'PreVoteResponse' && neverLogs('sent.type'),
+    causes: [/^message-unusual$/, /^PreVoteResponse\./],
+  },
+  {
+    // Neither does a vote that a server denies in its old term because it still trusts its leader.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) => line.message?.voteGranted === false && neverLogs('sent.type'),
+    causes: [/^message-unusual$/],
+  },
+  {
+    // A busy follower may reject a valid request. Without the rejection, it seems to drop the entries.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) =>
+      receivedBy(line)?.type === 'AppendEntriesRequest' &&
+      line.sent === undefined &&
+      neverLogs('sent.type') &&
+      line.message?.term === line.state?.currentTerm &&
+      line.state?.role === 'Follower',
+    causes: [/^message-ignored$/],
+  },
+]
+
+const mayRestart = (line: TraceLine): boolean =>
+  namesOf(line).includes('Restart') || (namesOf(line).length === 0 && line.message === undefined)
+
+/** Returns true if a running server lowers its commitIndex, which no message can call for. */
+const lowersCommitIndex = ({ line, before }: CheckedLine): boolean =>
+  !mayRestart(line) &&
+  before().every(({ commitIndex }) => commitIndex > (line.state?.commitIndex ?? Infinity))
+
+/** Returns true if a follower commits beyond the logged leaderCommit, whatever else the request holds. */
+const exceedsLeaderCommit = ({ line: { message, state }, before }: CheckedLine): boolean =>
+  before().every(
+    ({ commitIndex }) =>
+      (state?.commitIndex ?? 0) > Math.max(commitIndex, message?.leaderCommit ?? Infinity),
+  )
+
+const commitsBeyondLog = ({ state }: TraceLine): boolean =>
+  (state?.commitIndex ?? 0) > (state?.lastLogIndex ?? Infinity)
+
+const BASIC_FIELDS = ['currentTerm', 'votedFor', 'role', 'lastLogIndex', 'lastLogTerm'] as const
+
+/** The deviations that depend on no state other than the server's own `BASIC_FIELDS`. */
+const LOCAL_DEVIATIONS = [
+  /\.(disabled-by-role|currentTerm-lower)$/,
+  /^(Restart|Timeout)\.(currentTerm|votedFor)-/,
+  /^Timeout\.log-(longer|shorter)$/,
+]
+
+/** These are local too, but only on the sender's line. */
+const WRONG_VOTE_REQUEST = /^RequestVoteRequest\.lastLog/
+
+/**
+ * Returns true if a deviation cannot be the consequence of a wrong guess on an earlier line, because the
+ * server has logged the values that it depends on.
+ */
+const isSelfEvident = ({ checked: { line }, names, histories }: FailingLine): boolean => {
+  if (commitsBeyondLog(line)) return true
+  const states = [histories.get(line.server)?.previous?.state, line.state]
+  const patterns = receivedBy(line) ? LOCAL_DEVIATIONS : [...LOCAL_DEVIATIONS, WRONG_VOTE_REQUEST]
+  return (
+    namesOf(line).length > 0 &&
+    states.every((state) => BASIC_FIELDS.every((field) => state?.[field] !== undefined)) &&
+    names.some((name) => patterns.some((pattern) => pattern.test(name)))
+  )
+}
+
+/** Returns true if the line and the server's previous one log a commitIndex that no request justifies. */
+const showsWrongCommit = ({ checked, histories }: FailingLine): boolean =>
+  histories.get(checked.line.server)?.previous?.state?.commitIndex !== undefined &&
+  (lowersCommitIndex(checked) || exceedsLeaderCommit(checked))
+
+/**
+ * Returns an obstacle if omitted fields can have caused every deviation of the first failing line, and the
+ * later failures may be its consequences.
+ */
+export const omissionAt = (
+  failing: readonly FailingLine[],
+  { fields }: CoverageReport,
+): Obstacle | undefined => {
+  const [first] = failing
+  if (first === undefined || failing.some(isSelfEvident) || failing.some(showsWrongCommit))
+    return undefined
+  const { checked, names, histories } = first
+  const { line, before } = checked
+  const evidence = { line, before, histories, neverLogs: (field: string) => !(field in fields) }
+  const omitted = OMISSIONS.filter(({ applies }) => applies(evidence))
+  const causes = names.map((name) =>
+    omitted.filter(({ causes }) => causes.some((pattern) => pattern.test(name))),
+  )
+  if (causes.some((each) => each.length === 0)) return undefined
+  if (lowersCommitIndex(checked) || exceedsLeaderCommit(checked)) return undefined
+  return {
+    line: checked.number,
+    reason: `this line seems to deviate (${names.join(', ')}), but a field that the trace omits may explain it`,
+    remedy: `log ${[...new Set(causes.flat().map(({ remedy }) => remedy))].join(', and ')}`,
+  }
+}

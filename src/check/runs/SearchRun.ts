@@ -1,0 +1,136 @@
+/** Runs the conformance search on the lines of one run, and collects the requested details. */
+import type { CompiledSpec } from '../../tla/Tla.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { NumberedLine } from '../../trace/Read.ts'
+import { type CheckedLine, createChecker, type MessageStatistics } from '../Checker.ts'
+import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
+import { createLeadershipTracker, type Leadership } from '../Leadership.ts'
+import { explainLine, type LineExplanation } from '../LineExplanation.ts'
+import type { ServerLog } from '../merge/LogCursor.ts'
+import { checkLogs } from '../merge/Merge.ts'
+import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
+import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
+import type { FailingLine } from './Omissions.ts'
+import { extendHistory, type ServerHistory } from './ServerHistory.ts'
+import { MAX_RECHECKED_LINES } from './UndeclaredOption.ts'
+
+/** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
+export const MAX_SHOWN_STEPS = 200
+
+/** The maximum number of lines in a complete `prefix`. A longer one has been cut off. */
+export const MAX_PREFIX_LINES = 50_000
+
+export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 'states'>> {
+  /** Makes benign deviations fail the run unless they are accepted. */
+  readonly strict?: boolean
+  /** The details to add to the result. */
+  readonly collect?: readonly ('recent' | 'leadership' | 'prefix')[]
+  /** The number of a line to explain. */
+  readonly explain?: number
+  /** The number of the last line to search. */
+  readonly upTo?: number
+}
+
+export interface SearchDetails {
+  readonly messages: MessageStatistics
+  /** The steps that lead up to the most serious finding, or else the last steps. */
+  readonly recent?: ExplainedHistory
+  readonly leadership?: Leadership
+  /** The lines through the first deviation that fails the run, in the order of checking. */
+  readonly prefix?: readonly TraceLine[]
+  readonly explanation?: LineExplanation
+}
+
+export interface RunSearch {
+  readonly tally: ConformanceTally
+  /** Checks the next line of a trace that is in causal order. Does nothing after a stop. */
+  readonly add: (line: NumberedLine) => void
+  /** Merges and checks per-server logs. See `checkLogs`. */
+  readonly merge: (
+    logs: readonly ServerLog[],
+    waitForMore?: () => Promise<boolean>,
+  ) => Promise<void>
+  readonly result: () => {
+    readonly conformance: ConformanceResult
+    readonly failing: readonly FailingLine[]
+  } & SearchDetails
+}
+
+/** Returns the limits of the search, with defaults for those that are not given. */
+export const limitsOf = ({ perLine, states }: RunSearchOptions): CheckLimits => ({
+  ...defaultLimits,
+  ...(perLine && { perLine }),
+  ...(states && { states }),
+})
+
+/**
+ * Creates the search for one run.
+ *
+ * @param isViolationAt returns true if the most serious violation so far ends at this line
+ */
+export const createRunSearch = (
+  spec: CompiledSpec,
+  header: TraceHeader,
+  options: RunSearchOptions,
+  isViolationAt: (at: LineLocation) => boolean,
+): RunSearch => {
+  const { collect = [], explain, upTo = Infinity } = options
+  const checker = createChecker(spec, header, limitsOf(options))
+  const tally = createTally(header, options.strict)
+  const history = collect.includes('recent')
+    ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
+    : undefined
+  const leaders = collect.includes('leadership')
+    ? createLeadershipTracker(checker, header)
+    : undefined
+  const prefix: TraceLine[] = []
+  const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
+  const failing: FailingLine[] = []
+  const histories = new Map<string, ServerHistory>()
+  let explanation: LineExplanation | undefined
+  let showsViolation = false
+  const onLine = (checked: CheckedLine): void => {
+    const knownFailures = tally.failures().length
+    const hadFailed = knownFailures > 0
+    tally.add(checked)
+    leaders?.add(checked)
+    if (checked.number === explain) explanation = explainLine(checked)
+    if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
+    const { server } = checked.line
+    histories.set(server, extendHistory(histories.get(server), checked.line))
+    const added = tally.failures().slice(knownFailures)
+    if (added.length > 0) {
+      const names = added.map(({ name }) => name)
+      failing.push({ checked, names, prefix, histories: new Map(histories) })
+    }
+    if (history === undefined) return
+    history.add(checked)
+    const violates = isViolationAt({ server, line: checked.number })
+    showsViolation ||= violates
+    if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
+  }
+  return {
+    tally,
+    add: (line) => {
+      if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(line))
+    },
+    merge: (logs, waitForMore) =>
+      checkLogs(checker, logs, {
+        onLine,
+        accept: header.accept ?? [],
+        strict: options.strict === true,
+        // Growing files are read again until they have every line that precedes a logged receive.
+        mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
+        ...(waitForMore && { waitForMore }),
+      }),
+    result: () => ({
+      conformance: tally.result(),
+      messages: checker.messages(),
+      ...(history && { recent: history.result() }),
+      ...(leaders && { leadership: leaders.result() }),
+      ...(collect.includes('prefix') && { prefix }),
+      failing,
+      ...(explanation && { explanation }),
+    }),
+  }
+}

@@ -1,0 +1,48 @@
+/** Finds an option that the header lacks and that would explain a run's first failing line. */
+import type { OptionName } from '../../raft/Server.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
+import { OPTIONS, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
+import { checkInitialStates } from '../../trace/Read.ts'
+import { createChecker } from '../Checker.ts'
+import { createTally } from '../ConformanceResult.ts'
+import { createSpecCache } from '../RaftModel.ts'
+import { raftSpecification } from '../raftSpecification.ts'
+import type { FailingLine } from './Omissions.ts'
+
+/** The longest run, up to its failing line, that is checked again with another option. */
+export const MAX_RECHECKED_LINES = 2_000
+
+/** The deviations that a correct server shows if it has an option that its lines do not reveal. */
+const SYMPTOMS: Readonly<Partial<Record<OptionName, RegExp>>> = {
+  AsynchronousStorage: /^(response-missing|Restart\.log-shorter)$/,
+  PreVote: /^campaigned-without-cause$/,
+  CheckQuorum: /^message-ignored$/,
+  LeaderNoOp: /\.(log-longer|entries-longer|prevLogIndex-higher)$/,
+}
+
+const passes = (spec: CompiledSpec, header: TraceHeader, lines: readonly TraceLine[]): boolean => {
+  const checker = createChecker(spec, header)
+  const tally = createTally(header)
+  return lines.every((line, k) => {
+    tally.add(checker.advance({ line, number: k + 2 }))
+    return tally.firstFailure() === undefined && !tally.hasStopped()
+  })
+}
+
+/** Returns an option with which the search gets past the failing line, or undefined if none is found. */
+export const findUndeclaredOption = async (
+  header: TraceHeader,
+  { names, prefix }: FailingLine,
+): Promise<OptionName | undefined> => {
+  if (prefix.length > MAX_RECHECKED_LINES) return undefined
+  const { options = [] } = header
+  const specFor = createSpecCache(await raftSpecification())
+  return OPTIONS.find((option) => {
+    if (options.includes(option) || !names.some((name) => SYMPTOMS[option]?.test(name)))
+      return false
+    if (option === 'AsynchronousStorage' && options.includes('ConfigurationAppliedLate'))
+      return false
+    const extended = { ...header, options: [...options, option] }
+    return checkInitialStates(extended) === undefined && passes(specFor(extended), extended, prefix)
+  })
+}

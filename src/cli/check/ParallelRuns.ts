@@ -1,0 +1,203 @@
+/**
+ * Checks the runs of a suite on several threads (ADR 0023). The main thread checks runs too, so it is
+ * too busy to hand out work. Instead, each thread claims its next run in shared memory.
+ */
+import { setImmediate } from 'node:timers/promises'
+import * as E from 'fp-ts/lib/Either.js'
+import { type CheckedRun, checkRun, type RunOptions } from '../../check/runs/checkRun.ts'
+import type { PendingRun } from '../../check/runs/checkRuns.ts'
+import { sourceForGroup } from '../../check/runs/Groups.ts'
+import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
+import type { ReportedRun } from '../../report/Check.ts'
+import type { Io, WorkerThread } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+
+/** The time between decisions to start workers, and before the first one. */
+const GROW_INTERVAL_MS = 500
+/** The remaining work that justifies one worker, which has to compile the checker for itself. */
+const WORK_PER_WORKER_MS = 1500
+/**
+ * For about this long, V8 keeps a second core busy with optimizing a thread's code. Threads on more
+ * than half of the cores therefore slow each other down, unless the remaining work is long.
+ */
+const WARM_UP_MS = 3000
+const LONG_WORK_MS = 8000
+
+/** The owners of a run, other than the workers, whose IDs are positive. */
+const UNCLAIMED = 0
+const MAIN_THREAD = -1
+
+type Checked = E.Either<Problem, ReportedRun>
+
+/** A run with paths in place of its sources, because functions cannot be sent to a thread. */
+type PostedRun = RunFiles<string>
+
+export interface WorkerTask {
+  readonly id: number
+  /** Undefined for each run that only the main thread can check. */
+  readonly runs: readonly (PostedRun | undefined)[]
+  readonly options: RunOptions
+  /** The owner of each run, in shared memory. */
+  readonly owners: Int32Array
+}
+
+interface WorkerResult {
+  readonly index: number
+  readonly checked: E.Either<Problem, Omit<ReportedRun, 'run' | 'recent'>>
+}
+
+const claim = (owners: Int32Array, index: number, id: number): boolean =>
+  Atomics.compareExchange(owners, index, UNCLAIMED, id) === UNCLAIMED
+
+const timed = async (io: Io, check: PendingRun['check']): Promise<Checked> => {
+  const started = io.now()
+  const checked = await check()
+  return E.map((run: CheckedRun) => ({ ...run, seconds: (io.now() - started) / 1000 }))(checked)
+}
+
+/** Checks unclaimed runs until none is left, and posts each result. */
+export const checkInWorker = async (
+  io: Io,
+  { id, runs, options, owners }: WorkerTask,
+  post: (result: WorkerResult) => void,
+): Promise<void> => {
+  for (const [index, posted] of runs.entries()) {
+    if (posted === undefined || !claim(owners, index, id)) continue
+    const run = mapFiles(posted, (file) => {
+      const source = { file, open: () => io.openFile(file) }
+      return posted.group === undefined ? source : sourceForGroup(source, posted.group)
+    })
+    const checked = await timed(io, () => checkRun(run, options))
+    post({
+      index,
+      checked: E.map(({ run: _run, recent: _recent, ...rest }: ReportedRun) => rest)(checked),
+    })
+  }
+}
+
+/** Returns undefined if the run is invalid, or has a pipe, which the main thread has already read. */
+const toPosted = async (io: Io, { run }: PendingRun): Promise<PostedRun | undefined> => {
+  if (run === undefined) return undefined
+  for (const { source } of run.files)
+    if (source.file === '-' || !(await io.isFile(source.file))) return undefined
+  return mapFiles(run, ({ file }) => file)
+}
+
+/** Returns the number of workers that are worth starting, given the pace so far. */
+const workersWanted = (
+  { maxWorkers }: Io,
+  owners: Int32Array,
+  elapsedMs: number,
+  threads: number,
+): number => {
+  const unclaimed = owners.filter((owner) => owner === UNCLAIMED).length
+  const remainingMs = (elapsedMs * threads * unclaimed) / (owners.length - unclaimed)
+  const usesAllCores = elapsedMs >= WARM_UP_MS && remainingMs >= LONG_WORK_MS
+  const limit = usesAllCores ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
+  return Math.min(limit, unclaimed, Math.floor(remainingMs / WORK_PER_WORKER_MS))
+}
+
+/**
+ * Wraps `resultOf` so that the first run with each verdict has its recent steps, because the HTML report
+ * shows one of those runs. A worker cannot send the steps, so such a run is checked again.
+ */
+const withRecentSteps = (
+  io: Io,
+  pending: readonly PendingRun[],
+  resultOf: RunPool['resultOf'],
+): RunPool['resultOf'] => {
+  const verdicts = new Set<CheckedRun['verdict']>()
+  return async (index) => {
+    const checked = await resultOf(index)
+    if (E.isLeft(checked) || verdicts.has(checked.right.verdict)) return checked
+    verdicts.add(checked.right.verdict)
+    return checked.right.recent ? checked : timed(io, (pending[index] as PendingRun).check)
+  }
+}
+
+/**
+ * Returns a function that removes the recent steps from all but the first run with each verdict.
+ * Otherwise, `--html` would keep the states of every run in memory.
+ */
+const createStepsFilter = (): ((checked: Checked) => Checked) => {
+  const verdicts = new Set<CheckedRun['verdict']>()
+  return E.map((run: ReportedRun) => {
+    const { recent: _recent, ...rest } = run
+    if (verdicts.has(run.verdict)) return rest
+    verdicts.add(run.verdict)
+    return run
+  })
+}
+
+export interface RunPool {
+  /** Returns the result of a run. While a worker has that run, checks later ones. */
+  readonly resultOf: (index: number) => Promise<Checked>
+  /** Starts workers if enough work remains. Call it regularly during a check. */
+  readonly grow: () => void
+  readonly close: () => Promise<void>
+}
+
+/**
+ * Creates a pool that has only the main thread at first. If a worker fails, for example because it runs
+ * out of memory, the main thread checks its run again. The caller must close the pool.
+ */
+export const createRunPool = async (
+  io: Io,
+  pending: readonly PendingRun[],
+  options: RunOptions,
+): Promise<RunPool> => {
+  const runs = await Promise.all(pending.map((run) => toPosted(io, run)))
+  const owners = new Int32Array(new SharedArrayBuffer(runs.length * Int32Array.BYTES_PER_ELEMENT))
+  const results = new Map<number, Promise<Checked>>()
+  const workers: WorkerThread[] = []
+  const running = new Set<number>()
+  const dropUnusedSteps = createStepsFilter()
+  const startedAt = io.now()
+  let grownAt = startedAt
+  let wake = (): void => undefined
+
+  const onMessage = (message: unknown): void => {
+    const { index, checked } = message as WorkerResult
+    const run = pending[index]?.run as RunFiles
+    const result = E.isLeft(checked) ? checked : E.right({ ...checked.right, run })
+    results.set(index, Promise.resolve(result))
+    wake()
+  }
+  const grow = (): void => {
+    if (workers.length >= Math.min(io.maxWorkers, runs.length - 1)) return
+    if (io.now() - grownAt < GROW_INTERVAL_MS) return
+    grownAt = io.now()
+    const wanted = workersWanted(io, owners, grownAt - startedAt, workers.length + 1)
+    for (let id = workers.length + 1; id <= wanted; id++) {
+      const worker = io.startWorker({ id, runs, options, owners } satisfies WorkerTask, onMessage)
+      workers.push(worker)
+      running.add(id)
+      void worker.exited.then(() => {
+        running.delete(id)
+        wake()
+      })
+    }
+  }
+  const checkHere = async (index: number): Promise<void> => {
+    const result = timed(io, (pending[index] as PendingRun).check).then(dropUnusedSteps)
+    results.set(index, result)
+    // An exception must wait for its turn, after the results of the earlier runs.
+    await Promise.allSettled([result])
+    // Let the event loop deliver the workers' results.
+    if (running.size > 0) await setImmediate()
+  }
+  const resultOf = async (index: number): Promise<Checked> => {
+    for (;;) {
+      const result = results.get(index)
+      if (result !== undefined) return result
+      const isOurs = claim(owners, index, MAIN_THREAD) || !running.has(Atomics.load(owners, index))
+      const next = isOurs ? index : runs.findIndex((_, k) => claim(owners, k, MAIN_THREAD))
+      await (next >= 0 ? checkHere(next) : new Promise<void>((resolve) => (wake = resolve)))
+    }
+  }
+  const close = async (): Promise<void> => {
+    await Promise.all(workers.map(({ terminate }) => terminate()))
+  }
+  const needsSteps = options.collect?.includes('recent')
+  return { resultOf: needsSteps ? withRecentSteps(io, pending, resultOf) : resultOf, grow, close }
+}

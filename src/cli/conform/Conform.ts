@@ -1,0 +1,225 @@
+/** The `conform` command, which compares the Raft core with the specification on bounded models. */
+import { Argument, Option } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import { neverOccurring } from '../../conform/Verdict.ts'
+import type { ConformProgress } from '../../conform/Search.ts'
+import {
+  type ConformanceReport,
+  type ModelComparison,
+  conformanceToJson,
+  isPassing,
+  showConformance,
+} from '../../report/Conformance.ts'
+import { count, duration, percent, plural } from '../../report/Format.ts'
+import { compareModel } from './compareModel.ts'
+import { type RunTask, startPool } from './ConformPool.ts'
+import { type ExitCode, EXIT_FAILED, EXIT_OK } from '../ExitCode.ts'
+import type { Io } from '../io/Io.ts'
+import { type CatalogModel, readCatalog } from './ModelCatalog.ts'
+import type { Problem } from '../Problem.ts'
+import { statusLine } from '../statusLine.ts'
+import {
+  type CommonOptions,
+  integer,
+  printJson,
+  reportProblem,
+  type Subcommand,
+  subcommand,
+} from '../Subcommand.ts'
+
+export interface ComparisonOptions {
+  /** The maximum number of distinct states per model. It does not apply to named models. */
+  readonly upTo?: number
+  readonly workers?: number
+  /** Called with the result of each model as soon as it is known. */
+  readonly onResult?: (compared: ModelComparison) => void
+}
+
+export type ConformCommandOptions = CommonOptions & Omit<ComparisonOptions, 'onResult'>
+
+/** The default for `--up-to`, in distinct states. The models up to this size cover every action. */
+const DEFAULT_MAX_STATES = 13_000
+
+/** Returns the number of states that the comparison of a model visits. */
+const statesIn = (model: CatalogModel): number =>
+  'random' in model ? model.random.runs * model.random.steps : model.distinct
+
+const transitionsIn = (model: CatalogModel): number =>
+  'random' in model ? statesIn(model) : model.generated
+
+/**
+ * Returns the named models or, if `names` is empty, all models with at most `upTo` distinct states
+ * and all models for random runs. The largest models come first, so that a long comparison does not
+ * start last and leave the other workers idle.
+ */
+const selectModels = (
+  catalog: readonly CatalogModel[],
+  names: readonly string[],
+  upTo = DEFAULT_MAX_STATES,
+): E.Either<Problem, readonly CatalogModel[]> => {
+  const unknown = names.find((name) => !catalog.some((model) => model.name === name))
+  if (unknown !== undefined) {
+    const known = catalog.map(({ name }) => name).join(', ')
+    return E.left({ message: `unknown model ${unknown}; expected one of ${known}` })
+  }
+  const models = catalog.filter((model) =>
+    names.length === 0 ? 'random' in model || model.distinct <= upTo : names.includes(model.name),
+  )
+  if (names.length === 0 && models.every((model) => 'random' in model))
+    return E.left({
+      message: `every model has more than ${plural(upTo, 'state')}; increase --up-to`,
+    })
+  return E.right(models.toSorted((a, b) => transitionsIn(b) - transitionsIn(a)))
+}
+
+/** Returns a status line that sums the progress of all models. */
+const makeProgress = (io: Io, models: readonly CatalogModel[]) => {
+  const started = io.now()
+  const line = statusLine(io)
+  const totalStates = models.reduce((sum, model) => sum + statesIn(model), 0)
+  const reached = new Map<string, ConformProgress>()
+  return {
+    update: (model: string, now: ConformProgress): void => {
+      reached.set(model, now)
+      line.update(() => {
+        const sum = (of: (p: ConformProgress) => number): number =>
+          [...reached.values()].reduce((total, p) => total + of(p), 0)
+        const done = sum((p) => p.states + p.replayed)
+        const time = duration(io.now() - started)
+        return `conform: ${percent(done, 2 * totalStates)} of ${count(totalStates)} states, ${plural(
+          sum((p) => p.transitions),
+          'transition',
+        )} compared, ${time}`
+      })
+    },
+    clear: line.clear,
+  }
+}
+
+/** Compares up to `workers` models in parallel. Returns all results, or the first `Problem`. */
+const compareAll = async (
+  models: readonly CatalogModel[],
+  workers: number,
+  io: Io,
+  onResult: ComparisonOptions['onResult'],
+): Promise<E.Either<Problem, readonly ModelComparison[]>> => {
+  const progressLine = makeProgress(io, models)
+  const pool = workers === 1 ? undefined : await startPool(workers)
+  const task: RunTask = pool?.run ?? ((model, update) => compareModel(io, model, update))
+  const compare = (model: CatalogModel) => async () => {
+    const compared = await task(model, (now) => {
+      progressLine.update(model.name, now)
+    })
+    if (E.isRight(compared)) onResult?.(compared.right)
+    return compared
+  }
+  const traverse = pool === undefined ? TE.traverseSeqArray : TE.traverseArray
+  try {
+    return await pipe(models, traverse(compare))()
+  } finally {
+    progressLine.clear()
+    await pool?.close()
+  }
+}
+
+/**
+ * Returns the actions that occur in none of the models. Returns an empty list if there are no
+ * models, or if a mismatch ended any comparison early, because the counts are then incomplete.
+ */
+export const uncoveredActions = (compared: readonly ModelComparison[]): readonly string[] =>
+  compared.length > 0 && compared.every(({ result }) => result.complete)
+    ? neverOccurring(compared.map(({ result }) => result))
+    : []
+
+/**
+ * Compares the named models, or all models up to the size limit if `names` is empty. Returns the
+ * report, or a `Problem` if a model is unknown or invalid.
+ */
+export const compareModels = (
+  names: readonly string[],
+  options: ComparisonOptions,
+  io: Io,
+): Promise<E.Either<Problem, ConformanceReport>> => {
+  const started = io.now()
+  const workersFor = ({ length }: readonly unknown[]) =>
+    Math.min(options.workers ?? io.cores, length)
+  return pipe(
+    () => readCatalog(io),
+    TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
+    TE.flatMap((models) => () => compareAll(models, workersFor(models), io, options.onResult)),
+    TE.map((models) => {
+      const all = names.length === 0 ? models : []
+      return {
+        models,
+        never: uncoveredActions(all.filter(({ result }) => result.random === undefined)),
+        neverInRandomRuns: uncoveredActions(
+          all.filter(({ result }) => result.random !== undefined),
+        ),
+        seconds: (io.now() - started) / 1000,
+        workers: workersFor(models),
+      }
+    }),
+  )()
+}
+
+/** Compares the models, prints the report and returns the exit code. */
+export const run = async (
+  names: readonly string[],
+  options: ConformCommandOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const compared = await compareModels(names, options, io)
+  if (E.isLeft(compared)) return reportProblem(io, options, compared.left)
+  const conformance = compared.right
+  if (options.json) await printJson(io, conformanceToJson(conformance))
+  else await io.stdout(showConformance(conformance))
+  return isPassing(conformance) ? EXIT_OK : EXIT_FAILED
+}
+
+const help = {
+  name: 'conform',
+  summary: 'compare the reference implementation with the specification',
+  description: `Compare this package's reference implementation (the core) with the TLA+
+specification, using the bounded models in spec/models. To test your own implementation, use
+"check" or "fuzz".
+
+In every reachable state, the command tries every action with every argument value. The core
+and the specification must agree on whether the action is enabled, on the next state, and on
+the messages sent. The core's step and recover functions are checked too. A mismatch is
+reported with a shortest counterexample.
+
+The models named Random* have five or seven servers, and are too large to search. The command
+compares every step of long random runs instead. The seeds are fixed, and --up-to does not
+apply to these models.`,
+  exits: {
+    ok: 'the core matches the specification in every transition',
+    failed: 'a mismatch was found, or a model has unexpected state or action counts',
+  },
+  examples: [
+    ['raft-conformance conform', 'check the small models and the random runs'],
+    ['raft-conformance conform --up-to all', 'check all models (30 minutes or more)'],
+    ['raft-conformance conform Figure8 --json', 'check one model and print JSON'],
+  ],
+} as const
+
+export const conformCommand: Subcommand = (io, finish) =>
+  subcommand(help)
+    .addArgument(
+      new Argument('[model...]', 'names of the models to check (default: selected by --up-to)'),
+    )
+    .addOption(
+      new Option('--up-to <states>', 'maximum number of distinct states per model, or "all"')
+        .default(DEFAULT_MAX_STATES)
+        .argParser((text) => (text === 'all' ? Infinity : integer(1, 1e9)(text))),
+    )
+    .addOption(
+      new Option(
+        '--workers <n>',
+        'number of models to check in parallel (default: number of CPU cores)',
+      ).argParser(integer(1, 64)),
+    )
+    .action(async (names: readonly string[], options: ConformCommandOptions) => {
+      finish(await run(names, options, io))
+    })

@@ -1,0 +1,54 @@
+/** A pool of worker threads for `conform`. Each model is compared entirely within one worker. */
+import { MessageChannel, type MessagePort } from 'node:worker_threads'
+import type { Either } from 'fp-ts/lib/Either.js'
+import type { ConformProgress } from '../../conform/Search.ts'
+import type { ModelComparison } from '../../report/Conformance.ts'
+import type { CatalogModel } from './ModelCatalog.ts'
+import type { Problem } from '../Problem.ts'
+
+/** The message sent to a worker, with the port on which the worker reports its progress. */
+export interface PostedTask {
+  readonly model: CatalogModel
+  readonly port: MessagePort
+}
+
+export type RunTask = (
+  model: CatalogModel,
+  progress: (progress: ConformProgress) => void,
+) => Promise<Either<Problem, ModelComparison>>
+
+const isProgress = (message: unknown): message is ConformProgress =>
+  typeof message === 'object' && message !== null && 'transitions' in message
+
+export interface Pool {
+  readonly run: RunTask
+  readonly close: () => Promise<void>
+}
+
+/** Starts a pool of `workers` threads. The caller must close the pool. */
+export const startPool = async (workers: number): Promise<Pool> => {
+  // Import lazily, because the bundle loads this module to print help but cannot import packages.
+  const { Tinypool } = await import('tinypool')
+  const pool = new Tinypool({
+    filename: new URL('./ConformWorker.js', import.meta.url).href,
+    name: 'compareInWorker',
+    minThreads: workers,
+    maxThreads: workers,
+  })
+  return {
+    run: async (model, progress) => {
+      const { port1, port2 } = new MessageChannel()
+      port1.on('message', (message: unknown) => {
+        if (isProgress(message)) progress(message)
+      })
+      const posted: PostedTask = { model, port: port2 }
+      try {
+        const result: unknown = await pool.run(posted, { transferList: [port2] })
+        return result as Either<Problem, ModelComparison>
+      } finally {
+        port1.close()
+      }
+    },
+    close: () => pool.destroy(),
+  }
+}

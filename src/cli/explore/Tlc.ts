@@ -1,0 +1,182 @@
+/** Runs TLC, the reference TLA+ model checker, for `explore --engine tlc`. */
+import { spawn } from 'node:child_process'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import type { ExplorationOutcome } from '../../tla/Tla.ts'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+import type { SpecFiles } from '../spec/SpecFiles.ts'
+import { systemErrorCode } from '../io/SystemError.ts'
+import { LAUNCHER_SOURCE } from './Distributed.ts'
+import { isServerReady, workerCompleted, parseTlcOutput } from './TlcOutput.ts'
+
+export type TlcRequest = SpecFiles & {
+  readonly module: string
+  readonly workers: number
+  readonly allowsDeadlock?: boolean
+  /**
+   * Enables distributed mode. The server listens on this address, and one local worker joins it.
+   */
+  readonly distributed?: string | undefined
+}
+
+const JAR_MISSING =
+  'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, which is at https://github.com/tlaplus/tlaplus/releases'
+
+/**
+ * Returns the path of TLC's jar file. Uses TLA2TOOLS_JAR if it is set, and otherwise the jar that
+ * `npm run verify -- oracles` downloaded. Returns a `Problem` if the file does not exist.
+ */
+export const findTlcJar = async (
+  io: Pick<Io, 'environment' | 'isFile' | 'listDirectory' | 'packageRoot'>,
+): Promise<E.Either<Problem, string>> => {
+  const named = io.environment['TLA2TOOLS_JAR']
+  if (named !== undefined && named !== '') {
+    return (await io.isFile(named))
+      ? E.right(named)
+      : E.left({ file: named, message: 'no such file; check the value of TLA2TOOLS_JAR' })
+  }
+  const directory = join(io.packageRoot, '.judge')
+  const names = await io.listDirectory(directory)
+  const jar = E.isRight(names) ? names.right.find((name) => name.endsWith('.jar')) : undefined
+  return jar === undefined ? E.left({ message: JAR_MISSING }) : E.right(join(directory, jar))
+}
+
+/**
+ * Runs `java` until it exits or `signal` aborts it. Returns its combined standard output and
+ * standard error, or a `Problem` if Java is not installed.
+ *
+ * @param onOutput called with all output so far whenever more arrives
+ */
+const runJava = (
+  args: readonly string[],
+  signal?: AbortSignal,
+  onOutput?: (output: string) => void,
+): Promise<E.Either<Problem, string>> =>
+  new Promise((done, fail) => {
+    const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
+    let output = ''
+    const stop = (): boolean => child.kill()
+    process.once('exit', stop)
+    signal?.addEventListener('abort', stop)
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding('utf8').on('data', (chunk: string) => {
+        output += chunk
+        onOutput?.(output)
+      })
+    }
+    child.on('error', (error) => {
+      process.off('exit', stop)
+      if (systemErrorCode(error) !== 'ENOENT') fail(error)
+      done(
+        E.left({
+          message: 'TLC requires Java, but "java" is not on the PATH; install Java 11 or later',
+        }),
+      )
+    })
+    child.on('close', () => {
+      process.off('exit', stop)
+      done(E.right(output))
+    })
+  })
+
+/**
+ * Returns the JVM arguments. Each process needs its own temporary directory, because TLC extracts
+ * its standard modules there under fixed names.
+ */
+const javaArguments = (
+  jar: string,
+  temporary: string,
+  libraries: readonly string[],
+  cwd: string,
+): readonly string[] => [
+  '-XX:+UseParallelGC',
+  `-Djava.io.tmpdir=${temporary}`,
+  ...(libraries.length === 0
+    ? []
+    : [`-DTLA-Library=${libraries.map((path) => resolve(cwd, path)).join(delimiter)}`]),
+  ...['-cp', resolve(cwd, jar)],
+]
+
+const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): readonly string[] => [
+  '-tool',
+  ...['-metadir', join(workDirectory, 'states')],
+  ...(job.allowsDeadlock ? ['-deadlock'] : []),
+  ...(job.distributed === undefined ? ['-workers', String(job.workers)] : []),
+  ...['-config', resolve(cwd, job.config)],
+  resolve(cwd, job.spec),
+]
+
+const runSingleProcess = (jar: string, workDirectory: string, job: TlcRequest, cwd: string) =>
+  runJava([
+    ...javaArguments(jar, join(workDirectory, 'tmp'), job.libraries, cwd),
+    'tlc2.TLC',
+    ...modelArguments(workDirectory, job, cwd),
+  ])
+
+/**
+ * Runs a TLC server and one worker. The worker starts only after the server is listening, so that
+ * it cannot connect to an unrelated server on the same port.
+ */
+const runDistributed = async (
+  jar: string,
+  workDirectory: string,
+  job: TlcRequest,
+  cwd: string,
+): Promise<E.Either<Problem, string>> => {
+  const { distributed: address = '', spec, libraries, workers } = job
+  const launcher = join(workDirectory, 'Bound.java')
+  await writeFile(launcher, LAUNCHER_SOURCE)
+  const start = (role: string, temporary: string): readonly string[] => [
+    ...javaArguments(jar, temporary, [dirname(spec), ...libraries], cwd),
+    `-Djava.rmi.server.hostname=${address}`,
+    `-Dtlc2.tool.distributed.TLCWorker.threadCount=${workers}`,
+    ...[launcher, `tlc2.tool.distributed.${role}`],
+  ]
+  const ended = new AbortController()
+  /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */
+  const runWorker = async (): Promise<Problem | undefined> => {
+    const run = await runJava([...start('TLCWorker', workDirectory), address], ended.signal)
+    if (ended.signal.aborted || (E.isRight(run) && workerCompleted(run.right))) return undefined
+    ended.abort()
+    return E.isLeft(run)
+      ? run.left
+      : { message: 'the TLC worker failed', details: run.right.trim().split('\n') }
+  }
+  const worker: { problem?: Promise<Problem | undefined> } = {}
+  const server = await runJava(
+    [...start('TLCServer', join(workDirectory, 'tmp')), ...modelArguments(workDirectory, job, cwd)],
+    ended.signal,
+    (output) => {
+      if (isServerReady(output)) worker.problem ??= runWorker()
+    },
+  )
+  ended.abort()
+  const problem = await worker.problem
+  return problem === undefined ? server : E.left(problem)
+}
+
+/**
+ * Runs TLC to completion, using a temporary directory that is removed afterward. Returns the parsed
+ * result, or a `Problem` if Java is missing or the distributed worker fails.
+ */
+export const runTlc = async (
+  jar: string,
+  job: TlcRequest,
+  cwd: string,
+): Promise<E.Either<Problem, ExplorationOutcome>> => {
+  const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
+  try {
+    await mkdir(join(workDirectory, 'tmp'))
+    const run = job.distributed === undefined ? runSingleProcess : runDistributed
+    return pipe(
+      await run(jar, workDirectory, job, cwd),
+      E.map((output) => parseTlcOutput(output, job.module)),
+    )
+  } finally {
+    await rm(workDirectory, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,327 @@
+/** The `fuzz` command, which drives an implementation through its adapter and looks for bugs. */
+import { join } from 'node:path'
+import { InvalidArgumentError, Option } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import type { Harness } from '../../fuzz/AdapterRun.ts'
+import { type FuzzPhase, type FuzzSettings, PHASES } from '../../fuzz/Campaign.ts'
+import { type AdapterFailure, type AdapterTimeouts, createClient } from '../../fuzz/Client.ts'
+import { type FuzzFinding, rankFindings } from '../../fuzz/Findings.ts'
+import { fuzz, fuzzVerdict, replayRuns } from '../../fuzz/Fuzz.ts'
+import { gallery } from '../../fuzz/gallery/Gallery.ts'
+import { RESET_ON_DENIED_VOTE } from '../../fuzz/TimerResets.ts'
+import { type FuzzStage, STAGE_RUNS, STAGES } from '../../fuzz/Stages.ts'
+import { clusterOf } from '../../fuzz/Transcript.ts'
+import { createSpecCache } from '../../check/RaftModel.ts'
+import { raftSpecification } from '../../check/raftSpecification.ts'
+import { abbreviate } from '../../report/Format.ts'
+import { fuzzResultsToJson, showFuzzResults } from '../../report/Fuzz.ts'
+import type { SavedFinding } from '../../report/FuzzFinding.ts'
+import { initText } from '../../trace/Adapter.ts'
+import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
+import { VERDICT_CODES } from '../check/Check.ts'
+import { EXIT_OK, type ExitCode } from '../ExitCode.ts'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+import { statusLine } from '../statusLine.ts'
+import { acceptOption, waiveOption } from '../raftOptions.ts'
+import {
+  type CommonOptions,
+  integer,
+  outputPath,
+  printJson,
+  reportProblem,
+  subcommand,
+  type Subcommand,
+} from '../Subcommand.ts'
+import { type JobOutcome, runJobs } from './FuzzJobs.ts'
+import { readSavedRuns, saveRun } from './SavedRuns.ts'
+
+interface FuzzOptions extends CommonOptions, AdapterTimeouts {
+  readonly adapter: string
+  readonly stage?: FuzzStage
+  readonly seconds: number
+  readonly runs?: number
+  readonly seed: number
+  readonly only?: readonly FuzzPhase[]
+  readonly accept: readonly string[]
+  readonly waive: readonly string[]
+  readonly strict?: true
+  readonly verbose?: true
+  readonly save: string
+  readonly failFast?: true
+  readonly jobs: number
+  /** True if this process is one of the jobs of another. */
+  readonly job?: true
+}
+
+/** The default time limits for a response, in seconds. */
+const INIT_TIMEOUT = 60
+const RESPONSE_TIMEOUT = 10
+
+/** Without a terminal, as in CI, a line of progress is printed this often. */
+const LOG_INTERVAL_MS = 10_000
+
+/** The number of lines of standard error that explain a failed adapter. */
+const STDERR_LINES = 50
+
+const isGalleryTest = (name: string): boolean => gallery.some((bug) => bug.name === name)
+
+/** Quotes an argument for a POSIX shell, unless it has only harmless characters. */
+const quoted = (argument: string): string =>
+  /^[\w./,:=@-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", String.raw`'\''`)}'`
+
+/** Returns the arguments with which another `fuzz` command tests the same adapter by the same rules. */
+const sameRules = (options: FuzzOptions): readonly string[] => {
+  const { adapter, accept, waive, strict, initTimeout, responseTimeout } = options
+  return [
+    ...['fuzz', '--adapter', adapter],
+    ...(accept.length > 0 ? ['--accept', accept.join()] : []),
+    ...(waive.length > 0 ? ['--waive', waive.join()] : []),
+    ...(strict ? ['--strict'] : []),
+    ...(initTimeout === INIT_TIMEOUT ? [] : ['--init-timeout', String(initTimeout)]),
+    ...(responseTimeout === RESPONSE_TIMEOUT
+      ? []
+      : ['--response-timeout', String(responseTimeout)]),
+  ]
+}
+
+/** Saves a finding's run. Returns the finding with its file and the command that replays it. */
+const save = async (io: Io, options: FuzzOptions, finding: FuzzFinding): Promise<SavedFinding> => {
+  const { header, lines } = finding.run
+  if (lines.length === 0) {
+    const request = quoted(initText(clusterOf(header)))
+    return { ...finding, replayCommand: `echo ${request} | sh -c ${quoted(options.adapter)}` }
+  }
+  const { file, problem } = await saveRun(io, options.save, finding)
+  // The finding matters more than the file, so a failed write does not change the exit code.
+  if (problem !== undefined) io.stderr([`could not save the run to ${file}: ${problem.message}`])
+  const replayCommand = [io.program, ...[...sameRules(options), file].map(quoted)].join(' ')
+  return { ...finding, file, replayCommand }
+}
+
+const settingsOf = (
+  options: FuzzOptions,
+  io: Io,
+  show: (text: () => string) => void,
+  saved: string[],
+): FuzzSettings => {
+  const { seed, seconds, runs, only = PHASES, accept } = options
+  const startMs = io.now()
+  let loggedMs = startMs
+  return {
+    seed,
+    phases: only,
+    stage: options.stage,
+    continues: (done, ms) => (runs === undefined ? ms < 1000 * seconds : done < runs),
+    failFast: options.failFast === true,
+    acceptedBugs: accept.filter(isGalleryTest),
+    now: io.now,
+    onProgress: (status) => {
+      const text = (): string => `${Math.round((io.now() - startMs) / 1000)} s: ${status}`
+      show(text)
+      if (io.stderrIsTerminal || io.now() - loggedMs < LOG_INTERVAL_MS) return
+      loggedMs = io.now()
+      io.stderr([text()])
+    },
+    // Saving a run at once keeps it if the command is interrupted or the adapter fails.
+    onFinding: async (finding) => {
+      const directory = options.job ? join(options.save, `fuzz-seed-${seed}`) : options.save
+      if (finding.run.lines.length > 0) saved.push((await saveRun(io, directory, finding)).file)
+    },
+  }
+}
+
+const problemOf = (
+  { message, request, stderr }: AdapterFailure,
+  saved: readonly string[],
+): Problem => ({
+  message: `the adapter failed: ${message}`,
+  details: [
+    `request: ${abbreviate(request, 1000)}`,
+    ...(stderr === ''
+      ? []
+      : [
+          'last lines of its standard error:',
+          ...stderr.trimEnd().split('\n').slice(-STDERR_LINES),
+        ]),
+    ...(saved.length === 0 ? [] : [`earlier findings were saved as ${saved.join(', ')}`]),
+  ],
+})
+
+/** Fuzzes the implementation, or replays `files` on it if there are any. */
+const test = async (
+  files: readonly string[],
+  options: FuzzOptions,
+  io: Io,
+): Promise<JobOutcome> => {
+  const traces = await readSavedRuns(io, files)
+  if (E.isLeft(traces)) return traces
+  const { adapter, accept, waive, strict = false } = options
+  const harness: Harness = {
+    client: createClient(() => io.spawnAdapter(adapter, MAX_LINE_LENGTH), options),
+    specFor: createSpecCache(await raftSpecification()),
+    policy: { accept: accept.filter((name) => !isGalleryTest(name)), waive, strict },
+  }
+  const line = statusLine(io)
+  const saved: string[] = []
+  const settings = settingsOf(options, io, line.update, saved)
+  const testing =
+    files.length > 0 ? replayRuns(harness, settings, traces.right) : fuzz(harness, settings)
+  const results = await testing.finally(() => {
+    line.clear()
+    return harness.client.close()
+  })
+  if (E.isLeft(results)) return E.left(problemOf(results.left, saved))
+  const { sizes, rejection = '' } = results.right.supported ?? {}
+  return sizes?.length === 0 && results.right.findings.length === 0
+    ? E.left({ message: `the adapter refused every cluster: ${rejection}` })
+    : results
+}
+
+/** Returns the arguments of each job. Only the first one runs the gallery. */
+const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
+  const { jobs, seed, seconds, runs, failFast, stage, only = PHASES } = options
+  return Array.from({ length: jobs }, (_, k) => [
+    ...sameRules(options),
+    ...[
+      '--job',
+      '--save',
+      options.save,
+      '--seed',
+      String(seed + k),
+      '--only',
+      k === 0 ? only.join() : 'search',
+    ],
+    ...(runs === undefined ? ['--seconds', String(seconds)] : ['--runs', String(runs)]),
+    ...(stage === undefined ? [] : ['--stage', stage]),
+    ...(failFast ? ['--fail-fast'] : []),
+  ])
+}
+
+const runFuzz = async (
+  files: readonly string[],
+  options: FuzzOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  if (options.job) {
+    await io.stdout([JSON.stringify(await test(files, options, io))])
+    return EXIT_OK
+  }
+  if (options.stage !== undefined && options.only !== undefined)
+    return reportProblem(io, options, {
+      message: '--stage needs both the gallery and the search; remove --only',
+    })
+  if (await io.isFile(options.save))
+    return reportProblem(io, options, {
+      file: options.save,
+      message: 'is a file, but --save expects a directory; choose another name',
+    })
+  const searches = files.length === 0 && (options.only ?? PHASES).includes('search')
+  const results = await (searches && options.jobs > 1
+    ? runJobs(io, jobsOf(options), options.failFast === true)
+    : test(files, options, io))
+  if (E.isLeft(results)) return reportProblem(io, options, results.left)
+  const findings: SavedFinding[] = []
+  for (const finding of rankFindings(results.right.findings))
+    findings.push(await save(io, options, finding))
+  const context = { strict: options.strict === true, verbose: options.verbose === true }
+  if (options.json) await printJson(io, fuzzResultsToJson(results.right, findings))
+  else await io.stdout(showFuzzResults(results.right, findings, context))
+  return VERDICT_CODES[fuzzVerdict(results.right)]
+}
+
+const help = {
+  name: 'fuzz',
+  summary: 'find bugs in your implementation by driving it through an adapter',
+  description: `Find bugs in your implementation by driving it one step at a time. An adapter is a program in any
+language that reads inputs from standard input and reports the resulting state and messages. See
+docs/check/adapters.md for instructions.
+
+The command tests for bugs that other implementations have had, and then searches with random
+clusters and faults. It reports every distinct finding, most serious first, and saves a shrunk run of
+each as a trace. With traces as arguments, it only replays their inputs.`,
+  exits: {
+    ok: 'no bug was found',
+    failed:
+      'the implementation violates a safety rule, deviates, gets stuck, crashes, hangs or lacks a stage',
+    invalidInput: 'invalid input, or the adapter did not start or broke the protocol',
+    inconclusive: 'inconclusive: too little could be tested',
+  },
+  examples: [
+    ['raft-conformance fuzz --adapter "python3 adapter.py"', 'look for bugs for one minute'],
+    [
+      'raft-conformance fuzz --adapter ./adapter --stage elections',
+      'test a Raft that has only elections',
+    ],
+    [
+      'raft-conformance fuzz --adapter ./adapter --seconds 3600 --jobs 4',
+      'search for an hour on four cores',
+    ],
+    ['raft-conformance fuzz --adapter ./adapter fuzz-SingleVote.ndjson', 'replay a saved run'],
+  ],
+} as const
+
+const phases = (text: string): readonly FuzzPhase[] =>
+  text.split(',').map((name) => {
+    const phase = PHASES.find((each) => each === name)
+    if (phase === undefined) throw new InvalidArgumentError(`Expected any of ${PHASES.join(', ')}.`)
+    return phase
+  })
+
+const fuzzOptions = (): readonly Option[] => [
+  new Option('--adapter <command>', 'shell command that starts the adapter').makeOptionMandatory(),
+  new Option(
+    '--stage <name>',
+    `check that a Raft is complete up to this stage; implies --fail-fast and --runs ${STAGE_RUNS}`,
+  )
+    .choices(STAGES)
+    .conflicts('seconds')
+    .implies({ failFast: true, runs: STAGE_RUNS }),
+  new Option('--seconds <n>', 'duration of the search, not counting the gallery and shrinking')
+    .argParser(integer(1))
+    .default(60),
+  new Option('--runs <n>', 'number of runs in the search, instead of a time limit')
+    .argParser(integer(1))
+    .conflicts('seconds'),
+  new Option('--seed <n>', 'random seed, which determines the sequence of runs')
+    .argParser(integer(0))
+    .default(1),
+  new Option('--only <phases>', `comma-separated phases to run: ${PHASES.join(', ')}`).argParser(
+    phases,
+  ),
+  new Option('--jobs <n>', 'number of seeds to search in parallel, starting at --seed')
+    .argParser(integer(1, 256))
+    .default(1),
+  new Option('--job').hideHelp(),
+  new Option('--fail-fast', 'stop at the first finding'),
+  new Option(
+    '--save <directory>',
+    'directory for the failing runs, which are named fuzz-NAME.ndjson',
+  )
+    .argParser(outputPath)
+    .default('.'),
+  acceptOption((name) => isGalleryTest(name) || name === RESET_ON_DENIED_VOTE),
+  waiveOption(),
+  new Option('--strict', 'fail on benign deviations too, unless they are accepted'),
+  new Option(
+    '--verbose',
+    'show whole runs, every gallery test, the coverage, and the details of each finding',
+  ),
+  new Option('--init-timeout <seconds>', 'time limit for the adapter to create a cluster')
+    .argParser(integer(1, 3600))
+    .default(INIT_TIMEOUT),
+  new Option('--response-timeout <seconds>', 'time after which a step counts as a hang')
+    .argParser(integer(1, 3600))
+    .default(RESPONSE_TIMEOUT),
+]
+
+export const fuzzCommand: Subcommand = (io, finish) => {
+  const command = subcommand(help).argument(
+    '[traces...]',
+    'traces whose inputs to replay, such as a saved run',
+  )
+  for (const option of fuzzOptions()) command.addOption(option)
+  return command.action(async (files: readonly string[], options: FuzzOptions) => {
+    finish(await runFuzz(files, options, io))
+  })
+}

@@ -1,0 +1,81 @@
+/** Reads the traces that `fuzz` replays, and saves the runs that it finds. */
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { type FuzzFinding, findingName } from '../../fuzz/Findings.ts'
+import type { SavedRun } from '../../fuzz/Fuzz.ts'
+import { openSource } from '../../check/runs/TraceSources.ts'
+import { count } from '../../report/Format.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { noEvent } from '../../trace/Read.ts'
+import { headerText, lineText } from '../../trace/Write.ts'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+import { sourceOf } from '../TraceFiles.ts'
+
+/** The maximum number of events in a replayed trace, which must fit in memory. */
+const MAX_EVENTS = 100_000
+
+const TOO_LONG = `the trace has more than ${count(MAX_EVENTS)} events, the limit for fuzz; shorten the trace`
+const TORN = 'the line is incomplete, and may be the input that fails; complete or delete it'
+const SEVERAL_GROUPS =
+  '"group" differs from that of the first event, expected one cluster; use the same group on every line, or none'
+const HAS_INITIAL =
+  'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"'
+
+const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, SavedRun>> => {
+  const opened = await openSource(await sourceOf(io, file))
+  if (E.isLeft(opened)) return opened
+  const { header, batches } = opened.right
+  const reject = (line: number, message: string) => E.left({ file, line, message })
+  const lines: TraceLine[] = []
+  for await (const batch of batches) {
+    if (E.isLeft(batch)) return E.left({ file, ...batch.left })
+    for (const { line, number } of batch.right.lines) {
+      if (lines.push(line) > MAX_EVENTS) return reject(number, TOO_LONG)
+      if (line.group !== lines[0]?.group) return reject(number, SEVERAL_GROUPS)
+    }
+    if (batch.right.tornLine !== undefined) return reject(batch.right.tornLine, TORN)
+  }
+  if (lines.length === 0) return E.left({ file, ...noEvent })
+  return header.initial === undefined ? E.right({ file, header, lines }) : reject(1, HAS_INITIAL)
+}
+
+/** Returns the traces in the given files, or the problem with the first one that is invalid. */
+export const readSavedRuns = async (
+  io: Io,
+  files: readonly string[],
+): Promise<E.Either<Problem, readonly SavedRun[]>> => {
+  const runs: SavedRun[] = []
+  for (const file of new Set(files)) {
+    const run = await readSavedRun(io, file)
+    if (E.isLeft(run)) return run
+    runs.push(run.right)
+  }
+  return E.right(runs)
+}
+
+/**
+ * Saves a finding's run in `directory`, and returns the path with any problem in writing to it. It never
+ * overwrites a file, and saving the same run again returns the same path.
+ */
+export const saveRun = async (
+  io: Io,
+  directory: string,
+  finding: FuzzFinding,
+): Promise<{ readonly file: string; readonly problem?: Problem }> => {
+  const { header, lines } = finding.run
+  const text = [headerText(header), ...lines.map(lineText), ''].join('\n')
+  const holds = async (file: string): Promise<boolean> =>
+    (await io.isFile(file)) && E.toUnion(await io.readText(file)) === text
+  // A replay that repeats its trace exactly needs no copy of it.
+  if (await holds(finding.source)) return { file: finding.source }
+  const name = findingName(finding).replace(/[^\w.-]/g, '-')
+  for (let k = 1; ; k++) {
+    const file = join(directory, `fuzz-${name}${k === 1 ? '' : `-${k}`}.ndjson`)
+    if (!(await io.isFile(file))) {
+      const saved = await io.createFiles(new Map([[file, text]]))
+      return E.isLeft(saved) ? { file, problem: saved.left } : { file }
+    }
+    if (await holds(file)) return { file }
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * The traces of the simulator and the Node runtime. They add everything else that the safety monitor can
+ * use to the lines of Observe.ts: digests, reads, configurations and recovered snapshots.
+ */
+import { sameConfiguration } from '../raft/Configuration.ts'
+import { slice, termAt } from '../raft/Log.ts'
+import type { Constants, Server } from '../raft/Server.ts'
+import { configurationOf } from '../raft/ServerConfiguration.ts'
+import { applied } from '../raft/StateMachine.ts'
+import { digestOf } from './Digest.ts'
+import { type LoggedStep, restartLine, snapshotOf, stepLines } from './Observe.ts'
+import type { ObservedState } from './Observed.ts'
+import type { LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+
+const changesMembership = ({ options }: Constants): boolean =>
+  options.JointConsensus || options.SingleServerChanges
+
+/** Returns the header declarations for a trace that has the lines of every step and every restart. */
+export const declarationsOf = (
+  constants: Constants,
+  order: LineOrder,
+): Pick<TraceHeader, 'complete' | 'order' | 'membership'> => ({
+  complete: ['changes', 'steps', 'received'],
+  order,
+  ...(changesMembership(constants) && {
+    membership: constants.options.ConfigurationAppliedLate ? 'on-apply' : 'on-append',
+  }),
+})
+
+/**
+ * Returns a digest for each entry that a step applied. Servers apply entries in different batches, so
+ * digests at the ends of steps alone would often have nothing to be compared with. The step keeps only
+ * its final state machine, so this function applies the earlier entries again.
+ */
+const digestsOf = (
+  constants: Constants,
+  { before, after, effects }: LoggedStep,
+): Pick<TraceLine, 'digest' | 'earlierDigests'> => {
+  let { machine } = before
+  // Keyed by index, so that the line stays valid if a faulty rule applies an entry twice.
+  const digests = new Map<number, string>()
+  for (const effect of effects) {
+    if (effect._tag !== 'Apply' || effect.index === after.lastApplied) continue
+    const previous = machine
+    machine = applied(constants, previous, effect.entry, effect.index).machine
+    digests.set(effect.index, digestOf(machine, previous))
+  }
+  return {
+    ...(digests.size > 0 && { earlierDigests: [...digests.values()] }),
+    digest: digestOf(after.machine, before.machine),
+  }
+}
+
+/** Returns the variables that `"complete":["changes"]` could otherwise leave out of a whole run. */
+const initialValues = (constants: Constants, server: Server): ObservedState => ({
+  ...restartLine(constants, server, server).state,
+  ...(constants.options.Compaction && { snapshot: snapshotOf(server) }),
+})
+
+/**
+ * Returns the lines for a step. The last one has the reads, and the configuration if it changed. If the
+ * step applied entries or served a read, that line also has lastApplied and digests. A step from term 0
+ * logs its unchanged variables too, which tells the monitor that they are logged at all.
+ */
+export const completeStepLines = (
+  constants: Constants,
+  step: LoggedStep,
+  reads: ReadMarks,
+): readonly TraceLine[] => {
+  const { before, after } = step
+  const configuration = configurationOf(constants, after)
+  const reconfigures = !sameConfiguration(configurationOf(constants, before), configuration)
+  const isFirst = before.currentTerm === 0
+  const showsMachine =
+    before.lastApplied !== after.lastApplied || reads.served !== undefined || isFirst
+  const completed = (line: TraceLine): TraceLine => ({
+    ...line,
+    ...((reconfigures || showsMachine) && {
+      state: {
+        ...(isFirst && initialValues(constants, after)),
+        ...line.state,
+        ...(reconfigures && { configuration }),
+        ...(showsMachine && { lastApplied: after.lastApplied }),
+      },
+    }),
+    ...(showsMachine && digestsOf(constants, step)),
+    ...(isFirst && constants.options.ReadIndex && { reads: { served: [] } }),
+    ...((reads.begun ?? reads.served) && { reads }),
+  })
+  const lines = stepLines(constants, step)
+  return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))
+}
+
+/** Returns the entries that a restart brought back, because the write that deleted them was lost. */
+const restoredTail = (before: Server, { log, snapshot }: Server): ObservedState => {
+  const compacted = Math.max(before.snapshot.lastIncludedIndex, snapshot.lastIncludedIndex)
+  let kept = Math.min(before.log.length, log.length)
+  while (kept > compacted && termAt(before.log, kept) !== termAt(log, kept)) kept--
+  const from = Math.max(kept, snapshot.lastIncludedIndex) + 1
+  return from > log.length ? {} : { logTail: { from, entries: slice(log, from, log.length) } }
+}
+
+/**
+ * Returns the line for a restart, with the recovered snapshot, configuration and digest.
+ *
+ * @param before the state before the crash, or null if it is unknown
+ */
+export const completeRestartLine = (
+  constants: Constants,
+  before: Server | null,
+  after: Server,
+): TraceLine => {
+  const line = restartLine(constants, before, after)
+  const state = {
+    ...line.state,
+    ...(before !== null && restoredTail(before, after)),
+    ...(constants.options.Compaction && { snapshot: snapshotOf(after) }),
+    ...(changesMembership(constants) && { configuration: configurationOf(constants, after) }),
+  }
+  return { ...line, state, digest: digestOf(after.machine) }
+}

@@ -1,0 +1,328 @@
+/**
+ * Reads a raft-trace as a stream, turning chunks of bytes into batches of validated lines. Lines
+ * are not accumulated, so a trace can be larger than memory.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import { checkArguments } from './Arguments.ts'
+import { isObject } from './Codec.ts'
+import { findOptionConflict } from '../raft/OptionConflicts.ts'
+import type { SkippedEvent } from './etcd/Unknown.ts'
+import { decodeReported, decodeValue, show } from './explain.ts'
+import { startOf } from './Initial.ts'
+import { jsonValue, parseJson } from './Json.ts'
+import { linesOf, type Lines, type NumberedText, type TraceProblem } from './Lines.ts'
+import type { ObservedMessage, ObservedState } from './Observed.ts'
+import { FORMAT, TraceHeader, TraceLine, VERSION } from './RaftTrace.ts'
+import { isEtcdLine, openEtcd } from './etcd/Reader.ts'
+import { withLogCache } from './LogCache.ts'
+import { type ValueKind, variables } from './Variables.ts'
+
+export interface NumberedLine {
+  readonly number: number
+  readonly line: TraceLine
+}
+
+export interface OpenTrace {
+  readonly header: TraceHeader
+  /**
+   * The lines after the header, in batches. Iterate only once, with `for await`. Finishing or
+   * leaving the loop closes the input.
+   */
+  readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
+  /** The unknown events of an etcd log, in the order of the file. */
+  readonly skipped?: readonly SkippedEvent[]
+  /** Closes the input. Needed only if `batches` is never iterated. */
+  readonly close: () => Promise<void>
+}
+
+const kinds: Readonly<Partial<Record<string, ValueKind<unknown>>>> = variables
+
+const PER_PEER = Object.keys(kinds).filter(
+  (name): name is 'nextIndex' => kinds[name]?.kind === 'perPeer',
+)
+
+/** The default maximum line length, in UTF-16 code units. */
+export const MAX_LINE_LENGTH = 1 << 24
+
+const decode = <A>(
+  decodeJson: (value: unknown) => E.Either<string, A>,
+  { text, number }: NumberedText,
+): E.Either<TraceProblem, A> => {
+  const value = parseJson(text, 'one JSON object per line')
+  if (E.isLeft(value))
+    return E.left({ line: number, message: `${value.left}; correct or remove the line` })
+  const decoded = decodeJson(value.right)
+  return E.isLeft(decoded) ? E.left({ line: number, message: decoded.left }) : decoded
+}
+
+/** Returns the server IDs that occur in the value of a state variable. */
+const serversIn = (name: string, value: unknown): readonly (string | null)[] => {
+  switch (kinds[name]?.kind) {
+    case 'server':
+      return [value as string | null]
+    case 'servers':
+      return value as readonly string[]
+    case 'perPeer':
+      return Object.keys(value as object)
+    default:
+      return []
+  }
+}
+
+const unknownServerInState = (
+  servers: ReadonlySet<string>,
+  state: ObservedState,
+): string | null => {
+  for (const name in state) {
+    const value = state[name as keyof ObservedState]
+    if (typeof value === 'number') continue
+    const unknown = serversIn(name, value).find((id) => id !== null && !servers.has(id))
+    if (unknown !== undefined)
+      return `state.${name} ${unknown === value ? 'is' : 'contains'} ${show(unknown)}`
+  }
+  return null
+}
+
+const hasKey = (record: object | undefined, key: string): boolean =>
+  record !== undefined && Object.hasOwn(record, key)
+
+/**
+ * Removes a server's entry for itself from per-peer variables such as matchIndex. Many
+ * implementations keep such an entry, but the specification does not.
+ */
+const withoutSelfEntries = (line: TraceLine): TraceLine => {
+  const { server, state } = line
+  const hasOwnEntry = (name: (typeof PER_PEER)[number]): boolean => hasKey(state?.[name], server)
+  if (state === undefined || !PER_PEER.some(hasOwnEntry)) return line
+  const others = PER_PEER.filter(hasOwnEntry).map((name) => {
+    const { [server]: _, ...peers } = state[name] ?? {}
+    return [name, peers]
+  })
+  return { ...line, state: { ...state, ...(Object.fromEntries(others) as ObservedState) } }
+}
+
+const isUnknown = (servers: ReadonlySet<string>, id: string | undefined): boolean =>
+  id !== undefined && !servers.has(id)
+
+const unknownServerInMessage = (
+  servers: ReadonlySet<string>,
+  { source, dest }: ObservedMessage,
+): string | null => {
+  if (isUnknown(servers, source)) return `source is ${show(source)}`
+  return isUnknown(servers, dest) ? `dest is ${show(dest)}` : null
+}
+
+/**
+ * Describes the first server ID in the line that is not in `servers`, or returns null if there is
+ * none.
+ */
+const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): string | null => {
+  const { server, args, message, sent = [], state } = line
+  if (!servers.has(server)) return `server is ${show(server)}`
+  if (isUnknown(servers, args?.j)) return `args.j is ${show(args?.j)}`
+  const voter = args?.newVoters?.find((id) => !servers.has(id))
+  if (voter !== undefined) return `args.newVoters contains ${show(voter)}`
+  const inReceived = message === undefined ? null : unknownServerInMessage(servers, message)
+  if (inReceived !== null) return `message.${inReceived}`
+  for (const m of sent) {
+    const inSent = unknownServerInMessage(servers, m)
+    if (inSent !== null) return `sent[${sent.indexOf(m)}].${inSent}`
+  }
+  return state === undefined ? null : unknownServerInState(servers, state)
+}
+
+/**
+ * Returns a decoder for the lines after the header, which also validates server IDs and arguments.
+ */
+const lineDecoder = (header: TraceHeader) => {
+  const servers = new Set(header.servers)
+  const decodeJson = (value: unknown) => decodeReported(TraceLine, 'the line', value)
+  const decodeLine = withLogCache((numbered) => decode(decodeJson, numbered))
+  return (numbered: NumberedText): E.Either<TraceProblem, NumberedLine> => {
+    const decoded = decodeLine(numbered)
+    if (E.isLeft(decoded)) return decoded
+    const unknown = unknownServerInLine(servers, decoded.right)
+    const message =
+      unknown === null
+        ? checkArguments(decoded.right)
+        : `${unknown}, expected a server listed in the header (${header.servers.join(', ')}); correct the ID or add it to the header`
+    const { number } = numbered
+    return message === null
+      ? E.right({ number, line: withoutSelfEntries(decoded.right) })
+      : E.left({ line: number, message })
+  }
+}
+
+const headerHint = `a trace must begin with a header: {"format":"${FORMAT}","version":${VERSION},"servers":[...]}`
+
+/**
+ * Returns an error message for the first server whose state in `header.initial` is incomplete or
+ * inconsistent under the header's options. Returns undefined if all are valid.
+ */
+export const checkInitialStates = (header: TraceHeader): string | undefined => {
+  const wrong = header.servers.map((id) => startOf(header, id)).find(E.isLeft)
+  return wrong?.left
+}
+
+const EVENT_KEYS = ['server', 'action', 'actions', 'state']
+
+const looksLikeEvent = (value: unknown): boolean =>
+  isObject(value) && !('format' in value) && EVENT_KEYS.some((key) => key in value)
+
+const missingHeader = (line: number): TraceProblem => {
+  const example = JSON.stringify({ format: FORMAT, version: VERSION, servers: ['s1', 's2', 's3'] })
+  return {
+    line,
+    message: `missing header. Line ${line} looks like an event. Add this line above it, with your own server IDs: ${example}`,
+  }
+}
+
+const decodeHeader = (first: NumberedText): E.Either<TraceProblem, TraceHeader> => {
+  const json = jsonValue(first.text)
+  if (looksLikeEvent(json)) return E.left(missingHeader(first.number))
+  const header = decode((value) => decodeValue(TraceHeader, 'the header', value), first)
+  if (E.isLeft(header))
+    return E.left({
+      ...header.left,
+      message: `${header.left.message} (${headerHint})`,
+    })
+  const { servers, initial = {}, initialVoters = [] } = header.right
+  const mentioned: readonly (readonly [where: string, ids: readonly string[]])[] = [
+    ['initial', Object.keys(initial)],
+    ['initialVoters', initialVoters],
+  ]
+  for (const [where, ids] of mentioned) {
+    const unknown = ids.find((id) => !servers.includes(id))
+    if (unknown !== undefined)
+      return E.left({
+        line: first.number,
+        message: `${where} has the unknown server ${show(unknown)}, expected one of ${servers.join(', ')}; correct the ID or add it to "servers"`,
+      })
+  }
+  const invalidStart = checkInitialStates(header.right)
+  if (invalidStart !== undefined) return E.left({ line: first.number, message: invalidStart })
+  const message = findOptionConflict(header.right.options ?? [])
+  return message === undefined ? header : E.left({ line: first.number, message })
+}
+
+/**
+ * Decodes batches of lines, ending at the first error. Skips lines equal to `first`, the header's
+ * text, because a process may write its header again after a restart.
+ */
+async function* decoded(
+  header: TraceHeader,
+  first: string,
+  texts: AsyncIterable<Lines<NumberedText>>,
+): AsyncGenerator<Lines<NumberedLine>, void> {
+  const decodeLine = lineDecoder(header)
+  for await (const batch of texts) {
+    if (E.isLeft(batch)) {
+      yield batch
+      return
+    }
+    const lines: NumberedLine[] = []
+    for (const text of batch.right.lines) {
+      if (text.text === first) continue
+      const line = decodeLine(text)
+      if (E.isRight(line)) lines.push(line.right)
+      else {
+        yield E.right({ lines })
+        yield line
+        return
+      }
+    }
+    yield E.right({ ...batch.right, lines })
+  }
+}
+
+/** Yields batches that were already read, followed by the rest of the stream. */
+async function* resumed(
+  first: readonly Lines<NumberedText>[],
+  rest: AsyncGenerator<Lines<NumberedText>, void>,
+): AsyncGenerator<Lines<NumberedText>, void> {
+  try {
+    yield* first
+    yield* rest
+  } finally {
+    await rest.return()
+  }
+}
+
+/** The error for a trace without a complete event. Such a trace must not count as conforming. */
+export const noEvent: TraceProblem = {
+  message:
+    'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
+}
+
+const empty = E.left({
+  message:
+    'the file is empty, expected a raft-trace; write a header line followed by one line per event',
+})
+
+/** The number of lines that an application may log before the first etcd trace event. */
+const MAX_PREAMBLE_LINES = 1_000
+
+/** Reads up to the first etcd trace event. Returns the batches read, or undefined if there is none. */
+const findEtcdEvent = async (
+  first: Lines<NumberedText>,
+  rest: AsyncGenerator<Lines<NumberedText>, void>,
+): Promise<readonly Lines<NumberedText>[] | undefined> => {
+  const batches = [first]
+  for (let batch = first; E.isRight(batch) && batch.right.pauses !== true;) {
+    const lines = batch.right.lines.filter(({ number }) => number <= MAX_PREAMBLE_LINES + 1)
+    if (lines.some(({ text }) => isEtcdLine(text))) return batches
+    if (lines.length < batch.right.lines.length) break
+    const next = await rest.next()
+    if (next.done === true) break
+    batch = next.value
+    batches.push(batch)
+  }
+  return undefined
+}
+
+const openAfter = async (
+  batch: Lines<NumberedText>,
+  rest: AsyncGenerator<Lines<NumberedText>, void>,
+): Promise<E.Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
+  if (E.isLeft(batch)) return batch
+  const [first, ...lines] = batch.right.lines
+  if (first === undefined)
+    return E.left({
+      line: 1,
+      message: `the first line is incomplete or invalid JSON (${headerHint})`,
+    })
+  const value = jsonValue(first.text)
+  const etcd = isObject(value) && 'format' in value ? undefined : await findEtcdEvent(batch, rest)
+  if (etcd !== undefined) return openEtcd(resumed(etcd, rest))
+  return pipe(
+    decodeHeader(first),
+    E.map((header) => ({
+      header,
+      batches: decoded(header, first.text, resumed([E.right({ ...batch.right, lines })], rest)),
+    })),
+  )
+}
+
+/**
+ * Reads and validates the header of a trace. Returns the header with a stream of the remaining
+ * lines, or the first error. If the input has etcd trace events and no header, translates the whole
+ * input from etcd's format instead.
+ *
+ * @param chunks the UTF-8 input, split at arbitrary points
+ * @param maxLineLength the maximum line length in UTF-16 code units
+ */
+export const openTrace = async (
+  chunks: AsyncIterable<Uint8Array>,
+  maxLineLength = MAX_LINE_LENGTH,
+): Promise<E.Either<TraceProblem, OpenTrace>> => {
+  const texts = linesOf(chunks, maxLineLength)
+  const close = async (): Promise<void> => void (await texts.return())
+  const first = await texts.next()
+  const opened = await openAfter(first.value ?? empty, texts)
+  if (E.isLeft(opened)) await close()
+  return pipe(
+    opened,
+    E.map((trace) => ({ ...trace, close })),
+  )
+}

@@ -1,0 +1,204 @@
+/** Safe deviations in how a server takes a role or gives it up. */
+import {
+  act,
+  append,
+  type Behavior,
+  COMMITTED,
+  ELECTED,
+  FIRST_REQUEST,
+  preCampaign,
+  preVote,
+  preVoteRequest,
+  receive,
+  replicate,
+  TWO_ENTRIES,
+  vote,
+  voteRequest,
+} from './TraceLines.ts'
+
+const candidateIn = (currentTerm: number) => ({ role: 'Candidate', currentTerm }) as const
+const followerIn = (currentTerm: number) => ({ role: 'Follower', currentTerm }) as const
+
+const poll = preVoteRequest('s1', 's2', 1)
+const POLLED = [preCampaign(poll), receive(poll, [preVote(poll, true)])]
+
+const TRANSFER = { options: ['LeadershipTransfer'] } as const
+const timeoutNow = { type: 'TimeoutNowRequest', source: 's1', dest: 's2', term: 1 } as const
+const transfer = { server: 's1', action: 'TransferLeadership', args: { j: 's2' } } as const
+const resigns = { ...transfer, state: { ...followerIn(1), matchIndex: { s2: 0 } } }
+
+const REMOVING = [
+  ...COMMITTED,
+  { ...act('s1', 'RemoveServer'), args: { j: 's1' } },
+  ...replicate(append('s3', [0, 0], [...TWO_ENTRIES, { term: 1 }], 2)),
+]
+const removal = append('s2', [2, 1], [{ term: 1 }], 2)
+
+const FIVE = {
+  options: ['PreVote'],
+  servers: ['s1', 's2', 's3', 's4', 's5'],
+  initial: { s1: { ...candidateIn(1), votedFor: 's1', votesGranted: ['s1'] } },
+} as const
+const toS3 = voteRequest('s1', 's3', 1)
+/** s1 has asked two of four peers for their votes, and s2 has granted its vote. */
+const ASKED = [
+  act('s1', 'RequestVote', {}, [FIRST_REQUEST, toS3]),
+  receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
+]
+const secondVote = receive(toS3, [vote(toS3, true)])
+const nextPreVote = act('s1', 'BecomePreCandidate', { role: 'PreCandidate' })
+const wins = receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' })
+
+export const ROLE_CASES = {
+  'terms that are pairs': {
+    benign: ['pair-term-chosen'],
+    suspicious: ['terms-skipped'],
+    cases: [
+      {
+        before: [],
+        benign: [4, 7].map((term) => act('s2', 'Timeout', candidateIn(term))),
+        nearMiss: [act('s2', 'Timeout', candidateIn(2))],
+      },
+      {
+        variant: 'with positions from 1',
+        before: [],
+        benign: [6, 9].map((term) => act('s3', 'Timeout', candidateIn(term))),
+        nearMiss: [act('s3', 'Timeout', candidateIn(9))],
+      },
+      {
+        variant: 'in the order of the header',
+        header: { servers: ['s3', 's2', 's1'] },
+        before: [],
+        benign: [act('s3', 'Timeout', candidateIn(3))],
+        nearMiss: [act('s3', 'Timeout', candidateIn(5))],
+      },
+      {
+        variant: 'after a pre-vote',
+        header: { options: ['PreVote'] },
+        before: POLLED,
+        benign: [receive(preVote(poll, true), [], candidateIn(3))],
+        nearMiss: [receive(preVote(poll, true), [], candidateIn(2))],
+      },
+      {
+        variant: 'after TimeoutNow',
+        header: TRANSFER,
+        before: [...COMMITTED, { ...transfer, sent: [timeoutNow] }],
+        benign: [receive(timeoutNow, [], candidateIn(4))],
+        nearMiss: [receive(timeoutNow, [], candidateIn(3))],
+      },
+    ],
+  },
+  'pair term without a reason to campaign': {
+    benign: ['pair-term-chosen'],
+    suspicious: ['campaigned-without-cause'],
+    cases: [
+      {
+        variant: 'non-voter',
+        before: [],
+        benign: [act('s2', 'Timeout', candidateIn(4))],
+        nearMissHeader: { options: ['SingleServerChanges'], initialVoters: ['s1', 's3'] },
+      },
+      {
+        variant: 'leader',
+        before: ELECTED,
+        benign: [act('s2', 'Timeout', candidateIn(4))],
+        nearMiss: [act('s1', 'Timeout', candidateIn(3))],
+      },
+    ],
+  },
+  'leader steps down into the next term': {
+    benign: ['stepped-down'],
+    suspicious: ['stepped-down-without-cause'],
+    cases: [
+      {
+        before: ELECTED,
+        benign: [act('s1', 'QuorumContactLapsed', followerIn(2))],
+        nearMiss: [act('s1', 'QuorumContactLapsed', followerIn(3))],
+      },
+      {
+        variant: 'but a follower does not',
+        before: ELECTED,
+        benign: [{ server: 's1', state: followerIn(2) }],
+        nearMiss: [{ server: 's2', state: { ...followerIn(2), votedFor: null } }],
+      },
+      {
+        variant: 'as it commits its removal',
+        header: { options: ['SingleServerChanges'] },
+        before: REMOVING,
+        benign: replicate(removal, { ...followerIn(2), commitIndex: 3 }),
+        nearMiss: replicate({ ...removal, entries: [] }, followerIn(2)),
+      },
+      {
+        variant: 'after its removal',
+        header: { options: ['SingleServerChanges'] },
+        before: [...REMOVING, ...replicate(removal, { commitIndex: 3 })],
+        benign: [act('s1', 'StepDown', followerIn(2))],
+        nearMiss: [act('s1', 'StepDown', followerIn(3))],
+      },
+    ],
+  },
+  'leader steps down as it sends TimeoutNow': {
+    benign: ['stepped-down'],
+    suspicious: ['stepped-down-without-cause'],
+    cases: [
+      {
+        header: TRANSFER,
+        before: COMMITTED,
+        benign: [{ ...resigns, sent: [timeoutNow] }],
+        nearMiss: [{ ...resigns, sent: [] }],
+      },
+      {
+        variant: 'without sent',
+        header: TRANSFER,
+        before: COMMITTED,
+        benign: [resigns, receive(timeoutNow, [], candidateIn(2))],
+        nearMiss: [{ ...resigns, args: { j: 's3' } }],
+      },
+    ],
+  },
+  'pre-candidate wins with real votes': {
+    benign: [],
+    suspicious: ['pre-candidate-elected'],
+    cases: [
+      {
+        header: FIVE,
+        before: [...ASKED, secondVote, nextPreVote, receive(vote(toS3, true))],
+        benign: [],
+        nearMiss: [wins],
+      },
+    ],
+  },
+  'role taken outside the proof': {
+    benign: [],
+    cases: [
+      {
+        variant: 'pre-candidate wins without a quorum',
+        header: FIVE,
+        before: [...ASKED, nextPreVote],
+        benign: [],
+        nearMiss: [wins],
+      },
+      {
+        variant: 'pre-candidate wins a term that it has led',
+        header: FIVE,
+        before: [
+          ...ASKED,
+          secondVote,
+          receive(vote(toS3, true)),
+          wins,
+          act('s1', 'Restart'),
+          nextPreVote,
+        ],
+        benign: [],
+        nearMiss: [wins],
+      },
+      {
+        variant: 'late pre-vote starts an election in the same term',
+        header: { options: ['PreVote'] },
+        before: [...POLLED, act('s1', 'Restart')],
+        benign: [],
+        nearMiss: [receive(preVote(poll, true), [], candidateIn(0))],
+      },
+    ],
+  },
+} satisfies Record<string, Behavior>

@@ -1,0 +1,145 @@
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { groupIntoRuns } from '../../../src/check/runs/Grouping.ts'
+import { textSource } from '../../../src/check/runs/TraceSources.ts'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { bootstrapped, event } from '../../trace/etcd/Events.ts'
+
+const ndjson = (lines: readonly object[]): string =>
+  lines.map((line) => `${JSON.stringify(line)}\n`).join('')
+
+const file = (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}): string =>
+  ndjson([{ format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'], ...header }, ...lines])
+
+/** Returns the lines of a server that wins term 1 and logs no messages. */
+const wins = (server: string, more: Partial<TraceLine> = {}): readonly TraceLine[] => [
+  { server, action: 'Timeout', state: { currentTerm: 1, role: 'Candidate' }, ...more },
+  {
+    server,
+    action: 'HandleRequestVoteResponse',
+    state: { currentTerm: 1, role: 'Leader' },
+    ...more,
+  },
+]
+
+const etcdLog = (nid: string): string =>
+  ndjson([...bootstrapped, event('Ready')].map((it) => ({ tag: 'trace', event: { ...it, nid } })))
+
+const [a, b] = [file(wins('a')), file(wins('b'))]
+const whole = file([...wins('a'), { server: 'b' }, { server: 'c' }])
+const FIVE = { servers: ['a', 'b', 'c', 'd', 'e'] }
+
+type Files = Readonly<Record<string, string>>
+
+const sorted = (name: string): string => name.split(' + ').toSorted().join(' + ')
+
+/** Returns the names of the runs, or the error message, for the files in both orders. */
+const groupings = (files: Files) =>
+  Promise.all(
+    [Object.entries(files), Object.entries(files).toReversed()].map(async (entries) => {
+      const runs = await groupIntoRuns(
+        entries.map(([name, text]) => textSource(name, text)),
+        {},
+      )
+      if (E.isLeft(runs)) return runs.left.message
+      return runs.right
+        .map(({ name, run }) =>
+          E.isLeft(run) && !(name in files)
+            ? `${sorted(run.left.file ?? '')}: ${run.left.message.replace(/,.*/, '')}`
+            : sorted(name),
+        )
+        .toSorted()
+    }),
+  )
+
+const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
+  'one file is missing': [{ a, b }, /^no trace file for c,/],
+  'several files are missing': [
+    { a: file(wins('a'), FIVE), b: file(wins('b'), FIVE) },
+    /^no trace file for c or d or e,/,
+  ],
+  'a file has only a header': [{ a, idle: file([]) }, /^no trace file for /],
+  'a file is empty': [{ a, b, c: '' }, /^the file is empty/],
+  'the headers differ': [{ a, b: file(wins('b'), { seed: 1 }) }, /^seed is /],
+  'a server has two files': [{ a, again: a, b }, /have lines from a,/],
+  'each server has a directory': [{ 'a/log': a, 'b/log': b }, /^no trace file for c,/],
+  'each server has a directory of files': [
+    { 'a/1': a, 'a/2': a, 'b/1': b, 'b/2': b },
+    /have lines from [ab],/,
+  ],
+  'a file with only a header is not that of a sender': [
+    { b: file([{ server: 'b', message: { source: 'a' } }]), idle: file([]) },
+    /^no trace file for a,/,
+  ],
+  'two servers share a file without messages': [
+    { ac: file([...wins('a'), { server: 'c' }]), b },
+    /^the file has lines from both/,
+  ],
+  'two servers share a file': [
+    {
+      ab: file([...wins('a'), { server: 'b' }]),
+      c: file([{ server: 'c', message: { source: 'a' } }]),
+    },
+    /^the file has lines from both/,
+  ],
+  'they are etcd logs': [{ 1: etcdLog('1'), 2: etcdLog('2') }, /^no trace file for .*3,/],
+  'the lines name Raft groups': [
+    { a: file(wins('a', { group: 'g' })), b: file(wins('b', { group: 'g' })) },
+    /^no trace file for c,/,
+  ],
+}
+
+for (const [title, [files, error]] of Object.entries(INCOMPLETE))
+  test(`the files of one run are not checked separately if ${title}`, async (t) => {
+    for (const grouping of await groupings(files)) t.regex(String(grouping), error)
+  })
+
+test('two leaders of one term are found if the run may lack a file', async (t) => {
+  t.like(await checkTrace({ a, b }, { safetyOnly: true }), { verdict: 'unusable' })
+  const header = { initialVoters: ['a', 'b', 'c'], complete: ['received'] } as const
+  const files = { a: file(wins('a'), header), b: file(wins('b'), header) }
+  t.regex((await checkTrace(files, { safetyOnly: true })).explanation, /violates ElectionSafety/)
+})
+
+const alone = (id: string): string => file(wins(id), { servers: [id], initialVoters: [id] })
+
+const SEPARATE: Readonly<Record<string, Files>> = {
+  'whole clusters': { x: whole, y: whole },
+  'single-server clusters': { x: alone('a'), y: alone('b'), z: alone('a') },
+  'runs in which only the same server acts': { x: a, y: a },
+  'a whole cluster and short runs': {
+    x: whole,
+    y: a,
+    z: file(wins('b'), { options: ['PreVote'] }),
+  },
+  'a whole cluster and an unreadable file': { x: whole, y: '' },
+}
+
+for (const [title, files] of Object.entries(SEPARATE))
+  test(`${title} are separate runs`, async (t) => {
+    t.deepEqual(await groupings(files), [Object.keys(files), Object.keys(files)])
+  })
+
+const c = file([{ server: 'c' }])
+
+const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
+  'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
+  'a whole trace is next to an incomplete run': [
+    { a, b, whole },
+    ['a + b: no trace file for c', 'whole'],
+  ],
+  'each run has a directory for each server': [
+    { '1/a/t': a, '1/b/t': b, '1/c/t': c, '2/a/t': a, '2/b/t': b, '2/c/t': c },
+    ['1', '2'],
+  ],
+  'one directory lacks a file': [
+    { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
+    ['1: no trace file for c', '2'],
+  ],
+}
+
+for (const [title, [files, runs]] of Object.entries(MIXED))
+  test(`each run is found if ${title}`, async (t) => {
+    t.deepEqual(await groupings(files), [runs, runs])
+  })

@@ -1,0 +1,25 @@
+import { spawnSync } from 'node:child_process'
+import test from 'ava'
+
+const node = (...args: readonly string[]) => {
+  const env = { ...process.env, NODE_V8_COVERAGE: '', GITHUB_ACTIONS: '' }
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env })
+  return { status, stderr, stdout: stdout.replace(/[\d,]+ lines\/s|\(.* peak memory .*/, '') }
+}
+
+for (const [status, ...args] of [
+  [1, 'check', 'traces/examples/old-term-committed.ndjson'],
+  [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
+  [0, 'help', 'conform'],
+] as const)
+  test(`${args.join(' ')}: the bundle and the unbundled modules print the same output`, (t) => {
+    const bundled = node('build/src/cli/bin.js', ...args)
+    t.like(bundled, { status, stderr: '' })
+    t.deepEqual(bundled, node('build/src/cli/bin.js', ...args, '--debug'))
+  })
+
+test('V8 accepts the code cache that the build created', (t) => {
+  const program = `import { loadBundle } from './build/src/cli/Bundled.js'
+process.stdout.write(String(loadBundle().script.cachedDataRejected))`
+  t.is(node('--input-type=module', '--eval', program).stdout, 'false')
+})

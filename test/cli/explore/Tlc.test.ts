@@ -1,0 +1,145 @@
+import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import test from 'ava'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { findTlcJar, runTlc, type TlcRequest } from '../../../src/cli/explore/Tlc.ts'
+import { memoryIo } from '../memoryIo.ts'
+
+const job: TlcRequest = {
+  config: 'models/M.cfg',
+  spec: 'models/M.tla',
+  module: 'M',
+  libraries: ['lib', '/other'],
+  workers: 2,
+}
+
+/**
+ * A fake `java` that prints its arguments inside one TLC message, so the tests do not need Java.
+ */
+const fakeJava = `#!/bin/sh
+echo "@!@!@STARTMSG 2110:1 @!@!@"
+echo "Invariant $* is violated."
+echo "@!@!@ENDMSG 2110 @!@!@"
+`
+
+/** Runs `work` with only the given scripts on the PATH and with a fresh TMPDIR. */
+const withPrograms = async <A>(
+  programs: Readonly<Record<string, string>>,
+  work: (directory: string) => Promise<A>,
+): Promise<A> => {
+  const directory = await mkdtemp(join(tmpdir(), 'fake-programs-'))
+  const before = { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'] }
+  try {
+    await mkdir(join(directory, 'tmp'))
+    for (const [name, text] of Object.entries(programs)) {
+      await writeFile(join(directory, name), text)
+      await chmod(join(directory, name), 0o755)
+    }
+    process.env['PATH'] = directory
+    process.env['TMPDIR'] = join(directory, 'tmp')
+    return await work(directory)
+  } finally {
+    process.env['PATH'] = before.PATH
+    if (before.TMPDIR === undefined) delete process.env['TMPDIR']
+    else process.env['TMPDIR'] = before.TMPDIR
+    await rm(directory, { recursive: true })
+  }
+}
+
+test.serial('runTlc starts Java and parses its output', async (t) => {
+  const run = await withPrograms({ java: fakeJava }, () => runTlc('tla2tools.jar', job, '/project'))
+  if (run._tag === 'Left') return t.fail(run.left.message)
+  const { ending } = run.right
+  if (ending._tag !== 'Violated' || ending.violation.kind !== 'invariant') return t.fail()
+  t.is(run.right.module, 'M')
+  t.is(ending.violation.name, '-XX:+UseParallelGC')
+})
+
+test.serial(
+  'TLC receives the worker count and the absolute paths of the model and libraries',
+  async (t) => {
+    const printing = '#!/bin/sh\nfor argument in "$@"; do echo "$argument"; done\n'
+    const run = await withPrograms({ java: printing }, () => runTlc('t.jar', job, '/project'))
+    if (run._tag === 'Left') return t.fail(run.left.message)
+    const { ending } = run.right
+    if (ending._tag !== 'EvaluationError') return t.fail(ending._tag)
+    const given = ending.diagnostic.details ?? []
+    t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
+    t.deepEqual(given.slice(given.indexOf('-cp'), given.indexOf('-metadir')), [
+      '-cp',
+      '/project/t.jar',
+      'tlc2.TLC',
+      '-tool',
+    ])
+    t.deepEqual(given.slice(given.indexOf('-workers')), [
+      '-workers',
+      '2',
+      '-config',
+      '/project/models/M.cfg',
+      '/project/models/M.tla',
+    ])
+  },
+)
+
+test.serial('the temporary directory is removed after TLC exits', async (t) => {
+  const rest = await withPrograms({ java: fakeJava }, async (directory) => {
+    await runTlc('t.jar', job, '/project')
+    return readdir(join(directory, 'tmp'))
+  })
+  t.deepEqual(rest, [])
+})
+
+/**
+ * Runs distributed TLC with a fake server and the shell command `worker` as the worker. The server
+ * reports an error once the worker has created the file `joined`.
+ */
+const distributed = (worker: string) => {
+  const java = `#!/bin/sh
+say() { printf '@!@!@STARTMSG %s @!@!@\\n\\n@!@!@ENDMSG %s @!@!@\\n' "$1:$2" "$1"; }
+case "$*" in
+  *hostname=127.0.0.1*Bound.java*TLCWorker' 127.0.0.1') ${worker};;
+  *hostname=127.0.0.1*Bound.java*TLCServer*)
+    say 7000 0; until [ -e "$TMPDIR/joined" ]; do /bin/sleep 0.05; done; say 2121 1;;
+esac`
+  return withPrograms({ java }, () => runTlc('t.jar', { ...job, distributed: '127.0.0.1' }, '/'))
+}
+
+test.serial('an unidentified error from distributed TLC is reported as a violation', async (t) => {
+  t.like(await distributed('echo work completed; : > "$TMPDIR/joined"'), {
+    right: { ending: { violation: { kind: 'unnamed' } } },
+  })
+})
+
+test.serial('the TLC server is stopped if its worker fails', async (t) => {
+  t.deepEqual(
+    await distributed('echo no memory'),
+    left({ message: 'the TLC worker failed', details: ['no memory'] }),
+  )
+})
+
+test.serial('a missing Java installation is reported with the required version', async (t) => {
+  const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
+  t.deepEqual(
+    run,
+    left({
+      message: 'TLC requires Java, but "java" is not on the PATH; install Java 11 or later',
+    }),
+  )
+})
+
+test('TLA2TOOLS_JAR takes precedence over the downloaded jar file', async (t) => {
+  const environment = { TLA2TOOLS_JAR: '/here/tla2tools.jar' }
+  const jars = { '/here/tla2tools.jar': '', '/package/.judge/tlatools.jar': '' }
+  t.deepEqual(await findTlcJar(memoryIo(jars, { environment }).io), right('/here/tla2tools.jar'))
+  t.deepEqual(await findTlcJar(memoryIo(jars).io), right('/package/.judge/tlatools.jar'))
+  t.deepEqual(
+    await findTlcJar(memoryIo({}, { environment }).io),
+    left({
+      file: '/here/tla2tools.jar',
+      message: 'no such file; check the value of TLA2TOOLS_JAR',
+    }),
+  )
+  const missing = await findTlcJar(memoryIo().io)
+  t.true(missing._tag === 'Left' && missing.left.message.includes('set TLA2TOOLS_JAR'))
+})

@@ -1,0 +1,28 @@
+/** Tests the recorder for hashicorp/raft with a fixed sequence of faults. Requires Go. */
+import { join } from 'node:path'
+import { compileGo, withRecorder } from '../runner/Go.ts'
+import { SOURCES } from '../runner/Tools.ts'
+import { forgetting, recorded, type RecorderSuite } from './RecorderSuite.ts'
+
+export const hashicorpRecorder: RecorderSuite = {
+  name: 'hashicorp',
+  prepare: async () => {
+    const module = join(SOURCES, 'hashicorp')
+    const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
+    const program = await compileGo(directory, 'tests', '.')
+    // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
+    const args = (seed: number) => [program, '-test.skip=Faults|Kills', `-seed=${seed}`]
+    const goTest = {
+      args: () => args(1),
+      flags: ['-check', '-forgetful'],
+      passes: false,
+      expectedOutput: 'violates TermMonotonicity',
+    }
+    const kills = [program, '-test.run=Kills']
+    const scenarios = {
+      kills: { args: kills },
+      ...forgetting((what) => [...kills, `-forget=${what}`]),
+    }
+    return [{ name: 'hashicorp-recorder', log: recorded(args), scenarios, goTest }]
+  },
+}

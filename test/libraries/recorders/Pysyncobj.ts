@@ -1,0 +1,19 @@
+/** Tests the recorder for PySyncObj. Requires Python with pip. */
+import { python } from '../runner/Tools.ts'
+import { forgetting, recorded, type RecorderSuite } from './RecorderSuite.ts'
+
+export const pySyncObjRecorder: RecorderSuite = {
+  name: 'pysyncobj',
+  prepare: async () => {
+    const main = await python('pysyncobj', '0.3.17', 'recorded.py')
+    const kills = await python('pysyncobj', '0.3.17', 'kills.py')
+    const scenarios = {
+      kills: { args: kills },
+      'kill-in-compaction': { args: [...kills, 'compaction'], violates: 'AcknowledgedEntriesKept' },
+      ...forgetting((what) => [...kills, what]),
+    }
+    return [
+      { name: 'pysyncobj-recorder', log: recorded((seed) => [...main, String(seed)]), scenarios },
+    ]
+  },
+}

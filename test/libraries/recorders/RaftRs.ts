@@ -1,0 +1,22 @@
+/** Tests the recorder for raft-rs with kills and replayed logs. Requires Cargo. */
+import { cargoBuild } from '../runner/Tools.ts'
+import { forgetting, type RecorderSuite } from './RecorderSuite.ts'
+
+/**
+ * With seed 2, a lost step learns a commit index from a vote request. With seeds 5 and 20, a kill loses
+ * the line on which the leader appends a membership change.
+ */
+const SEEDS = [2, 5, 20]
+
+export const raftRsRecorder: RecorderSuite = {
+  name: 'raft-rs',
+  prepare: async () => {
+    const program = await cargoBuild('raft-rs', 'kills')
+    const args = (seed: number) => [program, String(seed), '400']
+    const scenarios = {
+      ...Object.fromEntries(SEEDS.map((seed) => [`kills-${seed}`, { args: args(seed) }])),
+      ...forgetting((what) => [...args(1), what]),
+    }
+    return [{ name: 'raft-rs-recorder', scenarios }]
+  },
+}
