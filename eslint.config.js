@@ -9,9 +9,15 @@ const DEFAULT_EXPORT = {
   message: 'Use a named export, so that the name is the same everywhere.',
 }
 
+const LITERAL_SPREAD = {
+  selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+  message: 'Write the elements in place. If the code gets too long, split it by meaning.',
+}
+
 /** The syntax that is forbidden in all TypeScript files. */
 const restrictedSyntax = [
   DEFAULT_EXPORT,
+  LITERAL_SPREAD,
   {
     selector: 'ExportAllDeclaration',
     message: 'Do not use export *. Import from the defining module.',
@@ -194,6 +200,7 @@ const javascript = {
   files: ['**/*.{js,mjs,cjs}'],
   rules: {
     'no-undef': 'off',
+    'no-restricted-syntax': ['error', LITERAL_SPREAD],
     'no-unused-vars': 'error',
     'no-var': 'error',
     'prefer-const': 'error',

@@ -39,12 +39,10 @@ let path: string | undefined
 /** Returns the environment for page commands, which disables color, CI output and npm's banner. */
 const environment = (): readonly string[] => [
   // Write the wrapper only once, because a concurrent command could run it while it is empty.
-  ...[
-    `PATH=${(path ??= putOnPath())}`,
-    'NO_COLOR=1',
-    'GITHUB_ACTIONS=',
-    'npm_config_loglevel=silent',
-  ],
+  `PATH=${(path ??= putOnPath())}`,
+  'NO_COLOR=1',
+  'GITHUB_ACTIONS=',
+  'npm_config_loglevel=silent',
   // Collecting coverage would slow the commands down.
   'NODE_V8_COVERAGE=',
 ]

@@ -60,8 +60,18 @@ test('an adapter that ignores the end of its input is killed, and not only its s
 
 test('fuzz drives an adapter from several processes', async (t) => {
   const { stdout } = await run(
-    ...['fuzz', '--adapter', 'node examples/adapters/raft.mjs', '--only', 'search'],
-    ...['--runs', '2', '--jobs', '2', '--response-timeout', '600', '--json'],
+    'fuzz',
+    '--adapter',
+    'node examples/adapters/raft.mjs',
+    '--only',
+    'search',
+    '--runs',
+    '2',
+    '--jobs',
+    '2',
+    '--response-timeout',
+    '600',
+    '--json',
   )
   t.like(JSON.parse(stdout), { verdict: 'passed' })
 })

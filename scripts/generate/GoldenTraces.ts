@@ -137,8 +137,14 @@ const walksPerOptionSet = 2
  */
 const rarity = 12
 const rare: ReadonlySet<string> = new Set([
-  ...['Timeout', 'Restart', 'DropMessage', 'DuplicateMessage'],
-  ...['BecomePreCandidate', 'LeaderContactLapsed', 'QuorumContactLapsed', 'TimeoutNow'],
+  'Timeout',
+  'Restart',
+  'DropMessage',
+  'DuplicateMessage',
+  'BecomePreCandidate',
+  'LeaderContactLapsed',
+  'QuorumContactLapsed',
+  'TimeoutNow',
 ])
 
 const ndjson = (machine: CompiledSpec, run: SpecRun): string => {

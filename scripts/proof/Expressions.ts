@@ -14,15 +14,38 @@ type Clause = Node<'Except'>['clauses'][number]
 
 /** No operator here or in `PREFIX` may yield a negative number, because a number is a `Nat`. */
 const INFIX: Readonly<Record<string, string>> = {
-  ...{ '=': '=', '#': '≠', '<': '<', '>': '>', '<=': '≤', '>=': '≥', '+': '+', '*': '*' },
-  ...{ '=>': '→', '\\in': '∈', '\\notin': '∉', '\\subseteq': '⊆' },
-  ...{ '\\cup': '∪', '\\cap': '∩', '\\': '\\', '\\o': '++' },
+  '=': '=',
+  '#': '≠',
+  '<': '<',
+  '>': '>',
+  '<=': '≤',
+  '>=': '≥',
+  '+': '+',
+  '*': '*',
+  '=>': '→',
+  '\\in': '∈',
+  '\\notin': '∉',
+  '\\subseteq': '⊆',
+  '\\cup': '∪',
+  '\\cap': '∩',
+  '\\': '\\',
+  '\\o': '++',
 }
 
 const PREFIX: Readonly<Record<string, string>> = {
-  ...{ '~': '¬', '..': 'range', ':>': 'Map.single', '@@': 'Map.merge' },
-  ...{ SUBSET: 'subsets', DOMAIN: 'domain', Cardinality: 'cardinality', Nat: 'univ (α := Nat)' },
-  ...{ Len: 'List.length', SubSeq: 'subSeq', Append: 'append', Head: 'head', Tail: 'tail' },
+  '~': '¬',
+  '..': 'range',
+  ':>': 'Map.single',
+  '@@': 'Map.merge',
+  SUBSET: 'subsets',
+  DOMAIN: 'domain',
+  Cardinality: 'cardinality',
+  Nat: 'univ (α := Nat)',
+  Len: 'List.length',
+  SubSeq: 'subSeq',
+  Append: 'append',
+  Head: 'head',
+  Tail: 'tail',
   SelectLastInSeq: 'selectLast',
 }
 

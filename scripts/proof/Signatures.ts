@@ -83,8 +83,11 @@ export interface ModuleSignature {
 }
 
 const FIGURE_3 = [
-  ...['ElectionSafety', 'LeaderAppendOnly', 'LogMatching'],
-  ...['LeaderCompleteness', 'StateMachineSafety'],
+  'ElectionSafety',
+  'LeaderAppendOnly',
+  'LogMatching',
+  'LeaderCompleteness',
+  'StateMachineSafety',
 ]
 
 export const RULES: ModuleSignature = {

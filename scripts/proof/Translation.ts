@@ -38,7 +38,10 @@ variable [Sorts]
 
 const structureOf = ([type, fields]: readonly [string, LeanTypes]): string => {
   const all = Object.entries(fields).map(([key, fieldType]) => ({
-    ...{ key, fieldType, name: key.replace('?', ''), isOptional: key.endsWith('?') },
+    key,
+    fieldType,
+    name: key.replace('?', ''),
+    isOptional: key.endsWith('?'),
   }))
   const inDomain = all.map(({ key, name, isOptional }) =>
     isOptional ? `(x = "${name}" ∧ r.${key} ≠ none)` : `x = "${name}"`,
@@ -145,7 +148,12 @@ const translateDefinitions = (
     return primed
   }
   const scope: LeanScope = {
-    ...{ specification, signature, define, state: 's', bindings: new Map(), lets: new Set() },
+    specification,
+    signature,
+    define,
+    state: 's',
+    bindings: new Map(),
+    lets: new Set(),
     taken: RESERVED,
   }
   for (const name of signature.definitions)

@@ -240,7 +240,9 @@ const findingsOf = (
   const reasons = [...new Set(divergence.unexplained.map(({ reason }) => reason))]
   return {
     benign: deviations.filter((name) => !isSuspicious(name)),
-    ...{ suspicious, mismatches, divergence: { ...divergence, reasons, unexplained: [] } },
+    suspicious,
+    mismatches,
+    divergence: { ...divergence, reasons, unexplained: [] },
   }
 }
 

@@ -153,8 +153,12 @@ export const createTally = (
       const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
       return {
         conformance: stop === undefined || failures.length > 0 ? ifComplete : 'inconclusive',
-        ...{ deviations, ...(stop && { stop }), coverage: report },
-        ...{ messagesBeforeTrace, partialSteps, mostStates },
+        deviations,
+        ...(stop && { stop }),
+        coverage: report,
+        messagesBeforeTrace,
+        partialSteps,
+        mostStates,
       }
     },
   }

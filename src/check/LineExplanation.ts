@@ -42,7 +42,10 @@ export const explainLine = ({
   if (first === undefined) return undefined
   const after = new Map(showView(first.view))
   return {
-    ...{ line: number, server: line.server, actions: first.actions, states: nodes.length },
+    line: number,
+    server: line.server,
+    actions: first.actions,
+    states: nodes.length,
     deviations: [
       ...benign,
       ...suspicious,

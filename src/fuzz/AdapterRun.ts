@@ -138,7 +138,10 @@ const runCluster = async (
     ...checked,
     resets: steps.resets,
     ...(failure?.kind === 'stuck' && { header: withReplayNote(checked.header, { scheduled }) }),
-    ...{ lines: steps.lines, scheduled, skipped, failure },
+    lines: steps.lines,
+    scheduled,
+    skipped,
+    failure,
     hasRecovered: end?.kind === 'recovered',
   })
 }

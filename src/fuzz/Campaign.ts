@@ -152,7 +152,10 @@ export const startCampaign = (given: Harness, settings: FuzzSettings): Campaign 
     return { source, run, foundAfterMs: settings.now() - startMs }
   }
   return {
-    ...{ harness, settings, results, note },
+    harness,
+    settings,
+    results,
+    note,
     isNew: ({ failure }) => failure !== undefined && !known.has(failureKey(failure)),
     shrink: async (source, run) => {
       // Later runs must not depend on how far shrinking got in its time.

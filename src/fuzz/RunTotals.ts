@@ -38,8 +38,18 @@ export interface RunTotals {
 }
 
 export const emptyTotals = (): RunTotals => ({
-  ...{ runs: 0, events: 0, recovered: 0, stopped: 0, monitored: 0, sizes: {}, options: {} },
-  ...{ actions: {}, fields: {}, rules: {}, waived: {}, deviations: {} },
+  runs: 0,
+  events: 0,
+  recovered: 0,
+  stopped: 0,
+  monitored: 0,
+  sizes: {},
+  options: {},
+  actions: {},
+  fields: {},
+  rules: {},
+  waived: {},
+  deviations: {},
   situations: sumSituations([]),
   resets: {},
   extraResets: {},

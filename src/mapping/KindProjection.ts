@@ -237,7 +237,9 @@ export const messageProjection = (
       type as string,
       recordOf<object>(interner, {
         type: nameProjection([type], interner),
-        ...{ source: server, dest: server, term: number },
+        source: server,
+        dest: server,
+        term: number,
         ...forEach(messageFields[type]),
       }) as Bijection<Message>,
     ]),

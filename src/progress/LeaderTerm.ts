@@ -126,8 +126,12 @@ const recordEntry = (leader: LeaderTerm, index: Index, term: Term | undefined): 
 }
 
 const APPENDING: ReadonlySet<string> = new Set([
-  ...['ClientRequest', 'SessionRequest', 'RegisterClient'],
-  ...['AddServer', 'RemoveServer', 'ChangeConfiguration'],
+  'ClientRequest',
+  'SessionRequest',
+  'RegisterClient',
+  'AddServer',
+  'RemoveServer',
+  'ChangeConfiguration',
 ])
 
 const recordLog = (run: RunTraits, leader: LeaderTerm, line: TraceLine, state: ObservedState) => {

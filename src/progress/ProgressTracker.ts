@@ -118,7 +118,9 @@ const warningsOf = (
 const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
   const { id, term, followers, showsLogEnd, commitIndex } = leader
   return {
-    ...{ leader: id, term, commitIndex },
+    leader: id,
+    term,
+    commitIndex,
     lastLogIndex: showsLogEnd ? leader.lastLogIndex : undefined,
     followers: followerIdsOf(run, leader).map((server) => {
       const { match, hiddenMatch, response } = followers.get(server) ?? newFollower()

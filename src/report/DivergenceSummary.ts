@@ -44,7 +44,11 @@ const VARIABLE_RULES: Sentences<string> = {
   votedFor:
     'a server votes at most once per term, only for a candidate whose log is at least as up-to-date as its own, and keeps votedFor until its term changes',
   role: 'a server becomes a candidate on an election timeout, a leader on a majority of votes, and a follower on seeing a higher term or the current leader',
-  ...{ log, logTail: log, logLength: log, lastLogIndex: log, lastLogTerm: log },
+  log,
+  logTail: log,
+  logLength: log,
+  lastLogIndex: log,
+  lastLogTerm: log,
   commitIndex:
     'commitIndex never decreases; a leader advances it to an entry from its current term that a majority stores, and a follower to min(leaderCommit, index of last new entry)',
   lastApplied: 'a server applies entries in log order, and only up to commitIndex',

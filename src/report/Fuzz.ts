@@ -189,8 +189,14 @@ const nameOf = ({ ready }: FuzzResults): string =>
     .trim()
 
 const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
-  ...{ property: 'damage', precaution: 'unsafe', crash: 'crash', 'known bug': 'known bug' },
-  ...{ stuck: 'stuck', unexplained: 'unexplained', suspicious: 'suspicious', benign: 'benign' },
+  property: 'damage',
+  precaution: 'unsafe',
+  crash: 'crash',
+  'known bug': 'known bug',
+  stuck: 'stuck',
+  unexplained: 'unexplained',
+  suspicious: 'suspicious',
+  benign: 'benign',
 }
 
 /** Returns the advice that ends a report with several findings. */
@@ -284,14 +290,19 @@ export const fuzzResultsToJson = (results: FuzzResults, findings: readonly Saved
     findings: findings.map((finding) => {
       const { run, ...origin } = finding
       return {
-        ...{ name: findingName(finding), severity: severityOf(run) },
+        name: findingName(finding),
+        severity: severityOf(run),
         ...(run.failure ?? { kind: 'symptom' }),
         ...origin,
-        ...{ events: scheduleOf(run).length, after: run.tolerated },
+        events: scheduleOf(run).length,
+        after: run.tolerated,
         violations: run.results?.safety.violations,
         deviations: run.results?.conformance?.deviations,
       }
     }),
-    ...{ gallery, search, replay, totals },
+    gallery,
+    search,
+    replay,
+    totals,
   }
 }

@@ -66,7 +66,9 @@ const showCheckResults = ({ header, lines, results }: RunResult, context: Findin
   const conformance =
     results.conformance &&
     conformanceSection(results.conformance, {
-      ...{ strict, verbose, isUnsafe: safety.verdict === 'failed' },
+      strict,
+      verbose,
+      isUnsafe: safety.verdict === 'failed',
       locate: ({ line }) => ({ file, line }),
     })
   return [safety, ...(conformance ? [conformance] : [])]

@@ -33,8 +33,14 @@ export const showLocation = ({ file, line }: TraceLocation): string => `${file}:
 
 /** The state fields that a witness line shows, if it logs them. */
 const SHOWN_FIELDS = [
-  ...['role', 'currentTerm', 'votedFor', 'lastLogIndex', 'lastLogTerm'],
-  ...['durableIndex', 'commitIndex', 'lastApplied'],
+  'role',
+  'currentTerm',
+  'votedFor',
+  'lastLogIndex',
+  'lastLogTerm',
+  'durableIndex',
+  'commitIndex',
+  'lastApplied',
 ] as const
 
 /** Summarizes a trace line, as in `s1 Timeout: role=Candidate currentTerm=2`. */

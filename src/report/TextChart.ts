@@ -54,8 +54,12 @@ const summaryOf = (state: ObservedState): readonly string[] => {
 }
 
 const INITIAL_STATE: ObservedState = {
-  ...{ role: 'Follower', currentTerm: 0, votedFor: null, commitIndex: 0 },
-  ...{ log: [], snapshot: { lastIncludedIndex: 0 } },
+  role: 'Follower',
+  currentTerm: 0,
+  votedFor: null,
+  commitIndex: 0,
+  log: [],
+  snapshot: { lastIncludedIndex: 0 },
 }
 
 const showStep = (line: TraceLine, before: ObservedState): string => {

@@ -48,8 +48,13 @@ export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
 }
 
 const BASIC_VARIABLES = [
-  ...['currentTerm', 'votedFor', 'role', 'commitIndex', 'lastApplied'],
-  ...['lastLogIndex', 'lastLogTerm'],
+  'currentTerm',
+  'votedFor',
+  'role',
+  'commitIndex',
+  'lastApplied',
+  'lastLogIndex',
+  'lastLogTerm',
 ] as const
 
 /** Returns true once lines have shown every variable of basic Raft that the monitor reads. */

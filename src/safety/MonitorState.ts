@@ -292,8 +292,12 @@ export interface MonitorState {
 
 /** The state of a server for which the header gives none. */
 const INITIAL_STATE: ObservedState = {
-  ...{ currentTerm: 0, votedFor: null, role: 'Follower' },
-  ...{ commitIndex: 0, lastApplied: 0, durableIndex: 0 },
+  currentTerm: 0,
+  votedFor: null,
+  role: 'Follower',
+  commitIndex: 0,
+  lastApplied: 0,
+  durableIndex: 0,
 }
 
 const createServer = (id: string, logsChanges: boolean): ServerFacts => ({

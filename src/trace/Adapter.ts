@@ -142,7 +142,10 @@ export const inputText = ({
 }: AdapterInput): string =>
   JSON.stringify({
     event: {
-      ...{ server, action, args, crash },
+      server,
+      action,
+      args,
+      crash,
       ...(received && { message: withNote(received) }),
       ...(meanwhile && { meanwhile: withNote(meanwhile) }),
     },

@@ -21,7 +21,9 @@ test('commitIndex may decrease on a restart but not on other lines', async (t) =
 
 const firstDivergence = async (initial: ObservedState) => {
   const header: TraceHeader = {
-    ...{ format: 'raft-trace', version: 1, servers: ['s1'] },
+    format: 'raft-trace',
+    version: 1,
+    servers: ['s1'],
     initial: { s1: { role: 'Follower', currentTerm: 1, log: [{ term: 1 }], ...initial } },
   }
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)

@@ -21,12 +21,16 @@ const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<Explai
 const envelope = { source: 's1', dest: 's2', term: 1 } as const
 const request = {
   type: 'RequestVoteRequest',
-  ...{ ...envelope, lastLogIndex: 0, lastLogTerm: 0 },
+  ...envelope,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
   leadershipTransfer: false,
 } as const
 const vote = {
   type: 'RequestVoteResponse',
-  ...{ source: 's2', dest: 's1', term: 1 },
+  source: 's2',
+  dest: 's1',
+  term: 1,
   voteGranted: true,
 } as const
 
@@ -41,7 +45,12 @@ test('each recorded step has its line number, its actions, and the state before 
   const { steps } = await recentOf(election)
   t.deepEqual(
     steps.map(({ line, server, actions, before, after }) => [
-      ...[line, server, actions.join(' '), before.role, after?.role, after?.currentTerm],
+      line,
+      server,
+      actions.join(' '),
+      before.role,
+      after?.role,
+      after?.currentTerm,
     ]),
     [
       [2, 's1', 'Timeout', 'Follower', 'Candidate', 1],
@@ -68,8 +77,12 @@ test('a request whose entries were not logged is linked to the last send of the 
   const entry = { term: 1, value: 'x' }
   const append = {
     type: 'AppendEntriesRequest',
-    ...{ ...envelope, prevLogIndex: 0, prevLogTerm: 0 },
-    ...{ entries: [entry], leaderCommit: 0, readRound: 0 },
+    ...envelope,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [entry],
+    leaderCommit: 0,
+    readRound: 0,
   } as const
   const { messages, steps } = await recentOf([
     ...election,

@@ -96,7 +96,10 @@ const sparse = ({ sent: _, args: __, ...line }: TraceLine): TraceLine =>
 const observe = (checker: Checker, { header, lines }: InMemoryTrace) => {
   const summarize = (checked: CheckedLine) =>
     JSON.stringify([
-      ...[checked.event, deviationsOf(checked), checked.actions, checked.stop],
+      checked.event,
+      deviationsOf(checked),
+      checked.actions,
+      checked.stop,
       checked.nodes.map(({ view }) => showView(view)),
     ])
   const results = checkLines(checker, lines).map(summarize)

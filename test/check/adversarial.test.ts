@@ -20,12 +20,19 @@ const verdictOn = async (of: TraceHeader, lines: readonly TraceLine[]): Promise<
 
 const asksForVote = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+  leadershipTransfer: false,
 } as const
 const vote = {
   type: 'RequestVoteResponse',
-  ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
+  source: 's2',
+  dest: 's1',
+  term: 1,
+  voteGranted: true,
 } as const
 
 /** Elects s1 as leader of term 1. */
@@ -33,7 +40,10 @@ const election: readonly TraceLine[] = [
   { server: 's1', action: 'Timeout', sent: [asksForVote] },
   { server: 's2', action: 'HandleRequestVoteRequest', message: asksForVote, sent: [vote] },
   {
-    ...{ server: 's1', action: 'HandleRequestVoteResponse', message: vote, sent: [] },
+    server: 's1',
+    action: 'HandleRequestVoteResponse',
+    message: vote,
+    sent: [],
     state: { role: 'Leader' },
   },
 ]
@@ -81,14 +91,25 @@ test('an initial snapshot may cover hundreds of thousands of entries', async (t)
   const state: ObservedState = { currentTerm: 1, role: 'Follower', log: [], snapshot }
   const entry = { term: 1, value: 'x' }
   const leads: ObservedState = {
-    ...{ ...state, role: 'Leader' as const, votedFor: 's1', log: [entry], commitIndex: 300_000 },
-    ...{ nextIndex: { s2: 300_001, s3: 300_001 }, matchIndex: { s2: 0, s3: 0 } },
+    ...state,
+    role: 'Leader' as const,
+    votedFor: 's1',
+    log: [entry],
+    commitIndex: 300_000,
+    nextIndex: { s2: 300_001, s3: 300_001 },
+    matchIndex: { s2: 0, s3: 0 },
   }
   const of: TraceHeader = { ...header, initial: { s1: leads, s2: { ...state, votedFor: 's1' } } }
   const request = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's2', term: 1, readRound: 0 },
-    ...{ prevLogIndex: 300_000, prevLogTerm: 1, entries: [entry], leaderCommit: 300_000 },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    readRound: 0,
+    prevLogIndex: 300_000,
+    prevLogTerm: 1,
+    entries: [entry],
+    leaderCommit: 300_000,
   } as const
   const receives: TraceLine = { server: 's2', message: request, state: { logLength: 300_001 } }
   const sends: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request] }

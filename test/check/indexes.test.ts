@@ -66,8 +66,10 @@ const replicates = (count: number): readonly TraceLine[] => {
   const votes = { ...envelope, source: 's2', dest: 's1', voteGranted: true } as const
   const request = {
     type: 'AppendEntriesRequest',
-    ...{ ...envelope, prevLogIndex: 0 },
-    ...{ entries: entries(count), leaderCommit: 0 },
+    ...envelope,
+    prevLogIndex: 0,
+    entries: entries(count),
+    leaderCommit: 0,
   } as const
   const response = {
     ...envelope,

@@ -108,8 +108,12 @@ test('garbage collection of interned values does not change the verdict', async 
 
 const request = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+  leadershipTransfer: false,
 } as const
 const handlesRequest: TraceLine = {
   server: 's2',

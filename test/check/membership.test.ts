@@ -42,8 +42,14 @@ const voteRequest = (dest: string) =>
   ({ ...vote, source: 's1', dest, term: 1, leadershipTransfer: false }) as const
 const heartbeat = {
   type: 'AppendEntriesRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
+  readRound: 0,
 } as const
 
 /** s1 wins term 1 with the vote of s3 and sends a heartbeat to s2. */
@@ -106,7 +112,10 @@ const preVote = { ...voteRequest('s2'), type: 'PreVoteRequest' } as const
 const { leadershipTransfer: _, ...preVoteRequest } = preVote
 const grants = {
   type: 'PreVoteResponse',
-  ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
+  source: 's2',
+  dest: 's1',
+  term: 1,
+  voteGranted: true,
 } as const
 
 test('a pre-candidate with a quorum of pre-votes may become a candidate without logging it', async (t) => {

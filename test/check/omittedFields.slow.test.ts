@@ -35,8 +35,14 @@ const runOf = (seed: number, names: readonly string[]): InMemoryTrace => {
   const changes = names.includes('JointConsensus') || names.includes('SingleServerChanges')
   const config: SimulationConfig = {
     ...defaultConfig,
-    ...{ servers: changes ? 5 : 3, voters: 3, changes: changes ? 3 : 0 },
-    ...{ steps: 200, seed, loss: 0.05, duplicate: 0.05, crash: 0.01 },
+    servers: changes ? 5 : 3,
+    voters: 3,
+    changes: changes ? 3 : 0,
+    steps: 200,
+    seed,
+    loss: 0.05,
+    duplicate: 0.05,
+    crash: 0.01,
     transfers: names.includes('LeadershipTransfer') ? 1 : 0,
     options: optionsNamed(names),
   }

@@ -17,7 +17,11 @@ const sendsSessions = ({ lines }: Logged): boolean =>
 const allRuns: readonly Logged[] = Array.from({ length: 200 }, (_, seed) => {
   const servers = ['s1', 's2', 's3']
   const { header, steps } = randomRun({
-    ...{ servers, initialVoters: servers, maxSessions: 1, steps: 250, seed },
+    servers,
+    initialVoters: servers,
+    maxSessions: 1,
+    steps: 250,
+    seed,
     options: ['ClientSessions', 'Compaction'],
   })
   return { header, lines: steps.map(({ line }) => line) }

@@ -5,7 +5,9 @@ import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { createTraceChecker } from './TestTraces.ts'
 
 const header: TraceHeader = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
   options: ['Compaction'],
 }
 
@@ -15,12 +17,17 @@ const vote = { type: 'RequestVoteResponse', ...between('s2', 's1'), voteGranted:
 const request = (dest: string, leaderCommit: number) =>
   ({
     type: 'AppendEntriesRequest',
-    ...{ ...between('s1', dest), prevLogIndex: 0, prevLogTerm: 0 },
-    ...{ entries: [{ term: 1, value: 'x' }], leaderCommit },
+    ...between('s1', dest),
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [{ term: 1, value: 'x' }],
+    leaderCommit,
   }) as const
 const response = {
   type: 'AppendEntriesResponse',
-  ...{ ...between('s2', 's1'), success: true, matchIndex: 1 },
+  ...between('s2', 's1'),
+  success: true,
+  matchIndex: 1,
 } as const
 
 test('a leader may commit, send, and compact an entry in one line', async (t) => {
@@ -36,7 +43,9 @@ test('a leader may commit, send, and compact an entry in one line', async (t) =>
     { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [request('s2', 0)] },
     { server: 's2', message: request('s2', 0), sent: [response] },
     {
-      ...{ server: 's1', actions: [...decides, 'TakeSnapshot'], message: response },
+      server: 's1',
+      actions: [...decides, 'TakeSnapshot'],
+      message: response,
       sent: [request('s3', 1)],
       state: { commitIndex: 1, snapshot: { lastIncludedIndex: 1 } },
     },

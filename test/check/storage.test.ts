@@ -82,18 +82,30 @@ test('acknowledging an entry that is not durable yet is an unexplained deviation
 test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {
   const asks = {
     type: 'RequestVoteRequest',
-    ...{ source: 's1', dest: 's2', term: 1 },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    leadershipTransfer: false,
   } as const
   const vote = {
     type: 'RequestVoteResponse',
-    ...{ source: 's2', dest: 's1', term: 1, voteGranted: true },
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    voteGranted: true,
   } as const
   const entries = ['a', 'b'].map((value) => ({ term: 1, value }))
   const append = (count: number): ObservedMessage => ({
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's2', term: 1 },
-    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: entries.slice(0, count), leaderCommit: 0 },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: entries.slice(0, count),
+    leaderCommit: 0,
   })
   const leads: readonly TraceLine[] = [
     { server: 's1', action: 'Timeout', sent: [asks] },
@@ -105,11 +117,14 @@ test('acknowledging one of two entries conforms only if they could have been wri
   const step: TraceLine = { server: 's2', action: 'HandleAppendEntriesRequest' }
   const hasBoth: TraceLine = { ...step, state: { lastLogIndex: 2 } }
   const acknowledgesOne: TraceLine = {
-    ...{ server: 's2', message: append(2) },
+    server: 's2',
+    message: append(2),
     sent: [{ type: 'AppendEntriesResponse', success: true, matchIndex: 1 }],
   }
   const header: TraceHeader = {
-    ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2'] },
+    format: 'raft-trace',
+    version: 1,
+    servers: ['s1', 's2'],
     options: ['AsynchronousStorage'],
   }
   const check = createTraceChecker(await raftSpecification())
@@ -122,7 +137,9 @@ test('acknowledging one of two entries conforms only if they could have been wri
 test('a state that needs an unlogged write is kept even if another state matches without one', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const header: TraceHeader = {
-    ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
+    format: 'raft-trace',
+    version: 1,
+    servers: ['s1', 's2', 's3'],
     options: ['AsynchronousStorage'],
   }
   const takes = (server: string): TraceLine => ({

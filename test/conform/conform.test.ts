@@ -225,7 +225,7 @@ test('detects a message field that the specification does not model', async (t) 
         map((step: Step) => ({
           ...step,
           effects: step.effects.map((effect) =>
-            effect._tag === 'Send' ? send({ ...effect.message, ...{ hidden: 1 } }) : effect,
+            effect._tag === 'Send' ? send(Object.assign({ hidden: 1 }, effect.message)) : effect,
           ),
         }))(RequestVote(c, s, a)),
     },

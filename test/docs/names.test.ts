@@ -33,14 +33,16 @@ const words = new Set([
  */
 const EXTERNAL_NAMES = [
   'comitIndex',
-  ...[
-    'TraceLogger',
-    'AsyncStorageWrites',
-    'MsgStorageAppend',
-    'ReadOnlySafe',
-    'ReadOnlyLeaseBased',
-  ],
-  ...['MustSync', 'pendingConfIndex', 'AutoLeave', 'LearnersNext', 'StepDownOnRemoval'],
+  'TraceLogger',
+  'AsyncStorageWrites',
+  'MsgStorageAppend',
+  'ReadOnlySafe',
+  'ReadOnlyLeaseBased',
+  'MustSync',
+  'pendingConfIndex',
+  'AutoLeave',
+  'LearnersNext',
+  'StepDownOnRemoval',
 ]
 
 const quotedIn = (page: string): readonly string[] =>

@@ -103,10 +103,12 @@ test('a leader need not commit any more entries once it has applied its own remo
     const voters = ['s1', 's2', 's3'].filter((id) => id !== j)
     const change = { term: 1, configuration: { voters, newVoters: [], learners: [] } }
     const lines = [
-      ...[...ELECTED, propose('s1')],
+      ...ELECTED,
+      propose('s1'),
       ...replicate(append('s2', [0, 0], [entry(1)]), { commitIndex: 1 }),
       act('s1', 'ApplyEntry'),
-      ...[{ ...act('s1', 'RemoveServer'), args: { j } }, propose('s1')],
+      { ...act('s1', 'RemoveServer'), args: { j } },
+      propose('s1'),
       ...replicate(append('s2', [1, 1], [change], 1), { commitIndex: 2 }),
       act('s1', 'ApplyEntry'),
       ...replicate(append('s2', [2, 1], [entry(1)], 2), { commitIndex: 2 }),

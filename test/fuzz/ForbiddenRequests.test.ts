@@ -16,11 +16,16 @@ const leaderWith = (terms: readonly number[], commitIndex: number): ScheduleView
     ...createTranscript(header, { ready: true, does: [] }).view,
     latest: () => ({ state: { log: terms.map((term) => ({ term })), commitIndex }, sent: [] }),
     statusOf: () => ({
-      ...{ role: 'Leader', currentTerm: 2, votedFor: 's1', heardFromLeader: false },
+      role: 'Leader',
+      currentTerm: 2,
+      votedFor: 's1',
+      heardFromLeader: false,
       end: [terms.at(-1) ?? 0, terms.length],
       configuration: { voters: servers, newVoters: [], learners: [] },
     }),
-    ...{ isStatusKnown: () => true, isEnabled: () => false, hasPostponed: () => false },
+    isStatusKnown: () => true,
+    isEnabled: () => false,
+    hasPostponed: () => false,
   }
 }
 

@@ -125,9 +125,12 @@ test('a leader that reports little of its state gets a lease read only after a r
   const leaseRead: TraceLine = { server: 's1', action: 'ServeLeaseRead' }
   const lines: readonly TraceLine[] = [
     ...['s1', 's2'].map((server) => ({ server, action: 'LeaderContactLapsed' }) as const),
-    ...[...election, ...exchange(0), leaseRead],
+    ...election,
+    ...exchange(0),
+    leaseRead,
     { server: 's1', action: 'BeginReadRound' },
-    ...[...exchange(1), leaseRead],
+    ...exchange(1),
+    leaseRead,
   ]
   const options = ['LeaderNoOp', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] as const
   const run = await runOn(sparse, replayOf(options, lines))

@@ -94,7 +94,8 @@ test('a follower that ignores leaderCommit is stuck once every server is up', (t
 test('with late configurations, a leader replaces a snapshot that omits a member', (t) => {
   const snapshotsWith = (...options: readonly OptionName[]): number => {
     const cluster = uncheckedCore({
-      ...{ servers: serverIds(2), initialVoters: ['s1'] },
+      servers: serverIds(2),
+      initialVoters: ['s1'],
       options: ['SingleServerChanges', 'Compaction', ...options],
     })
     const inputs = [

@@ -60,8 +60,16 @@ test('a leader notices a follower whose log is shorter than it has acknowledged'
 test('a term or an index may be far ahead, but not close to overflowing', (t) => {
   const find = (term: number, lastIncludedIndex: number) =>
     implausibility(fromPlain(aFollower(state)), {
-      ...{ type: 'InstallSnapshotRequest', source: 's2', dest: 's1', term, lastIncludedIndex },
-      ...{ lastIncludedTerm: 1, configuration: stable(['s1']), offset: 0, data: [], done: false },
+      type: 'InstallSnapshotRequest',
+      source: 's2',
+      dest: 's1',
+      term,
+      lastIncludedIndex,
+      lastIncludedTerm: 1,
+      configuration: stable(['s1']),
+      offset: 0,
+      data: [],
+      done: false,
     } as const)
   t.is(find(2 ** 40, 2 ** 40), undefined)
   t.is(find(2 ** 53 - 1, 3), 'its term 9007199254740991 is impossibly high')

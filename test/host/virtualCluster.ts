@@ -105,8 +105,20 @@ export const virtualCluster = (
     return input(id, { _tag: 'Submit', submissions })
   }
   return {
-    ...{ clock, network, results, isolated, history, settings, onStep },
-    ...{ input, dueMs, tick, deliver, settle, runUntil, submit },
+    clock,
+    network,
+    results,
+    isolated,
+    history,
+    settings,
+    onStep,
+    input,
+    dueMs,
+    tick,
+    deliver,
+    settle,
+    runUntil,
+    submit,
     server: (id: ServerId) => host(id).server,
     leaderAt: (id: ServerId) => O.toNullable(leaderOf(settings, host(id))),
     configurationAt: (id: ServerId) => configurationOf(constants, host(id).server),

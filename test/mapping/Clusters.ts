@@ -65,8 +65,14 @@ const ofKind = (of: ValueKind<unknown>, self: ServerId): fc.Arbitrary<unknown> =
   of.kind === 'name'
     ? fc.constantFrom(...of.names)
     : {
-        ...{ number: small, flag: fc.boolean(), server: fc.option(id), servers },
-        ...{ perPeer: ofPeers(self), entries, configuration, data },
+        number: small,
+        flag: fc.boolean(),
+        server: fc.option(id),
+        servers,
+        perPeer: ofPeers(self),
+        entries,
+        configuration,
+        data,
       }[of.kind]
 
 /** Generates a value for each variable of a role or each field of a message. */

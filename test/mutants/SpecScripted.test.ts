@@ -43,9 +43,14 @@ const COMMIT_NO_OP = [...elect('s1', 's2'), ...replicate('s1', 1, 's2'), ...comm
 
 /** s1 removes s3 and s2, and commits a command alone. s2 has both changes but applies neither. */
 const TWO_REMOVALS = [
-  ...['RemoveServer(s1, s3)', ...replicate('s1', 2, 's3'), ...commit(2)],
-  ...['RemoveServer(s1, s2)', ...replicate('s1', 2, 's2'), ...commit(3)],
-  ...['ClientRequest(s1, "x")', ...commit(4)],
+  'RemoveServer(s1, s3)',
+  ...replicate('s1', 2, 's3'),
+  ...commit(2),
+  'RemoveServer(s1, s2)',
+  ...replicate('s1', 2, 's2'),
+  ...commit(3),
+  'ClientRequest(s1, "x")',
+  ...commit(4),
 ]
 
 const SCRIPTS: Readonly<Record<string, Script>> = {

@@ -113,8 +113,14 @@ test("a follower that cannot store the leader's snapshot stops without acknowled
   })
   receive({
     type: 'InstallSnapshotRequest',
-    ...{ source: 's2', dest: 's1', term: 1, lastIncludedIndex: 1, lastIncludedTerm: 1 },
-    ...{ configuration: stable(voters), offset: 0, done: true },
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    lastIncludedIndex: 1,
+    lastIncludedTerm: 1,
+    configuration: stable(voters),
+    offset: 0,
+    done: true,
     data: [{ sessions: [] }, { state: 'huge' }],
   })
   await t.throwsAsync(node.stopped, { message: 'ENOSPC' })

@@ -56,8 +56,15 @@ test('a leader executes concurrent commands in order, and reports its status', a
   t.like(counters, { leaderChanges: 1, entriesCommitted: 4, requestsSucceeded: 5 })
   t.is(server.log.length, 4)
   t.deepEqual(status, {
-    ...{ id: 's1', role: 'Leader', term: 1, leader: 's1', commitIndex: 4, state: 6 },
-    ...{ lastLogIndex: 4, lastLogTerm: 1, unreachable: [] },
+    id: 's1',
+    role: 'Leader',
+    term: 1,
+    leader: 's1',
+    commitIndex: 4,
+    state: 6,
+    lastLogIndex: 4,
+    lastLogTerm: 1,
+    unreachable: [],
     configuration: { voters: ['s1'], newVoters: [], learners: [] },
   })
 })
@@ -119,8 +126,11 @@ test('a follower rejects every request with the leader as a hint', async (t) => 
   receive(appendRequest())
   await eventually(() => sent[0])
   const results = await Promise.all([
-    ...[node.propose(1), node.read(), node.openSession()],
-    ...[node.changeMembership({ voters: ['s1'] }), node.transferLeadership('s3')],
+    node.propose(1),
+    node.read(),
+    node.openSession(),
+    node.changeMembership({ voters: ['s1'] }),
+    node.transferLeadership('s3'),
   ])
   t.deepEqual(
     results,

@@ -44,7 +44,9 @@ const runBatchOnTlc = (jar: string, cases: readonly Case[]): Promise<string> =>
   })
 
 const agreement = ({ subject, result }: Case): OracleComparison => ({
-  ...{ subject, agrees: true, result: result.isSafe ? 'holds' : 'is violated' },
+  subject,
+  agrees: true,
+  result: result.isSafe ? 'holds' : 'is violated',
   kinds: (result.counts.distinct > 1 ? ['multiple states', ...result.constructs] : []).map(
     (kind) => `generated: ${kind}`,
   ),

@@ -78,7 +78,9 @@ export const incompleteTraceCases = (): readonly IncompleteTraceCase[] => {
     subject: string,
     { header, lines }: OracleTrace,
   ): IncompleteTraceCase => ({
-    ...{ kind, subject, header },
+    kind,
+    subject,
+    header,
     lines: lines.slice(0, LINES),
   })
   return [

@@ -25,7 +25,11 @@ const variablesOf = (wanted: ValueKind<unknown>['kind']): readonly string[] =>
 /** Fields that are arrays in JSON but sets in TLA+. */
 const sets: ReadonlySet<string> = new Set([
   ...variablesOf('servers'),
-  ...['voters', 'newVoters', 'learners', 'commands', 'requests'],
+  'voters',
+  'newVoters',
+  'learners',
+  'commands',
+  'requests',
 ])
 /**
  * Fields that map servers to indexes. They cannot be records, because a server ID need not be a

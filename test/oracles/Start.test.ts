@@ -25,7 +25,8 @@ test('only a server with an initial state in the header gets a Start line', (t) 
 test('an initial entry without a command gets the first command logged for it, or a placeholder', (t) => {
   const log = [{ term: 1 }, { term: 1 }, { term: 1 }]
   const shows = (from: number, value: string | null): TraceLine => ({
-    ...{ server: 's2', state: { logTail: { from, entries: [{ term: 1, value }] } } },
+    server: 's2',
+    state: { logTail: { from, entries: [{ term: 1, value }] } },
   })
   const state: ObservedState = { currentTerm: 1, role: 'Follower', log }
   const [start] = startOf(state, shows(1, 'x'), shows(1, 'y'), shows(2, null))

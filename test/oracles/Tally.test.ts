@@ -3,7 +3,9 @@ import { hasBothVerdicts, tally } from './Tally.ts'
 import type { OracleComparison } from './Task.ts'
 
 const comparisonOf = (result: string, kind?: string, agrees = true): OracleComparison => ({
-  ...{ subject: 'a trace', agrees, result },
+  subject: 'a trace',
+  agrees,
+  result,
   ...(kind === undefined ? {} : { kinds: [kind] }),
 })
 

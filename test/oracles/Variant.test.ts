@@ -37,9 +37,15 @@ specMutants.forEach(({ name, describe, module, passage, replacement, breaks }) =
 test('each Figure 3 property and each supporting invariant is violated by some mutant', (t) => {
   const broken = new Set(specMutants.flatMap(({ breaks }) => breaks?.property ?? []))
   const properties = [
-    ...['ElectionSafety', 'LeaderAppendOnly', 'LogMatching', 'LeaderCompleteness'],
-    ...['StateMachineSafety', 'CommitIndexMonotonic', 'MatchIndexMonotonic'],
-    ...['NextIndexAboveMatchIndex', 'TypeOK'],
+    'ElectionSafety',
+    'LeaderAppendOnly',
+    'LogMatching',
+    'LeaderCompleteness',
+    'StateMachineSafety',
+    'CommitIndexMonotonic',
+    'MatchIndexMonotonic',
+    'NextIndexAboveMatchIndex',
+    'TypeOK',
   ]
   t.deepEqual(
     properties.filter((property) => !broken.has(property)),

@@ -20,7 +20,10 @@ export const variedConfig = (seed: number, steps: number): SimulationConfig => {
   const changesVoters = options.JointConsensus || options.SingleServerChanges
   return {
     ...defaultConfig,
-    ...{ seed, steps, options, servers },
+    seed,
+    steps,
+    options,
+    servers,
     voters: changesVoters ? 1 + dice.below(servers) : servers,
     changes: changesVoters ? dice.pick([1, 5]) : 0,
     transfers: options.LeadershipTransfer ? dice.pick([0, 1]) : 0,

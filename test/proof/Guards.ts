@@ -74,7 +74,9 @@ export const guardMutants = (source: ModuleSource): readonly ProofMutant[] => {
   const passage = source.read('Principles')?.text ?? ''
   const guards = guardsOf(source, passage)
   const without = (name: string, removed: readonly Guard[]): ProofMutant => ({
-    ...{ name, module: 'Principles.tla', passage },
+    name,
+    module: 'Principles.tla',
+    passage,
     replacement: removed.reduceRight(withoutGuard, passage),
   })
   const unused = guards.filter(({ isUsed }) => !isUsed)

@@ -151,8 +151,15 @@ test('the terms in a request must be in order', (t) => {
 
 test('a snapshot has the sessions first, and then valid state', (t) => {
   const valid = {
-    ...{ type: 'InstallSnapshotRequest', source: 's2', dest: 's1', term: 1, offset: 0, done: true },
-    ...{ lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: stable(['s1']) },
+    type: 'InstallSnapshotRequest',
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    offset: 0,
+    done: true,
+    lastIncludedIndex: 1,
+    lastIncludedTerm: 1,
+    configuration: stable(['s1']),
     data: [{ sessions: [] }, { state: 7 }],
   }
   t.true(accepts(messages, valid))

@@ -20,7 +20,9 @@ test('findOptionConflict rejects exactly the combinations that the specification
   const specification = await raftSpecification()
   for (const options of combinations) {
     const header: TraceHeader = {
-      ...{ format: 'raft-trace', version: 1, servers: ['s1'] },
+      format: 'raft-trace',
+      version: 1,
+      servers: ['s1'],
       options: OPTIONS.filter((name) => options.includes(name)),
     }
     const machine = compileRaftSpec(specification, header)

@@ -46,7 +46,9 @@ for (const j of ['s3', 'constructor', '__proto__']) {
     t.deepEqual(run(HandleAppendEntriesResponse, leader, { m }, clusterWith()), ignored)
     const installed = {
       ...({ type: 'InstallSnapshotResponse', source: j, dest: 's1', term: 2 } as const),
-      ...{ lastIncludedIndex: 3, offset: 0, done: true },
+      lastIncludedIndex: 3,
+      offset: 0,
+      done: true,
     }
     t.deepEqual(
       run(HandleInstallSnapshotResponse, leader, { m: installed }, clusterWith()),

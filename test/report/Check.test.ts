@@ -106,14 +106,21 @@ test('a violation is shown with the earlier line that it conflicts with', async 
 test('the JSON output combines the verdicts, findings, options, and statistics', async (t) => {
   const checked = await checkedRun(traceOf(RUNS.lostVote), { waive: ['VoteRetention'] })
   t.like(checkedRunToJson({ ...checked, seconds: 0.002 }), {
-    ...{ file: 'run.ndjson', verdict: 'failed', safety: 'violates', conformance: 'deviates' },
+    file: 'run.ndjson',
+    verdict: 'failed',
+    safety: 'violates',
+    conformance: 'deviates',
     violations: [{ rule: 'VoteRetention', kind: 'precaution', waived: true }],
     deviations: [
       {
-        ...{ name: 'Restart.votedFor-cleared', kind: 'unexplained', accepted: false },
+        name: 'Restart.votedFor-cleared',
+        kind: 'unexplained',
+        accepted: false,
         first: { file: 'run.ndjson', line: 5, server: 's2' },
       },
     ],
-    ...{ options: [], events: 4, seconds: 0.002 },
+    options: [],
+    events: 4,
+    seconds: 0.002,
   })
 })

@@ -130,7 +130,11 @@ const shown = (given: Partial<Divergence>, verbose = true): string =>
   sanitizeLines(
     showDivergence(
       {
-        ...{ line: 3, event: 2, server: 's1', fitting: 1, asAtStart: [] },
+        line: 3,
+        event: 2,
+        server: 's1',
+        fitting: 1,
+        asAtStart: [],
         before: [['currentTerm', '1']],
         reasons: [other],
         unexplained: [{ name: 'Timeout.currentTerm-higher', reason: other }],

@@ -82,7 +82,8 @@ test('lost lines do not make a logged field look missing', (t) => {
 
 const applied = (server: string, lastApplied: number, ...earlierDigests: readonly string[]) => ({
   ...follower(server, 1, [1, 1, 1], { lastApplied }),
-  ...{ earlierDigests, digest: `d${lastApplied}` },
+  earlierDigests,
+  digest: `d${lastApplied}`,
 })
 
 test('a digest is checked only by comparison with a second state machine', (t) => {
@@ -120,7 +121,9 @@ test('a snapshot chunk that installs nothing neither excuses nor unsettles anyth
 test('if every change is logged, a logged variable starts with its initial value', (t) => {
   const overstates: readonly TraceLine[] = [
     {
-      ...{ server: 's1', action: 'Timeout', state: { currentTerm: 1, role: 'Candidate' } },
+      server: 's1',
+      action: 'Timeout',
+      state: { currentTerm: 1, role: 'Candidate' },
       sent: [{ type: 'RequestVoteRequest', term: 1, lastLogIndex: 4, lastLogTerm: 0 }],
     },
     { server: 's1', action: 'HandleRequestVoteResponse', state: { role: 'Leader' }, sent: [] },

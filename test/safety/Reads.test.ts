@@ -53,7 +53,10 @@ test('without real-time order, a read is fresh only if a quorum confirms a later
   })
   const unsettledWith = (confirmed: number, echo: TraceLine) =>
     freshness('per-server', sends(1), { ...sends(2), reads: { begun: ['r'] } }, echo, {
-      ...{ ...state, message: response(confirmed), sent: [], reads: { served: ['r'] } },
+      ...state,
+      message: response(confirmed),
+      sent: [],
+      reads: { served: ['r'] },
     }).unknown
   t.is(unsettledWith(2, echoes(2)), 0)
   t.is(unsettledWith(1, echoes(2)), 1, 'the round began before the read')

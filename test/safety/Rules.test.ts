@@ -261,7 +261,8 @@ test('a server that lost its disk need not keep its term or its entries', (t) =>
 
 test('a leader that wins with a repeated vote is not also reported as lacking a quorum', (t) => {
   const lines = [
-    ...[candidate('s1', 1, []), candidate('s3', 1, [])],
+    candidate('s1', 1, []),
+    candidate('s3', 1, []),
     ...['s3', 's1'].map((id) => grantVote(follower('s2', 1, []), id)),
     leader('s1', 1, []),
   ]
@@ -298,8 +299,10 @@ test('a repeated vote counts only for the candidates that received it', (t) => {
 test('a follower violates a rule if it accepts a request whose previous entry it lacks', (t) => {
   const message = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', term: 2 },
-    ...{ prevLogIndex: 2, prevLogTerm: 2 },
+    source: 's1',
+    term: 2,
+    prevLogIndex: 2,
+    prevLogTerm: 2,
   } as const
   const sent = [{ type: 'AppendEntriesResponse', dest: 's1', term: 2, success: true }] as const
   const endingWith = (lastLogIndex: number, lastLogTerm: number): TraceLine => ({
@@ -371,8 +374,12 @@ test('entries with the same command differ if they are from different requests',
 test("a request's whole leaderCommit counts if no server logs its commitIndex", (t) => {
   const message = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', term: 1, leaderCommit: 2 },
-    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }] },
+    source: 's1',
+    term: 1,
+    leaderCommit: 2,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [{ term: 1 }],
   } as const
   const lines = [
     { server: 's1', action: 'Timeout' } as const,

@@ -56,8 +56,12 @@ test('a commit is not checked against a configuration that the leader adopted la
 const sender = leader('s1', 3, [1, 2, 3])
 const misstated = {
   type: 'AppendEntriesRequest',
-  ...{ source: 's1', dest: 's2', term: 3 },
-  ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [{ term: 3, value: 'x' }] },
+  source: 's1',
+  dest: 's2',
+  term: 3,
+  prevLogIndex: 2,
+  prevLogTerm: 1,
+  entries: [{ term: 3, value: 'x' }],
 } as const
 const responds = (success: boolean) =>
   [{ type: 'AppendEntriesResponse', dest: 's1', term: 3, success }] as const
@@ -129,7 +133,9 @@ const crashDuring = (
   log: readonly number[],
 ): TraceLine => ({
   ...follower('s2', 1, log),
-  ...{ action: 'Restart', interrupted: true, message },
+  action: 'Restart',
+  interrupted: true,
+  message,
 })
 const requestIn = (term: number) => ({ type: 'AppendEntriesRequest', term }) as const
 
@@ -151,7 +157,9 @@ test('a follower that has not written the term may follow the leader of a term i
 test('an acknowledgment may arrive after a crash has replaced its entries', (t) => {
   const response = { ...ACKNOWLEDGED.sent?.[0], source: 's2' }
   const lines = [
-    ...[leader('s1', 1, [1, 1]), ACKNOWLEDGED, crashDuring(requestIn(2), [1, 2])],
+    leader('s1', 1, [1, 1]),
+    ACKNOWLEDGED,
+    crashDuring(requestIn(2), [1, 2]),
     { ...leader('s1', 1, [1, 1]), message: response },
     { ...follower('s2', 1, [1, 2]), action: 'Restart' } as const,
   ]
@@ -179,8 +187,13 @@ test('an interrupted step has no state, but may change it even if all changes ar
 test("a deposed leader's request does not commit its successor's entries in the old term", (t) => {
   const request = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's3', term: 1 },
-    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }], leaderCommit: 2 },
+    source: 's1',
+    dest: 's3',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [{ term: 1 }],
+    leaderCommit: 2,
   } as const
   const sender = [
     leader('s1', 1, [1]),

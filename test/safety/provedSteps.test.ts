@@ -18,8 +18,11 @@ test('half of the voters commit if a configuration entry only repeats them', (t)
   const run = (...voters: readonly string[]) => {
     const log = [change(1, ...voters)]
     return [
-      ...[follower('s2', 1, []), follower('s3', 1, []), leader('s1', 1, log)],
-      ...[follower('s2', 1, log), leader('s1', 1, log, { commitIndex: 1 })],
+      follower('s2', 1, []),
+      follower('s3', 1, []),
+      leader('s1', 1, log),
+      follower('s2', 1, log),
+      leader('s1', 1, log, { commitIndex: 1 }),
     ]
   }
   t.deepEqual(rulesViolated(run(...FOUR), { servers: FOUR }), [])
@@ -35,7 +38,11 @@ test('a leader commits with its previous configuration in a trace without log co
   const leading = (lastLogIndex: number, commitIndex: number, voters: string[]): TraceLine => ({
     server: 's1',
     state: {
-      ...{ role: 'Leader', currentTerm: 1, lastLogIndex, lastLogTerm: 1, commitIndex },
+      role: 'Leader',
+      currentTerm: 1,
+      lastLogIndex,
+      lastLogTerm: 1,
+      commitIndex,
       configuration: simple(...voters),
     },
   })
@@ -88,9 +95,13 @@ test('before its first commit, a leader appends a change that it does not use ye
 for (const order of ['causal', 'per-server'] as const)
   test(`a leader adopts a commit of an earlier leader, in ${order} order`, (t) => {
     const run = (commitIndex: number) => [
-      ...[follower('s2', 1, []), leader('s1', 1, [1]), follower('s2', 1, [1])],
+      follower('s2', 1, []),
+      leader('s1', 1, [1]),
+      follower('s2', 1, [1]),
       leader('s1', 1, [1], { commitIndex }),
-      ...[follower('s3', 2, []), leader('s2', 2, [1]), leader('s2', 2, [1], { commitIndex: 1 })],
+      follower('s3', 2, []),
+      leader('s2', 2, [1]),
+      leader('s2', 2, [1], { commitIndex: 1 }),
     ]
     t.deepEqual(rulesViolated(run(1), { order }), [])
     t.deepEqual(rulesViolated(run(0), { order }), ['CommitOwnTerm'])
@@ -99,9 +110,13 @@ for (const order of ['causal', 'per-server'] as const)
 test('Figure 8 is reported if the earlier leader moves on without a commit', (t) => {
   const uncommitted = { commitIndex: 0 }
   const lines = [
-    ...[follower('s2', 1, []), leader('s1', 1, [1], uncommitted)],
-    ...[follower('s1', 3, [1], uncommitted), follower('s3', 3, []), follower('s2', 3, [])],
-    ...[leader('s1', 3, [1], uncommitted), follower('s2', 3, [1])],
+    follower('s2', 1, []),
+    leader('s1', 1, [1], uncommitted),
+    follower('s1', 3, [1], uncommitted),
+    follower('s3', 3, []),
+    follower('s2', 3, []),
+    leader('s1', 3, [1], uncommitted),
+    follower('s2', 3, [1]),
     leader('s1', 3, [1], { commitIndex: 1 }),
   ]
   t.deepEqual(rulesViolated(lines, {}), ['CommitOwnTerm'])
@@ -114,7 +129,8 @@ const grants = (dest: string, state: object = {}): TraceLine => ({
 })
 
 const followsS3 = (state: object = {}): TraceLine => ({
-  ...{ server: 's1', action: 'HandleAppendEntriesRequest' },
+  server: 's1',
+  action: 'HandleAppendEntriesRequest',
   state: { currentTerm: 1, ...state },
 })
 

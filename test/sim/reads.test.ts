@@ -57,7 +57,12 @@ test('ReadIndex never serves a stale read', (t) => {
 
 test('LeaseRead never serves a stale read, despite crashes and leadership transfers', (t) => {
   const options = optionsNamed([
-    ...['ReadIndex', 'LeaseRead', 'CheckQuorum', 'PreVote', 'LeaderNoOp', 'LeadershipTransfer'],
+    'ReadIndex',
+    'LeaseRead',
+    'CheckQuorum',
+    'PreVote',
+    'LeaderNoOp',
+    'LeadershipTransfer',
   ])
   for (const seed of [1, 2, 3, 4, 5]) {
     const { stale, stats } = staleReads(configOf(seed, options))

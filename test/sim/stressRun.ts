@@ -26,7 +26,10 @@ const stressConfig = (seed: number, names: readonly string[], servers: number) =
   const changesMembership = options.JointConsensus || options.SingleServerChanges
   return {
     ...defaultConfig,
-    ...{ seed, options, servers, steps: 300 },
+    seed,
+    options,
+    servers,
+    steps: 300,
     voters: changesMembership ? oneOf(2, 3) : servers,
     // With one entry per request, leaderCommit is often past the request's last entry.
     policy: { maxEntries: oneOf(1, 1, 4), maxChunks: 1 },

@@ -143,7 +143,8 @@ export const RunView = defineComponent({
             h('h3', `State ${isUnmatched ? 'before' : 'after'} line ${step.line}`),
             renderFrame({
               frame: frame.value,
-              ...{ selected: selected.value, select },
+              selected: selected.value,
+              select,
               overlay: (id) => (id === step.server ? activeMarker(step) : null),
               popover:
                 selected.value === null

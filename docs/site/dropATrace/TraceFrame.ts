@@ -42,7 +42,9 @@ const serverFrameOf = (server: ServerSummary): ServerFrame => {
 export const traceMessageLabel = ({ message, type, from, to }: RecentMessage): MessageLabel =>
   message === undefined
     ? {
-        ...{ source: from, dest: to, term: null },
+        source: from,
+        dest: to,
+        term: null,
         caption: rpcOf(type),
         isResponse: type.endsWith('Response'),
         description: `${from} → ${to}: ${type} (some fields are unknown)`,
@@ -70,7 +72,11 @@ const spritesAt = (
   // Lost messages pile up in a long trace. They come last, and the chart shows all of them.
   return visible.slice(0, MAX_LANES).map((message, lane) => ({
     ...traceMessageLabel(message),
-    ...{ handle: message, lane, progress: progressAt(step, message), opacity: 1, isInFlight: true },
+    handle: message,
+    lane,
+    progress: progressAt(step, message),
+    opacity: 1,
+    isInFlight: true,
   }))
 }
 
@@ -101,7 +107,9 @@ const chartStepAt = (recent: RecentHistory, step: number): ChartStep => {
   // UpdateTerm precedes many handlers, and the color of the lane already shows it.
   const names = actions.length > 1 ? actions.filter((name) => name !== 'UpdateTerm') : actions
   return {
-    ...{ number: line, server, isError: after === undefined },
+    number: line,
+    server,
+    isError: after === undefined,
     label: [...new Set(names)].join(', ') || 'no action',
     statuses: serverFramesAt(recent, step),
   }

@@ -45,7 +45,9 @@ export const chartOf = (player: Player): LabeledChart => ({
   servers: player.run[0].cluster.constants.servers,
   messages: player.timeline.flights.map(
     ({ message: { source, dest }, sentIndex, receivedIndex }) => ({
-      ...{ from: source, to: dest, sentAt: sentIndex },
+      from: source,
+      to: dest,
+      sentAt: sentIndex,
       ...(receivedIndex !== null && { receivedAt: receivedIndex }),
     }),
   ),

@@ -78,7 +78,10 @@ export interface ClusterFrame<Handle> {
 }
 
 export const labelOf = (m: Message): MessageLabel => ({
-  ...{ source: m.source, dest: m.dest, term: m.term, caption: captionOf(m) },
+  source: m.source,
+  dest: m.dest,
+  term: m.term,
+  caption: captionOf(m),
   isResponse: m.type.endsWith('Response'),
   description: `${m.source} → ${m.dest}: ${showMessage(m)}`,
 })
@@ -94,7 +97,10 @@ const serverFrameOf = (
   const role = roleOf(node)
   const entriesBefore = server.snapshot.lastIncludedIndex
   const frame = {
-    ...{ role, roleLabel: showRole(role), term: server.currentTerm, entriesBefore },
+    role,
+    roleLabel: showRole(role),
+    term: server.currentTerm,
+    entriesBefore,
     ...(up && 'votesGranted' in server.role && { votes: server.role.votesGranted.length }),
     log: toEntries(server.log).map((entry, k) =>
       boxOf(moment, server, entry, entriesBefore + k + 1),
@@ -175,7 +181,10 @@ export const frameOf = (player: Player): ClusterFrame<Flight> => ({
   messages: visibleMessagesAt(player.timeline, player.timeMs).map(
     ({ flight, progress, opacity }) => ({
       ...labelOf(flight.message),
-      ...{ handle: flight, lane: flight.lane, progress, opacity },
+      handle: flight,
+      lane: flight.lane,
+      progress,
+      opacity,
       isInFlight: flight.endsAtMs === null,
     }),
   ),

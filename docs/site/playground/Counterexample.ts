@@ -127,8 +127,12 @@ const applyServerAction = (cluster: Cluster, action: Label, wrong: BuggyStep | u
     action.action === 'Restart'
       ? ['restarts as a follower with its persistent state']
       : narrate('', received, {
-          ...{ constants, before: node.server, after, effects },
-          ...{ labels: [action], sent: sentIn(effects) },
+          constants,
+          before: node.server,
+          after,
+          effects,
+          labels: [action],
+          sent: sentIn(effects),
         }).slice(1)
   const { server, effects } = step
   const timerResets =

@@ -105,7 +105,11 @@ export const timing = defineComponent(() => {
     h('label', [
       h('span', `${label}: ${value.value} ms`),
       h('input', {
-        ...{ type: 'range', min, max, step: 5, value: value.value },
+        type: 'range',
+        min,
+        max,
+        step: 5,
+        value: value.value,
         onInput: ({ target }: Event) => {
           value.value = Number((target as HTMLInputElement).value)
           restart()

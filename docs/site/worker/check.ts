@@ -40,7 +40,8 @@ export interface DisplayedRun {
 }
 
 const unusable = (problem: Problem, file = problem.file ?? ''): DisplayedRun => ({
-  ...{ file, verdict: 'unusable' },
+  file,
+  verdict: 'unusable',
   sections: [
     {
       verdict: 'unusable',
@@ -58,7 +59,8 @@ const MAX_DRAWN_RUNS = 10
 const runOf = (file: string, trace: CheckedRun, isDrawn: boolean): DisplayedRun => {
   const { recent, verdict } = trace
   return {
-    ...{ file, verdict },
+    file,
+    verdict,
     sections: sectionsOf(trace).map((section) => ({
       verdict: section.verdict,
       location: sanitizeLine(locationOf(trace, section)),

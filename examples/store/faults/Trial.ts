@@ -99,7 +99,10 @@ const createNemesis = async (
   const network = createNetwork(firstPort)
   await Promise.all(FIVE_SERVERS.map(network.add))
   const cluster = createStoreCluster({
-    ...{ directory, names: FIVE_SERVERS, firstPort, recordTraces: true },
+    directory,
+    names: FIVE_SERVERS,
+    firstPort,
+    recordTraces: true,
     config: () => ({ electionTimeoutMs, snapshotEvery }),
     program: ['build/examples/store/faults/victim.js', ...(bug === undefined ? [] : [bug])],
     onOutput: (name, line) => {

@@ -109,7 +109,12 @@ export const divergenceAt = (
     deviationNamesOf(reason).map((name) => ({ name, reason })),
   )
   return {
-    ...{ server, line, event, before, reasons, fitting: views.length },
+    server,
+    line,
+    event,
+    before,
+    reasons,
+    fitting: views.length,
     asAtStart: before.filter(([name, value]) => atStart.get(name) === value).map(([name]) => name),
     unexplained: named.filter(
       ({ name }, k) => named.findIndex((other) => other.name === name) === k,

@@ -24,8 +24,15 @@ import {
 import type { Reason } from '../reasons/Divergence.ts'
 
 const CONDITIONS = [
-  ...['disabled', 'option-missing', 'wrong-message', 'wrong-recipient', 'out-of-order'],
-  ...['not-sent', 'sent-unexpectedly', 'never-sent', 'received-before-sent'],
+  'disabled',
+  'option-missing',
+  'wrong-message',
+  'wrong-recipient',
+  'out-of-order',
+  'not-sent',
+  'sent-unexpectedly',
+  'never-sent',
+  'received-before-sent',
 ] as const
 
 /** Returns a logged message's type, or "Message" if the type was not logged. */
@@ -42,8 +49,17 @@ export const mainAction = (actions: readonly string[]): string | undefined =>
 
 /** The fields that can differ, most serious first: the term, the vote, the role, and then the log. */
 const FIELDS = [
-  ...['term', 'currentTerm', 'votedFor', 'role', 'snapshot', 'log'],
-  ...[...stateFields, ...Object.keys(allMessageFields), 'type', 'source', 'dest'],
+  'term',
+  'currentTerm',
+  'votedFor',
+  'role',
+  'snapshot',
+  'log',
+  ...stateFields,
+  ...Object.keys(allMessageFields),
+  'type',
+  'source',
+  'dest',
 ]
 
 const ROLE_FIELDS = Object.values(roleVariables).flatMap(Object.keys)

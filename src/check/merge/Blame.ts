@@ -230,7 +230,11 @@ export const describeBlocked = (
   const { messages, reasons } = checker.lookAhead(line.line)
   const wasSent = messages > 0
   return {
-    ...{ server, line, later, reachedEnd, wasSent },
+    server,
+    line,
+    later,
+    reachedEnd,
+    wasSent,
     term: lowestTerm(checker, server),
     roles: checker.views(server).map(({ role }) => textOf(role)),
     reasons: wasSent ? reasons() : whyNotLeader(checker, line),

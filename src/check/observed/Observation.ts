@@ -41,8 +41,19 @@ export interface FieldDifference extends ValueDifference {
  * by its logged value.
  */
 export const DIRECTIONS = [
-  ...['higher', 'lower', 'longer', 'shorter', 'set', 'cleared', 'different'],
-  ...['true', 'false', 'Follower', 'PreCandidate', 'Candidate', 'Leader'],
+  'higher',
+  'lower',
+  'longer',
+  'shorter',
+  'set',
+  'cleared',
+  'different',
+  'true',
+  'false',
+  'Follower',
+  'PreCandidate',
+  'Candidate',
+  'Leader',
 ] as const
 
 type Direction = (typeof DIRECTIONS)[number]

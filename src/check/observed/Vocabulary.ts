@@ -141,7 +141,9 @@ export const isComplete = (observed: ObservedMessage): boolean => {
 }
 
 const withAllLists = (observed: ObservedConfiguration): Configuration => ({
-  ...{ voters: [], newVoters: [], learners: [] },
+  voters: [],
+  newVoters: [],
+  learners: [],
   ...observed,
 })
 

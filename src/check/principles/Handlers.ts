@@ -133,7 +133,8 @@ const respond = (handling: Handling, step: PartialStep, logged: ObservedMessage)
   const [usual] = expected?.sends ?? []
   const term = logged.voteGranted === true ? numberAt(m, 'term') : step.view.currentTerm
   const response = trueMessage(step, {
-    ...{ term, dest: textOf(fieldOf(m, 'source')) },
+    term,
+    dest: textOf(fieldOf(m, 'source')),
     readRound: (usual && field(usual, 'readRound')) ?? 0,
     ...(logged.success !== false && { matchIndex: usual && Math.max(0, acknowledgedBy(usual)) }),
     ...logged,

@@ -73,7 +73,10 @@ const trueEntriesAfter = (
     return undefined
   const prevLogTerm = prevLogIndex === 0 ? 0 : termAt(log, prevLogIndex)
   const request = context.vocabulary.request(m, {
-    ...{ prevLogIndex, prevLogTerm, leaderCommit, readRound },
+    prevLogIndex,
+    prevLogTerm,
+    leaderCommit,
+    readRound,
     entries: context.vocabulary.interner.sequence(slice(log, prevLogIndex, count)),
   })
   return matchesMessage(request, m)
@@ -126,7 +129,8 @@ const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
           lastIncludedTerm: fieldOf(taken, 'lastIncludedTerm'),
           configuration: fieldOf(taken, 'configuration'),
           data: vocabulary.interner.sequence(slice(chunks, offset, length)),
-          ...{ offset, done: offset + length === chunks.length },
+          offset,
+          done: offset + length === chunks.length,
         }),
       }))
     })
@@ -277,8 +281,12 @@ export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
   const [source, term] = [fieldOf(request, 'source'), numberAt(request, 'term')]
   const m = {
     ...line.message,
-    ...{ type: 'InstallSnapshotRequest', source: textOf(source), dest: line.server, term },
-    ...{ lastIncludedIndex: numberAt(request, 'lastIncludedIndex'), offset: 1 },
+    type: 'InstallSnapshotRequest',
+    source: textOf(source),
+    dest: line.server,
+    term,
+    lastIncludedIndex: numberAt(request, 'lastIncludedIndex'),
+    offset: 1,
   } as Addressed
   const leader = pastLeader(context, source, term)
   const outcome = leader && trueSnapshot(step, m, leader)
@@ -377,8 +385,16 @@ export const sendEarlier = (
   const isVoteRequest = m.type === 'RequestVoteRequest'
   const state = (isVoteRequest ? record.asCandidate : undefined) ?? record.unloggedSender
   const step: PartialStep = {
-    ...{ context, maySuspect, server, state, start: state, view: context.viewOf(state, server) },
-    ...{ line: { server: m.source }, received: undefined, sends: [], deviations: [] },
+    context,
+    maySuspect,
+    server,
+    state,
+    start: state,
+    view: context.viewOf(state, server),
+    line: { server: m.source },
+    received: undefined,
+    sends: [],
+    deviations: [],
   }
   const isResponse = m.type.endsWith('Response')
   const complete = isResponse ? { success: false, matchIndex: 0, ...m } : m

@@ -319,7 +319,14 @@ export const checkRun = async (
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
   const reviewed = searched && (await reviewFailure(run, searched, obstacle, policy.strict))
   return E.right({
-    ...{ run: given, header, policy, safety, progress, tornLines, skipped, ...reviewed },
+    run: given,
+    header,
+    policy,
+    safety,
+    progress,
+    tornLines,
+    skipped,
+    ...reviewed,
     impossibleAt: monitor.firstImpossible(),
     verdict: verdictOf(safety, reviewed?.conformance, policy),
     witness: await readWitness(run, safety, policy),

@@ -182,6 +182,14 @@ export const stepFrom = (
   { server, start, state, view }: SearchNode,
   received?: FunctionValue,
 ): PartialStep => ({
-  ...{ context, server, start, state, view, received },
-  ...{ line: commandSource, maySuspect: tolerates === 'suspicious', sends: NONE, deviations: NONE },
+  context,
+  server,
+  start,
+  state,
+  view,
+  received,
+  line: commandSource,
+  maySuspect: tolerates === 'suspicious',
+  sends: NONE,
+  deviations: NONE,
 })

@@ -98,15 +98,18 @@ const javaArguments = (
   ...(libraries.length === 0
     ? []
     : [`-DTLA-Library=${libraries.map((path) => resolve(cwd, path)).join(delimiter)}`]),
-  ...['-cp', resolve(cwd, jar)],
+  '-cp',
+  resolve(cwd, jar),
 ]
 
 const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): readonly string[] => [
   '-tool',
-  ...['-metadir', join(workDirectory, 'states')],
+  '-metadir',
+  join(workDirectory, 'states'),
   ...(job.allowsDeadlock ? ['-deadlock'] : []),
   ...(job.distributed === undefined ? ['-workers', String(job.workers)] : []),
-  ...['-config', resolve(cwd, job.config)],
+  '-config',
+  resolve(cwd, job.config),
   resolve(cwd, job.spec),
 ]
 
@@ -134,7 +137,8 @@ const runDistributed = async (
     ...javaArguments(jar, temporary, [dirname(spec), ...libraries], cwd),
     `-Djava.rmi.server.hostname=${address}`,
     `-Dtlc2.tool.distributed.TLCWorker.threadCount=${workers}`,
-    ...[launcher, `tlc2.tool.distributed.${role}`],
+    launcher,
+    `tlc2.tool.distributed.${role}`,
   ]
   const ended = new AbortController()
   /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */

@@ -74,7 +74,9 @@ const quoted = (argument: string): string =>
 const sameRules = (options: FuzzOptions): readonly string[] => {
   const { adapter, accept, waive, strict, initTimeout, responseTimeout } = options
   return [
-    ...['fuzz', '--adapter', adapter],
+    'fuzz',
+    '--adapter',
+    adapter,
     ...(accept.length > 0 ? ['--accept', accept.join()] : []),
     ...(waive.length > 0 ? ['--waive', waive.join()] : []),
     ...(strict ? ['--strict'] : []),
@@ -183,15 +185,13 @@ const jobsOf = (options: FuzzOptions): readonly (readonly string[])[] => {
   const { jobs, seed, seconds, runs, failFast, stage, only = PHASES } = options
   return Array.from({ length: jobs }, (_, k) => [
     ...sameRules(options),
-    ...[
-      '--job',
-      '--save',
-      options.save,
-      '--seed',
-      String(seed + k),
-      '--only',
-      k === 0 ? only.join() : 'search',
-    ],
+    '--job',
+    '--save',
+    options.save,
+    '--seed',
+    String(seed + k),
+    '--only',
+    k === 0 ? only.join() : 'search',
     ...(runs === undefined ? ['--seconds', String(seconds)] : ['--runs', String(runs)]),
     ...(stage === undefined ? [] : ['--stage', stage]),
     ...(failFast ? ['--fail-fast'] : []),

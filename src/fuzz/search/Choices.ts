@@ -48,12 +48,24 @@ export interface FaultMix {
 type InputKind = 'timeout' | 'restart' | 'command' | 'snapshot' | 'change' | 'read'
 
 export const KINDS: Partial<Record<ActionName, InputKind>> = {
-  ...{ Timeout: 'timeout', BecomePreCandidate: 'timeout', QuorumContactLapsed: 'timeout' },
-  ...{ TransferLeadership: 'timeout', Restart: 'restart', TakeSnapshot: 'snapshot' },
-  ...{ ClientRequest: 'command', RegisterClient: 'command', SessionRequest: 'command' },
-  ...{ AddLearner: 'change', RemoveLearner: 'change', StartRound: 'change' },
-  ...{ AddServer: 'change', RemoveServer: 'change', ChangeConfiguration: 'change' },
-  ...{ BeginReadRound: 'read', ServeLeaseRead: 'read', LeaseLapsed: 'read' },
+  Timeout: 'timeout',
+  BecomePreCandidate: 'timeout',
+  QuorumContactLapsed: 'timeout',
+  TransferLeadership: 'timeout',
+  Restart: 'restart',
+  TakeSnapshot: 'snapshot',
+  ClientRequest: 'command',
+  RegisterClient: 'command',
+  SessionRequest: 'command',
+  AddLearner: 'change',
+  RemoveLearner: 'change',
+  StartRound: 'change',
+  AddServer: 'change',
+  RemoveServer: 'change',
+  ChangeConfiguration: 'change',
+  BeginReadRound: 'read',
+  ServeLeaseRead: 'read',
+  LeaseLapsed: 'read',
 }
 
 /** A step has few writes and sends, so later crash points would only repeat its end. */

@@ -64,8 +64,11 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
     case 'RequestVoteRequest':
     case 'PreVoteRequest':
       return [
-        ...[voteOf(state, source), heardFromLeader, m.leadershipTransfer],
-        ...[compare(m.lastLogTerm, end[0]), compare(m.lastLogIndex, end[1])],
+        voteOf(state, source),
+        heardFromLeader,
+        m.leadershipTransfer,
+        compare(m.lastLogTerm, end[0]),
+        compare(m.lastLogIndex, end[1]),
         state.snapshot?.lastIncludedIndex === end[1],
       ]
     case 'RequestVoteResponse':
@@ -77,7 +80,9 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
         : [...appendFeatures(state, end[1], m), role === 'Candidate' && state.votesGranted?.length]
     case 'InstallSnapshotRequest':
       return [
-        ...[m.done, m.offset === 0, compare(lastIncludedIndex, state.commitIndex)],
+        m.done,
+        m.offset === 0,
+        compare(lastIncludedIndex, state.commitIndex),
         compare(lastIncludedIndex, end[1]),
         compare(termAt(state, lastIncludedIndex ?? 0), m.lastIncludedTerm) === 0,
       ]
@@ -86,8 +91,10 @@ const messageFeatures = (view: ScheduleView, m: AdapterEnvelope['message']): rea
       return role !== 'Leader'
         ? []
         : [
-            ...[m.success ?? m.done, compare(acknowledged, state.matchIndex?.[source])],
-            ...[compare(acknowledged, state.commitIndex), compare(acknowledged, end[1])],
+            m.success ?? m.done,
+            compare(acknowledged, state.matchIndex?.[source]),
+            compare(acknowledged, state.commitIndex),
+            compare(acknowledged, end[1]),
             termAt(state, acknowledged ?? 0) === currentTerm,
             compare(m.readRound, state.readRound),
             compare(state.nextIndex?.[source], (state.matchIndex?.[source] ?? 0) + 1),
@@ -111,12 +118,13 @@ export const inputClassOf = (view: ScheduleView, input: AdapterInput): string =>
   const state = reportedState(view, server)
   return [
     ...common,
-    ...[voteOf(state, server), end[0] === currentTerm, compare(state.commitIndex, end[1])],
-    ...[compare(state.snapshot?.lastIncludedIndex, 0), compare(state.durableIndex, end[1])],
-    ...[
-      input.isForbidden,
-      configuration.voters.length === 1,
-      typeof state.transferTarget === 'string',
-    ],
+    voteOf(state, server),
+    end[0] === currentTerm,
+    compare(state.commitIndex, end[1]),
+    compare(state.snapshot?.lastIncludedIndex, 0),
+    compare(state.durableIndex, end[1]),
+    input.isForbidden,
+    configuration.voters.length === 1,
+    typeof state.transferTarget === 'string',
   ].join()
 }

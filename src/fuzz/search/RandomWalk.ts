@@ -24,10 +24,17 @@ import {
 
 /** The roles in which each action can be enabled. The other actions need a leader. */
 const ROLES: Partial<Record<ActionName, RegExp>> = {
-  ...{ Timeout: /Follower|Candidate/, BecomePreCandidate: /Follower|Candidate/ },
-  ...{ RequestPreVote: /^PreCandidate/, BecomeCandidate: /^PreCandidate/ },
-  ...{ RequestVote: /^Candidate/, BecomeLeader: /^Candidate/, LeaderContactLapsed: /Follower/ },
-  ...{ Restart: /./, ApplyEntry: /./, TakeSnapshot: /./, CompleteWrite: /./ },
+  Timeout: /Follower|Candidate/,
+  BecomePreCandidate: /Follower|Candidate/,
+  RequestPreVote: /^PreCandidate/,
+  BecomeCandidate: /^PreCandidate/,
+  RequestVote: /^Candidate/,
+  BecomeLeader: /^Candidate/,
+  LeaderContactLapsed: /Follower/,
+  Restart: /./,
+  ApplyEntry: /./,
+  TakeSnapshot: /./,
+  CompleteWrite: /./,
 }
 
 /** The number of messages in flight per server, beyond which the oldest is lost. */

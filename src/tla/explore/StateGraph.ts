@@ -74,7 +74,11 @@ export const createStepLog = ({ row, key, width, decode }: Stepper<Value>): Step
       let initial = 0
       while (initial < nodes && table.parentOf(initial) < 0) initial++
       return {
-        ...{ nodes, initial, steps: target.length, first: first.at, target: target.at },
+        nodes,
+        initial,
+        steps: target.length,
+        first: first.at,
+        target: target.at,
         sourceOf,
         stutters,
         stateAt: (state) => stateIn(table, state),

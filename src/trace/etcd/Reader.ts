@@ -3,19 +3,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import {
-  AnyEvent,
-  EtcdEvent,
-  EtcdLine,
-  type NumberedEvent,
-  type UnknownEvent,
-} from './Event.ts'
-import {
-  describeUnknown,
-  findMessageError,
-  isUnknownEvent,
-  type SkippedEvent,
-} from './Unknown.ts'
+import { AnyEvent, EtcdEvent, EtcdLine, type NumberedEvent, type UnknownEvent } from './Event.ts'
+import { describeUnknown, findMessageError, isUnknownEvent, type SkippedEvent } from './Unknown.ts'
 import { traceOfEtcd } from './Translator.ts'
 import { show } from '../explain.ts'
 import { withSignedIndexes } from '../ImpossibleValues.ts'

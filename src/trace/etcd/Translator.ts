@@ -10,12 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { EtcdEvent, EtcdMessage, NumberedEvent } from './Event.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from './Header.ts'
-import {
-  appendProposals,
-  applyConfiguration,
-  propose,
-  showsJointConsensus,
-} from './Membership.ts'
+import { appendProposals, applyConfiguration, propose, showsJointConsensus } from './Membership.ts'
 import { receivedRequestOf, responseOf, requestOf } from './Messages.ts'
 import { survivingEvents } from './Restart.ts'
 import { type EtcdStart, startOfServer } from './Start.ts'

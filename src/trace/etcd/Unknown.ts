@@ -10,8 +10,15 @@ export interface SkippedEvent {
 }
 
 const STATE_EVENTS: ReadonlySet<string> = new Set([
-  ...['InitState', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader'],
-  ...['Replicate', 'Commit', 'Ready', 'ChangeConf', 'ApplyConfChange'],
+  'InitState',
+  'BecomeFollower',
+  'BecomeCandidate',
+  'BecomeLeader',
+  'Replicate',
+  'Commit',
+  'Ready',
+  'ChangeConf',
+  'ApplyConfChange',
 ])
 
 /** The types of message that each Send and Receive event can have. */

@@ -103,9 +103,11 @@ const bench = async (lines: number, seed: number): Promise<number> =>
     printLine(
       [
         `${count(lines)} simulated lines, seed ${String(seed)}, Node ${process.version}`,
-        ...['', 'check --strict'],
+        '',
+        'check --strict',
         ...showTable(columnsOf('conformance', 'bytes/message', 'states'), fullRows),
-        ...['', 'check --safety-only'],
+        '',
+        'check --safety-only',
         ...showTable(columnsOf('safety'), safetyRows),
       ].join('\n'),
     )

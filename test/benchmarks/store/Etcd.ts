@@ -7,7 +7,12 @@ import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
 import { join } from 'node:path'
 import { sendToPort, waitFor } from '../../../examples/store/cluster/Client.ts'
-import { FIVE_SERVERS, reservePorts, LOOPBACK, peerPortOf } from '../../../examples/store/cluster/Cluster.ts'
+import {
+  FIVE_SERVERS,
+  reservePorts,
+  LOOPBACK,
+  peerPortOf,
+} from '../../../examples/store/cluster/Cluster.ts'
 import { run } from '../../../scripts/running/Process.ts'
 import type { BenchmarkTarget } from './Load.ts'
 
@@ -54,10 +59,20 @@ export const startEtcd = async (directory: string): Promise<BenchmarkTarget> => 
     const port = peerPortOf(firstPort, name)
     const clientPort = port + 1
     const args = [
-      ...['--name', name, '--data-dir', join(directory, name)],
-      ...['--listen-peer-urls', urlOf(port), '--initial-advertise-peer-urls', urlOf(port)],
-      ...['--listen-client-urls', urlOf(clientPort), '--advertise-client-urls', urlOf(clientPort)],
-      ...['--initial-cluster', peers.join()],
+      '--name',
+      name,
+      '--data-dir',
+      join(directory, name),
+      '--listen-peer-urls',
+      urlOf(port),
+      '--initial-advertise-peer-urls',
+      urlOf(port),
+      '--listen-client-urls',
+      urlOf(clientPort),
+      '--advertise-client-urls',
+      urlOf(clientPort),
+      '--initial-cluster',
+      peers.join(),
     ]
     const child = spawn('etcd', args, { stdio: 'ignore' })
     return { clientPort, child, pid: child.pid ?? 0, ended: once(child, 'close') }

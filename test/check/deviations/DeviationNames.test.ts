@@ -16,7 +16,10 @@ const state = { currentTerm: 1, votedFor: 's1', log: entries, commitIndex: 1, la
 
 /** A header in which s1 leads term 1. All servers have two entries, and the first is committed. */
 const header = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], options: [] },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
+  options: [],
   initial: {
     s1: { ...state, role: 'Leader', nextIndex: { s2: 3, s3: 3 }, matchIndex: { s2: 1, s3: 1 } },
     s2: { ...state, role: 'Follower' },
@@ -25,11 +28,19 @@ const header = {
 }
 
 const heartbeat = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
-  ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit: 1 },
+  type: 'AppendEntriesRequest',
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  prevLogIndex: 2,
+  prevLogTerm: 1,
+  entries: [],
+  leaderCommit: 1,
 }
 const sends = (fields: object = {}, state: object = {}) => ({
-  ...{ server: 's1', actions: ['AppendEntries'], state },
+  server: 's1',
+  actions: ['AppendEntries'],
+  state,
   sent: [{ ...heartbeat, ...fields }],
 })
 const receives = { server: 's2', actions: ['HandleAppendEntriesRequest'], message: heartbeat }
@@ -157,7 +168,8 @@ test('a line with a benign deviation and a bug is unexplained', async (t) => {
     benign,
   })
   t.deepEqual(await findings(sends({ leaderCommit: 0 }, { matchIndex: { s2: 2 } })), {
-    ...{ violations: [], benign },
+    violations: [],
+    benign,
     unexplained: ['AppendEntries.matchIndex-higher at 2'],
   })
   t.deepEqual((await findings(sends({ leaderCommit: 0, prevLogTerm: 0 }))).unexplained, [
@@ -198,13 +210,18 @@ test('a message for another server or another handler has its own name', (t) => 
 test('isDeviationName takes the safe deviations and rejects malformed names', (t) => {
   t.true(Object.keys(SAFE_DEVIATIONS).every(isDeviationName))
   const malformed = [
-    ...['', 'toString', 'Restart', 'Restart.', 'Reboot.currentTerm-lower', 'ElectionSafety'],
-    ...['AppendEntries.nextIndex', 'Restart.currentTerm-bigger', 'Restart.epoch-lower'],
-    ...[
-      'Restart.currentTerm-lower+log-shorter',
-      'Restart.currentTerm-lower.x',
-      'Timeout.disabled-by-epoch',
-    ],
+    '',
+    'toString',
+    'Restart',
+    'Restart.',
+    'Reboot.currentTerm-lower',
+    'ElectionSafety',
+    'AppendEntries.nextIndex',
+    'Restart.currentTerm-bigger',
+    'Restart.epoch-lower',
+    'Restart.currentTerm-lower+log-shorter',
+    'Restart.currentTerm-lower.x',
+    'Timeout.disabled-by-epoch',
   ]
   t.deepEqual(malformed.filter(isDeviationName), [])
 })
@@ -310,8 +327,12 @@ test('a delayed response that lowers matchIndex is benign unless more changes', 
   })
   const reportOn = (state: object) => {
     const lines = [
-      ...[sends({ prevLogIndex: 1 }), { ...receives, message: { ...heartbeat, prevLogIndex: 1 } }],
-      ...[sends(), receives, acknowledges(2, { matchIndex: { s2: 2 } }), acknowledges(1, state)],
+      sends({ prevLogIndex: 1 }),
+      { ...receives, message: { ...heartbeat, prevLogIndex: 1 } },
+      sends(),
+      receives,
+      acknowledges(2, { matchIndex: { s2: 2 } }),
+      acknowledges(1, state),
     ]
     return checkTrace([header, ...lines].map((line) => JSON.stringify(line)).join('\n'))
   }

@@ -11,7 +11,9 @@ const withVote = async (votedFor: string | null) =>
       { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
       { server: 's1', action: 'Timeout' },
       {
-        ...{ server: 's2', action: 'HandleRequestVoteRequest', state: { currentTerm: 1 } },
+        server: 's2',
+        action: 'HandleRequestVoteRequest',
+        state: { currentTerm: 1 },
         sent: [{ type: 'RequestVoteResponse', dest: 's1', term: 0, voteGranted: true }],
       },
       { server: 's2', action: 'Restart' },

@@ -7,7 +7,9 @@ const unexplained = async (options: readonly string[], lines: readonly object[])
   failuresOf(await checkedRunOf([{ ...header, options }, ...lines]))
 
 const vote = (source: string, term: number, state: object) => ({
-  ...{ server: 's1', action: 'HandleRequestVoteResponse', state },
+  server: 's1',
+  action: 'HandleRequestVoteResponse',
+  state,
   message: { source, term, voteGranted: true },
 })
 
@@ -16,7 +18,8 @@ test('writes stay pending after a deviating line', async (t) => {
   const lines = [
     { server: 's1', action: 'Timeout' },
     ...['s2', 's3'].map((server) => ({ server, action: 'HandleRequestVoteRequest' })),
-    ...[vote('s2', 1, {}), vote('s3', 1, { role: 'Leader' })],
+    vote('s2', 1, {}),
+    vote('s3', 1, { role: 'Leader' }),
     { server: 's1', action: 'ClientRequest', state: { ...state, votedFor: null } },
     { server: 's1', action: 'AppendEntries', state },
   ]
@@ -25,7 +28,8 @@ test('writes stay pending after a deviating line', async (t) => {
 
 test('a candidate that deviates into a new election keeps none of its votes', async (t) => {
   const campaign = (currentTerm: number) => ({
-    ...{ server: 's1', action: 'BecomePreCandidate' },
+    server: 's1',
+    action: 'BecomePreCandidate',
     state: { role: 'Candidate', currentTerm, votedFor: 's1' },
   })
   const lines = [

@@ -48,11 +48,17 @@ test('a reordered message is reported with line numbers from the logs of both se
   const request = (term: number) =>
     ({
       type: 'RequestVoteRequest',
-      ...{ source: 's1', dest: 's2', term },
-      ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+      source: 's1',
+      dest: 's2',
+      term,
+      lastLogIndex: 0,
+      lastLogTerm: 0,
+      leadershipTransfer: false,
     }) as const
   const stands = (term: number): TraceLine => ({
-    ...{ server: 's1', action: 'Timeout', sent: [request(term)] },
+    server: 's1',
+    action: 'Timeout',
+    sent: [request(term)],
   })
   const receives = (term: number): TraceLine => ({ server: 's2', message: request(term) })
   const run = (...lines: readonly TraceLine[]) =>
@@ -62,10 +68,12 @@ test('a reordered message is reported with line numbers from the logs of both se
   t.like(await run(...sends, receives(2), receives(1)), {
     conformance: 'deviates',
     divergence: {
-      ...{ server: 's2', line: 3 },
+      server: 's2',
+      line: 3,
       reasons: [
         {
-          ...{ _tag: 'Overtaken', sentAt: { server: 's1', line: 2 } },
+          _tag: 'Overtaken',
+          sentAt: { server: 's1', line: 2 },
           by: { sentAt: { server: 's1', line: 3 }, receivedAt: { server: 's2', line: 2 } },
         },
       ],
@@ -159,7 +167,9 @@ test('the merge blames the line that receives a message that is never sent, not 
  * `server` is itself blocked at its first event.
  */
 const waitsFor = (server: string) => ({
-  ...{ senderWaitsAt: { server, line: 2 }, wasSent: false, reasons: [] },
+  senderWaitsAt: { server, line: 2 },
+  wasSent: false,
+  reasons: [],
 })
 
 test('a wait-for cycle is reported with each server and line', async (t) => {
@@ -264,10 +274,12 @@ test('a response is reported as never sent if its sender handles no further matc
     { server: 's3', message: heartbeat },
   ]
   t.deepEqual(await reasonsOf(lines), {
-    ...{ server: 's1', line: 3 },
+    server: 's1',
+    line: 3,
     reasons: [
       {
-        ...{ _tag: 'NeverSent', message: later.message },
+        _tag: 'NeverSent',
+        message: later.message,
         differences: [{ field: 'term', expected: '1', observed: '2', direction: 'higher' }],
       },
     ],
@@ -279,7 +291,8 @@ test('a wait-for cycle reports why the sender of an AppendEntries request cannot
     { server: 's1', action: 'Timeout' },
     ...withoutDetails([{ server: 's3', message: heartbeat }]),
     {
-      ...{ server: 's1', action: 'HandleAppendEntriesResponse' },
+      server: 's1',
+      action: 'HandleAppendEntriesResponse',
       message: { type: 'AppendEntriesResponse', source: 's3', dest: 's1', term: 1, success: true },
     },
   ]
@@ -298,7 +311,9 @@ test('a safety violation identifies the server log that contains the earlier con
   const leads = { role: 'Leader', currentTerm: 1 } as const
   const vote = {
     type: 'RequestVoteResponse',
-    ...{ source: 's2', dest: 's1', term: 1 },
+    source: 's2',
+    dest: 's1',
+    term: 1,
     voteGranted: true,
   } as const
   const lines: readonly TraceLine[] = [

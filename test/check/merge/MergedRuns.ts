@@ -104,8 +104,12 @@ export const header: TraceHeader = { format: 'raft-trace', version: 1, servers: 
 export const voteRequest = (source: string, dest: string, term = 1) =>
   ({
     type: 'RequestVoteRequest',
-    ...{ source, dest, term },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+    source,
+    dest,
+    term,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    leadershipTransfer: false,
   }) as const
 
 export const campaigns = (server: string, dest: string): readonly TraceLine[] => [
@@ -122,6 +126,12 @@ export const deniesVote = (source: string, server: string, term = 1): TraceLine 
 
 export const heartbeat = {
   type: 'AppendEntriesRequest',
-  ...{ source: 's1', dest: 's3', term: 1 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 },
+  source: 's1',
+  dest: 's3',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
+  readRound: 0,
 } as const

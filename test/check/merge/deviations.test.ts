@@ -35,7 +35,8 @@ for (const file of readdirSync('traces/deviations'))
   })
 
 const receivesDenial: TraceLine = {
-  ...{ server: 's1', action: 'HandleRequestVoteResponse' },
+  server: 's1',
+  action: 'HandleRequestVoteResponse',
   message: { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: false },
 }
 
@@ -53,7 +54,8 @@ test('a message that is sent in a benign deviation unblocks its receiver', async
 test('a line waits for a message that is sent later instead of assuming a benign deviation', async (t) => {
   // After its first line, s2 could have denied the vote without need. It does so for a reason later.
   const handles = (source: string): TraceLine => ({
-    ...{ server: 's2', action: 'HandleRequestVoteRequest' },
+    server: 's2',
+    action: 'HandleRequestVoteRequest',
     message: { type: 'RequestVoteRequest', source },
   })
   const lines: readonly TraceLine[] = [
@@ -158,7 +160,8 @@ const MALFORMED: Readonly<Record<string, readonly TraceLine[]>> = {
   'a leader that stays in its term': [
     ...election,
     receives('s3', { ...heartbeat, prevLogTerm: 1 }),
-    ...[timeout('s3'), receives('s2', voteRequest('s3', 's2', 2))],
+    timeout('s3'),
+    receives('s2', voteRequest('s3', 's2', 2)),
     timeout('s2'),
     receives('s1', { type: 'RequestVoteRequest', source: 's2', lastLogIndex: 0 }),
   ],
@@ -184,7 +187,8 @@ test('requests that their senders can send only later are reported as a cycle', 
   const lines = [
     ...election.slice(0, 2),
     receives('s1', voteRequest('s2', 's1', 2)),
-    ...[receives('s2', heartbeat), timeout('s2')],
+    receives('s2', heartbeat),
+    timeout('s2'),
   ]
   t.regex(namesIn(await merged({ header, lines })).join(), /received-before-sent/)
 })

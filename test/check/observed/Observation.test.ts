@@ -112,8 +112,14 @@ test('an empty log has lastLogTerm 0', (t) => {
 
 const append: ObservedMessage = {
   type: 'AppendEntriesRequest',
-  ...{ source: 's1', dest: 's2', term: 2 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 1, readRound: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 2,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries,
+  leaderCommit: 1,
+  readRound: 0,
 }
 
 test('a message matches any subset of its fields', (t) => {
@@ -155,8 +161,15 @@ test('a snapshot chunk is complete only if every field of each session is logged
   const session = { clientId: 1, sequenceNum: 1, response: null, lastIndex: 2 }
   const withData = (...data: readonly ObservedChunk[]): ObservedMessage => ({
     type: 'InstallSnapshotRequest',
-    ...{ source: 's1', dest: 's2', term: 2, configuration, data },
-    ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
+    source: 's1',
+    dest: 's2',
+    term: 2,
+    configuration,
+    data,
+    lastIncludedIndex: 2,
+    lastIncludedTerm: 1,
+    offset: 0,
+    done: true,
   })
   t.true(isComplete(withData({ sessions: [session] }, { state: null })))
   for (const name of Object.keys(session)) {
@@ -177,8 +190,14 @@ test('snapshot comparison covers the term, session fields and state machine stat
   const session = { clientId: 1, sequenceNum: 1, response: 'x', lastIndex: 2 }
   const request = {
     type: 'InstallSnapshotRequest',
-    ...{ source: 's1', dest: 's2', term: 2, configuration },
-    ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
+    source: 's1',
+    dest: 's2',
+    term: 2,
+    configuration,
+    lastIncludedIndex: 2,
+    lastIncludedTerm: 1,
+    offset: 0,
+    done: true,
   } as const
   const message = vocabulary.withDefaults({
     ...request,

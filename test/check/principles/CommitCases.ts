@@ -70,18 +70,21 @@ const SECOND_REPLACED = [
 /** A leader of term 2 whose log is a snapshot of two entries from term 1. */
 const COMPACTED_LEADER = {
   role: 'Leader',
-  ...{ currentTerm: 2, votedFor: 's1', commitIndex: 2, lastApplied: 2 },
+  currentTerm: 2,
+  votedFor: 's1',
+  commitIndex: 2,
+  lastApplied: 2,
   snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 },
-  ...{
-    nextIndex: { s2: 3, s3: 3 },
-    matchIndex: { s2: 0, s3: 0 },
-    snapshotOffset: { s2: 0, s3: 0 },
-  },
+  nextIndex: { s2: 3, s3: 3 },
+  matchIndex: { s2: 0, s3: 0 },
+  snapshotOffset: { s2: 0, s3: 0 },
 } as const
 
 const followerWith = (length: number) =>
   ({
-    ...{ currentTerm: 2, votedFor: 's1', commitIndex: 0 },
+    currentTerm: 2,
+    votedFor: 's1',
+    commitIndex: 0,
     role: 'Follower',
     log: Array.from({ length }, () => entry(1)),
   }) as const

@@ -20,8 +20,11 @@ const reasonsOf = async (...lines: readonly TraceLine[]): Promise<readonly Reaso
 
 const request = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
 } as const
 
 const campaigns: TraceLine = { server: 's1', action: 'Timeout', sent: [] }
@@ -48,7 +51,9 @@ test('NotEnabled abbreviates a message argument as m', async (t) => {
 
 test('receiving a message that no server sent is reported as NeverSent', async (t) => {
   const [reason] = await reasonsOf({
-    ...{ server: 's2', action: 'HandleRequestVoteRequest', message: request },
+    server: 's2',
+    action: 'HandleRequestVoteRequest',
+    message: request,
   })
   t.deepEqual(reason, { _tag: 'NeverSent', message: request })
 })
@@ -58,7 +63,8 @@ test('NeverSent lists the fields that differ from a message that the sender did 
   const handles: TraceLine = { server: 's2', action: 'HandleRequestVoteRequest', message: later }
   const [reason] = await reasonsOf(...wins.slice(0, 2), handles)
   t.deepEqual(reason, {
-    ...{ _tag: 'NeverSent', message: later },
+    _tag: 'NeverSent',
+    message: later,
     differences: [{ field: 'term', expected: '1', observed: '2', direction: 'higher' }],
   })
 })
@@ -72,7 +78,9 @@ test('naming a handler for a different message type is reported as NotHandled', 
   const line: TraceLine = { server: 's2', action: 'HandleAppendEntriesRequest', message: request }
   const [reason] = await reasonsOf(...wins.slice(0, 2), line)
   t.deepEqual(reason, {
-    ...{ _tag: 'NotHandled', actions: ['HandleAppendEntriesRequest'], message: request },
+    _tag: 'NotHandled',
+    actions: ['HandleAppendEntriesRequest'],
+    message: request,
   })
 })
 
@@ -92,7 +100,9 @@ test('SendsOther compares the expected message with the closest logged message',
 
 test('a logged message without a type is compared on the fields that it has', async (t) => {
   const line: TraceLine = {
-    ...{ server: 's1', action: 'RequestVote', args: { j: 's2' } },
+    server: 's1',
+    action: 'RequestVote',
+    args: { j: 's2' },
     sent: [{ dest: 's2', leaderCommit: 0 }],
   }
   const [reason] = await reasonsOf(campaigns, line)
@@ -143,7 +153,9 @@ test('a long log is abbreviated to its last entries', async (t) => {
   const asks: TraceLine = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
   const grows = Array.from({ length: 9 }, () => asks)
   const { before, reasons } = await divergenceOf(...wins, ...grows, {
-    ...{ server: 's1', actions: ['ClientRequest'], args: { v: 'y' } },
+    server: 's1',
+    actions: ['ClientRequest'],
+    args: { v: 'y' },
     state: { log: [{ term: 1, value: 'x' }] },
   })
   t.regex(new Map(before).get('log') ?? '', /^<<\.\.\. 1 entries, \[/)
@@ -154,7 +166,8 @@ test('a long log is abbreviated to its last entries', async (t) => {
 
 test('a leader that shortens its log violates LeaderAppendOnly even if commands are not logged', async (t) => {
   const appends = (...log: readonly object[]) => ({
-    ...{ server: 's1', action: 'ClientRequest' },
+    server: 's1',
+    action: 'ClientRequest',
     state: { role: 'Leader', currentTerm: 1, log },
   })
   const [x, y] = [
@@ -173,7 +186,8 @@ test('a leader that shortens its log violates LeaderAppendOnly even if commands 
 
 test('a logTail that starts beyond the known log is reported as OtherState', async (t) => {
   const reasons = await reasonsOf({
-    ...{ server: 's1', actions: ['Timeout'] },
+    server: 's1',
+    actions: ['Timeout'],
     state: { logTail: { from: 5, entries: [{ term: 1, value: 'x' }] } },
   })
   t.deepEqual(

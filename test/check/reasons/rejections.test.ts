@@ -7,18 +7,28 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 const log = [{ term: 1, value: 'x' }]
 const follower = { currentTerm: 2, role: 'Follower', votedFor: null, commitIndex: 0 }
 const header = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2'], inFlight: 'unknown' },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2'],
+  inFlight: 'unknown',
   initial: {
     s1: { ...follower, log },
     s2: { ...follower, log: [...log, { term: 2, value: 'y' }] },
   },
 }
 const message = {
-  ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 2, leadershipTransfer: false },
-  ...{ lastLogIndex: 1, lastLogTerm: 1 },
+  type: 'RequestVoteRequest',
+  source: 's1',
+  dest: 's2',
+  term: 2,
+  leadershipTransfer: false,
+  lastLogIndex: 1,
+  lastLogTerm: 1,
 }
 const grants = {
-  ...{ server: 's2', action: 'HandleRequestVoteRequest', message },
+  server: 's2',
+  action: 'HandleRequestVoteRequest',
+  message,
   sent: [{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 2, voteGranted: true }],
 }
 

@@ -154,7 +154,8 @@ const cases: readonly Case[] = [
       'async-without-match-index',
       declaring('"logMayLoseTail":true'),
       appending({
-        ...{ server: 'a', action: 'Restart' },
+        server: 'a',
+        action: 'Restart',
         state: { currentTerm: 1, votedFor: 'a', lastLogIndex: 2, lastLogTerm: 1 },
       }),
     ),

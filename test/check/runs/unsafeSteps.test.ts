@@ -22,25 +22,37 @@ const requestVote = (
   term: number,
   end = [0, 0],
 ): ObservedMessage => ({
-  ...{ type: 'RequestVoteRequest', source, dest, term },
-  ...{ lastLogTerm: end[0] ?? 0, lastLogIndex: end[1] ?? 0 },
+  type: 'RequestVoteRequest',
+  source,
+  dest,
+  term,
+  lastLogTerm: end[0] ?? 0,
+  lastLogIndex: end[1] ?? 0,
 })
 const vote = (source: string, dest: string, term: number): ObservedMessage => ({
-  ...{ type: 'RequestVoteResponse', source, dest, term, voteGranted: true },
+  type: 'RequestVoteResponse',
+  source,
+  dest,
+  term,
+  voteGranted: true,
 })
 const acknowledges = (matchIndex: number): ObservedMessage => ({
-  ...{
-    type: 'AppendEntriesResponse',
-    source: 's2',
-    dest: 's1',
-    term: 1,
-    success: true,
-    matchIndex,
-  },
+  type: 'AppendEntriesResponse',
+  source: 's2',
+  dest: 's1',
+  term: 1,
+  success: true,
+  matchIndex,
 })
 const sendsEntry: ObservedMessage = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1, value: 'a' }], leaderCommit: 0 },
+  type: 'AppendEntriesRequest',
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [{ term: 1, value: 'a' }],
+  leaderCommit: 0,
 }
 const campaigns = (server: string): TraceLine => ({
   server,
@@ -55,8 +67,13 @@ const withLeader = (overrides: ObservedState = {}): Partial<TraceHeader> => {
   return {
     initial: {
       s1: {
-        ...{ currentTerm: 1, role: 'Leader', log, commitIndex: 0 },
-        ...{ nextIndex: { s2: 1, s3: 1 }, matchIndex: { s2: 0, s3: 0 }, ...overrides },
+        currentTerm: 1,
+        role: 'Leader',
+        log,
+        commitIndex: 0,
+        nextIndex: { s2: 1, s3: 1 },
+        matchIndex: { s2: 0, s3: 0 },
+        ...overrides,
       },
       s2: { ...follower, log: [] },
       s3: { ...follower, log: [] },
@@ -65,7 +82,10 @@ const withLeader = (overrides: ObservedState = {}): Partial<TraceHeader> => {
 }
 const sends: TraceLine = { server: 's1', action: 'AppendEntries', sent: [sendsEntry] }
 const receives = (state: ObservedState, matchIndex = 1): TraceLine => ({
-  ...{ server: 's2', action: 'HandleAppendEntriesRequest', message: sendsEntry, state },
+  server: 's2',
+  action: 'HandleAppendEntriesRequest',
+  message: sendsEntry,
+  state,
   sent: [acknowledges(matchIndex)],
 })
 
@@ -96,11 +116,15 @@ const unsafeTraces = {
     campaigns('s2'),
     campaigns('s3'),
     {
-      ...{ server: 's1', action: 'HandleRequestVoteRequest', message: requestVote('s2', 's1', 1) },
+      server: 's1',
+      action: 'HandleRequestVoteRequest',
+      message: requestVote('s2', 's1', 1),
       sent: [vote('s1', 's2', 1)],
     },
     {
-      ...{ server: 's1', action: 'HandleRequestVoteRequest', message: requestVote('s3', 's1', 1) },
+      server: 's1',
+      action: 'HandleRequestVoteRequest',
+      message: requestVote('s3', 's1', 1),
       sent: [vote('s1', 's3', 1)],
     },
   ],
@@ -108,8 +132,11 @@ const unsafeTraces = {
     {},
     campaigns('s2'),
     {
-      ...{ server: 's1', action: 'HandleRequestVoteRequest', message: requestVote('s2', 's1', 1) },
-      ...{ state: { currentTerm: 0, votedFor: null }, sent: [vote('s1', 's2', 1)] },
+      server: 's1',
+      action: 'HandleRequestVoteRequest',
+      message: requestVote('s2', 's1', 1),
+      state: { currentTerm: 0, votedFor: null },
+      sent: [vote('s1', 's2', 1)],
     },
   ],
   'a server votes for an out-of-date log': [
@@ -121,8 +148,11 @@ const unsafeTraces = {
       sent: [requestVote('s2', 's1', 2)],
     },
     {
-      ...{ server: 's1', action: 'HandleRequestVoteRequest', message: requestVote('s2', 's1', 2) },
-      ...{ state: { currentTerm: 2, votedFor: 's2' }, sent: [vote('s1', 's2', 2)] },
+      server: 's1',
+      action: 'HandleRequestVoteRequest',
+      message: requestVote('s2', 's1', 2),
+      state: { currentTerm: 2, votedFor: 's2' },
+      sent: [vote('s1', 's2', 2)],
     },
   ],
   'a candidate overstates its log': [
@@ -137,7 +167,8 @@ const unsafeTraces = {
   'a leader appends an entry from a later term': [
     withLeader(),
     {
-      ...{ server: 's1', action: 'ClientRequest' },
+      server: 's1',
+      action: 'ClientRequest',
       state: { logTail: { from: 2, entries: [{ term: 3, value: 'b' }] } },
     },
   ],
@@ -146,15 +177,20 @@ const unsafeTraces = {
     sends,
     { server: 's3', action: 'Timeout' },
     {
-      ...{ server: 's2', action: 'HandleRequestVoteRequest', message: requestVote('s3', 's2', 2) },
+      server: 's2',
+      action: 'HandleRequestVoteRequest',
+      message: requestVote('s3', 's2', 2),
       state: { votedFor: 's3' },
     },
     {
-      ...{ server: 's3', message: vote('s2', 's3', 2), args: { v: 'b' } },
+      server: 's3',
+      message: vote('s2', 's3', 2),
+      args: { v: 'b' },
       actions: ['HandleRequestVoteResponse', 'BecomeLeader', 'ClientRequest'],
     },
     {
-      ...{ server: 's1', action: 'HandleAppendEntriesRequest' },
+      server: 's1',
+      action: 'HandleAppendEntriesRequest',
       message: {
         ...sendsEntry,
         source: 's3',
@@ -312,8 +348,14 @@ test('with unlogged responses, losing entries deviates without a violation', asy
 })
 
 const heartbeat: ObservedMessage = {
-  ...{ type: 'AppendEntriesRequest', source: 's3', dest: 's2', term: 1 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+  type: 'AppendEntriesRequest',
+  source: 's3',
+  dest: 's2',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
 }
 
 test('a server that sends a heartbeat counts as a leader regardless of its role', async (t) => {

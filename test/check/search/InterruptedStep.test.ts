@@ -17,15 +17,22 @@ import {
 import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const header: TraceHeader = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], order: 'causal' },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
+  order: 'causal',
 }
 const check = async (...lines: readonly TraceLine[]) =>
   (await checkedRunOf([header, ...lines])).conformance
 
 test('an interrupted step may or may not have written an entry that its line does not show', async (t) => {
   const crash: TraceLine = {
-    ...{ server: 's1', actions: ['ClientRequest', 'Restart'], args: { v: 'x' } },
-    ...{ interrupted: true, state: { currentTerm: 1 }, sent: [] },
+    server: 's1',
+    actions: ['ClientRequest', 'Restart'],
+    args: { v: 'x' },
+    interrupted: true,
+    state: { currentTerm: 1 },
+    sent: [],
   }
   const withLength = async (lastLogIndex: number) =>
     (await check(...ELECTED, crash, act('s1', 'Restart', { lastLogIndex })))?.conformance
@@ -33,8 +40,12 @@ test('an interrupted step may or may not have written an entry that its line doe
 })
 
 const voteCutShort = (votedFor: string | null): TraceLine => ({
-  ...{ server: 's2', actions: ['HandleRequestVoteRequest', 'Restart'] },
-  ...{ message: FIRST_REQUEST, interrupted: true, state: { currentTerm: 1, votedFor }, sent: [] },
+  server: 's2',
+  actions: ['HandleRequestVoteRequest', 'Restart'],
+  message: FIRST_REQUEST,
+  interrupted: true,
+  state: { currentTerm: 1, votedFor },
+  sent: [],
 })
 
 test('a step that wrote its term but not its vote deviates only if it is not marked', async (t) => {
@@ -95,7 +106,9 @@ test('the line after an interrupted step must be a Restart, unless lines may be 
 test('a partial write does not deviate if the restart also recovers its applied entries', async (t) => {
   const request = voteRequest('s2', 's1', 2, [2, 1])
   const crash: TraceLine = {
-    ...{ ...voteCutShort(null), server: 's1', message: request },
+    ...voteCutShort(null),
+    server: 's1',
+    message: request,
     state: { currentTerm: 2, votedFor: null, commitIndex: 2, lastApplied: 2 },
   }
   const result = await check(...COMMITTED, campaign(request), crash)

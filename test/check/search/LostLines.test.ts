@@ -25,11 +25,16 @@ test('a trace that lost the last lines before each crash does not deviate', asyn
 })
 
 const header: TraceHeader = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], logMayLoseTail: true },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
+  logMayLoseTail: true,
 }
 const campaigns: TraceLine = { server: 's1', action: 'Timeout', state: { currentTerm: 1 } }
 const restarts = (state: ObservedState): TraceLine => ({
-  ...{ server: 's1', action: 'Restart', state },
+  server: 's1',
+  action: 'Restart',
+  state,
 })
 const disk = { currentTerm: 1, votedFor: 's1', lastLogIndex: 0, lastLogTerm: 0 } as const
 

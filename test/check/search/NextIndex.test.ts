@@ -23,8 +23,12 @@ const noFailure = { violations: [], unexplained: [], stop: undefined }
 const request = (prevLogIndex: number, ...values: readonly string[]) =>
   ({
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's2', term: 1 },
-    ...{ prevLogIndex, prevLogTerm: Math.min(prevLogIndex, 1), leaderCommit: 0 },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    prevLogIndex,
+    prevLogTerm: Math.min(prevLogIndex, 1),
+    leaderCommit: 0,
     entries: values.map((value) => ({ term: 1, value })),
   }) as const
 
@@ -38,7 +42,10 @@ const election: readonly TraceLine[] = [
 
 test('raising and lowering nextIndex without a response are benign deviations', async (t) => {
   const pipelines: TraceLine = {
-    ...{ server: 's1', action: 'ClientRequest', args: { v: 'y' }, sent: [request(1, 'y')] },
+    server: 's1',
+    action: 'ClientRequest',
+    args: { v: 'y' },
+    sent: [request(1, 'y')],
     state: { nextIndex: { s2: 3 } },
   }
   const again: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request(0, 'x', 'y')] }
@@ -70,7 +77,9 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
 
 test('a nextIndex beyond the last log index plus one is suspicious', async (t) => {
   const moves = (nextIndex: number): TraceLine => ({
-    ...{ server: 's1', action: 'AppendEntries', sent: [request(0, 'x')] },
+    server: 's1',
+    action: 'AppendEntries',
+    sent: [request(0, 'x')],
     state: { nextIndex: { s2: nextIndex } },
   })
   t.deepEqual(await findings(...election, moves(2)), {

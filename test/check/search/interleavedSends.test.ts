@@ -13,11 +13,17 @@ const entries = [
 ]
 const follower = { currentTerm: 1, votedFor: 's1', log: entries } as const
 const header: TraceHeader = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], inFlight: 'unknown' },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
+  inFlight: 'unknown',
   initial: {
     s1: {
-      ...{ ...follower, role: 'Leader', commitIndex: 0 },
-      ...{ nextIndex: { s2: 3, s3: 3 }, matchIndex: { s2: 0, s3: 0 } },
+      ...follower,
+      role: 'Leader',
+      commitIndex: 0,
+      nextIndex: { s2: 3, s3: 3 },
+      matchIndex: { s2: 0, s3: 0 },
     },
     s2: { ...follower, role: 'Follower', commitIndex: 0 },
     s3: { ...follower, role: 'Follower', commitIndex: 0 },
@@ -27,8 +33,14 @@ const header: TraceHeader = {
 const heartbeat = (leaderCommit: number) =>
   ({
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's3', term: 1 },
-    ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit, readRound: 0 },
+    source: 's1',
+    dest: 's3',
+    term: 1,
+    prevLogIndex: 2,
+    prevLogTerm: 1,
+    entries: [],
+    leaderCommit,
+    readRound: 0,
   }) as const
 
 /**
@@ -36,11 +48,19 @@ const heartbeat = (leaderCommit: number) =>
  * one heartbeat per given leaderCommit value.
  */
 const commits = (...sent: readonly number[]): TraceLine => ({
-  ...{ server: 's1', action: 'HandleAppendEntriesResponse', sent: sent.map(heartbeat) },
+  server: 's1',
+  action: 'HandleAppendEntriesResponse',
+  sent: sent.map(heartbeat),
   message: {
     type: 'AppendEntriesResponse',
-    ...{ source: 's2', dest: 's1', term: 1, success: true },
-    ...{ matchIndex: 2, conflictTerm: 0, conflictIndex: 0, readRound: 0 },
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    success: true,
+    matchIndex: 2,
+    conflictTerm: 0,
+    conflictIndex: 0,
+    readRound: 0,
   },
   state: { commitIndex: 2 },
 })

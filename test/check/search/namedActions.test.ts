@@ -12,8 +12,11 @@ const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 
 const campaigns: TraceLine = { server: 's1', action: 'Timeout', state: { role: 'Candidate' } }
 const request = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
 } as const
 
 const deviatingLine = async (...lines: readonly TraceLine[]) =>
@@ -33,7 +36,10 @@ test('a line that names a send action deviates if the action is not enabled', as
 
 test('the destination of a sent message must match the argument j', async (t) => {
   const sendTo = (j: string): TraceLine => ({
-    ...{ server: 's1', action: 'RequestVote', args: { j }, sent: [request] },
+    server: 's1',
+    action: 'RequestVote',
+    args: { j },
+    sent: [request],
   })
   t.is(await deviatingLine(campaigns, sendTo('s2')), null)
   t.is(await deviatingLine(campaigns, sendTo('s3')), 'vote-requested-freely at line 3')
@@ -90,7 +96,9 @@ test('a ClientRequest line may append a batch of commands, up to the logged log 
     { server: 's1', action: 'HandleRequestVoteResponse', state: { role: 'Leader' } },
   ]
   const takes = (state: ObservedState, more: Partial<TraceLine> = {}): TraceLine => ({
-    ...{ server: 's1', action: 'ClientRequest', state },
+    server: 's1',
+    action: 'ClientRequest',
+    state,
     ...more,
   })
   const entries = ['a', 'b', 'c'].map((value) => ({ term: 1, value }))

@@ -10,8 +10,12 @@ const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 
 const request = (term: number) =>
   ({
     type: 'RequestVoteRequest',
-    ...{ source: 's1', dest: 's2', term },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+    source: 's1',
+    dest: 's2',
+    term,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    leadershipTransfer: false,
   }) as const
 const campaigns = (term: number): TraceLine => ({
   server: 's1',

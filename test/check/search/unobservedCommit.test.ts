@@ -50,7 +50,10 @@ test('an unlisted commit is considered even if a possible snapshot already impli
   const leader = { currentTerm: 1, votedFor: 's1', commitIndex: 0, lastApplied: 0, log }
   const progress = { nextIndex: { s2: 2 }, matchIndex: { s2: 1 }, snapshotOffset: { s2: 0 } }
   const header: TraceHeader = {
-    ...{ format: FORMAT, version: VERSION, servers: ['s1', 's2'], options: ['Compaction'] },
+    format: FORMAT,
+    version: VERSION,
+    servers: ['s1', 's2'],
+    options: ['Compaction'],
     initial: {
       s1: { ...leader, ...progress, role: 'Leader' },
       s2: { ...leader, role: 'Follower' },

@@ -19,27 +19,38 @@ import {
 import { firstFinding } from '../TestTraces.ts'
 
 const header: TraceHeader = {
-  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], network: 'ordered' },
+  format: 'raft-trace',
+  version: 1,
+  servers: ['s1', 's2', 's3'],
+  network: 'ordered',
 }
 
 const request = (term: number, dest = 's2') =>
   ({
     type: 'RequestVoteRequest',
-    ...{ source: 's1', dest, term },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+    source: 's1',
+    dest,
+    term,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    leadershipTransfer: false,
   }) as const
 
 const campaigns = (term: number, ...sent: readonly ObservedMessage[]): TraceLine => ({
-  ...{ server: 's1', action: 'Timeout', state: { currentTerm: term }, sent },
+  server: 's1',
+  action: 'Timeout',
+  state: { currentTerm: term },
+  sent,
 })
 const receives = (message: ObservedMessage): TraceLine => ({ server: 's2', message })
 const silent: TraceLine = { server: 's1', action: 'Timeout' }
 
 /** The header of a trace that starts in the middle of a run, with s1 a candidate in term 1. */
 const cut: TraceHeader = {
-  ...{ ...header, inFlight: 'unknown' },
+  ...header,
+  inFlight: 'unknown',
   initial: {
-    s1: { ...{ currentTerm: 1, role: 'Candidate', log: [], votesGranted: ['s1'] }, votedFor: 's1' },
+    s1: { currentTerm: 1, role: 'Candidate', log: [], votesGranted: ['s1'], votedFor: 's1' },
   },
 }
 
@@ -68,7 +79,8 @@ test('a reordered message deviates, and the report names the conflicting lines',
       line: 5,
       reasons: [
         {
-          ...{ _tag: 'Overtaken', sentAt: { server: 's1', line: 2 } },
+          _tag: 'Overtaken',
+          sentAt: { server: 's1', line: 2 },
           by: { sentAt: { server: 's1', line: 3 }, receivedAt: { server: 's2', line: 4 } },
         },
       ],

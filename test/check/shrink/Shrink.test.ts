@@ -70,12 +70,16 @@ test('shrinking returns a deviating trace even if it reaches its limit', async (
   const machineFor = createSpecCache(await raftSpecification())
   const newChecker = (of: TraceHeader) => createChecker(machineFor(of), of)
   const lines: readonly TraceLine[] = [
-    ...[campaigns('s1'), campaigns('s2'), campaigns('s3')],
+    campaigns('s1'),
+    campaigns('s2'),
+    campaigns('s3'),
     { server: 's1', action: 'BecomeLeader' },
   ]
   const target = targetOf(firstFinding(newChecker(header), lines))
   t.deepEqual(shrink(newChecker, { header, lines }, target, { checked: 1 }), {
-    ...{ header, lines, limitReached: true },
+    header,
+    lines,
+    limitReached: true,
   })
   t.deepEqual(shrink(newChecker, { header, lines }, target), {
     header,

@@ -54,16 +54,25 @@ test('a trace that starts mid-run deviates if the header has no initial states',
 
 /** Initial states like those of PySyncObj, with one entry from term 0. */
 const withEntry = everywhere({
-  ...{ currentTerm: 0, log: [{ term: 0, value: null }], commitIndex: 1, lastApplied: 1 },
+  currentTerm: 0,
+  log: [{ term: 0, value: null }],
+  commitIndex: 1,
+  lastApplied: 1,
 })
 /** Initial states like those of etcd, with a snapshot that holds the configuration. */
 const withSnapshot = everywhere({
-  ...{ currentTerm: 1, role: 'Follower', votedFor: null, log: [], commitIndex: 1, lastApplied: 1 },
+  currentTerm: 1,
+  role: 'Follower',
+  votedFor: null,
+  log: [],
+  commitIndex: 1,
+  lastApplied: 1,
   snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 1 },
 })
 
 const requestsVote = (term: number, lastLogTerm: number): TraceLine => ({
-  ...{ server: 's1', action: 'RequestVote' },
+  server: 's1',
+  action: 'RequestVote',
   sent: [{ type: 'RequestVoteRequest', dest: 's2', term, lastLogIndex: 1, lastLogTerm }],
 })
 const campaigns: TraceLine = { server: 's1', action: 'Timeout' }
@@ -81,13 +90,19 @@ test('servers may start with a snapshot, which their vote requests must reflect'
 test('a server whose initial votedFor is set cannot vote for another candidate in that term', async (t) => {
   const request = {
     type: 'RequestVoteRequest',
-    ...{ source: 's1', dest: 's2', term: 2 },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
+    source: 's1',
+    dest: 's2',
+    term: 2,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    leadershipTransfer: false,
   } as const
   const follower = { currentTerm: 2, role: 'Follower', log: [] } as const
   const grants: TraceLine = { server: 's2', message: request, state: { votedFor: 's1' } }
   const cut = (state: ObservedState): TraceHeader => ({
-    ...{ ...header, inFlight: 'unknown', initial: { s2: state } },
+    ...header,
+    inFlight: 'unknown',
+    initial: { s2: state },
   })
   t.is((await check(cut({ ...follower, votedFor: null }), grants)).conformance, 'conforms')
   t.is((await check(cut(follower), grants)).conformance, 'conforms')
@@ -96,7 +111,11 @@ test('a server whose initial votedFor is set cannot vote for another candidate i
 
 test('two initial leaders in the same term violate Election Safety', async (t) => {
   const leader = (votedFor: string, peer: string): ObservedState => ({
-    ...{ currentTerm: 2, role: 'Leader', votedFor, log: [], commitIndex: 0 },
+    currentTerm: 2,
+    role: 'Leader',
+    votedFor,
+    log: [],
+    commitIndex: 0,
     nextIndex: { [peer]: 1, s3: 1 },
     matchIndex: { [peer]: 0, s3: 0 },
   })
@@ -112,7 +131,10 @@ test('an initial configuration that contradicts the initial log deviates at the 
   const configuration = { voters: ['s1'] }
   const log = [{ term: 1, configuration: { voters: ['s2'], newVoters: [], learners: [] } }]
   const state: ObservedState = {
-    ...{ currentTerm: 1, role: 'Follower', log, configuration },
+    currentTerm: 1,
+    role: 'Follower',
+    log,
+    configuration,
   }
   const { checked } = await check(everywhere(state), campaigns)
   t.like(checked, {
@@ -160,7 +182,9 @@ test('a trace that starts in the middle of a snapshot transfer is inconclusive',
 
 test('a partially logged message from before the trace began is inconclusive', async (t) => {
   const line: TraceLine = {
-    ...{ server: 's2', action: 'HandleRequestVoteRequest', state: { votedFor: 's1' } },
+    server: 's2',
+    action: 'HandleRequestVoteRequest',
+    state: { votedFor: 's1' },
     message: { type: 'RequestVoteRequest', source: 's1' },
   }
   t.is((await check({ ...header, inFlight: 'unknown' }, line)).conformance, 'inconclusive')

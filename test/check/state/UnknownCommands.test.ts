@@ -9,8 +9,11 @@ const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 
 
 const vote = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
 } as const
 
 /** Lines 2 to 6: s1 wins term 1 and appends two commands without logging their values. */
@@ -26,21 +29,24 @@ const entries = (...values: readonly string[]) => values.map((value) => ({ term:
 
 const append = (...values: readonly string[]): ObservedMessage => ({
   type: 'AppendEntriesRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{
-    prevLogIndex: 0,
-    prevLogTerm: 0,
-    entries: entries(...values),
-    leaderCommit: 0,
-    readRound: 0,
-  },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: entries(...values),
+  leaderCommit: 0,
+  readRound: 0,
 })
 
 const receives = (message: ObservedMessage): TraceLine => ({
-  ...{ server: 's2', action: 'HandleAppendEntriesRequest', message },
+  server: 's2',
+  action: 'HandleAppendEntriesRequest',
+  message,
 })
 const shows = (server: string, ...values: readonly string[]): TraceLine => ({
-  ...{ server, state: { log: entries(...values) } },
+  server,
+  state: { log: entries(...values) },
 })
 
 /** Returns the conformance as a string, including the line number unless the trace conforms. */
@@ -90,7 +96,8 @@ test('a command may remain unknown until the end of the trace', async (t) => {
   const message: ObservedMessage = { type: 'AppendEntriesRequest', dest: 's2', prevLogIndex: 0 }
   t.is(
     await verdictOf(...unloggedRequests, receives(message), {
-      ...{ server: 's1', state: { logLength: 2 } },
+      server: 's1',
+      state: { logLength: 2 },
     }),
     'conforms',
   )
@@ -104,8 +111,11 @@ test('an unlogged client command cannot turn out to be a no-op', async (t) => {
 test('a command logged without its index makes the trace inconclusive', async (t) => {
   const { prevLogIndex: _index, ...message } = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's2', term: 1, prevLogIndex: 0 },
-    ...{ entries: entries('x') },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    prevLogIndex: 0,
+    entries: entries('x'),
   } as const
   t.is(
     await verdictOf(...unloggedRequests, receives(message)),

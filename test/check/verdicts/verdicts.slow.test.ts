@@ -9,7 +9,14 @@ import test from 'ava'
 import { mutantRuns } from './mutantRuns.ts'
 import { assertPinned, runsBelow } from './PinnedVerdicts.ts'
 
-const DIRECTORIES = ['traces', 'test/check', 'test/cli', 'test/integrations', 'test/progress', 'test/trace']
+const DIRECTORIES = [
+  'traces',
+  'test/check',
+  'test/cli',
+  'test/integrations',
+  'test/progress',
+  'test/trace',
+]
 
 test.serial('the traces in the repository keep their verdicts', (t) =>
   assertPinned(t, 'test/check/verdicts/traces.txt', DIRECTORIES.flatMap(runsBelow)),

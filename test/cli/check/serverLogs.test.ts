@@ -8,12 +8,17 @@ import { specIo } from '../specIo.ts'
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 const request = {
   type: 'RequestVoteRequest',
-  ...{ source: 's1', dest: 's2', term: 1 },
-  ...{ lastLogIndex: 0, lastLogTerm: 0 },
+  source: 's1',
+  dest: 's2',
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
 } as const
 const vote = {
   type: 'RequestVoteResponse',
-  ...{ source: 's2', dest: 's1', term: 1 },
+  source: 's2',
+  dest: 's1',
+  term: 1,
   voteGranted: true,
 } as const
 const s1Lines: readonly TraceLine[] = [
@@ -49,13 +54,21 @@ test('per-server files that exchange messages are merged into one run', async (t
 test('a shortened request waits for the longer one, even if an equal request was sent', async (t) => {
   const heartbeat = {
     type: 'AppendEntriesRequest',
-    ...{ source: 's1', dest: 's2', term: 1 },
-    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+    source: 's1',
+    dest: 's2',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
   } as const
   const response = {
     type: 'AppendEntriesResponse',
-    ...{ source: 's2', dest: 's1', term: 1 },
-    ...{ success: true, matchIndex: 0 },
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    success: true,
+    matchIndex: 0,
   } as const
   const receipt = {
     server: 's2',
@@ -125,8 +138,10 @@ test('per-server files may be pipes, which are opened only once', async (t) => {
 
 test('a directory whose per-server files do not form a run is rejected', async (t) => {
   const { code, stderr } = await check({
-    ...{ 'a/s1.ndjson': file(s1Lines), 'a/s2.ndjson': file(s2Lines) },
-    ...{ 'b/s1.ndjson': file(s1Lines), 'b/old.ndjson': file(s1Lines) },
+    'a/s1.ndjson': file(s1Lines),
+    'a/s2.ndjson': file(s2Lines),
+    'b/s1.ndjson': file(s1Lines),
+    'b/old.ndjson': file(s1Lines),
   })
   t.regex(stderr, /^b\/old\.ndjson: both this file and b\/s1\.ndjson have lines from s1/)
   t.is(code, 2)
@@ -151,8 +166,13 @@ test('a deviation in a merged run names the file, the line, and all merged files
 
 /** Returns the initial state of a leader in term 2 of a two-server cluster. */
 const leaderOf = (server: string, peer: string): ObservedState => ({
-  ...{ currentTerm: 2, role: 'Leader', votedFor: server, commitIndex: 0, log: [] },
-  ...{ nextIndex: { [peer]: 1 }, matchIndex: { [peer]: 0 } },
+  currentTerm: 2,
+  role: 'Leader',
+  votedFor: server,
+  commitIndex: 0,
+  log: [],
+  nextIndex: { [peer]: 1 },
+  matchIndex: { [peer]: 0 },
 })
 const restarts = (server: string): TraceLine => ({ server, action: 'Restart' })
 const initialStates = { s1: leaderOf('s1', 's2'), s2: leaderOf('s2', 's1') }

@@ -88,7 +88,10 @@ const TOLERATED = [
     () =>
       checkText(
         traceOf(RUNS.lostVote, { accept, waive }),
-        ...['--accept', 'next-index-moved', '--waive', 'ApplyOrder'],
+        '--accept',
+        'next-index-moved',
+        '--waive',
+        'ApplyOrder',
       ),
   ],
   [

@@ -107,7 +107,11 @@ test("with one file per server, a warning refers to the leader's file", async (t
 
 test('after a leader crash, progress reports the crashed server and which servers could win', async (t) => {
   const trace = traceOf(
-    ...[...ELECTED, 'client s1 x', 'exchange s1 s2', 'drop * *', 'crash s1'],
+    ...ELECTED,
+    'client s1 x',
+    'exchange s1 s2',
+    'drop * *',
+    'crash s1',
     ...fourTimes('timeout s3', 'deliver s3 s2', 'deliver s2 s3', 'drop * *'),
   )
   const { code, lines } = await runProgress({ 'run.ndjson': trace })
@@ -155,7 +159,9 @@ test('after a split vote, progress reports the votes for each candidate', async 
 /** Returns a trace in which s1 is the leader, s2 follows it, and s3 is partitioned. */
 const partitionedTrace = (options: string): string =>
   traceOf(
-    ...[`cluster s1 s2 s3${options}`, 'timeout s1', 'deliver'],
+    `cluster s1 s2 s3${options}`,
+    'timeout s1',
+    'deliver',
     ...fourTimes('heartbeat s1', 'exchange s1 s2', 'timeout s3', 'drop * *'),
   )
 
@@ -175,7 +181,11 @@ test('progress reports the effect of a partitioned server with and without PreVo
 
 test('progress reports a leader that receives no responses but still blocks elections', async (t) => {
   const trace = traceOf(
-    ...['cluster s1 s2 s3 with PreVote', 'timeout s1', 'deliver', 'heartbeat s1', 'deliver'],
+    'cluster s1 s2 s3 with PreVote',
+    'timeout s1',
+    'deliver',
+    'heartbeat s1',
+    'deliver',
     ...fourTimes(
       'heartbeat s1',
       'deliver s1 s2',
@@ -300,20 +310,16 @@ test('progress --json prints the analysis as one document', async (t) => {
 
 test('progress explains the deadlock that late configurations allow', async (t) => {
   const trace = traceOf(
-    ...[
-      'cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate, ClientSessions',
-      'timeout s1',
-      'deliver',
-    ],
-    ...[
-      'client s1 x',
-      'deliver',
-      'remove s1 through s1',
-      'deliver s1 s2',
-      'register s1', // The host would refuse a command here, but this goes straight to the core.
-      'deliver s2 s1',
-      'drop * *',
-    ],
+    'cluster s1 s2 with SingleServerChanges, ConfigurationAppliedLate, ClientSessions',
+    'timeout s1',
+    'deliver',
+    'client s1 x',
+    'deliver',
+    'remove s1 through s1',
+    'deliver s1 s2',
+    'register s1', // The host would refuse a command here, but this goes straight to the core.
+    'deliver s2 s1',
+    'drop * *',
     ...Array.from({ length: 20 }, () => ['timeout s2', 'deliver']).flat(),
   )
   const { code, lines } = await runProgress({ 'run.ndjson': trace })

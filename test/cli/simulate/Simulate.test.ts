@@ -114,19 +114,18 @@ test('the trace header lists the enabled Raft options', async (t) => {
 })
 
 const CHANGING = [
-  ...[
-    '--servers',
-    '5',
-    '--voters',
-    '3',
-    '--steps',
-    '3000',
-    '--reconfig-rate',
-    '2',
-    '--transfer-rate',
-    '2',
-  ],
-  ...['--options', 'PreVote,CheckQuorum,LeadershipTransfer,JointConsensus,CatchUp'],
+  '--servers',
+  '5',
+  '--voters',
+  '3',
+  '--steps',
+  '3000',
+  '--reconfig-rate',
+  '2',
+  '--transfer-rate',
+  '2',
+  '--options',
+  'PreVote,CheckQuorum,LeadershipTransfer,JointConsensus,CatchUp',
 ]
 
 test('the header lists the initial voters, and the summary counts changes and transfers', async (t) => {
@@ -219,14 +218,25 @@ test('an unwritable trace file is reported on standard error and in the JSON out
 })
 
 const CLIENTS = [
-  ...['--steps', '400', '--seed', '3', '--clients', '3', '--snapshot-every', '5'],
-  ...['--options', 'LeaderNoOp,Compaction,ClientSessions,CheckQuorum,ReadIndex,LeaseRead'],
+  '--steps',
+  '400',
+  '--seed',
+  '3',
+  '--clients',
+  '3',
+  '--snapshot-every',
+  '5',
+  '--options',
+  'LeaderNoOp,Compaction,ClientSessions,CheckQuorum,ReadIndex,LeaseRead',
 ]
 
 test('--history writes one line per client operation, and the summary counts them', async (t) => {
   const { code, stderr, files } = await runSimulate([
     ...CLIENTS,
-    ...['--out', 'run.ndjson', '--history', 'run.history.ndjson'],
+    '--out',
+    'run.ndjson',
+    '--history',
+    'run.history.ndjson',
   ])
   t.is(code, 0)
   t.regex(stderr, /\nsnapshots {3}\d+ taken, \d+ installed from a leader\n/)

@@ -1,8 +1,5 @@
 import test from 'ava'
-import {
-  type GalleryFinding,
-  type GallerySubject,
-} from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { type GalleryFinding, type GallerySubject } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'

@@ -1,8 +1,13 @@
 import { resolve } from 'node:path'
 
 const FLAGS = [
-  ...['-Wall', '-Wextra', '-pedantic', '-Werror', '-pthread'],
-  ...['-fsanitize=address,undefined', '-fno-sanitize-recover=all'],
+  '-Wall',
+  '-Wextra',
+  '-pedantic',
+  '-Werror',
+  '-pthread',
+  '-fsanitize=address,undefined',
+  '-fno-sanitize-recover=all',
   ...['recorders', 'adapters'].map((kind) => `-I${resolve('integrations', kind, 'c')}`),
 ]
 

@@ -28,8 +28,12 @@ const RUN: readonly TraceLine[] = [
 const audit = (lines: readonly TraceLine[], declarations: Partial<TraceHeader> = {}) =>
   auditDeclarations(
     {
-      ...{ format: 'raft-trace', version: 1, servers: configuration.voters },
-      ...{ complete: ['changes', 'steps', 'received'], order: 'causal', membership: 'on-apply' },
+      format: 'raft-trace',
+      version: 1,
+      servers: configuration.voters,
+      complete: ['changes', 'steps', 'received'],
+      order: 'causal',
+      membership: 'on-apply',
       ...declarations,
     },
     lines.map((line, k) => ({ ...line, at: `line ${k}` })),

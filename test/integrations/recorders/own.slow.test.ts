@@ -21,12 +21,11 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
   'C++': { build: [...compilers['C++'], `${PROGRAMS}/voter.c`], run: ['./a.out'] },
   Go: {
     build: [
-      ...[
-        'sh',
-        '-c',
-        'mkdir rafttrace && cp "$0" rafttrace && cp "$1" . && go mod init voter && go build',
-      ],
-      ...[resolve('integrations/recorders/go/rafttrace/trace.go'), `${PROGRAMS}/voter.go`],
+      'sh',
+      '-c',
+      'mkdir rafttrace && cp "$0" rafttrace && cp "$1" . && go mod init voter && go build',
+      resolve('integrations/recorders/go/rafttrace/trace.go'),
+      `${PROGRAMS}/voter.go`,
     ],
     run: ['./voter'],
   },

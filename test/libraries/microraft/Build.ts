@@ -50,7 +50,12 @@ const compile = async (
   const classes = emptyDirectory(join(OUTPUT, name))
   await runOrThrow('javac', [
     ...JVM_FLAGS.map((flag) => `-J${flag}`),
-    ...['-d', classes, '-cp', jars.join(delimiter), '-sourcepath', sourcePath.join(delimiter)],
+    '-d',
+    classes,
+    '-cp',
+    jars.join(delimiter),
+    '-sourcepath',
+    sourcePath.join(delimiter),
     ...files,
   ])
   return [classes, ...jars].join(delimiter)

@@ -37,9 +37,14 @@ export const buildHarness = async (): Promise<ThreadedHarness> => {
     record: (directory, seed) =>
       withTemporaryDirectory((storage) =>
         runOrThrow('env', [
-          ...[`RAFT_TRACE=${directory}`, 'java', ...flags],
+          `RAFT_TRACE=${directory}`,
+          'java',
+          ...flags,
           '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
-          ...['harness.Main', String(seed), String(LINES), storage],
+          'harness.Main',
+          String(seed),
+          String(LINES),
+          storage,
         ]),
       ),
   }

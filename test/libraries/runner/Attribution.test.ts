@@ -64,7 +64,9 @@ test('a harmless failure needs its condition, and hides neither a bug nor a safe
     attributedTraceFailure(library, {
       file: 'traces/libraries/sofa-jraft-1.4.1-joint-read.ndjson',
       deviations: ['BecomeLeader.disabled', ...later].map((name, k) => ({
-        ...{ name, kind: 'unexplained', accepted: false },
+        name,
+        kind: 'unexplained',
+        accepted: false,
         first: { line: k === 0 ? line : 213 },
       })),
       violations: rules.map((rule) => ({ rule, waived: false, witness: [{ line: 213 }] })),
@@ -77,7 +79,10 @@ test('a harmless failure needs its condition, and hides neither a bug nor a safe
 
 test('a harmless suspicious deviation hides no later failure', (t) => {
   const deviations = ['message-unusual', 'Restart.log-different'].map((name) => ({
-    ...{ name, kind: 'suspicious', accepted: false, first: { line: 50 } },
+    name,
+    kind: 'suspicious',
+    accepted: false,
+    first: { line: 50 },
   }))
   const file = 'traces/libraries/sofa-jraft-1.4.1-joint-read.ndjson'
   const nameIf = (isHarmless: boolean) =>

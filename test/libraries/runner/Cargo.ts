@@ -32,9 +32,17 @@ export const cargoReproducer =
     if (isFixed)
       await copyWithFix(manifest, crate, join(directory, 'reproducers', `${name}.patch`), fixed)
     return run('cargo', [
-      ...['run', '--quiet', '--example', name, '--manifest-path', manifest],
-      ...['--config=profile.dev.debug=false', '--config=profile.dev.incremental=false'],
-      ...['--target-dir', join(BUILD_ROOT, 'cargo'), ...flags],
+      'run',
+      '--quiet',
+      '--example',
+      name,
+      '--manifest-path',
+      manifest,
+      '--config=profile.dev.debug=false',
+      '--config=profile.dev.incremental=false',
+      '--target-dir',
+      join(BUILD_ROOT, 'cargo'),
+      ...flags,
       isFixed ? `--config=patch.crates-io.${crate}.path=${JSON.stringify(fixed)}` : '--locked',
     ])
   }

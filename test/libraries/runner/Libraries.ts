@@ -13,6 +13,15 @@ import { sofaJraft } from '../sofa-jraft/Library.ts'
 import type { Library } from './Library.ts'
 
 export const LIBRARIES: readonly Library[] = [
-  ...[dqlite, dragonboat, etcd, hashicorp, microRaft],
-  ...[openraft, pySyncObj, raftIo, raftRs, ratis, sofaJraft],
+  dqlite,
+  dragonboat,
+  etcd,
+  hashicorp,
+  microRaft,
+  openraft,
+  pySyncObj,
+  raftIo,
+  raftRs,
+  ratis,
+  sofaJraft,
 ]

@@ -17,8 +17,12 @@ export const mavenProject = (library: string, jars: string, expected: string) =>
   const installJars = async (): Promise<void> => {
     if (!existsSync(jars))
       await runOrThrow('mvn', [
-        ...['-B', '-ntp', '-f', join(SOURCES, library, 'pom.xml')],
-        ...['dependency:copy-dependencies', `-DoutputDirectory=${jars}`],
+        '-B',
+        '-ntp',
+        '-f',
+        join(SOURCES, library, 'pom.xml'),
+        'dependency:copy-dependencies',
+        `-DoutputDirectory=${jars}`,
       ])
     const hash = createHash('sha256')
     for (const jar of readdirSync(jars).toSorted()) hash.update(readFileSync(join(jars, jar)))
@@ -37,7 +41,14 @@ export const mavenProject = (library: string, jars: string, expected: string) =>
     const classPath = [directory, join(jars, '*')].join(delimiter)
     await runOrThrow('javac', [
       ...JVM_FLAGS.map((flag) => `-J${flag}`),
-      ...['-proc:none', '-cp', classPath, '-sourcepath', directory, '-d', directory, ...files],
+      '-proc:none',
+      '-cp',
+      classPath,
+      '-sourcepath',
+      directory,
+      '-d',
+      directory,
+      ...files,
     ])
     return [...JVM_FLAGS, '-cp', classPath]
   }

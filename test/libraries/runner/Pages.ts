@@ -115,9 +115,14 @@ const summaryRow = (measured: MeasuredLibrary): readonly string[] => {
   const { runs, events, inconclusive } = measured.results
   const open = inconclusive === 0 ? '' : ` (${count(inconclusive)} inconclusive)`
   return [
-    ...[`[${name}](#${anchorOf(name)})`, language, version, released],
+    `[${name}](#${anchorOf(name)})`,
+    language,
+    version,
+    released,
     ...findingsCells(measured.library),
-    ...[`${count(runs)}${open}`, count(events), galleryCell(measured)],
+    `${count(runs)}${open}`,
+    count(events),
+    galleryCell(measured),
   ]
 }
 

@@ -61,9 +61,14 @@ export const commandLine = (args: readonly string[]): string =>
 export const cargoBuild = async (library: string, program: string): Promise<string> => {
   const directory = join(BUILD_ROOT, 'cargo')
   await runOrThrow('cargo', [
-    ...['build', '--locked', '--manifest-path', join(SOURCES, library, 'Cargo.toml')],
-    ...['--config=profile.dev.debug=false', '--config=profile.dev.incremental=false'],
-    ...['--target-dir', directory],
+    'build',
+    '--locked',
+    '--manifest-path',
+    join(SOURCES, library, 'Cargo.toml'),
+    '--config=profile.dev.debug=false',
+    '--config=profile.dev.incremental=false',
+    '--target-dir',
+    directory,
   ])
   return join(directory, 'debug', program)
 }
@@ -80,8 +85,15 @@ export const python = async (
   const directory = join(BUILD_ROOT, `${library}-${version}`)
   if (!existsSync(join(directory, library)))
     await runOrThrow('python3', [
-      ...['-m', 'pip', 'install', '--target', directory, '--no-deps', '--require-hashes'],
-      ...['-r', join(SOURCES, library, `${version}.txt`)],
+      '-m',
+      'pip',
+      'install',
+      '--target',
+      directory,
+      '--no-deps',
+      '--require-hashes',
+      '-r',
+      join(SOURCES, library, `${version}.txt`),
     ])
   const path = [directory, join('integrations', 'recorders', 'python')].join(delimiter)
   return [`PYTHONPATH=${path}`, 'python3', '-B', join(SOURCES, library, script)]

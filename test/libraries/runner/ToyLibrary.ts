@@ -2,8 +2,17 @@
 import type { Library, LibraryBug } from './Library.ts'
 
 export const toy: Library = {
-  ...{ id: 'toy', name: 'toy', url: '', language: 'Go', version: '1', released: '2020-01-02' },
-  ...{ harness: '', lacks: {}, restrictions: [], accepted: {}, bugs: [] },
+  id: 'toy',
+  name: 'toy',
+  url: '',
+  language: 'Go',
+  version: '1',
+  released: '2020-01-02',
+  harness: '',
+  lacks: {},
+  restrictions: [],
+  accepted: {},
+  bugs: [],
   build: () => Promise.resolve({ adapter: '' }),
 }
 

@@ -48,11 +48,20 @@ const runGallery = async (
 ): Promise<LibraryResults['gallery']> => {
   const directory = traceDirectoryOf(library)
   const { gallery: findings } = (await runJson([
-    ...['fuzz', '--adapter', `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`],
-    ...['--only', 'gallery', '--save', directory],
+    'fuzz',
+    '--adapter',
+    `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`,
+    '--only',
+    'gallery',
+    '--save',
+    directory,
     // The results are the same if a bug is accepted, but `fuzz` spends no time on shrinking its run.
-    ...['--accept', gallery.map(({ name }) => name).join()],
-    ...['--init-timeout', String(TIMEOUT_SECONDS), '--response-timeout', String(TIMEOUT_SECONDS)],
+    '--accept',
+    gallery.map(({ name }) => name).join(),
+    '--init-timeout',
+    String(TIMEOUT_SECONDS),
+    '--response-timeout',
+    String(TIMEOUT_SECONDS),
   ])) as { readonly gallery: readonly GalleryFinding[] }
   return Object.fromEntries(findings.map((it) => [it.name, 'why' in it ? it.why : it.verdict]))
 }
@@ -129,7 +138,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
       args: [...args],
       allowPositionals: true,
       options: {
-        ...{ help: flag, stepped: flag, publish: flag, reproducers: flag },
+        help: flag,
+        stepped: flag,
+        publish: flag,
+        reproducers: flag,
         runs: { type: 'string', default: '6' },
         seconds: { type: 'string' },
         seed: { type: 'string', default: '1' },

@@ -16,8 +16,14 @@ import { checkedReads } from './Search.ts'
 import { forgetsVote, toy } from './ToyLibrary.ts'
 
 const clean: LibraryResults = {
-  ...{ seconds: 1, runs: 10, events: 900, inconclusive: 0, reads: 0 },
-  ...{ actions: {}, failures: {}, gallery: {} },
+  seconds: 1,
+  runs: 10,
+  events: 900,
+  inconclusive: 0,
+  reads: 0,
+  actions: {},
+  failures: {},
+  gallery: {},
 }
 
 const lastRowOf = (part: string, library: Library, results = clean): string =>

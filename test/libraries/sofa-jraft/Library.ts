@@ -29,8 +29,13 @@ const build = async (): Promise<ThreadedHarness> => {
     record: (directory, seed) =>
       withTemporaryDirectory((snapshots) =>
         runOrThrow('env', [
-          ...[`RAFT_TRACE=${directory}`, 'java', ...flags],
-          ...['harness.Main', String(seed), String(LINES), snapshots],
+          `RAFT_TRACE=${directory}`,
+          'java',
+          ...flags,
+          'harness.Main',
+          String(seed),
+          String(LINES),
+          snapshots,
         ]),
       ),
   }

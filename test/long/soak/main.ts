@@ -40,7 +40,10 @@ const checkSeed = async (
   const history = join(directory, 'run.history.ndjson')
   const files = ['--out', trace, '--history', history]
   const simulated = await run(process.execPath, [
-    ...[PROGRAM, 'simulate', ...simulateArguments(seed, steps), ...files],
+    PROGRAM,
+    'simulate',
+    ...simulateArguments(seed, steps),
+    ...files,
   ])
   if (simulated.status !== 0) return `simulate: ${simulated.output}`
   const checked = await run(process.execPath, [PROGRAM, 'check', '--strict', trace])

@@ -67,8 +67,13 @@ const serializeAction = (
 ): CounterexampleStep => {
   const action = label.name as BoundName
   const read = {
-    ...{ i: atoms.server.gamma, j: atoms.server.gamma, newVoters: atoms.servers.gamma },
-    ...{ v: atoms.command.gamma, c: Number, n: Number, N: Number },
+    i: atoms.server.gamma,
+    j: atoms.server.gamma,
+    newVoters: atoms.servers.gamma,
+    v: atoms.command.gamma,
+    c: Number,
+    n: Number,
+    N: Number,
     m: (value: Value) => cluster.inFlight.map(alphaMessage).indexOf(value),
   }
   const given = parametersOf(action).map(
@@ -116,7 +121,11 @@ export const serializeCounterexample = async (
   const { constants } = projection.atoms
   const { servers, initialVoters, maxSessions } = constants
   const heading: CounterexampleHeader = {
-    ...{ bug: mutant.describe, breaks: breaks.property, servers, initialVoters, maxSessions },
+    bug: mutant.describe,
+    breaks: breaks.property,
+    servers,
+    initialVoters,
+    maxSessions,
     options: OPTIONS.filter((name) => constants.options[name]),
   }
   let cluster = newCluster(constants)

@@ -103,8 +103,11 @@ const showInitial = (name: string, value: string): string => {
 
 /** Message fields that are omitted when they have these default values. */
 const DEFAULT_FIELDS: Readonly<Record<string, string>> = {
-  ...{ leadershipTransfer: 'FALSE', readRound: '0', conflictTerm: '0', conflictIndex: '0' },
-  ...{ entries: '<<>>' },
+  leadershipTransfer: 'FALSE',
+  readRound: '0',
+  conflictTerm: '0',
+  conflictIndex: '0',
+  entries: '<<>>',
 }
 
 const showStep = ({ action, args = [] }: CounterexampleState): readonly string[] => {

@@ -18,14 +18,21 @@ const server: ServerSummary = {
   currentTerm: 1,
   role: 'Follower',
   commitIndex: 0,
-  ...{ votes: 0, lastEntries: [], entriesBefore: 0, unsure: [], sureUpTo: 0 },
+  votes: 0,
+  lastEntries: [],
+  entriesBefore: 0,
+  unsure: [],
+  sureUpTo: 0,
 }
 const grown: ServerSummary = {
   variables: { ...server.variables, log: '<<... 10 entries, e>>', commitIndex: '11' },
   currentTerm: 1,
   role: 'Follower',
   commitIndex: 11,
-  ...{ votes: 0, entriesBefore: 8, unsure: [], sureUpTo: 12 },
+  votes: 0,
+  entriesBefore: 8,
+  unsure: [],
+  sureUpTo: 12,
   lastEntries: [1, 1, 2, 2].map((term) => ({ term, value: 'x' })),
 }
 

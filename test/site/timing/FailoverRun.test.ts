@@ -4,7 +4,8 @@ import { simulateFailover } from '../../../docs/site/timing/FailoverRun.ts'
 const simulate = (least: number, most: number) =>
   simulateFailover({
     electionTimeout: { least, most },
-    ...{ delay: { least: 3, most: 3 }, disk: { least: 6, most: 6 } },
+    delay: { least: 3, most: 3 },
+    disk: { least: 6, most: 6 },
   })
 
 test('commits stop when the leader crashes and resume after the next election', (t) => {

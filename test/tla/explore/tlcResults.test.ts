@@ -49,7 +49,11 @@ const summary = ({ outcome, states }: Exploration, { spec, ...given }: Expected)
     verdict: verdictOf(ending),
     ...(violation !== undefined && { violated: violation.kind }),
     ...(violation !== undefined && 'name' in violation && { name: violation.name }),
-    ...{ generated, distinct, queued, depth, trace: states.length },
+    generated,
+    distinct,
+    queued,
+    depth,
+    trace: states.length,
   }
   const reported = Object.keys({ spec, ...given, ...(violation && { violated: '' }) })
   return Object.fromEntries(Object.entries(all).filter(([key]) => reported.includes(key))) as never

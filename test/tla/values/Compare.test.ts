@@ -17,7 +17,11 @@ const leaves = [
   string('a'),
   modelValue('S_a'),
   modelValue('a'),
-  ...[-1, 0, 1, 2, 3],
+  -1,
+  0,
+  1,
+  2,
+  3,
   false,
   true,
 ]

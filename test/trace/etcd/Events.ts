@@ -4,7 +4,15 @@ import { type EtcdTrace, traceOfEtcd } from '../../../src/trace/etcd/Translator.
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 export const message = (type: string, from: string, to: string, more: Partial<EtcdMessage>) => ({
-  ...{ type, from, to, term: 1, entries: 0, logTerm: 0, index: 0, commit: 0, reject: false },
+  type,
+  from,
+  to,
+  term: 1,
+  entries: 0,
+  logTerm: 0,
+  index: 0,
+  commit: 0,
+  reject: false,
   ...more,
 })
 
@@ -13,7 +21,11 @@ export const message = (type: string, from: string, to: string, more: Partial<Et
  * configuration of three voters.
  */
 export const event = (name: string, more: Partial<EtcdEvent> = {}): EtcdEvent => ({
-  ...{ name, nid: '2', state: { term: 1, vote: '0', commit: 1 }, role: 'StateFollower', log: 1 },
+  name,
+  nid: '2',
+  state: { term: 1, vote: '0', commit: 1 },
+  role: 'StateFollower',
+  log: 1,
   conf: [['1', '2', '3'], []],
   ...more,
 })

@@ -27,7 +27,11 @@ const proposes = (...changes: readonly (readonly [action: string, nid: string])[
 ]
 
 const settled = {
-  ...{ currentTerm: 1, votedFor: null, role: 'Follower', commitIndex: 1, logLength: 1 },
+  currentTerm: 1,
+  votedFor: null,
+  role: 'Follower',
+  commitIndex: 1,
+  logLength: 1,
   configuration: { voters: ['1', '2', '3'], newVoters: [] },
 } as const
 
@@ -48,8 +52,12 @@ test('an etcd request and its response become one line, with the state of the ne
         message: { type: 'AppendEntriesRequest', ...append, entries: [{}, {}], leaderCommit: 1 },
         sent: [
           {
-            ...{ type: 'AppendEntriesResponse', source: '2', dest: '1', term: 1 },
-            ...{ success: true, matchIndex: 3 },
+            type: 'AppendEntriesResponse',
+            source: '2',
+            dest: '1',
+            term: 1,
+            success: true,
+            matchIndex: 3,
           },
         ],
         state: { ...settled, logLength: 3 },
@@ -324,7 +332,8 @@ test('a state change without an etcd event produces a line with no action', (t) 
   const voted = { ...leader, state: { ...leader.state, vote: '3' } }
   const lines = linesOf(appended, event('Ready', leader), event('Ready', voted))
   t.deepEqual(lines.at(-1), {
-    ...{ server: '2', sent: [] },
+    server: '2',
+    sent: [],
     state: { ...settled, role: 'Leader', votedFor: '3' },
   })
 })

@@ -35,14 +35,21 @@ const drawing = ({ lanes, arrows, stubs }: ChartLayout, steps: readonly ChartSte
     arrowhead(),
     ...arrows.map(({ fromLane, toLane, sentAt, receivedAt }) =>
       h('line', {
-        ...{ class: 'arrow', 'marker-end': 'url(#arrowhead)' },
-        ...{ x1: x(fromLane), y1: y(sentAt), x2: x(toLane), y2: y(receivedAt) },
+        class: 'arrow',
+        'marker-end': 'url(#arrowhead)',
+        x1: x(fromLane),
+        y1: y(sentAt),
+        x2: x(toLane),
+        y2: y(receivedAt),
       }),
     ),
     ...stubs.map(({ fromLane, sentAt, direction }) =>
       h('line', {
         class: 'arrow undelivered',
-        ...{ x1: x(fromLane), y1: y(sentAt), x2: x(fromLane + direction / 2), y2: y(sentAt + 0.5) },
+        x1: x(fromLane),
+        y1: y(sentAt),
+        x2: x(fromLane + direction / 2),
+        y2: y(sentAt + 0.5),
       }),
     ),
     ...steps.flatMap(row),

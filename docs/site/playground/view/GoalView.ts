@@ -114,7 +114,9 @@ export const goalView = async (name: string) => {
         statusLine(outcome.value, player),
         timeBar(player, false, controls.setPlayer),
         renderFrame({
-          ...{ frame: frameOf(player), selected, select: controls.select },
+          frame: frameOf(player),
+          selected,
+          select: controls.select,
           popover: selected === null ? null : menu(controls, selected),
         }),
         majorities(player),

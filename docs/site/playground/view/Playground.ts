@@ -50,7 +50,8 @@ const cluster = (model: PlaygroundModel): VNode => {
   const { tour, player, selected } = model.state.value
   return renderFrame({
     frame: { ...frameOf(player), ...(tour && { variables: [] }) },
-    ...{ selected, select: model.select },
+    selected,
+    select: model.select,
     overlay: (id) => tourButtonAt(model, id),
     popover: selected === null ? null : menu(model, selected),
   })

@@ -69,7 +69,10 @@ export const useControls = (
     setPlayer(next.right)
   }
   return {
-    ...{ current, setPlayer, select, showError },
+    current,
+    setPlayer,
+    select,
+    showError,
     execute: executeFrom((player) => player),
     executeAndRun: executeFrom(runFreely),
   }
