@@ -10,7 +10,7 @@ import {
   showPartsOfRun,
   type TracePreview,
 } from './PerServerRun.ts'
-import { forScanning, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
+import { forPreview, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
 
 /** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
 export interface GroupingOptions {
@@ -28,6 +28,7 @@ type Grouped = E.Either<InputProblem, readonly NamedRun[]>
 
 /** The number of lines that are read to find out which servers write to a file. */
 const PREVIEW_LINES = 1000
+const SHORT_PREVIEW_LINES = 16
 
 /** A file's preview, or the problem with its header. */
 interface Previewed {
@@ -37,7 +38,7 @@ interface Previewed {
 
 const previewSource = async (source: TraceSource, maxLines: number): Promise<Previewed> => {
   const { file } = source
-  const trace = await openSource(forScanning(source))
+  const trace = await openSource(forPreview(source))
   if (E.isLeft(trace)) return { file, preview: trace }
   const { header, batches, close } = trace.right
   const lines: TraceLine[] = []
@@ -165,6 +166,19 @@ const detectRuns = (files: readonly Previewed[]): Grouped => {
   )
 }
 
+const previewAll = async (sources: readonly TraceSource[], maxLines: number) => {
+  const files: Previewed[] = []
+  for (const source of sources) files.push(await previewSource(source, maxLines))
+  return files
+}
+
+/** Returns true if there are several runs, and each has exactly one file for each of its servers. */
+const isPerServerSuite = (runs: readonly NamedRun[]): boolean =>
+  runs.length > 1 &&
+  runs.every(
+    ({ run }) => E.isRight(run) && run.right.files.length === run.right.header.servers.length,
+  )
+
 /**
  * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
  * inconsistent with each other, or one of the run's files is missing or unreadable.
@@ -174,9 +188,11 @@ export const groupIntoRuns = async (
   { oneRun, separateRuns }: GroupingOptions,
 ): Promise<Grouped> => {
   const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
-  const files: Previewed[] = []
-  for (const source of sources)
-    files.push(await previewSource(source, isSeparate ? 0 : PREVIEW_LINES))
-  if (isSeparate) return E.right(asSeparateRuns(files))
-  return oneRun ? asOneRun(files) : detectRuns(files)
+  if (isSeparate) return E.right(asSeparateRuns(await previewAll(sources, 0)))
+  if (oneRun) return asOneRun(await previewAll(sources, PREVIEW_LINES))
+  // Full previews would decode most of a large suite on one thread before any check starts.
+  const likely = detectRuns(await previewAll(sources, SHORT_PREVIEW_LINES))
+  return E.isRight(likely) && isPerServerSuite(likely.right)
+    ? likely
+    : detectRuns(await previewAll(sources, PREVIEW_LINES))
 }

@@ -25,9 +25,9 @@ export interface TraceSource {
 
 const CHUNK_BYTES = 1 << 16
 
-async function* inChunks(bytes: Uint8Array): AsyncIterable<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
-    yield await Promise.resolve(bytes.subarray(at, at + CHUNK_BYTES))
+async function* inChunks(bytes: Uint8Array, size = CHUNK_BYTES): AsyncIterable<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += size)
+    yield await Promise.resolve(bytes.subarray(at, at + size))
 }
 
 /** Returns a source for a trace that is in memory. */
@@ -109,6 +109,18 @@ export const decodeIfShort = async (source: TraceSource): Promise<TraceSource> =
 /** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
 export const forScanning = (source: TraceSource): TraceSource =>
   source.peek === undefined ? source : { file: source.file, open: source.peek }
+
+const PREVIEW_CHUNK_BYTES = 1 << 12
+
+async function* inSmallChunks(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  for await (const chunk of chunks) yield* inChunks(chunk, PREVIEW_CHUNK_BYTES)
+}
+
+/** Like `forScanning`, for a caller that may need only a few lines. A chunk is decoded as a whole. */
+export const forPreview = (source: TraceSource): TraceSource => ({
+  file: source.file,
+  open: async () => E.map(inSmallChunks)(await forScanning(source).open()),
+})
 
 /** Yields the lines of a source up to its first error. The check itself reports that error. */
 export async function* scanLines(source: TraceSource) {
