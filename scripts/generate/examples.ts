@@ -2,12 +2,12 @@
 import type { Message } from '../../src/raft/Message.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { ServerId } from '../../src/raft/Server.ts'
-import { mutants } from '../../test/mutants/mutants.ts'
+import { mutants } from '../mutants/mutants.ts'
 import { newToyCluster, type ToyCluster } from './ToyCluster.ts'
 
 const bugOf = (name: string): Rules => {
   const mutant = mutants.find((one) => one.name === name)
-  if (mutant === undefined) throw new Error(`test/mutants has no mutant named ${name}`)
+  if (mutant === undefined) throw new Error(`scripts/mutants has no mutant named ${name}`)
   return mutant.replaces
 }
 

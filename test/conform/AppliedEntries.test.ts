@@ -5,7 +5,7 @@ import { type Effect, resetElectionTimer } from '../../src/raft/Effect.ts'
 import { entryAt, type Entry, fromEntries } from '../../src/raft/Log.ts'
 import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import type { ClientResponse } from '../../src/raft/StateMachine.ts'
-import { applicationMutants } from '../mutants/Application.ts'
+import { applicationMutants } from '../../scripts/mutants/Application.ts'
 import { makeModels, killByConform } from '../mutants/Kill.ts'
 
 const log = fromEntries([

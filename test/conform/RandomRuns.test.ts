@@ -3,7 +3,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { conform, type ConformResult } from '../../src/conform/conform.ts'
 import { directSpecRunner } from '../../src/conform/directSpecRunner.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
-import { quorumMutants } from '../mutants/Quorum.ts'
+import { quorumMutants } from '../../scripts/mutants/Quorum.ts'
 import { configText, loadModel } from '../spec/loadModel.ts'
 
 const random = { runs: 2, steps: 400 }

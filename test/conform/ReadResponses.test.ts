@@ -3,7 +3,7 @@ import { checkReadResponses } from '../../src/conform/ReadResponses.ts'
 import { answerRead, resetElectionTimer } from '../../src/raft/Effect.ts'
 import { baseModels } from '../spec/loadModel.ts'
 import { makeModels, killByConform } from '../mutants/Kill.ts'
-import { readResponseMutants } from '../mutants/ReadIndex.ts'
+import { readResponseMutants } from '../../scripts/mutants/ReadIndex.ts'
 import { aFollower, aLeader, fromPlain, leaderRole } from '../raft/Fixtures.ts'
 
 const peers = { nextIndex: { s2: 1, s3: 1 }, matchIndex: { s2: 0, s3: 0 } }

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
-import { mutants } from '../mutants/mutants.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
 import { replayOf, runOn } from './Runs.ts'
 

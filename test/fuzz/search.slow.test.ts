@@ -5,7 +5,7 @@ import { failureName } from '../../src/fuzz/Failure.ts'
 import { searchPlans } from '../../src/fuzz/search/Plans.ts'
 import type { OptionName } from '../../src/raft/Server.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
-import { mutants } from '../mutants/mutants.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
 import { replayOf, runOn } from './Runs.ts'
 

@@ -2,7 +2,7 @@ import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
 import { baseModels, moduleText } from '../spec/loadModel.ts'
 import { editOf, makeModels, killByConform, killByExplore } from './Kill.ts'
-import { noRequirements } from './Mutant.ts'
+import { noRequirements } from '../../scripts/mutants/Mutant.ts'
 import { specMutants } from './Spec.ts'
 
 /** A small model without options. */

@@ -26,7 +26,7 @@ import {
   loadSafetyModel,
   randomModels,
 } from '../spec/loadModel.ts'
-import { noRequirements, type RequiredOptions } from './Mutant.ts'
+import { noRequirements, type RequiredOptions } from '../../scripts/mutants/Mutant.ts'
 import type { SpecMutant } from './SpecMutant.ts'
 
 interface ModelUnderTest {

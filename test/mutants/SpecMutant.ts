@@ -1,5 +1,5 @@
 import type { Options } from '../../src/raft/Server.ts'
-import type { PaperSection } from './Mutant.ts'
+import type { PaperSection } from '../../scripts/mutants/Mutant.ts'
 
 /**
  * The specification with one passage changed. `conform` must detect the change, because the core

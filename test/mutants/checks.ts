@@ -17,8 +17,8 @@ import {
   killByExplore,
   killByLiveness,
 } from './Kill.ts'
-import { noRequirements } from './Mutant.ts'
-import { mutants } from './mutants.ts'
+import { noRequirements } from '../../scripts/mutants/Mutant.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 import { specMutants } from './Spec.ts'
 
 export interface Check {

@@ -1,8 +1,8 @@
 import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
 import { SEEDS, killByCheck } from './killByCheck.ts'
-import { noRequirements } from './Mutant.ts'
-import { mutants } from './mutants.ts'
+import { noRequirements } from '../../scripts/mutants/Mutant.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 
 test('every simulated trace of the correct rules conforms', async (t) => {
   t.deepEqual(await killByCheck(noRequirements, {}), {

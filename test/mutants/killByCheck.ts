@@ -16,7 +16,7 @@ import { completeHeaderOf, simulate } from '../../src/sim/Simulation.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/Write.ts'
 import type { MutantResult } from './Kill.ts'
-import type { RequiredOptions } from './Mutant.ts'
+import type { RequiredOptions } from '../../scripts/mutants/Mutant.ts'
 
 /** The number of traces to simulate per mutant. Each has at most LINES lines. */
 export const SEEDS = 20

@@ -14,8 +14,8 @@ import { sentIn } from '../../src/trace/Observe.ts'
 import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
 import { stressRun } from '../sim/stressRun.ts'
-import type { Mutant } from './Mutant.ts'
-import { mutants } from './mutants.ts'
+import type { Mutant } from '../../scripts/mutants/Mutant.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 
 /** The sets of voters to try in ChangeConfiguration. */
 const voterSets = [['s1'], ['s2'], ['s2', 's3'], ['s1', 's2', 's3']]

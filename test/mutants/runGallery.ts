@@ -5,7 +5,7 @@
  */
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { coreSubject, findingsOf } from '../fuzz/gallery/coreSubject.ts'
-import { faultyCores } from './faultyCores.ts'
+import { faultyCores } from '../../scripts/mutants/faultyCores.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 
 /**

@@ -7,9 +7,9 @@ import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
 import type { ClientOperation } from '../../src/sim/History.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
-import { mutants } from '../mutants/mutants.ts'
+import { mutants } from '../../scripts/mutants/mutants.ts'
 import { readHistory } from './HistoryFile.ts'
-import { buildPorcupine, type LinearizabilityVerdict } from './Porcupine.ts'
+import { buildPorcupine, type LinearizabilityVerdict } from '../../scripts/running/Porcupine.ts'
 import type { OracleComparison, Task } from './Task.ts'
 
 interface Case {

@@ -13,7 +13,7 @@ import { ChangeConfiguration } from '../../src/raft/JointConsensus.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
 import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { AddLearner } from '../../src/raft/Membership.ts'
-import { withOptions } from '../mutants/Patch.ts'
+import { withOptions } from '../../scripts/mutants/Patch.ts'
 import { configText, loadModel } from './loadModel.ts'
 import { modifierOptions, enabledOptions, witnesses } from './pairs.ts'
 

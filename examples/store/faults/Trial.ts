@@ -14,7 +14,7 @@ import { type ClientOperation, formatOperation } from '../../../src/sim/History.
 import { waitFor } from '../cluster/Client.ts'
 import { createStoreCluster, FIVE_SERVERS, reservePorts } from '../cluster/Cluster.ts'
 import { type LiveChecker, startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
-import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
+import type { LinearizabilityVerdict } from '../../../scripts/running/Porcupine.ts'
 import { TORN_WRITE } from './Disk.ts'
 import { fill, verifyFiller } from './Filler.ts'
 import { createNetwork } from './Links.ts'

@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { count } from '../../../src/report/Format.ts'
 import { BUGS } from './Bugs.ts'
 import { ORACLES, runTrial, type Trial } from './Trial.ts'
-import { buildPorcupine } from '../../../test/oracles/Porcupine.ts'
+import { buildPorcupine } from '../../../scripts/running/Porcupine.ts'
 import {
   exitOnSignals,
   printLine,

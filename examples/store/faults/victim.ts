@@ -34,7 +34,8 @@ if (bug === NO_SYNC)
   Object.assign(fs, {
     fdatasync: (_file: number, done: fs.NoParamCallback) => setImmediate(done, null),
   })
-const mutants = bug === undefined ? [] : (await import('../../../test/mutants/mutants.ts')).mutants
+const mutants =
+  bug === undefined ? [] : (await import('../../../scripts/mutants/mutants.ts')).mutants
 const rules = mutants.find(({ name }) => name === bug)?.replaces
 
 await serve(file, {

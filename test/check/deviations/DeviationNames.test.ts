@@ -4,7 +4,7 @@ import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
 import { deviationNamesOf, isDeviationName } from '../../../src/check/deviations/DeviationNames.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { configOf, linesOf } from '../../mutants/killByCheck.ts'
 import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 

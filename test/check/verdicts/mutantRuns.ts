@@ -8,8 +8,8 @@ import { completeHeaderOf } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../../src/trace/Write.ts'
 import { configOf, linesOf, stepsOf } from '../../mutants/killByCheck.ts'
-import type { Mutant } from '../../mutants/Mutant.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import type { Mutant } from '../../../scripts/mutants/Mutant.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 import type { PinnedRun } from './PinnedVerdicts.ts'
 
 const SEEDS = 3

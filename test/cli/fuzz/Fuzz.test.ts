@@ -9,7 +9,7 @@ import { HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts
 import { taken } from '../../../src/raft/Rule.ts'
 import type { StepResponse } from '../../../src/trace/Adapter.ts'
 import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
-import { faultyCores } from '../../mutants/faultyCores.ts'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import {
   basic,
   firstIn,

@@ -2,8 +2,8 @@
 import test from 'ava'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import { catalog } from '../../docs/BugCatalog.ts'
-import { faultyCores } from '../../mutants/faultyCores.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { specMutants } from '../../mutants/Spec.ts'
 
 /** Maps the number of each catalog bug that has no core mutant to the reason why it has none. */
@@ -83,7 +83,7 @@ test('every gallery run has a core mutant with the same catalog number, with lis
     if (mutant === undefined) withoutMutant.push(name)
     else t.is(mutant.catalogNumber, gallery.find((run) => run.name === bug)?.catalogNumber, name)
   }
-  // The faulty cores for these runs are defined in test/mutants/faultyCores.ts.
+  // The faulty cores for these runs are defined in scripts/mutants/faultyCores.ts.
   t.deepEqual(withoutMutant, [
     'TermTakenInTheMiddleOfAStep',
     'VoteByAnOldEndOfTheLog',

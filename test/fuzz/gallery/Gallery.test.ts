@@ -3,7 +3,7 @@ import { type GalleryFinding, type GallerySubject } from '../../../src/fuzz/gall
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
-import { faultyCores } from '../../mutants/faultyCores.ts'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { coreSubject, findingsOf } from './coreSubject.ts'
 
 const REJOINS = 'AnswerFromBeforeTheRemovalCounts'

@@ -10,7 +10,7 @@ import { generateBehaviors } from '../../../scripts/canonical/Generate.ts'
 import { replay, replayCommitted, type ReplayResult } from '../../../scripts/canonical/Replay.ts'
 import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
 import { count, plural } from '../../../src/report/Format.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 
 const USAGE = `Usage: npm run verify -- canonical [COMMAND]
 

@@ -22,7 +22,7 @@ import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { coreAdapter, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import type { FuzzOutput } from '../../cli/fuzz/fuzzOn.ts'
 import { specIo } from '../../cli/specIo.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 
 interface Subject {
   readonly name: string

@@ -1,7 +1,7 @@
 /** `npm run verify -- recovery` simulates the host with the settings of the Node runtime. */
 import { parseArgs } from 'node:util'
 import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
-import { buildPorcupine } from '../../oracles/Porcupine.ts'
+import { buildPorcupine } from '../../../scripts/running/Porcupine.ts'
 import { runTrial } from './Trial.ts'
 
 const USAGE = `npm run verify -- recovery [--seeds N] [--first SEED]

@@ -1,6 +1,6 @@
 import test from 'ava'
-import { sessionMutants } from '../../mutants/ClientSessions.ts'
-import { readIndexMutants, readResponseMutants } from '../../mutants/ReadIndex.ts'
+import { sessionMutants } from '../../../scripts/mutants/ClientSessions.ts'
+import { readIndexMutants, readResponseMutants } from '../../../scripts/mutants/ReadIndex.ts'
 import { CORE_EXEMPTIONS, coreProofMutants, editedSource, HARMLESS_EDIT } from './Mutants.ts'
 
 test('every edit applies to the core', (t) => {

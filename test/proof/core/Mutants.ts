@@ -1,5 +1,5 @@
 /**
- * Bugs that clients can observe, as edits to the text of `src/raft`. The mutants in `test/mutants`
+ * Bugs that clients can observe, as edits to the text of `src/raft`. The mutants in `scripts/mutants`
  * wrap rules at run time, which the translator cannot read, so an edit with the name of one of
  * them introduces the same bug.
  */

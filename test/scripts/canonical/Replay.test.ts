@@ -10,7 +10,7 @@ import {
 import { DIFFERENCES } from '../../../scripts/canonical/Differences.ts'
 import { replay } from '../../../scripts/canonical/Replay.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
-import { mutants } from '../../mutants/mutants.ts'
+import { mutants } from '../../../scripts/mutants/mutants.ts'
 
 const behaviors = readCommitted()
 

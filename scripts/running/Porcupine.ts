@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type ClientOperation, formatOperation } from '../../src/sim/History.ts'
-import { run } from '../../scripts/running/Process.ts'
+import { run } from './Process.ts'
 
 export type LinearizabilityVerdict = 'linearizable' | 'not linearizable' | 'inconclusive'
 
@@ -40,7 +40,7 @@ export const buildPorcupine = async (): Promise<
 > => {
   if (!(await hasGo())) throw new Error('Go is required to build Porcupine; install Go 1.22')
   mkdirSync('.judge', { recursive: true })
-  const directory = join('test', 'oracles', 'linearizability')
+  const directory = join('scripts', 'running', 'linearizability')
   const built = await run('go', ['-C', directory, 'build', '-o', PROGRAM, '.'])
   if (built.status !== 0) throw new Error(`go build failed in ${directory}:\n${built.output}`)
   return async (history) => {
