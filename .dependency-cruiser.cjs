@@ -155,9 +155,9 @@ module.exports = {
     {
       name: 'resolvable',
       comment:
-        'Every import must resolve, except in test/libraries, which installs its packages on demand.',
+        'Every import must resolve, except in private/libraries, which installs its packages on demand.',
       severity: 'error',
-      from: { pathNot: '^test/libraries/' },
+      from: { pathNot: '^private/libraries/' },
       to: { couldNotResolve: true },
     },
   ],

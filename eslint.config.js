@@ -105,7 +105,7 @@ const everywhere = {
 
 /** A long test reads best as one sequence of steps, so tests have no function size limits. */
 const tests = {
-  files: ['test/**/*.ts'],
+  files: ['{test,private}/**/*.ts'],
   rules: { 'max-lines-per-function': 'off', complexity: 'off' },
 }
 

@@ -23,7 +23,7 @@ export const root = fileURLToPath(new URL('..', import.meta.url))
 
 const [MIN_MAJOR, MIN_MINOR] = [20, 19]
 
-const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples']
+const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples', 'private']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { headerSchema, lineSchema } from './generate/Schema.ts'
-import { writeResultsPages } from '../test/libraries/runner/Pages.ts'
+import { writeResultsPages } from '../private/libraries/runner/Pages.ts'
 import { examples } from './generate/examples.ts'
 import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'

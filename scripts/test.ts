@@ -20,13 +20,13 @@ const AVA = 'node_modules/ava/entrypoints/cli.mjs'
 /** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
   quick: writeBatches,
-  slow: () => ['build/test/**/*.slow.test.js'],
+  slow: () => ['build/{test,private}/**/*.slow.test.js'],
   browser: () => ['--config', 'test/browser/ava.config.mjs'],
 }
 
-/** Converts a test file or directory under `test/` to a pattern for its compiled files. */
+/** Converts a test file or directory to a pattern for its compiled files. */
 const compiled = (name: string): string => {
-  const path = name.replace(/^(\.\/)?test\b/, 'build/test').replace(/\.ts$/, '.js')
+  const path = name.replace(/^(\.\/)?(test|private)\b/, 'build/$2').replace(/\.ts$/, '.js')
   return path.endsWith('.js') ? path : join(path, '**')
 }
 

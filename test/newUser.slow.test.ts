@@ -19,7 +19,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { commandsBelow, runBlockCommands } from '../scripts/pages/Page.ts'
-import { PUBLIC_AS_UNDISCLOSED, undisclosedDetailsIn } from './libraries/runner/Disclosure.ts'
+import { PUBLIC_AS_UNDISCLOSED, undisclosedDetailsIn } from '../private/libraries/runner/Disclosure.ts'
 import { TEST_TIMEOUT_MS } from './Timeout.ts'
 
 const quickStart = readFileSync('docs/check/quick-start.md', 'utf8')

@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-go@v5
         if: contains(fromJSON('["slow", "libraries", "oracles", "faults"]'), matrix.stage)
         with:
-          go-version-file: test/libraries/etcd/go.mod
+          go-version-file: private/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       # The proof stage installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v2

@@ -39,7 +39,7 @@ jobs:
           java-version: 17
       - uses: actions/setup-go@v5
         with:
-          go-version-file: test/libraries/etcd/go.mod
+          go-version-file: private/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       # A library's results can describe a bug that its maintainers have not heard of, and anyone can
       # read the logs of a public repository. To see the results, run the command locally.

@@ -3,7 +3,7 @@ import test from 'ava'
 import {
   PUBLIC_AS_UNDISCLOSED,
   undisclosedDetailsIn,
-} from '../../build/test/libraries/runner/Disclosure.js'
+} from '../../build/private/libraries/runner/Disclosure.js'
 import { BUILT } from './site.mjs'
 
 test('the site has no details of an undisclosed bug', (t) => {

@@ -12,7 +12,7 @@ const DIRECTORIES = [
   'scripts',
   'test/mutants',
   'test/oracles',
-  'test/libraries/runner',
+  'private/libraries/runner',
   'test/long',
   'examples',
   'integrations/recorders',

@@ -6,7 +6,7 @@ import { parseIntegerOption, printLine, reportError } from '../../../scripts/run
 import { defaultTuning } from '../../../src/host/Host.ts'
 import { count } from '../../../src/report/Format.ts'
 import { type Column, showTable } from '../../../src/report/Table.ts'
-import { report } from '../../libraries/runner/Tools.ts'
+import { report } from '../../../private/libraries/runner/Tools.ts'
 import type { Contestant } from './Contestant.ts'
 import { etcdContestant } from './etcdContestant.ts'
 import { hostContestant } from './hostContestant.ts'

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { undisclosedDetailsIn } from '../../libraries/runner/Disclosure.ts'
-import { LIBRARIES } from '../../libraries/runner/Libraries.ts'
-import { forgetsVote, toy } from '../../libraries/runner/ToyLibrary.ts'
+import { undisclosedDetailsIn } from '../../../private/libraries/runner/Disclosure.ts'
+import { LIBRARIES } from '../../../private/libraries/runner/Libraries.ts'
+import { forgetsVote, toy } from '../../../private/libraries/runner/ToyLibrary.ts'
 import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
 
 /**

@@ -1,0 +1,185 @@
+/**
+ * Searches for bugs in a library. Unlike `fuzz`, the search continues after a run that shows a known
+ * bug. It saves the first runs of each kind of failure in `build/libraries/traces`.
+ */
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { executeRun } from '../../../src/fuzz/AdapterRun.ts'
+import { type AdapterFailure, createClient } from '../../../src/fuzz/Client.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import { probe, searchPlans } from '../../../src/fuzz/search/Plans.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
+import type { RuleOutcome } from '../../../src/safety/Coverage.ts'
+import { MAX_LINE_LENGTH } from '../../../src/trace/Read.ts'
+import { headerText, lineText } from '../../../src/trace/Write.ts'
+import { falseDeclarations } from '../../../test/integrations/recorders/Declarations.ts'
+import { attributedFailure, attributedTraceFailure } from './Attribution.ts'
+import { checkFiles, tracesIn } from './CheckOutput.ts'
+import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
+import { checkRecordings, copyRecording } from './Recordings.ts'
+import { BUILD_ROOT, emptyDirectory, TIMEOUT_SECONDS } from './Tools.ts'
+
+type Counts = Record<string, number>
+
+export interface SearchTotals {
+  runs: number
+  events: number
+  /** The number of runs without a verdict. */
+  inconclusive: number
+  /** The number of served reads that were checked, against the specification or for freshness. */
+  reads: number
+  /** The number of steps per action of the specification. */
+  readonly actions: Counts
+  /** The number of runs per first failure. */
+  readonly failures: Counts
+}
+
+interface Search {
+  readonly library: Library
+  readonly seed: number
+  readonly continues: (runs: number) => boolean
+  readonly totals: SearchTotals
+  /** The faults of the harness or the recorder. */
+  readonly problems: string[]
+}
+
+interface RunSummary {
+  readonly events: number
+  readonly actions: Readonly<Counts>
+  readonly freshness: RuleOutcome | undefined
+  readonly failure: string | undefined
+  readonly isInconclusive: boolean
+}
+
+/** The number of runs to save for each kind of failure. */
+const SAVED_RUNS = 20
+
+/** The number of passing runs in which an adapter's recorder is checked as well. */
+const RECORDED_RUNS = 6
+
+/** Returns the directory that holds the traces of a library's last search. */
+export const traceDirectoryOf = ({ id }: Library): string => join(BUILD_ROOT, 'traces', id)
+
+/** Returns the names to accept. `check` must report a conditional one for a threaded library. */
+const acceptedDeviations = ({
+  accepted,
+  acceptedIf = {},
+  isThreaded,
+}: Library): readonly string[] =>
+  Object.keys(accepted).filter(
+    (name) => !(isThreaded && name in acceptedIf) && !gallery.some((test) => test.name === name),
+  )
+
+/**
+ * Returns the number of reads that a run served and that were checked. A trace can mark a read as
+ * served without a step of the specification, and only the safety monitor sees such a read.
+ */
+export const checkedReads = ({ actions, freshness }: Pick<RunSummary, 'actions' | 'freshness'>) =>
+  Math.max(
+    (actions['ServeRead'] ?? 0) + (actions['ServeLeaseRead'] ?? 0),
+    freshness === undefined ? 0 : freshness.held + freshness.violated,
+  )
+
+/** Adds a run to the totals. Returns the path under which to save it, if it is among the first of its kind. */
+const addRun = ({ library, totals }: Search, run: RunSummary): string | undefined => {
+  const { events, actions, failure, isInconclusive } = run
+  totals.runs++
+  totals.events += events
+  totals.reads += checkedReads(run)
+  for (const [name, n] of Object.entries(actions))
+    totals.actions[name] = (totals.actions[name] ?? 0) + n
+  if (failure === undefined && !isInconclusive) return undefined
+  const nth =
+    failure === undefined
+      ? ++totals.inconclusive
+      : (totals.failures[failure] = (totals.failures[failure] ?? 0) + 1)
+  return nth <= SAVED_RUNS
+    ? join(traceDirectoryOf(library), `${failure ?? 'inconclusive'}-${nth}`)
+    : undefined
+}
+
+const orThrow = E.getOrElseW(({ message, request, stderr }: AdapterFailure) => {
+  throw new Error(`the adapter failed: ${message}\nrequest: ${request}\n${stderr}`)
+})
+
+const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHarness) => {
+  const { library, seed, continues, totals } = search
+  const live = resolve(traceDirectoryOf(library), 'recorder')
+  const client = createClient(
+    () => spawnAdapter(`export RAFT_TRACE='${live}'; ${adapter}`, MAX_LINE_LENGTH),
+    { initTimeout: TIMEOUT_SECONDS, responseTimeout: TIMEOUT_SECONDS },
+  )
+  const specFor = createSpecCache(await raftSpecification())
+  const harness = { client, specFor, policy: { accept: acceptedDeviations(library) } }
+  const recordings: string[] = []
+  try {
+    const plans = searchPlans(seed, orThrow(await probe(client)), new Map())
+    while (continues(totals.runs)) {
+      const run = orThrow(await executeRun(harness, plans.next().value))
+      if ('refused' in run) continue
+      const { header, lines, results } = run
+      const failure = attributedFailure(library, run, specFor(header))
+      const path = addRun(search, {
+        events: lines.length,
+        actions: results?.conformance?.coverage.actions ?? {},
+        freshness: results?.safety.rules.ReadFreshness,
+        failure,
+        isInconclusive: !run.hasRecovered,
+      })
+      if (path !== undefined)
+        writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
+      const isRecorded = hasRecorder && !existsSync(join(live, 'torn'))
+      if (isRecorded && failure === undefined && recordings.length < RECORDED_RUNS) {
+        recordings.push(`${live}-${totals.runs}`)
+        copyRecording(live, `${live}-${totals.runs}`, lines)
+      }
+    }
+  } finally {
+    await client.close()
+  }
+  if (hasRecorder)
+    search.problems.push(...(await checkRecordings(library, recordings, harness.policy.accept)))
+}
+
+const searchThreaded = async (search: Search, { record }: ThreadedHarness) => {
+  const { library, seed, continues, totals, problems } = search
+  const directory = resolve(traceDirectoryOf(library), 'last')
+  while (continues(totals.runs)) {
+    await record(emptyDirectory(directory), seed + totals.runs)
+    const files = tracesIn(directory)
+    for (const output of await checkFiles(files, acceptedDeviations(library))) {
+      const { events, coverage, rules, verdict } = output
+      const failure = attributedTraceFailure(library, output)
+      const isInconclusive = verdict === 'inconclusive'
+      const path = addRun(search, {
+        events,
+        actions: coverage.actions,
+        freshness: rules.ReadFreshness,
+        failure,
+        isInconclusive,
+      })
+      if (path !== undefined) cpSync(directory, path, { recursive: true })
+      // A bug in the library can look like a missing line, so only passing runs are audited.
+      if (verdict === 'passed') problems.push(...(await falseDeclarations(files)))
+    }
+  }
+}
+
+/**
+ * Runs a library's harness for as long as `continues` returns true. Returns the totals, and a message
+ * for each fault of the harness. Throws if the harness cannot run.
+ */
+export const searchLibrary = async (
+  library: Library,
+  harness: SteppedHarness | ThreadedHarness,
+  settings: Pick<Search, 'seed' | 'continues'>,
+): Promise<Pick<Search, 'totals' | 'problems'>> => {
+  const totals = { runs: 0, events: 0, inconclusive: 0, reads: 0, actions: {}, failures: {} }
+  const search: Search = { library, ...settings, totals, problems: [] }
+  emptyDirectory(traceDirectoryOf(library))
+  await ('adapter' in harness ? searchStepped(search, harness) : searchThreaded(search, harness))
+  return search
+}

@@ -1,0 +1,147 @@
+/** Pins the result of every saved trace of a released library. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkedRunOf } from '../../test/check/TestTraces.ts'
+
+const DIRECTORY = 'private/traces'
+
+/**
+ * The violated safety rules of each trace, followed by its suspicious and unexplained deviations.
+ * A trace with neither passes: it is correct, or shows a liveness bug that
+ * only `fuzz` detects.
+ */
+const FINDINGS: Readonly<Record<string, readonly string[]>> = {
+  'dqlite-0.15.0-own-end-acknowledged': [
+    'AcknowledgedEntriesKept',
+    'AppendEntriesResponse.matchIndex-higher at 18',
+  ],
+  'dqlite-0.15.0-transfer-flag-kept': ['campaigned-without-cause at 21', 'message-unusual at 11'],
+  'etcd-3.5.0': ['next-index-out-of-range at 90'],
+  'etcd-3.7.0-delayed-pre-vote': [],
+  'etcd-3.7.0-trace-log': [],
+  'gaggle-2.1.4-conflict': ['LogMatching', 'HandleAppendEntriesRequest.log-different at 30'],
+  'gaggle-2.1.4-heartbeat': [
+    'StateMachineSafety',
+    'AcknowledgedEntriesHeld',
+    'AppendEntriesResponse.matchIndex-higher at 35',
+    'HandleAppendEntriesRequest.commitIndex-higher at 35',
+    'acknowledged-beyond-request at 29',
+  ],
+  'gaggle-2.1.4-quorum-too-large': [],
+  'hashicorp-1.8.0-deposed-leader': ['AppendEntries.disabled-by-role at 169'],
+  'hashicorp-1.8.0-fast-path': [
+    'ElectionSafety',
+    'LogMatching',
+    'BecomeLeader.disabled-by-role at 52',
+  ],
+  'hashicorp-1.8.0-faults': [],
+  'hashicorp-1.8.0-term-lowered': ['TermMonotonicity', 'UpdateTerm.disabled-by-currentTerm at 212'],
+  'hashicorp-term-forgotten': ['TermMonotonicity', 'Restart.currentTerm-lower at 134'],
+  'lab-vote-forgotten': ['VoteRetention', 'HandleAppendEntriesRequest.votedFor-cleared at 7'],
+  'microraft-0.9-own-vote': [
+    'ElectionSafety',
+    'AppendEntriesRequest.sent-unexpectedly at 43',
+    'HandleRequestVoteResponse.role-Leader at 43',
+  ],
+  'openraft-0.9.26-early-purge': ['Restart.snapshot-higher at 238'],
+  'openraft-0.9.26-read': [],
+  'openraft-0.9.26-snapshot': [],
+  'microraft-0.9-snapshot-crash': ['LogMatching', 'Restart.log-longer at 32'],
+  'microraft-0.9-split-brain': [
+    'LeaderCompleteness',
+    'CommitQuorum',
+    'AppendEntriesRequest.leaderCommit-higher at 12',
+    'HandleAppendEntriesResponse.commitIndex-higher at 12',
+  ],
+  'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
+  'pysyncobj-0.3.11-167': ['next-index-out-of-range at 35'],
+  'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
+  'pysyncobj-0.3.12-restart': ['TermMonotonicity', 'Restart.currentTerm-lower at 4'],
+  'pysyncobj-0.3.17-change-reapplied': ['ApplyEntry.configuration-different at 37'],
+  'pysyncobj-0.3.17-concurrent-changes': [
+    'OneChangeAtATime',
+    'RemoveServer.disabled-by-commitIndex at 14',
+  ],
+  'pysyncobj-0.3.17-snapshot-membership': [
+    'HandleAppendEntriesRequest.configuration-different at 52',
+  ],
+  'pysyncobj-0.3.17-crash': ['AcknowledgedEntriesKept', 'Restart.log-shorter at 32'],
+  'pysyncobj-0.3.17-lost': [
+    'LeaderCompleteness',
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.log-shorter at 106',
+  ],
+  'pysyncobj-0.3.17-chunk-commits': [
+    'StateMachineSafety',
+    'HandleAppendEntriesRequest.commitIndex-higher at 56',
+  ],
+  'pysyncobj-0.3.17-stale-response': ['HandleAppendEntriesResponse.matchIndex-higher at 35'],
+  'pysyncobj-0.3.17-removed': [
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.commitIndex-lower at 61',
+    'HandleAppendEntriesRequest.log-shorter at 61',
+  ],
+  'pysyncobj-0.3.17-stale-snapshot': [
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.commitIndex-lower at 56',
+    'HandleAppendEntriesRequest.log-shorter at 56',
+  ],
+  'raft-io-1.0.0-change-too-early': [
+    'LeaderCompleteness',
+    'ChangeAfterOwnCommit',
+    'RemoveServer.disabled-by-commitIndex at 11',
+  ],
+  'raft-io-1.0.0-learner-dropped': [
+    'AppendEntriesRequest.sent-unexpectedly at 19',
+    'HandleRequestVoteResponse.log-longer at 19',
+  ],
+  'raft-rs-0.7.0': ['next-index-out-of-range at 152'],
+  'raftos-0.2.6-half-is-a-majority': [
+    'ElectionSafety',
+    'ElectionQuorum',
+    'AppendEntriesRequest.sent-unexpectedly at 4',
+    'HandleRequestVoteResponse.role-Leader at 4',
+  ],
+  'raftos-0.2.6-stale-response': [
+    'VoteRetention',
+    'HandleAppendEntriesResponse.matchIndex-higher at 20',
+    'Restart.votedFor-cleared at 8',
+  ],
+  'raftos-0.2.6-stale-vote': [
+    'ElectionQuorum',
+    'AppendEntriesRequest.sent-unexpectedly at 5',
+    'HandleRequestVoteResponse.role-Leader at 5',
+  ],
+  'raftos-0.2.6-stalls': [],
+  'raftos-0.2.6-vote-erased': [
+    'ElectionSafety',
+    'SingleVote',
+    'VoteRetention',
+    'Restart.votedFor-cleared at 6',
+  ],
+  'raftos-0.2.6-vote-kept': ['HandleRequestVoteRequest.votedFor-set at 10'],
+  'ratis-3.3.0-faults': [],
+  'ratis-3.3.0-transfer': [],
+  'sofa-jraft-1.4.1-faults': [],
+  'sofa-jraft-1.4.1-joint-read': ['ServeRead.disabled at 213'],
+}
+
+test('every saved trace of a library has a pinned result', (t) => {
+  t.deepEqual(
+    Object.keys(FINDINGS)
+      .map((name) => `${name}.ndjson`)
+      .toSorted(),
+    readdirSync(DIRECTORY).toSorted(),
+  )
+})
+
+for (const [name, findings] of Object.entries(FINDINGS))
+  test(`${name} has its pinned result`, async (t) => {
+    const checked = await checkedRunOf(readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8'))
+    const deviations = (checked.conformance?.deviations ?? [])
+      .filter(({ kind }) => kind !== 'benign')
+      .map(({ name, first }) => `${name} at ${first.line}`)
+    const rules = checked.safety.violations.map(({ rule }) => rule)
+    t.deepEqual([...rules, ...deviations.toSorted()], findings)
+    t.is(checked.verdict, findings.length === 0 ? 'passed' : 'failed')
+  })
