@@ -153,11 +153,17 @@ module.exports = {
       to: { circular: true, via: { pathNot: '^$1/', dependencyTypesNot: ['type-only'] } },
     },
     {
-      name: 'resolvable',
-      comment:
-        'Every import must resolve, except in private/libraries, which installs its packages on demand.',
+      name: 'no-import-of-private',
+      comment: 'The public tree must work without the private directory.',
       severity: 'error',
-      from: { pathNot: '^private/libraries/' },
+      from: { pathNot: '^private/' },
+      to: { path: '^(build/)?private/' },
+    },
+    {
+      name: 'resolvable',
+      comment: 'Every import must resolve.',
+      severity: 'error',
+      from: {},
       to: { couldNotResolve: true },
     },
   ],

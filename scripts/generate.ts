@@ -5,7 +5,6 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { headerSchema, lineSchema } from './generate/Schema.ts'
-import { writeResultsPages } from '../private/libraries/runner/Pages.ts'
 import { examples } from './generate/examples.ts'
 import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'
@@ -69,7 +68,7 @@ const regenerate = async (kind: GeneratedFiles): Promise<void> => {
   }
 }
 
-const KINDS = [...Object.keys(generated), 'results', 'pages']
+const KINDS = [...Object.keys(generated), 'pages']
 
 const isKind = (name: string): name is keyof typeof generated => Object.hasOwn(generated, name)
 
@@ -82,13 +81,11 @@ const isKind = (name: string): name is keyof typeof generated => Object.hasOwn(g
 export const main = async ([name, ...args]: readonly string[]): Promise<number> => {
   if (name === undefined) {
     for (const kind of Object.values(generated)) await regenerate(kind)
-    writeResultsPages()
     return updatePages([])
   }
   if (name === 'pages') return updatePages(args)
   if (name === 'vectors' && args.join(' ') === '--from-scratch')
     await regenerate({ ...generated.vectors, texts: () => vectorFiles([]) })
-  else if (name === 'results' && args.length === 0) writeResultsPages()
   else if (isKind(name) && args.length === 0) await regenerate(generated[name])
   else return reportError(`Usage: npm run generate [-- KIND]. The kinds are: ${KINDS.join(', ')}`)
   return 0

@@ -3,7 +3,7 @@
  * check if it fails.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { inspectLock, inspectText, showFinding } from './lint/Tree.ts'
 
@@ -69,6 +69,7 @@ const checks: readonly Check[] = [
       'test',
       'scripts',
       'examples/store',
+      ...(existsSync('private') ? ['private'] : []),
     ),
   },
   { name: 'unused code and dependencies (knip)', execute: tool('knip/bin/knip.js') },

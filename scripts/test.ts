@@ -20,7 +20,7 @@ const AVA = 'node_modules/ava/entrypoints/cli.mjs'
 /** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
   quick: writeBatches,
-  slow: () => ['build/{test,private}/**/*.slow.test.js'],
+  slow: () => ['build/test/**/*.slow.test.js'],
   browser: () => ['--config', 'test/browser/ava.config.mjs'],
 }
 

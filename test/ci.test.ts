@@ -1,19 +1,35 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { parse } from 'yaml'
 
-/** Runs `.ci/run` with `npm` replaced by a shell script. */
-const runCi = (t: ExecutionContext, npm: string, ...stages: readonly string[]) => {
+/** Runs a copy of `.ci/run` in an empty tree, with `npm` replaced by a shell script. */
+const runCi = (
+  t: ExecutionContext,
+  npm: string,
+  stages: readonly string[] = [],
+  { hasPrivate = true } = {},
+) => {
   const bin = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   t.teardown(() => {
     rmSync(bin, { recursive: true })
   })
   writeFileSync(join(bin, 'npm'), `#!/bin/sh\n${npm}\n`, { mode: 0o755 })
+  cpSync('.ci', join(bin, '.ci'), { recursive: true })
+  if (hasPrivate) mkdirSync(`${bin}/private`)
   const PATH = `${bin}${delimiter}${process.env['PATH'] ?? ''}`
   const { status, stdout, stderr } = spawnSync('bash', ['.ci/run', ...stages], {
+    cwd: bin,
     encoding: 'utf8',
     env: { ...process.env, PATH, TMPDIR: bin, CHROMIUM: 'unused' },
   })
@@ -29,12 +45,20 @@ test('.ci/run runs the same stages as the GitHub workflow', (t) => {
   const { status, stdout, last } = runCi(t, PASSES)
   const stages = [...stdout.matchAll(/^=== (\w+)$/gm)].map(([, name]) => name)
   t.deepEqual(stages.toSorted(), workflow.jobs.stage.strategy.matrix.stage.toSorted())
+  t.deepEqual([status, last], [0, '28 passed, 0 failed'])
+})
+
+test('without the private directory, its stages are reported as not run', (t) => {
+  const { status, stdout, last } = runCi(t, PASSES, [], { hasPrivate: false })
+  t.deepEqual(stdout.match(/^\w+(?= +not run)/gm), ['libraries', 'private'])
   t.deepEqual([status, last], [0, '22 passed, 0 failed'])
+  const alone = runCi(t, 'exit 1', ['private'], { hasPrivate: false })
+  t.like(alone, { status: 0, last: '0 passed, 0 failed' })
 })
 
 test('a failure in a background stage fails the run', (t) => {
   const { status, last } = runCi(t, `${PASSES}; test "$2" != lint`)
-  t.deepEqual([status, last], [1, '21 passed, 1 failed'])
+  t.deepEqual([status, last], [1, '27 passed, 1 failed'])
 })
 
 test('the output of a failed stage is repeated just before the summary', (t) => {
@@ -44,17 +68,17 @@ test('the output of a failed stage is repeated just before the summary', (t) => 
 })
 
 test('a test stage fails without its closing line or with a nonzero exit code', (t) => {
-  t.like(runCi(t, 'true', 'quick'), { status: 1, last: '0 passed, 1 failed' })
-  t.like(runCi(t, `${PASSES}; exit 1`, 'quick'), { status: 1, last: '5 passed, 1 failed' })
+  t.like(runCi(t, 'true', ['quick']), { status: 1, last: '0 passed, 1 failed' })
+  t.like(runCi(t, `${PASSES}; exit 1`, ['quick']), { status: 1, last: '5 passed, 1 failed' })
 })
 
 test('a stage whose result cannot be recorded fails', (t) => {
   const removesResults = `rm -r "$(dirname "$0")"/tmp.*; ${PASSES}`
-  t.like(runCi(t, removesResults, 'lint'), { status: 1, last: '0 passed, 1 failed' })
+  t.like(runCi(t, removesResults, ['lint']), { status: 1, last: '0 passed, 1 failed' })
 })
 
 test('an unknown stage is rejected before any stage runs', (t) => {
-  const { status, stdout, stderr } = runCi(t, PASSES, 'quick', 'qiuck')
+  const { status, stdout, stderr } = runCi(t, PASSES, ['quick', 'qiuck'])
   t.deepEqual([status, stdout], [2, ''])
   t.regex(stderr, /Unknown stage "qiuck"/)
 })

@@ -1,6 +1,6 @@
 /** Tests the workflows for releases and long checks, which no pull request runs. */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { parse } from 'yaml'
 
@@ -13,7 +13,6 @@ interface Job {
   readonly needs?: string
   readonly uses?: string
   readonly strategy?: { readonly matrix: { readonly command: readonly string[] } }
-  readonly steps: readonly { readonly run?: string; readonly uses?: string }[]
 }
 
 const read = (file: string) => parse(readFileSync(`.github/workflows/${file}`, 'utf8')) as Workflow
@@ -43,36 +42,12 @@ test('the long checks that depend on timing run only on demand', (t) => {
 for (const script of ['verify', 'demo'])
   test(`the workflows name only existing tasks of npm run ${script}`, (t) => {
     const usage = execFileSync(process.execPath, ['scripts/run.mjs', script], { encoding: 'utf8' })
-    const commands = [...scheduled, ...manual].join('\n')
+    const commands = [...scheduled, ...manual]
+      .filter((command) => existsSync('private') || !/-- librar(y|ies)/.test(command))
+      .join('\n')
     for (const [, task = ''] of commands.matchAll(new RegExp(`run ${script} -- (\\S+)`, 'g')))
       t.true(usage.includes(`\n  ${task} `), task)
   })
-
-for (const [name, { jobs }] of Object.entries({ nightly, 'on-demand': onDemand })) {
-  const steps = Object.values(jobs).flatMap((job) => job.steps)
-
-  test(`the ${name} workflow uploads nothing`, (t) => {
-    for (const action of steps.flatMap(({ uses }) => uses ?? []))
-      t.regex(action, /^actions\/(checkout|setup-\w+)@/)
-  })
-
-  test(`in a public repository, the ${name} workflow shows only a library's exit code`, (t) => {
-    const failingNpm = 'npm() { echo finding; echo details >&2; return 1; }'
-    const script = [failingNpm, ...steps.flatMap(({ run }) => run ?? [])].join('\n')
-    const runTask = (task: string, IS_PRIVATE: string) =>
-      spawnSync('bash', ['-ec', script], {
-        encoding: 'utf8',
-        env: { ...process.env, COMMAND: `npm run verify -- ${task}`, IS_PRIVATE },
-      })
-    const hidden = { status: 1, stdout: '', stderr: '' }
-    const shown = { status: 1, stdout: 'finding\n', stderr: 'details\n' }
-    t.like(runTask('libraries', 'false'), hidden)
-    t.like(runTask('libraries', ''), hidden)
-    t.like(runTask('recorders', 'false'), hidden)
-    t.like(runTask('libraries', 'true'), shown)
-    t.like(runTask('soak', 'false'), shown)
-  })
-}
 
 test('a release publishes nothing until all tests have passed', (t) => {
   const { jobs } = read('release.yml')

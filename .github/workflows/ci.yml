@@ -16,7 +16,19 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, slow, libraries, lint, conform, proof, oracles, mutants, faults, browser]
+        stage:
+          - quick
+          - slow
+          - recorders
+          - lint
+          - conform
+          - proof
+          - oracles
+          - mutants
+          - faults
+          - browser
+          - libraries
+          - private
         node: [20]
         include:
           - { stage: quick, node: 22 }
@@ -35,20 +47,14 @@ jobs:
           java-version: 17
       # Go builds Porcupine, the Go libraries and the Go integrations.
       - uses: actions/setup-go@v5
-        if: contains(fromJSON('["slow", "libraries", "oracles", "faults"]'), matrix.stage)
+        if: contains(fromJSON('["slow", "recorders", "libraries", "oracles", "faults"]'), matrix.stage)
         with:
-          go-version-file: private/libraries/etcd/go.mod
+          go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       # The proof stage installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'proof'
-      # As in the nightly workflow, a public log must not show the results for a library.
-      - run: |
-          if [[ $STAGE == libraries && $IS_PRIVATE != true ]]; then exec &>/dev/null; fi
-          .ci/run "$STAGE"
-        env:
-          STAGE: ${{ matrix.stage }}
-          IS_PRIVATE: ${{ github.event.repository.private }}
+      - run: .ci/run ${{ matrix.stage }}
 
   # The other stages need Linux, and many quick tests need a POSIX shell.
   platform:

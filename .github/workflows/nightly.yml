@@ -43,13 +43,8 @@ jobs:
           java-version: 17
       - uses: actions/setup-go@v5
         with:
-          go-version-file: private/libraries/etcd/go.mod
+          go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'
-      # A library's results can describe a bug that its maintainers have not heard of, and anyone can
-      # read the logs of a public repository. To see the results, run the command locally.
-      - run: |
-          if [[ $COMMAND =~ libraries|recorders && $IS_PRIVATE != true ]]; then exec &>/dev/null; fi
-          eval "$COMMAND"
-        env:
-          COMMAND: ${{ matrix.command }}
-          IS_PRIVATE: ${{ github.event.repository.private }}
+      # Only a tree with the private directory has the libraries' harnesses.
+      - run: ${{ matrix.command }}
+        if: ${{ !contains(matrix.command, 'libraries') || hashFiles('private/*') != '' }}

@@ -4,11 +4,12 @@ on:
   workflow_dispatch:
     inputs:
       command:
-        description: The check to run
+        description: The check to run. Those for libraries need the private directory.
         type: choice
         options:
           - npm run verify -- libraries --seconds 600 --seed "$SEED"
           - npm run verify -- libraries --reproducers
+          - npm run verify -- library-recorders --seeds 100 --steps 1000
           - npm run verify -- recorders --seeds 100 --steps 1000
           - npm run verify -- faults --seconds 3600 --rate 15 --seed "$SEED"
           - npm run verify -- faults --bugs
@@ -39,14 +40,9 @@ jobs:
           java-version: 17
       - uses: actions/setup-go@v5
         with:
-          go-version-file: private/libraries/etcd/go.mod
+          go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'
-      # A library's results can describe a bug that its maintainers have not heard of, and anyone can
-      # read the logs of a public repository. To see the results, run the command locally.
-      - run: |
-          if [[ $COMMAND =~ libraries|recorders && $IS_PRIVATE != true ]]; then exec &>/dev/null; fi
-          eval "$COMMAND"
+      - run: eval "$COMMAND"
         env:
           COMMAND: ${{ inputs.command }}
-          IS_PRIVATE: ${{ github.event.repository.private }}
           SEED: ${{ inputs.seed }}

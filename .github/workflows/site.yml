@@ -29,7 +29,6 @@ jobs:
           node-version: 24
           cache: npm
           cache-dependency-path: '**/package-lock.json'
-      # These tests include the check that the site has no details of an undisclosed bug.
       - run: .ci/run browser
       - id: pages
         uses: actions/configure-pages@v5

@@ -1,7 +1,10 @@
-/** Pins the result of every saved trace of a released library. */
+/** Pins the result of every private trace. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkedRunOf } from '../../test/check/TestTraces.ts'
+import { assertPinned, runsBelow } from '../../test/check/verdicts/PinnedVerdicts.ts'
+import { assertSameWhenSplit } from '../../test/cli/check/assertSameWhenSplit.ts'
+import { assertOneScreen } from '../../test/report/assertOneScreen.ts'
 
 const DIRECTORY = 'private/traces'
 
@@ -16,9 +19,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesResponse.matchIndex-higher at 18',
   ],
   'dqlite-0.15.0-transfer-flag-kept': ['campaigned-without-cause at 21', 'message-unusual at 11'],
-  'etcd-3.5.0': ['next-index-out-of-range at 90'],
   'etcd-3.7.0-delayed-pre-vote': [],
-  'etcd-3.7.0-trace-log': [],
   'gaggle-2.1.4-conflict': ['LogMatching', 'HandleAppendEntriesRequest.log-different at 30'],
   'gaggle-2.1.4-heartbeat': [
     'StateMachineSafety',
@@ -37,7 +38,6 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   'hashicorp-1.8.0-faults': [],
   'hashicorp-1.8.0-term-lowered': ['TermMonotonicity', 'UpdateTerm.disabled-by-currentTerm at 212'],
   'hashicorp-term-forgotten': ['TermMonotonicity', 'Restart.currentTerm-lower at 134'],
-  'lab-vote-forgotten': ['VoteRetention', 'HandleAppendEntriesRequest.votedFor-cleared at 7'],
   'microraft-0.9-own-vote': [
     'ElectionSafety',
     'AppendEntriesRequest.sent-unexpectedly at 43',
@@ -53,9 +53,6 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesRequest.leaderCommit-higher at 12',
     'HandleAppendEntriesResponse.commitIndex-higher at 12',
   ],
-  'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
-  'pysyncobj-0.3.11-167': ['next-index-out-of-range at 35'],
-  'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
   'pysyncobj-0.3.12-restart': ['TermMonotonicity', 'Restart.currentTerm-lower at 4'],
   'pysyncobj-0.3.17-change-reapplied': ['ApplyEntry.configuration-different at 37'],
   'pysyncobj-0.3.17-concurrent-changes': [
@@ -144,4 +141,20 @@ for (const [name, findings] of Object.entries(FINDINGS))
     const rules = checked.safety.violations.map(({ rule }) => rule)
     t.deepEqual([...rules, ...deviations.toSorted()], findings)
     t.is(checked.verdict, findings.length === 0 ? 'passed' : 'failed')
+    t.deepEqual(checked.progress.warnings, [])
   })
+
+const paths = readdirSync(DIRECTORY).map((file) => `${DIRECTORY}/${file}`)
+
+test('the traces keep their verdicts', (t) =>
+  assertPinned(t, 'private/libraries/verdicts.txt', runsBelow(DIRECTORY)))
+
+test('the default report of every trace fits on one screen', async (t) => {
+  for (const path of paths) await assertOneScreen(t, [path])
+})
+
+test('splitting a trace into per-server files does not change the findings', async (t) => {
+  // In the excluded trace, the rule that the second leader violates depends on the merge order.
+  for (const path of paths.filter((each) => !each.includes('microraft-0.9-own-vote')))
+    await assertSameWhenSplit(t, path)
+})

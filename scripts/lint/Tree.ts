@@ -43,6 +43,17 @@ const PATTERNS: readonly Pattern[] = [
     message: 'a package registry URL is hard-coded; set the registry in .npmrc or the environment',
     pattern: /https?:\/\/(?:[\w-]+\.)*(?:registry|proxy|repo1?|nexus|artifactory)\.[\w.-]+/,
   },
+  {
+    message: 'a link leads into the private directory, which the public tree lacks; remove it',
+    pattern: /(?:\]\(|\]: |(?:href|src)=")[./]*private(?![\w.-])/,
+    files: /^(?!private\/).*\.md$/,
+  },
+  {
+    message: 'a path leads into the private directory; move this code or text there',
+    pattern: /(?<![\w/-])(?:\.\.?\/|build\/)*private\/[\w$]|(?:join|resolve)\(.*'private'/,
+    // The task runner looks for private tasks, and the release checklist names private files.
+    files: /^(?!private\/|scripts\/run\.mjs$|RELEASING\.md$)/,
+  },
 ]
 
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`)

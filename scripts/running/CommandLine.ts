@@ -35,3 +35,9 @@ export const printTableHeader = (...names: readonly string[]): void => {
   printTableRow(...names)
   printLine(`|${'---|'.repeat(names.length)}`)
 }
+
+/** Prints a result with any problems listed below it. Returns true if there are no problems. */
+export const report = (summary: string, problems: readonly string[]): boolean => {
+  printLine([`${problems.length === 0 ? '✓' : '✗'} ${summary}`, ...problems].join('\n  '))
+  return problems.length === 0
+}

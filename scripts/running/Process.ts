@@ -57,3 +57,10 @@ export const withTemporaryDirectory = async <A>(
     rmSync(directory, { recursive: true, force: true })
   }
 }
+
+/** Runs a command and returns its standard output. Throws if the exit code is not 0. */
+export const runOrThrow = async (command: string, args: readonly string[]): Promise<string> => {
+  const { status, stdout, output } = await run(command, args)
+  if (status !== 0) throw new Error(`${command} ${args.join(' ')}:\n${output.slice(-4000)}`)
+  return stdout
+}

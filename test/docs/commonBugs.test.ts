@@ -1,7 +1,5 @@
-/** Checks docs/results/common-bugs.md against the gallery, mutants, and bug reports. */
-import { readFileSync, readdirSync } from 'node:fs'
+/** Checks docs/results/common-bugs.md against the gallery and the mutants. */
 import test from 'ava'
-import { anchorOf } from '../../scripts/site/Links.ts'
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { specMutants } from '../mutants/Spec.ts'
 import { catalog, fieldOf } from './BugCatalog.ts'
@@ -29,18 +27,6 @@ test('a bug links to one of its own mutants exactly if it has a mutant with a co
       .map(({ name }) => `[\`${name}\`](../site/counterexamples/${name}.ndjson)`)
     const listed = fieldOf(number, 'Mutant')
     t.true(links.length === 0 ? listed === '' : links.includes(listed), title)
-  }
-})
-
-test('every report links to its bugs on the page', (t) => {
-  const links = catalog.map(
-    ({ number, title }) =>
-      `[bug ${number}](../docs/results/common-bugs.md#${anchorOf(`${number}. ${title}`)})`,
-  )
-  for (const file of readdirSync('disclosure').filter((name) => name !== 'README.md')) {
-    const [, listed = ''] =
-      /^Catalog: (.+)$/m.exec(readFileSync(`disclosure/${file}`, 'utf8')) ?? []
-    for (const link of listed.split(', ')) t.true(links.includes(link), file)
   }
 })
 

@@ -12,7 +12,6 @@ const DIRECTORIES = [
   'scripts',
   'test/mutants',
   'test/oracles',
-  'private/libraries/runner',
   'test/long',
   'examples',
   'integrations/recorders',

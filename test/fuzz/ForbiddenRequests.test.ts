@@ -33,7 +33,7 @@ test('an early read is forbidden only while an entry from an earlier term is unc
   const read = { server: 's1', action: 'BeginReadRound' } as const
   t.true(isForbidden(leaderWith([1, 1], 1), read))
   t.true(isForbidden(leaderWith([1, 1, 2], 1), read))
-  // raft-io begins such reads without waiting for a commit in its own term.
+  // A leader may begin such reads without waiting for a commit in its own term.
   t.false(isForbidden(leaderWith([1, 1], 2), read))
   t.false(isForbidden(leaderWith([1, 1, 2], 2), read))
 })
@@ -49,6 +49,6 @@ test('a membership change is forbidden during a transfer only if the leader repo
       { server: 's1', action: 'RemoveServer', args: { j: 's3' } },
     )
   t.true(isForbiddenWith({ transferTarget: 's2' }))
-  // raft-io ends a transfer as soon as it has sent TimeoutNow.
+  // A leader may end a transfer as soon as it has sent TimeoutNow.
   t.false(isForbiddenWith({}))
 })

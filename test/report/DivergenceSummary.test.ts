@@ -15,9 +15,21 @@ test('a mismatched variable is explained by its values and its Figure 2 rule', a
 })
 
 test('a mismatched message is explained by its values and its Figure 2 rule', async (t) => {
-  const [sentence = '', rule = ''] = await explanationOf('libraries/gaggle-2.1.4-heartbeat')
-  t.is(sentence, '  s3 sent an AppendEntriesResponse with matchIndex = 1 (expected 0).')
+  const [sentence = '', rule = ''] = await explanationOf(
+    'monitor/unsafe/missing-entry-acknowledged',
+  )
+  t.is(sentence, '  s1 received an AppendEntriesResponse from s2 with matchIndex = 1 (expected 0).')
   t.regex(rule, /^ {2}Figure 2: a server replies with its current term/)
+})
+
+test('a mismatched message is attributed to its sender if the sender logged it', async (t) => {
+  const request = { type: 'RequestVoteRequest', from: 's1', to: 's2', term: 1, lastLogIndex: 1 }
+  const lines = [
+    { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], complete: ['steps'] },
+    { server: 's1', action: 'Timeout', sent: [request] },
+  ]
+  const { explanation } = await checkTrace(lines.map((it) => `${JSON.stringify(it)}\n`).join(''))
+  t.regex(explanation, /s1 sent a RequestVoteRequest with lastLogIndex = 1 \(expected 0\)/)
 })
 
 test('a disabled action is explained by its Figure 2 rule before any TLA+', async (t) => {

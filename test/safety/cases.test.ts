@@ -184,7 +184,7 @@ const SAFE: readonly Case[] = [
   ['ack-in-flight-at-disk-loss', 'An acknowledgment arrives after its sender has lost its disk'],
   [
     'deposed-leader-reads-new-log',
-    'A deposed leader sends its new log and commitIndex with its old term (hashicorp/raft)',
+    'A deposed leader sends its new log and commitIndex with its old term',
   ],
   ['previous-term-unknown', 'A follower rejects a request with a prevLogTerm of 0 after index 0'],
   ['response-after-write', 'A follower responds when its write completes'],

@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type ProcessResult, run } from '../../../scripts/running/Process.ts'
-import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { type ProcessResult, run, runOrThrow } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { SOURCES } from '../runner/Tools.ts'
 
 export const REPOSITORY = 'https://github.com/canonical/raft'
 export const VERSION = '0.15.0'

@@ -1,7 +1,9 @@
 import { join, resolve } from 'node:path'
+import { runOrThrow } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { goReproducer } from '../runner/Go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
-import { BUILD_ROOT, commandLine, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { commandLine, SOURCES } from '../runner/Tools.ts'
 import { needsObserverVote, sendsNoHeartbeats, sentUnsavedCommit } from './Conditions.ts'
 
 const STALE_REJECTION =

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
-import { compileGo, goReproducer, withRecorder } from '../runner/Go.ts'
+import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { goReproducer } from '../runner/Go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/Tools.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from './RemovedLeader.ts'

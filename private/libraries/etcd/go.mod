@@ -9,4 +9,4 @@ require (
 )
 
 // This path also resolves from the copies of this module in build/libraries.
-replace raft-conformance/libraries/adapter => ../adapter
+replace raft-conformance/libraries/adapter => ../../../private/libraries/adapter

@@ -1,14 +1,18 @@
 /** Describes hashicorp/raft, and builds its harness and its reproducers. Requires Go. */
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { run } from '../../../scripts/running/Process.ts'
+import { run, runOrThrow } from '../../../scripts/running/Process.ts'
 import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkFiles } from '../runner/CheckOutput.ts'
+import { checkFiles } from '../../../test/integrations/recorders/suites/CheckOutput.ts'
+import {
+  BUILD_ROOT,
+  compileGo,
+  withRecorder,
+} from '../../../test/integrations/recorders/suites/Tools.ts'
 import { receivedAs, sendsTimeoutNow } from '../runner/FailedStep.ts'
-import { compileGo, withRecorder } from '../runner/Go.ts'
 import { because, issueLink, type Library, type ThreadedHarness } from '../runner/Library.ts'
 import { mergeTraces } from '../runner/mergeTraces.ts'
-import { BUILD_ROOT, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { SOURCES } from '../runner/Tools.ts'
 
 const MODULE = join(SOURCES, 'hashicorp')
 const PACKAGE = 'github.com/hashicorp/raft'

@@ -2,9 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
-import { type ProcessResult, run } from '../../../scripts/running/Process.ts'
+import { type ProcessResult, run, runOrThrow } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
 import type { SteppedHarness } from '../runner/Library.ts'
-import { BUILD_ROOT, commandLine, emptyDirectory, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { commandLine, SOURCES } from '../runner/Tools.ts'
 
 const HARNESS = join(SOURCES, 'microraft')
 const REPRODUCERS = join(HARNESS, 'reproducers')

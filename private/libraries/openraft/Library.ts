@@ -1,9 +1,10 @@
 /** Describes openraft, and builds its harness. */
+import { runOrThrow } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { cargoReproducer } from '../runner/Cargo.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { mergeTraces } from '../runner/mergeTraces.ts'
-import { cargoBuild, runOrThrow } from '../runner/Tools.ts'
+import { cargoBuild } from '../runner/Tools.ts'
 
 /** The number of scheduler steps in a run, which gives about 1,300 events. */
 const STEPS = 3000

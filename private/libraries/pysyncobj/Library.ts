@@ -1,9 +1,10 @@
 /** Describes PySyncObj. Requires Python with pip, and `patch` for the reproducers. */
 import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { run, runOrThrow, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { issueLink, type Library, type LibraryBug } from '../runner/Library.ts'
-import { BUILD_ROOT, commandLine, python, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { commandLine, python, SOURCES } from '../runner/Tools.ts'
 import * as conditions from './Conditions.ts'
 
 const ID = 'pysyncobj'

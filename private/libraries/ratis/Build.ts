@@ -4,11 +4,13 @@ import { join, resolve } from 'node:path'
 import {
   type ProcessResult,
   run,
+  runOrThrow,
   withTemporaryDirectory,
 } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
 import type { ThreadedHarness } from '../runner/Library.ts'
 import { mavenProject } from '../runner/Maven.ts'
-import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { SOURCES } from '../runner/Tools.ts'
 
 export const VERSION = '3.3.0'
 

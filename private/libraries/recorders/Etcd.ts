@@ -1,8 +1,9 @@
 /** Tests the recorder for etcd-io/raft with kills and replayed logs. Requires Go. */
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/Go.ts'
+import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { SOURCES } from '../runner/Tools.ts'
-import { forgetting, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting } from './forgetting.ts'
 
 /** The driver's options for each run on a random schedule. */
 const OPTIONS = [

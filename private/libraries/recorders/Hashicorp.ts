@@ -1,8 +1,12 @@
 /** Tests the recorder for hashicorp/raft with a fixed sequence of faults. Requires Go. */
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/Go.ts'
+import {
+  recorded,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { SOURCES } from '../runner/Tools.ts'
-import { forgetting, recorded, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting } from './forgetting.ts'
 
 export const hashicorpRecorder: RecorderSuite = {
   name: 'hashicorp',

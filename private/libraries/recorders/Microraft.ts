@@ -1,6 +1,7 @@
 /** Tests the recorder for MicroRaft with a fixed sequence of kills. Requires Java and Maven. */
+import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { buildRecorded } from '../microraft/Build.ts'
-import { forgetting, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting } from './forgetting.ts'
 
 export const microRaftRecorder: RecorderSuite = {
   name: 'microraft',

@@ -1,6 +1,10 @@
 /** Tests the recorder for PySyncObj. Requires Python with pip. */
+import {
+  recorded,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { python } from '../runner/Tools.ts'
-import { forgetting, recorded, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting } from './forgetting.ts'
 
 export const pySyncObjRecorder: RecorderSuite = {
   name: 'pysyncobj',

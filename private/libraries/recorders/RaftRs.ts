@@ -1,6 +1,7 @@
 /** Tests the recorder for raft-rs with kills and replayed logs. Requires Cargo. */
+import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { cargoBuild } from '../runner/Tools.ts'
-import { forgetting, type RecorderSuite } from './RecorderSuite.ts'
+import { forgetting } from './forgetting.ts'
 
 /**
  * With seed 2, a lost step learns a commit index from a vote request. With seeds 5 and 20, a kill loses

@@ -1,8 +1,9 @@
 /** Tests the reader of etcd's own trace format against the released library. Requires Go. */
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/Go.ts'
-import type { RecorderSuite } from './RecorderSuite.ts'
-import { runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { runOrThrow } from '../../../scripts/running/Process.ts'
+import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { SOURCES } from '../runner/Tools.ts'
 
 /** The driver's options for each run. Successive seeds cycle through this list. */
 const OPTIONS = [

@@ -2,13 +2,17 @@
  * Chooses the name under which a search counts a failed run. The name is that of the failure, unless
  * the run misses the condition of every bug that the name suggests, or meets one that makes it harmless.
  */
-import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
-import { failureName } from '../../../src/fuzz/Failure.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { isSafeDeviation } from '../../../src/check/principles/Deviations.ts'
+import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import { failureName } from '../../../src/fuzz/Failure.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
-import { type CheckFailures, failuresOf, linesThrough } from './CheckOutput.ts'
+import {
+  type CheckFailures,
+  failuresOf,
+} from '../../../test/integrations/recorders/suites/CheckOutput.ts'
 import type { Library, LibraryBug } from './Library.ts'
+import { linesThrough } from './linesThrough.ts'
 import { stepsOf } from './RunSteps.ts'
 
 const HARMLESS = 'harmless-'

@@ -1,8 +1,9 @@
 /** Runs the stand-alone programs that reproduce bugs in Rust libraries. */
 import { cpSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type ProcessResult, run } from '../../../scripts/running/Process.ts'
-import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from './Tools.ts'
+import { type ProcessResult, run, runOrThrow } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { SOURCES } from './Tools.ts'
 
 interface CargoMetadata {
   readonly packages: readonly { readonly name: string; readonly manifest_path: string }[]

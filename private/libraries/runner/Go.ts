@@ -1,46 +1,9 @@
-/** Helpers for building the Go harnesses, and running the stand-alone programs in Go. */
-import { cpSync, rmSync } from 'node:fs'
+/** Runs the stand-alone programs in Go. */
+import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import process from 'node:process'
-import { type ProcessResult, run } from '../../../scripts/running/Process.ts'
-import { BUILD_ROOT, emptyDirectory, PROGRAM, runOrThrow, SOURCES } from './Tools.ts'
-
-/**
- * Copies a Go module to the build directory and installs a recorder with `raft-conformance init`,
- * as a user would. Returns the path of the copy.
- */
-export const withRecorder = async (
-  module: string,
-  name: string,
-  ...flags: readonly string[]
-): Promise<string> => {
-  const directory = resolve('build', 'libraries', name)
-  rmSync(directory, { recursive: true, force: true })
-  cpSync(module, directory, { recursive: true })
-  await runOrThrow(process.execPath, [PROGRAM, 'init', ...flags, directory])
-  return directory
-}
-
-/** Compiles a Go package or its tests, and returns the path of the executable. */
-export const compileGo = async (
-  directory: string,
-  target: 'program' | 'tests',
-  source: string,
-  ...flags: readonly string[]
-): Promise<string> => {
-  const program = join(directory, source, target)
-  const subcommand = target === 'tests' ? ['test', '-c', '-vet=off'] : ['build']
-  await runOrThrow('go', [
-    '-C',
-    join(directory, source),
-    ...subcommand,
-    ...flags,
-    '-ldflags=-s',
-    '-o',
-    program,
-  ])
-  return program
-}
+import { type ProcessResult, run, runOrThrow } from '../../../scripts/running/Process.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { SOURCES } from './Tools.ts'
 
 /**
  * Returns a function that runs the package `reproducers/NAME` of a library. It uses the released

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { runOrThrow, SOURCES } from './Tools.ts'
+import { runOrThrow } from '../../../scripts/running/Process.ts'
+import { SOURCES } from './Tools.ts'
 
 /** Flags that save CPU time in a short-lived JVM. */
 const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']

@@ -137,12 +137,12 @@ const list = (title: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [`**${title}**`, items.map((item) => `- ${item}`).join('\n')]
 
 const harnessSection = (library: Library): string => {
-  const { id, name, url, harness, restrictions, accepted, lacks, alwaysUses } = library
+  const { name, url, harness, restrictions, accepted, lacks, alwaysUses } = library
   // The reason why a deviation is harmless often names the case in which it is not.
   const deviations = library.bugs.every(({ isPublic }) => isPublic) ? accepted : {}
   return [
     `### ${name}`,
-    `[Library](${url}), [harness](../../private/libraries/${id}). ${harness}`,
+    `[Library](${url}). ${harness}`,
     ...list('Restrictions', restrictions),
     ...list('Accepted deviations', itemsByReason(deviations)),
     ...list('Features that the library lacks', itemsByReason(lacks)),

@@ -3,8 +3,12 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { falseDeclarations } from '../../../test/integrations/recorders/Declarations.ts'
+import {
+  checkFiles,
+  failuresOf,
+  tracesIn,
+} from '../../../test/integrations/recorders/suites/CheckOutput.ts'
 import { showsKnownBug } from './Attribution.ts'
-import { checkFiles, failuresOf, tracesIn } from './CheckOutput.ts'
 import type { Library } from './Library.ts'
 
 const deliveryOf = ({ server, message = {} }: TraceLine): string =>

@@ -1,10 +1,16 @@
 /** Implements `npm run verify -- libraries`, which tests released Raft libraries. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
+import {
+  parseIntegerOption,
+  printLine,
+  report,
+  reportError,
+} from '../../../scripts/running/CommandLine.ts'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { GalleryFinding } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { count } from '../../../src/report/Format.ts'
+import { runJson } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { LIBRARIES } from './Libraries.ts'
 import type { Library } from './Library.ts'
 import { writeResultsPages } from './Pages.ts'
@@ -17,7 +23,7 @@ import {
   unexplainedResults,
 } from './Results.ts'
 import { searchLibrary, traceDirectoryOf } from './Search.ts'
-import { report, runJson, TIMEOUT_SECONDS } from './Tools.ts'
+import { TIMEOUT_SECONDS } from './Tools.ts'
 
 const IDS = LIBRARIES.map(({ id }) => id).join(', ')
 

@@ -1,8 +1,8 @@
 /** Puts the traces of a threaded library's servers in real-time order, which reveals stale reads. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { tracesIn } from './CheckOutput.ts'
-import { emptyDirectory } from './Tools.ts'
+import { tracesIn } from '../../../test/integrations/recorders/suites/CheckOutput.ts'
+import { emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
 
 interface NumberedLine {
   readonly initial?: object

@@ -136,7 +136,7 @@ const measured = LIBRARIES.map((library) => ({ library, results: savedResultsOf(
 test('the results pages match the descriptions and the saved results', (t) => {
   for (const file of RESULTS_PAGES) {
     const page = readFileSync(file, 'utf8')
-    t.is(withResults(page, measured), page, 'run npm run generate -- results')
+    t.is(withResults(page, measured), page, 'run npm run verify -- results')
     t.not(withResults(page, []), page)
   }
 })

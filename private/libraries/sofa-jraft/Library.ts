@@ -1,11 +1,12 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { run, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { run, runOrThrow, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { sendsTimeoutNow } from '../runner/FailedStep.ts'
 import type { Library, ThreadedHarness } from '../runner/Library.ts'
 import { mavenProject } from '../runner/Maven.ts'
-import { BUILD_ROOT, emptyDirectory, runOrThrow, SOURCES } from '../runner/Tools.ts'
+import { SOURCES } from '../runner/Tools.ts'
 
 const VERSION = '1.4.1'
 const SOURCE = join(SOURCES, 'sofa-jraft')

@@ -147,7 +147,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
       )
     await withTemporaryDirectory(async (directory) => {
       const etcd = join(directory, 'etcd')
-      await outputOf(['go', '-C', 'private/libraries/etcd', 'build', '-o', etcd, './bench'])
+      await outputOf(['go', '-C', 'test/benchmarks/etcd', 'build', '-o', etcd, './core'])
       printLine(
         `Three servers, ${count(COMMAND.length)}-byte commands, medians of ${count(rounds)} rounds, Node ${process.version}`,
       )

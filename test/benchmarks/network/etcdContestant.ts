@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process'
 import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
+import { runOrThrow } from '../../../scripts/running/Process.ts'
 import { defaultTuning, type FlowControl } from '../../../src/host/Host.ts'
-import { BUILD_ROOT, runOrThrow } from '../../../private/libraries/runner/Tools.ts'
 import {
   type Contestant,
   ELECTION_TIMEOUT_MS,
@@ -15,8 +15,8 @@ import {
 
 /** Compiles the Go program, whose requests and window will hold as many entries as a host's. */
 export const etcdContestant = async (limits: FlowControl): Promise<Contestant> => {
-  const program = resolve(BUILD_ROOT, 'etcd-network')
-  await runOrThrow('go', ['-C', 'private/libraries/etcd', 'build', '-o', program, './network'])
+  const program = resolve('build', 'etcd-network')
+  await runOrThrow('go', ['-C', 'test/benchmarks/etcd', 'build', '-o', program, './network'])
   return (commandBytes) => {
     const entryBytes = ENTRY_OVERHEAD_BYTES + commandBytes
     const settings = {

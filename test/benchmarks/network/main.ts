@@ -2,11 +2,15 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
+import {
+  parseIntegerOption,
+  printLine,
+  report,
+  reportError,
+} from '../../../scripts/running/CommandLine.ts'
 import { defaultTuning } from '../../../src/host/Host.ts'
 import { count } from '../../../src/report/Format.ts'
 import { type Column, showTable } from '../../../src/report/Table.ts'
-import { report } from '../../../private/libraries/runner/Tools.ts'
 import type { Contestant } from './Contestant.ts'
 import { etcdContestant } from './etcdContestant.ts'
 import { hostContestant } from './hostContestant.ts'

@@ -300,7 +300,7 @@ const lacksQuorum = (line: number) => ({
   unexplained: [`AdvanceCommitIndex.disabled at ${line}`],
 })
 
-test('a commit by two of four servers, as in MicroRaft, deviates without a violation', async (t) => {
+test('a commit by two of four servers deviates without a violation', async (t) => {
   const four = {
     ...withLeader({ nextIndex: { s2: 1, s3: 1, s4: 1 }, matchIndex: { s2: 0, s3: 0, s4: 0 } }),
     servers: ['s1', 's2', 's3', 's4'],

@@ -1,5 +1,5 @@
 /**
- * Pins the verdict of every trace in the repository and of the mutants' runs, so that a change to
+ * Pins the verdict of every public trace and of the mutants' runs, so that a change to
  * the checker cannot quietly let a bug pass. If a verdict is meant to change, update the pins, and
  * explain each line of their diff in the commit message:
  *

@@ -1,7 +1,7 @@
 /** Tests how `check` reports runs that deviate from the paper or are logged in an unusual way. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
+import { assertSameWhenSplit } from './assertSameWhenSplit.ts'
 import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const omitsOwnVote = traceOf(RUNS.unexplained)
@@ -154,46 +154,14 @@ test('two votes in one term are detected from votedFor even if responses are not
   )
 })
 
-interface JsonResult {
-  readonly verdict: string
-  readonly violations: readonly { readonly rule: string }[]
-  readonly deviations: readonly { readonly name: string }[]
-}
-
-/** Runs `check` and returns the verdict, the most serious violated rule, and the deviation names. */
-const findings = async (files: Readonly<Record<string, string>>, ...flags: readonly string[]) => {
-  const { stdout } = await checkFiles(files, '--json', ...flags)
-  const [{ verdict, violations, deviations }] = JSON.parse(stdout) as readonly [JsonResult]
-  const names = deviations.map((each) => each.name).toSorted()
-  return { verdict, rule: violations[0]?.rule, names }
-}
-
 test('splitting a trace into per-server files does not change the findings', async (t) => {
   const traces = ['traces/deviations', 'traces/libraries'].flatMap((directory) =>
     readdirSync(directory).map((name) => `${directory}/${name}`),
   )
-  // Two traces are excluded. The etcd trace log is not in raft-trace format. In the MicroRaft
-  // trace, the second leader violates either LedByVotes or ElectionSafety, depending on the merge
-  // order.
-  const named = traces.filter((path) =>
-    /(?<!trace-log|microraft-0\.9-own-vote)\.ndjson$/.test(path),
-  )
+  // The etcd trace log is not in raft-trace format.
+  const named = traces.filter((path) => /(?<!trace-log)\.ndjson$/.test(path))
   for (const path of named) {
-    const text = readFileSync(path, 'utf8')
-    const [header = '', ...lines] = text.trimEnd().split('\n')
-    const declared = JSON.parse(header) as TraceHeader
-    const { servers, complete = [] } = declared
-    // Without "steps", a file may end early, and a line may receive a message from after that end.
-    const ownHeader = JSON.stringify({
-      ...declared,
-      complete: [...new Set([...complete, 'steps'])],
-    })
-    const logs = servers.map((server) => {
-      const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
-      return [`${server}.ndjson`, [ownHeader, ...own, ''].join('\n')] as const
-    })
-    const split = await findings(Object.fromEntries(logs), '--one-run')
-    t.deepEqual(split, await findings({ 'run.ndjson': text }), path)
+    await assertSameWhenSplit(t, path)
   }
   t.true(named.length > 20)
 })

@@ -41,3 +41,19 @@ test('extraneous packages and registry URLs in a lockfile are reported', (t) => 
     [2, 3],
   )
 })
+
+test('only private files may refer to a path in the private directory', (t) => {
+  const directory = 'private'
+  for (const [file, text] of [
+    ['a.ts', `read('${directory}/traces/a.ndjson')`],
+    ['a.ts', `read(join('${directory}', 'traces'))`],
+    ['a.mjs', `import '../../build/${directory}/a.js'`],
+    ['a.yml', `go-version-file: ${directory}/go.mod`],
+    ['docs/a.md', `[reports](../${directory})`],
+    ['RELEASING.md', `[reports](${directory}/reports)`],
+  ] as const) {
+    t.is(found(file, text).length, 1, text)
+    t.deepEqual(found(`${directory}/${file}`, text), [])
+  }
+  t.deepEqual(found('a.md', 'a [private key](private-keys.md) in /private/tmp'), [])
+})

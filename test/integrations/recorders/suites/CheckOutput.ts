@@ -1,9 +1,8 @@
 /** Runs `check` on recorded traces. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Verdict } from '../../../src/check/Verdict.ts'
-import type { SafetyResult } from '../../../src/safety/SafetyResult.ts'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import type { Verdict } from '../../../../src/check/Verdict.ts'
+import type { SafetyResult } from '../../../../src/safety/SafetyResult.ts'
 import { runJson } from './Tools.ts'
 
 interface Location {
@@ -12,7 +11,7 @@ interface Location {
   readonly line: number
 }
 
-/** The parts of the output of `check --json` that the library tests read. */
+/** The parts of the output of `check --json` that the tests read. */
 export interface CheckOutput {
   readonly file: string
   readonly verdict: Verdict
@@ -56,15 +55,3 @@ export const failuresOf = ({ deviations, violations }: CheckFailures): readonly 
   ...deviations.flatMap(({ name, kind, accepted }) => (kind === 'benign' || accepted ? [] : name)),
   ...violations.flatMap(({ rule, waived }) => (waived ? [] : rule)),
 ]
-
-/** Returns the lines of the file in which the named failure first shows, through the failing line. */
-export const linesThrough = (output: CheckFailures, failure: string): readonly TraceLine[] => {
-  const deviation = output.deviations.find(({ name }) => name === failure)
-  const violation = output.violations.find(({ rule }) => rule === failure)
-  const locations = deviation === undefined ? (violation?.witness ?? []) : [deviation.first]
-  const file = locations.at(-1)?.file
-  return readFileSync(file ?? output.file, 'utf8')
-    .split('\n')
-    .slice(1, Math.max(...locations.filter((it) => it.file === file).map(({ line }) => line)))
-    .map((text) => JSON.parse(text) as TraceLine)
-}

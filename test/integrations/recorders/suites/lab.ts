@@ -5,8 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compileGo, withRecorder } from '../runner/Go.ts'
-import { runOrThrow } from '../runner/Tools.ts'
+import { runOrThrow } from '../../../../scripts/running/Process.ts'
 import {
   type ExpectedBug,
   type GoTest,
@@ -14,6 +13,7 @@ import {
   type RecordedCluster,
   type RecorderSuite,
 } from './RecorderSuite.ts'
+import { compileGo, withRecorder } from './Tools.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')
 

@@ -1,6 +1,6 @@
 /** Describes a test of a recorder or a trace reader, in which a real program writes the traces. */
 import { resolve } from 'node:path'
-import { runOrThrow } from '../runner/Tools.ts'
+import { runOrThrow } from '../../../../scripts/running/Process.ts'
 
 /** A bug that the program has, and that its trace must show. */
 export interface ExpectedBug {
@@ -64,11 +64,3 @@ export const recorded =
   (args: (seed: number, steps: number) => readonly string[]) =>
   (directory: string, seed: number, steps: number): Promise<string> =>
     runRecorded(directory, args(seed, steps))
-
-/** Returns scenarios in which a server forgets persistent state. A recorder must not hide that. */
-export const forgetting = (
-  args: (what: 'vote' | 'entry') => readonly string[],
-): Readonly<Record<string, Scenario>> => ({
-  'forgotten-vote': { args: args('vote'), violates: 'VoteRetention' },
-  'forgotten-entry': { args: args('entry'), violates: 'AcknowledgedEntriesKept' },
-})
