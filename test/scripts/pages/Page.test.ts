@@ -48,7 +48,7 @@ test('a pair block reports a missing definition, option or scenario', (t) => {
   const problemOf = (mark: string) => expandPage(pair(mark), sources).problems
   t.deepEqual(problemOf(': A | four'), ['3: with these options, Raft.ts does not define four'])
   t.deepEqual(problemOf(' with Slow: A'), ['3: unknown option Slow'])
-  t.deepEqual(problemOf(' in No/Run: A'), ['3: traces/No/Run.scenario: no such file'])
+  t.deepEqual(problemOf(' in No/Run: A'), ['3: traces/scenarios/No/Run.scenario: no such file'])
 })
 
 test('a pair block links only to a scenario with the same options, in any order', (t) => {
