@@ -1,5 +1,5 @@
 /**
- * `npm test`: runs ava, prints failures and progress, and ends with `N passed, N failed`.
+ * `npm test`: runs ava and ends with the line `N passed, N failed`, which ava does not print.
  *
  * ava can fail without a failed test, for example when a file crashes or times out. Such a run
  * counts as one failure, and so do a run without any test and each skipped test.
@@ -16,17 +16,11 @@ import { printLine, reportError } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
-const PROGRESS_INTERVAL_MS = 10_000
 
 /** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
-<<<<<<< HEAD
   quick: writeBatches,
   slow: () => ['build/test/**/*.slow.test.js'],
-=======
-  quick: () => writeBatches('quick'),
-  slow: () => ['build/{test,private}/**/*.slow.test.js', ...writeBatches('slow')],
->>>>>>> 19a15403 (test: sample sweeps in the quick tier, and print only failures and progress)
   browser: () => ['--config', 'test/browser/ava.config.mjs'],
 }
 
@@ -36,7 +30,7 @@ const compiled = (name: string): string => {
   return path.endsWith('.js') ? path : join(path, '**')
 }
 
-/** Runs ava, counts its result lines, and forwards all output except that of passed tests. */
+/** Runs ava, forwards its output, and counts its result lines. */
 const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
   const child = spawn(process.execPath, [AVA, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -44,21 +38,13 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
   })
   const closed = once(child, 'close')
   let [passed, failed] = [0, 0]
-  let isInPassedTest = false
-  const progress = setInterval(() => {
-    printLine(`testing ... ${passed + failed} done${failed > 0 ? `, ${failed} failed` : ''}`)
-  }, PROGRESS_INTERVAL_MS)
   for await (const line of createInterface(child.stdout)) {
+    printLine(line)
     const text = stripVTControlCharacters(line)
-    const isPass = /^ {2}[✔√] /.test(text)
-    if (isPass) passed++
+    if (/^ {2}[✔√] /.test(text)) passed++
     if (/^ {2}(?:[✘×]|- \[(?:skip|todo)\]) /.test(text)) failed++
-    // ava indents the output of `t.log` below the test's line.
-    isInPassedTest = isPass || (isInPassedTest && text.startsWith('    '))
-    if (!isInPassedTest) printLine(line)
   }
   await closed
-  clearInterval(progress)
   return { passed, failed: child.exitCode === 0 && passed > 0 ? failed : Math.max(failed, 1) }
 }
 
@@ -79,10 +65,9 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (missing !== undefined) return reportError(`${missing}: no such test file or directory`)
   if (values.browser && (await buildSite([])) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
-  const isQuickTier = suite === SUITES.quick && positionals.length === 0
   const counts = await runAva(
     positionals.length > 0 ? positionals.map(compiled) : suite(),
-    { ...(values.coverage ? coverageEnvironment() : {}), SWEEPS: isQuickTier ? 'sample' : 'full' },
+    values.coverage ? coverageEnvironment() : {},
   )
   if (values.coverage) counts[isCovered() ? 'passed' : 'failed']++
   printLine(`${counts.passed} passed, ${counts.failed} failed`)

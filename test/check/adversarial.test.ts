@@ -5,7 +5,6 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { slowTest } from '../Sweep.ts'
 import { checkLines, deviationsOf, firstFinding } from './TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
@@ -52,7 +51,7 @@ const election: readonly TraceLine[] = [
 const requests = (count: number, line: Partial<TraceLine>): readonly TraceLine[] =>
   Array.from({ length: count }, () => ({ server: 's1', action: 'ClientRequest', ...line }))
 
-slowTest('a line may send thousands of messages, up to the per-line limit', async (t) => {
+test('a line may send thousands of messages, up to the per-line limit', async (t) => {
   const sends = (count: number): readonly TraceLine[] => [
     { server: 's1', action: 'Timeout', sent: Array.from({ length: count }, () => asksForVote) },
   ]
@@ -63,12 +62,12 @@ slowTest('a line may send thousands of messages, up to the per-line limit', asyn
   )
 })
 
-slowTest('a leader with a long uncommitted log stays within the per-line limit', async (t) => {
+test('a leader with a long uncommitted log stays within the per-line limit', async (t) => {
   const long = [...election, ...requests(11_000, { sent: [] }), { server: 's1' }]
   t.is(await verdictOn({ ...header, options: ['JointConsensus'] }, long), 'conforms')
 })
 
-slowTest('thousands of pending writes do not overflow the stack', async (t) => {
+test('thousands of pending writes do not overflow the stack', async (t) => {
   const of: TraceHeader = { ...header, options: ['AsynchronousStorage'] }
   t.is(await verdictOn(of, [...election, ...requests(5_000, {})]), 'conforms')
   const restarts: TraceLine = { server: 's1', action: 'Restart' }
@@ -78,7 +77,7 @@ slowTest('thousands of pending writes do not overflow the stack', async (t) => {
   )
 })
 
-slowTest('a leader with a long log and an unconstrained nextIndex stays within the per-line limit', async (t) => {
+test('a leader with a long log and an unconstrained nextIndex stays within the per-line limit', async (t) => {
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   const pipelines = requests(1, { sent: [], state: { nextIndex: { s2: 2 } } })
   const lines = [...election, ...pipelines, ...requests(11_000, { sent: [] }), { server: 's1' }]

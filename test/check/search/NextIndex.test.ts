@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { sweepSize } from '../../Sweep.ts'
 import {
   checkedRunOf,
   createTraceChecker,
@@ -166,6 +165,6 @@ test('with Pipelining, requests of unknown length do not multiply the possible s
 
 test('simulated runs with Pipelining conform without their sends', async (t) => {
   const check = createTraceChecker(await raftSpecification())
-  for (let seed = 0; seed < sweepSize(12, 1); seed++)
+  for (let seed = 0; seed < 12; seed++)
     t.is(check(pipelinedWithoutSends(seed, 200)).conformance, 'conforms', `seed ${seed}`)
 })

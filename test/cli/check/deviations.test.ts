@@ -1,12 +1,7 @@
 /** Tests how `check` reports runs that deviate from the paper or are logged in an unusual way. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-<<<<<<< HEAD
 import { assertSameWhenSplit } from './assertSameWhenSplit.ts'
-=======
-import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
-import { sweep } from '../../Sweep.ts'
->>>>>>> 19a15403 (test: sample sweeps in the quick tier, and print only failures and progress)
 import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const omitsOwnVote = traceOf(RUNS.unexplained)
@@ -163,35 +158,10 @@ test('splitting a trace into per-server files does not change the findings', asy
   const traces = ['traces/deviations', 'traces/libraries'].flatMap((directory) =>
     readdirSync(directory).map((name) => `${directory}/${name}`),
   )
-<<<<<<< HEAD
   // The etcd trace log is not in raft-trace format.
   const named = traces.filter((path) => /(?<!trace-log)\.ndjson$/.test(path))
   for (const path of named) {
     await assertSameWhenSplit(t, path)
-=======
-  // Two traces are excluded. The etcd trace log is not in raft-trace format. In the MicroRaft
-  // trace, the second leader violates either LedByVotes or ElectionSafety, depending on the merge
-  // order.
-  const named = traces.filter((path) =>
-    /(?<!trace-log|microraft-0\.9-own-vote)\.ndjson$/.test(path),
-  )
-  for (const path of sweep(named, 2)) {
-    const text = readFileSync(path, 'utf8')
-    const [header = '', ...lines] = text.trimEnd().split('\n')
-    const declared = JSON.parse(header) as TraceHeader
-    const { servers, complete = [] } = declared
-    // Without "steps", a file may end early, and a line may receive a message from after that end.
-    const ownHeader = JSON.stringify({
-      ...declared,
-      complete: [...new Set([...complete, 'steps'])],
-    })
-    const logs = servers.map((server) => {
-      const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
-      return [`${server}.ndjson`, [ownHeader, ...own, ''].join('\n')] as const
-    })
-    const split = await findings(Object.fromEntries(logs), '--one-run')
-    t.deepEqual(split, await findings({ 'run.ndjson': text }), path)
->>>>>>> 19a15403 (test: sample sweeps in the quick tier, and print only failures and progress)
   }
   t.true(named.length > 20)
 })

@@ -8,7 +8,6 @@
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import { sweep } from '../../Sweep.ts'
 import { compileSource } from './compileModel.ts'
 
 const directory = 'test/tla/compile/assumptions'
@@ -18,7 +17,7 @@ for (const file of readdirSync(directory)) {
   const head = lines.filter((line) =>
     /^(EXTENDS|CONSTANTS?|THEOREM| +\/\\) |^\w+(\(.*\))? == /.test(line),
   )
-  for (const line of sweep(lines.filter((text) => text.startsWith('ASSUME ')), 12)) {
+  for (const line of lines.filter((text) => text.startsWith('ASSUME '))) {
     const assumption = line.slice('ASSUME '.length)
     test(`${file}: ${assumption}`, async (t) => {
       const spec = [
