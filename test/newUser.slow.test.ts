@@ -19,7 +19,11 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { commandsBelow, runBlockCommands } from '../scripts/pages/Page.ts'
-import { PUBLIC_AS_UNDISCLOSED, undisclosedDetailsIn } from '../private/libraries/runner/Disclosure.ts'
+import {
+  PUBLIC_AS_UNDISCLOSED,
+  undisclosedDetailsIn,
+} from '../private/libraries/runner/Disclosure.ts'
+import { brokenLinksIn } from './docs/Markdown.ts'
 import { TEST_TIMEOUT_MS } from './Timeout.ts'
 
 const quickStart = readFileSync('docs/check/quick-start.md', 'utf8')
@@ -223,5 +227,17 @@ test('the package has the pages that its messages name, and the inputs of its do
   t.deepEqual(
     [...named, ...inputs].filter((file) => !existsSync(join(unpacked, file))),
     [],
+  )
+})
+
+test('the pages in the package link only to files and headings in the package', (t) => {
+  const pages = readdirSync(unpacked, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.md'),
+  )
+  t.true(pages.includes('README.md') && pages.includes('docs/learn/terms.md'))
+  t.deepEqual(
+    pages.flatMap((page) => brokenLinksIn(join(unpacked, page)).map((link) => `${page}: ${link}`)),
+    [],
+    'Write the path as code instead of linking to it, or add the file to "files" in package.json.',
   )
 })

@@ -1,21 +1,16 @@
 /** Checks that the documentation covers every action and rule, and that its links are valid. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, extname, join } from 'node:path'
+import { extname } from 'node:path'
 import test from 'ava'
 import ts from 'typescript'
 import { shownRegions } from '../../scripts/pages/Page.ts'
 import { pages } from '../../scripts/pages.ts'
-import { anchorOf } from '../../scripts/site/Links.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
+import { brokenLinksIn, headingsOf, isValidLink, withoutCode } from './Markdown.ts'
 import { LESSONS } from './Sections.ts'
 
 const MODULES = Object.keys(LESSONS)
-
-const withoutCode = (page: string): string => page.replace(/^(```+)[^]*?^\1$/gm, '')
-
-const headingsOf = (page: string): readonly string[] =>
-  [...withoutCode(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => heading)
 
 /**
  * The definitions that the pages show, keyed by file extension and name. The directory is ignored,
@@ -124,15 +119,6 @@ test('excerpts on the Learn Raft pages mention no option and no option-specific 
   }
 })
 
-const isValidLink = (page: string, link: string): boolean => {
-  const [path = '', anchor] = link.replace(/\?step=.*/, '').split('#')
-  const file = path === '' ? page : join(dirname(page), path)
-  if (!existsSync(file)) return false
-  return (
-    anchor === undefined || headingsOf(readFileSync(file, 'utf8')).map(anchorOf).includes(anchor)
-  )
-}
-
 const OTHER_PAGES = [
   'spec/README.md',
   'src/raft/README.md',
@@ -142,12 +128,7 @@ const OTHER_PAGES = [
 
 for (const page of [...pages(), ...OTHER_PAGES])
   test(`the relative links in ${page} point to existing files and headings`, (t) => {
-    const text = withoutCode(readFileSync(page, 'utf8'))
-    const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, to = '']) => to)
-    t.deepEqual(
-      links.filter((to) => !/^[a-z]+:/.test(to) && !isValidLink(page, to)),
-      [],
-    )
+    t.deepEqual(brokenLinksIn(page), [])
   })
 
 test('every page that a source file mentions exists, and has the cited heading', (t) => {

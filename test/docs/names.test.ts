@@ -55,7 +55,9 @@ const quotedIn = (page: string): readonly string[] =>
 for (const page of pages().filter((page) => !/bugs-found|implementations/.test(page)))
   test(`the identifiers and files quoted in ${page} exist`, (t) => {
     const quoted = quotedIn(page).filter((text) => !text.endsWith('.png'))
-    const names = quoted.flatMap((text) => text.match(/\w*[a-z][A-Z]\w*/g) ?? [])
+    const names = quoted
+      .filter((text) => !existsSync(text))
+      .flatMap((text) => text.match(/\w*[a-z][A-Z]\w*/g) ?? [])
     t.deepEqual(
       names.filter((name) => !words.has(name) && !EXTERNAL_NAMES.includes(name)),
       [],
