@@ -23,7 +23,7 @@ test('a mismatched message is explained by its values and its Figure 2 rule', as
 })
 
 test('a mismatched message is attributed to its sender if the sender logged it', async (t) => {
-  const request = { type: 'RequestVoteRequest', from: 's1', to: 's2', term: 1, lastLogIndex: 1 }
+  const request = { type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1, lastLogIndex: 1 }
   const lines = [
     { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], complete: ['steps'] },
     { server: 's1', action: 'Timeout', sent: [request] },
