@@ -122,10 +122,17 @@ module.exports = {
     },
     {
       name: 'no-tests-or-scripts-in-src',
-      comment: 'The published code must not import tests or scripts.',
+      comment: 'The published code must not import the code that is built on it.',
       severity: 'error',
       from: { path: '^src/' },
-      to: { path: '^(test|scripts)/' },
+      to: { path: '^(test|scripts|examples|docs|integrations)/' },
+    },
+    {
+      name: 'no-import-of-tests',
+      comment: 'Move code that the tests share with a script or an example to scripts.',
+      severity: 'error',
+      from: { path: '^(scripts|examples|docs|integrations)/' },
+      to: { path: '^(build/)?test/' },
     },
     {
       name: 'no-development-dependency-in-src',
@@ -145,12 +152,12 @@ module.exports = {
       to: {},
     },
     {
-      name: 'no-cycles-across-directories',
+      name: 'no-cycles',
       comment:
-        'Import cycles are allowed only within a directory, for example to process recursive syntax. Merge the modules or extract their shared code.',
+        'Only the TLA+ compiler, which follows a recursive syntax, may have import cycles. Imports of types count too. Merge the modules or extract what they share.',
       severity: 'error',
-      from: { path: '^((?:src|test|scripts)/.+)/[^/]+$' },
-      to: { circular: true, via: { pathNot: '^$1/', dependencyTypesNot: ['type-only'] } },
+      from: { pathNot: '^src/tla/compile/' },
+      to: { circular: true },
     },
     {
       name: 'no-import-of-private',
@@ -169,6 +176,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules|^build/' },
+    exclude: { path: '^docs/site/(build|node_modules|[.]vitepress/cache)/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

@@ -5,6 +5,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { type BoundName, boundNames, kindOf, parametersOf } from '../src/mapping/Correspondence.ts'
@@ -99,12 +100,33 @@ test('each rule appears in the test file for its module', async (t) => {
   }
 })
 
-test('no two exported types have the same name', (t) => {
-  // docs/basic is generated from src/raft and repeats its names.
-  const args = ['ls-files', '-z', '--', '*.ts', ':!docs/basic']
-  const files = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+/** Returns the tracked files that match Git's pathspecs. */
+const trackedFiles = (...pathspecs: readonly string[]): readonly string[] =>
+  execFileSync('git', ['ls-files', '-z', '--', ...pathspecs], { cwd: root, encoding: 'utf8' })
     .split('\0')
     .filter((file) => file !== '' && existsSync(`${root}${file}`))
+
+const followsCaseRule = (name: string, text: string): boolean => {
+  if (!/^[a-z][a-z\d]*$/i.test(name)) return false
+  const namesakeOrMain = new RegExp(`^export (const|(async )?function\\*?) (${name}|main)\\b`, 'm')
+  return /^[A-Z]/.test(name) || namesakeOrMain.test(text) || !/^export /m.test(text)
+}
+
+test('a module’s name is in PascalCase, unless it names an exported value or a program', (t) => {
+  t.false(followsCaseRule('log', 'export const logOf = 1'))
+  t.false(followsCaseRule('Log-cache', ''))
+  // Users copy the files in integrations into projects that have their own conventions.
+  const files = trackedFiles('*.ts', ':!*.d.ts', ':!integrations')
+  t.true(files.includes('src/raft/step.ts'))
+  t.deepEqual(
+    files.filter((file) => !followsCaseRule(basename(file).replace(/\..*/, ''), textOf(file))),
+    [],
+  )
+})
+
+test('no two exported types have the same name', (t) => {
+  // docs/basic is generated from src/raft and repeats its names.
+  const files = trackedFiles('*.ts', ':!docs/basic')
   const filesByType = new Map<string, ReadonlySet<string>>()
   for (const file of files)
     for (const [, name = ''] of textOf(file).matchAll(/^export (?:type|interface|class) (\w+)/gm))

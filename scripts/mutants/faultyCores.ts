@@ -10,13 +10,24 @@ import type { Server } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
 import { isQuorum } from '../../src/raft/Quorum.ts'
-import type { CoreAdapterOptions } from '../../test/fuzz/coreAdapter.ts'
+import type { stateOf } from '../../src/trace/Observe.ts'
 import { electedIf } from './LeaderElection.ts'
 import { commitsIf } from './Membership.ts'
 import { mutants } from './mutants.ts'
 import { accepts, mapStep, withAlteredState, withRole } from './Patch.ts'
 
-export type FaultyCore = Omit<CoreAdapterOptions, 'grain'>
+/** The faults to inject into an adapter that runs the core. */
+export interface FaultyCore {
+  readonly rules?: Rules
+  /**
+   * Injects a race. If a request includes a `meanwhile` message, the adapter handles that message
+   * first. It then handles the request with the rules that this function returns, given the
+   * server's stale state from before the message.
+   */
+  readonly interrupted?: (before: Server) => Rules
+  /** Alters the server state that the adapter reports, without changing the actual state. */
+  readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
+}
 
 /** Maps a mutant to its gallery entry if the two have different names. */
 export const GALLERY_ENTRY_OF: Readonly<Record<string, string>> = {

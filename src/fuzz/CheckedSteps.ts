@@ -4,7 +4,7 @@
  */
 import { type CheckedLine, type Checker, createChecker } from '../check/Checker.ts'
 import { type ConformanceResult, createTally } from '../check/ConformanceResult.ts'
-import type { ElectionView } from '../check/state/ElectionView.ts'
+import type { ElectionView } from '../progress/ElectionView.ts'
 import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
 import { isVoter, membersOf } from '../raft/Configuration.ts'
 import { invariantViolated } from '../raft/Invariant.ts'

@@ -1,5 +1,5 @@
 /** A schedule chooses the inputs of a run. This module defines its view of the run. */
-import type { ElectionView } from '../check/state/ElectionView.ts'
+import type { ElectionView } from '../progress/ElectionView.ts'
 import { isPossible } from '../mapping/Correspondence.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { Options, ServerId } from '../raft/Server.ts'

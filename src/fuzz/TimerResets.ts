@@ -3,7 +3,7 @@
  * is the core's ResetElectionTimer effect. This module derives it from the step that the server really
  * took, which may deviate from the core's, and a test keeps the two in agreement.
  */
-import type { ElectionView } from '../check/state/ElectionView.ts'
+import type { ElectionView } from '../progress/ElectionView.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import { isVoter } from '../raft/Configuration.ts'
 import type { AdapterInput, StepResponse } from '../trace/Adapter.ts'

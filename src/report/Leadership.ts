@@ -1,5 +1,5 @@
 /** Formats the current leader, or why there is none, for the `progress` command. */
-import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Leadership.ts'
+import type { Leadership, VoteDenialReason, ElectionStatus } from '../progress/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
 import { showVoters } from '../safety/Voters.ts'
 import type { RoleTag } from '../trace/Variables.ts'

@@ -22,10 +22,10 @@ import {
   type LoggedMessage,
   mayInstallSnapshot,
   type MonitoredStep,
+  type LeaderEvidence,
 } from './MonitoredStep.ts'
 import {
   type CommittedEntries,
-  type LeaderEvidence,
   type LogPrefix,
   type MonitorState,
   type QuorumClaim,

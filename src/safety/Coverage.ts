@@ -22,6 +22,7 @@ import {
   type SafetyRule,
 } from './Rules.ts'
 import { isQuorum } from './Voters.ts'
+import type { TrackedVariable, Omission } from './Omissions.ts'
 
 /** The rules that are evaluated on the lines of a leader. */
 const LEADER_RULES: readonly SafetyRule[] = [
@@ -50,17 +51,7 @@ const RULES_BY_VARIABLE = {
     'ReadFreshness',
   ],
   lastApplied: ['ApplyOrder', 'StateMachineDigest', 'ReadFreshness'],
-} as const satisfies Partial<Record<CoverageGap, readonly SafetyRule[]>>
-
-type TrackedVariable = keyof typeof RULES_BY_VARIABLE
-
-/** The number of steps after which a variable was unknown, and the first of them. */
-interface Omission {
-  steps: number
-  at?: TraceLocation
-}
-
-export type Omissions = Readonly<Record<TrackedVariable, Omission>>
+} as const satisfies Record<TrackedVariable, readonly SafetyRule[]>
 
 const omit = (omission: Omission, at: TraceLocation): void => {
   omission.steps++

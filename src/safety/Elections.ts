@@ -16,9 +16,9 @@ import {
   mayHandle,
   mayReceiveEntries,
   type MonitoredStep,
+  type LeaderEvidence,
 } from './MonitoredStep.ts'
 import {
-  type LeaderEvidence,
   type MonitorState,
   type ServerFacts,
   type TermFacts,

@@ -1,7 +1,7 @@
 /** The facts that the safety monitor keeps between lines. Their size grows with terms × servers. */
 import type { ObservedSnapshot, ObservedState } from '../trace/Observed.ts'
 import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
-import type { Omissions } from './Coverage.ts'
+import type { Omissions } from './Omissions.ts'
 import {
   createFindings,
   type FactAssumption,
@@ -12,7 +12,7 @@ import {
 import type { CoverageGap } from './Gaps.ts'
 import { createLeaderLogs, type EntryFact, type LeaderLogs } from './LeaderLogs.ts'
 import type { LoggedFields } from './LoggedFields.ts'
-import { type KnownState, knownStateOf, type MonitoredStep } from './MonitoredStep.ts'
+import { type KnownState, knownStateOf } from './KnownState.ts'
 import type { SafetyRule } from './Rules.ts'
 import { createBounds, type UpperBounds } from './UpperBounds.ts'
 import type { VoterSets } from './Voters.ts'
@@ -33,16 +33,6 @@ export interface CommittedEntries extends LogPrefix {
   readonly byTerm: number
   /** If set, the server's entries through this index are from another log (`mismatchedPrefix`). */
   readonly after?: number | undefined
-}
-
-/** A line that shows the state or a request of the leader of `term`. */
-export interface LeaderEvidence {
-  readonly term: number
-  readonly at: Witness
-  /** True if the leader logged the line, and false if a follower logged the leader's request. */
-  readonly logged: boolean
-  /** The leader's step, if the evidence is its state rather than a message. */
-  readonly step?: MonitoredStep | undefined
 }
 
 export interface VoteFact {

@@ -1,11 +1,12 @@
 /** Reads a trace line as a step of its server, using only facts that the line states or implies. */
-import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
+import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
 import type { Witness } from './Findings.ts'
 import type { LoggedFields } from './LoggedFields.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
+import { knownStateOf, type MutableState, type KnownState } from './KnownState.ts'
 
 export type LoggedMessage = {
   readonly [F in keyof ObservedMessage]?: ObservedMessage[F] | undefined
@@ -32,9 +33,6 @@ const knownMessageOf = (m: LoggedMessage, type = m.type, dest = m.dest): LoggedM
   configuration: m.configuration,
   done: m.done,
 })
-
-/** A server's variables, each of which is undefined if it is unknown. */
-export type KnownState = Readonly<MutableState>
 
 export interface MonitoredStep {
   readonly line: TraceLine
@@ -186,28 +184,6 @@ export const interruptedLeaderTerm = ({ line, restarts, message }: MonitoredStep
     ? (message.term ?? Infinity)
     : 0
 
-type MutableState = ReturnType<typeof knownStateOf>
-
-/**
- * Copies the variables that the monitor reads from a logged state. Every key is present, so that
- * all states have one shape and JavaScript engines can read them quickly.
- */
-export const knownStateOf = (shown: ObservedState | undefined) => ({
-  currentTerm: shown?.currentTerm,
-  votedFor: shown?.votedFor,
-  role: shown?.role,
-  commitIndex: shown?.commitIndex,
-  lastApplied: shown?.lastApplied,
-  durableIndex: shown?.durableIndex,
-  configuration: shown?.configuration,
-  matchIndex: shown?.matchIndex,
-  snapshot: shown?.snapshot,
-  log: shown?.log,
-  logTail: shown?.logTail,
-  lastLogIndex: shown?.lastLogIndex ?? shown?.logLength,
-  lastLogTerm: shown?.lastLogTerm,
-})
-
 /** Fills in the variables that a line omits because they have not changed. */
 const addUnchanged = (state: MutableState, before: KnownState, logged: LoggedFields): void => {
   if (logged.currentTerm) state.currentTerm ??= before.currentTerm
@@ -283,4 +259,14 @@ export const readStep = (
     leaderTerm,
     ledTerm: wasLeader ? term : leaderTerm,
   }
+}
+
+/** A line that shows the state or a request of the leader of `term`. */
+export interface LeaderEvidence {
+  readonly term: number
+  readonly at: Witness
+  /** True if the leader logged the line, and false if a follower logged the leader's request. */
+  readonly logged: boolean
+  /** The leader's step, if the evidence is its state rather than a message. */
+  readonly step?: MonitoredStep | undefined
 }

@@ -6,9 +6,9 @@ import type { LogTail } from '../trace/Observed.ts'
 import { count } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
+import type { KnownState } from './KnownState.ts'
 import {
   endsInCrash,
-  type KnownState,
   lastIndexDelivered,
   logsChangesOn,
   type MonitoredStep,

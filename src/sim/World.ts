@@ -20,7 +20,7 @@ import {
   type ClientRequest,
   newClients,
   type SimulatedClient,
-} from './Clients.ts'
+} from './ClientState.ts'
 import { hostSettingsOf, type SimulationConfig } from './Config.ts'
 import { type EventQueue, newEventQueue } from './EventQueue.ts'
 import type { Hardware } from './Hardware.ts'

@@ -7,7 +7,6 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { checkArguments } from './Arguments.ts'
 import { isObject } from './Codec.ts'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
-import type { SkippedEvent } from './etcd/Unknown.ts'
 import { decodeReported, decodeValue, show } from './explain.ts'
 import { startOf } from './Initial.ts'
 import { jsonValue, parseJson } from './Json.ts'
@@ -17,24 +16,7 @@ import { FORMAT, TraceHeader, TraceLine, VERSION } from './RaftTrace.ts'
 import { isEtcdLine, openEtcd } from './etcd/Reader.ts'
 import { withLogCache } from './LogCache.ts'
 import { type ValueKind, variables } from './Variables.ts'
-
-export interface NumberedLine {
-  readonly number: number
-  readonly line: TraceLine
-}
-
-export interface OpenTrace {
-  readonly header: TraceHeader
-  /**
-   * The lines after the header, in batches. Iterate only once, with `for await`. Finishing or
-   * leaving the loop closes the input.
-   */
-  readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
-  /** The unknown events of an etcd log, in the order of the file. */
-  readonly skipped?: readonly SkippedEvent[]
-  /** Closes the input. Needed only if `batches` is never iterated. */
-  readonly close: () => Promise<void>
-}
+import type { NumberedLine, OpenTrace } from './OpenTrace.ts'
 
 const kinds: Readonly<Partial<Record<string, ValueKind<unknown>>>> = variables
 

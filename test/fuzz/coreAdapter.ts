@@ -24,6 +24,7 @@ import { eventActions, step } from '../../src/raft/step.ts'
 import type { InitRequest } from '../../src/trace/Adapter.ts'
 import { sentIn, observedMessage, stateOf } from '../../src/trace/Observe.ts'
 import { ACTIONS, isSend, type ObservedArguments } from '../../src/trace/RaftTrace.ts'
+import type { FaultyCore } from '../../scripts/mutants/faultyCores.ts'
 
 export interface AdapterEvent {
   readonly server: string
@@ -79,23 +80,14 @@ const byRule = (
   return isNone(taken) ? undefined : taken.value
 }
 
-export interface CoreAdapterOptions {
+export interface CoreAdapterOptions extends FaultyCore {
   readonly grain: 'step' | 'rule'
-  readonly rules?: Rules
   /** The options to use. Defaults to the options that the `init` message requests. */
   readonly options?: readonly OptionName[]
   /** Actions that the adapter takes only on request, even at 'step' granularity. */
   readonly waitsFor?: readonly ActionName[]
-  /**
-   * Injects a race. If a request includes a `meanwhile` message, the adapter handles that message
-   * first. It then handles the request with the rules that this function returns, given the
-   * server's stale state from before the message.
-   */
-  readonly interrupted?: (before: Server) => Rules
   /** If set, each reply includes the last executed command. */
   readonly executes?: true
-  /** Alters the server state that the adapter reports, without changing the actual state. */
-  readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
 }
 
 /** Returns a function that maps each request line to its reply line, like an adapter process. */

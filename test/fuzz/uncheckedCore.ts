@@ -2,7 +2,7 @@
 import { isNone, isSome, none } from 'fp-ts/lib/Option.js'
 import type { Inputs, ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createTranscript, headerOf } from '../../src/fuzz/Transcript.ts'
-import type { ElectionView } from '../../src/check/state/ElectionView.ts'
+import type { ElectionView } from '../../src/progress/ElectionView.ts'
 import { bind } from '../../src/mapping/Correspondence.ts'
 import { type Rules, runRule } from '../../src/raft/Actions.ts'
 import { initialServer } from '../../src/raft/Disk.ts'

@@ -2,7 +2,7 @@
 import { RAFT } from '../../scripts/proof/Signatures.ts'
 import { load, type ModuleSource } from '../../scripts/proof/Translation.ts'
 import type { Expr } from '../../src/tla/Embedding.ts'
-import type { ProofMutant } from './Mutants.ts'
+import type { ProofMutant } from './ProofMutant.ts'
 
 /**
  * The guards that the proof does not use, other than those marked "Leases". Each one keeps a step

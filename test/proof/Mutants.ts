@@ -8,21 +8,11 @@ import type { ModuleSource } from '../../scripts/proof/Translation.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { specMutants } from '../mutants/Spec.ts'
-import type { SpecMutant } from '../mutants/SpecMutant.ts'
 import { largeClusterMutant } from '../mutants/SpecScripted.ts'
 import { exemptionOf } from './Exemptions.ts'
 import { guardMutants } from './Guards.ts'
 import { makeRechecker } from './Recheck.ts'
-
-export interface ProofMutant extends Pick<
-  SpecMutant,
-  'name' | 'module' | 'passage' | 'replacement'
-> {
-  /** True if the proof must still succeed. */
-  readonly isHarmless?: boolean
-  /** The reason why the proof need not reject the mutant, which is then listed but not checked. */
-  readonly exemption?: string | undefined
-}
+import type { ProofMutant } from './ProofMutant.ts'
 
 const HARMLESS: ProofMutant = {
   name: 'SwappedConjuncts',

@@ -9,13 +9,7 @@ import { type Effect, logChangeOf } from '../../../src/raft/Effect.ts'
 import type { Label } from '../../../src/raft/Actions.ts'
 import { latestConfigurationIndex, type Log, slice, termAt } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import {
-  type Constants,
-  follower,
-  type Leader,
-  type Server,
-  type ServerId,
-} from '../../../src/raft/Server.ts'
+import { follower, type Leader, type Server, type ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import { durableIndex } from '../../../src/raft/Storage.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'
@@ -23,17 +17,7 @@ import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'
 import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './Show.ts'
-
-/** A step to narrate. If the server crashed, this is only the part that took effect. */
-export interface NarratedStep {
-  readonly constants: Constants
-  readonly before: Server
-  readonly after: Server
-  readonly effects: readonly Effect[]
-  readonly labels: readonly Label[]
-  /** The messages that were actually sent, which a crash can cut short. */
-  readonly sent: readonly Message[]
-}
+import type { NarratedStep } from './NarratedStep.ts'
 
 const tookAction = ({ labels }: NarratedStep, action: Label['action']): boolean =>
   labels.some((label) => label.action === action)

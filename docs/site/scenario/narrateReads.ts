@@ -1,5 +1,5 @@
 /** Narrates the read rounds and leases of a step. */
-import type { NarratedStep } from './narrate.ts'
+import type { NarratedStep } from './NarratedStep.ts'
 
 const newReadAcks = ({ before, after }: NarratedStep): readonly string[] => {
   const { role: previous } = before

@@ -1,7 +1,7 @@
 /** Narrates the effects of a step on client sessions. */
 import type { Index } from '../../../src/raft/Server.ts'
 import type { Json } from '../../../src/raft/StateMachine.ts'
-import type { NarratedStep } from './narrate.ts'
+import type { NarratedStep } from './NarratedStep.ts'
 import {
   isRegistration,
   isSessionRequest,

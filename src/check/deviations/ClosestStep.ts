@@ -9,7 +9,7 @@ import {
 import type { State, Value } from '../../tla/Tla.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
   endsWith,

@@ -5,7 +5,7 @@
 import type { ServerId } from '../../raft/Server.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { Checker } from '../Checker.ts'
 import { textOf } from '../observed/Records.ts'

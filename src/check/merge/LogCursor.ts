@@ -1,5 +1,5 @@
 /** The merge's position in one server's trace file, and the lines that it has read ahead. */
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { Checker } from '../Checker.ts'
 import { type BlockedServer, describeBlocked } from './Blame.ts'
 

@@ -15,7 +15,7 @@
  *
  * If every interleaving deviates, the merge continues with the one that matched the most lines.
  */
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { isAccepted } from '../deviations/Acceptance.ts'
 import { deviationNamesOf } from '../deviations/DeviationNames.ts'

@@ -35,13 +35,3 @@ export const typeOf = (message: FunctionValue): MessageType =>
 /** Returns the term of the entry at `index` in a log that starts at index 1. */
 export const termAt = (log: SequenceValue, index: number): number =>
   numberAt(at(log, index) as FunctionValue, 'term')
-
-/** The term and index of a log's last entry. Both are 0 if the log is empty. */
-export type LogEnd = readonly [term: number, index: number]
-
-/**
- * Returns true if a log ending at `end` is at least as up-to-date as one ending at `other`
- * (§5.4.1).
- */
-export const isUpToDate = (end: LogEnd, other: LogEnd): boolean =>
-  end[0] > other[0] || (end[0] === other[0] && end[1] >= other[1])

@@ -1,6 +1,6 @@
 /** Handles a trace that deviates only because its lines were written out of causal order. */
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { RunSearch } from './SearchRun.ts'
 import { scanLines, type TraceSource } from './TraceSources.ts'
 

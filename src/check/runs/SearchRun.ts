@@ -1,13 +1,18 @@
 /** Runs the conformance search on the lines of one run, and collects the requested details. */
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { type CheckedLine, createChecker, type MessageStatistics } from '../Checker.ts'
 import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
-import { createLeadershipTracker, type Leadership } from '../Leadership.ts'
+import {
+  createLeadershipTracker,
+  type Leadership,
+  type LeadershipStep,
+} from '../../progress/Leadership.ts'
 import { explainLine, type LineExplanation } from '../LineExplanation.ts'
 import type { ServerLog } from '../merge/LogCursor.ts'
 import { checkLogs } from '../merge/Merge.ts'
+import { textOf } from '../observed/Records.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 import type { FailingLine } from './Omissions.ts'
@@ -63,6 +68,14 @@ export const limitsOf = ({ perLine, states }: RunSearchOptions): CheckLimits => 
   ...(states && { states }),
 })
 
+const leadershipStepOf = ({ line, number, nodes, stop }: CheckedLine): LeadershipStep => ({
+  line,
+  number,
+  role: textOf(nodes[0]?.view.role),
+  currentTerm: nodes[0]?.view.currentTerm,
+  stops: stop !== undefined,
+})
+
 /**
  * Creates the search for one run.
  *
@@ -81,7 +94,7 @@ export const createRunSearch = (
     ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
     : undefined
   const leaders = collect.includes('leadership')
-    ? createLeadershipTracker(checker, header)
+    ? createLeadershipTracker(checker.electionViews, header)
     : undefined
   const prefix: TraceLine[] = []
   const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
@@ -93,7 +106,7 @@ export const createRunSearch = (
     const knownFailures = tally.failures().length
     const hadFailed = knownFailures > 0
     tally.add(checked)
-    leaders?.add(checked)
+    leaders?.add(leadershipStepOf(checked))
     if (checked.number === explain) explanation = explainLine(checked)
     if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
     const { server } = checked.line

@@ -2,7 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { Lines, TraceProblem } from '../../trace/Lines.ts'
-import { type NumberedLine, type OpenTrace, openTrace } from '../../trace/Read.ts'
+import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
+import { openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }

@@ -1,5 +1,5 @@
 /** Updates the checker's state after a trace line has been matched. */
-import type { NumberedLine } from '../../trace/Read.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'

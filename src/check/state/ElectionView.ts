@@ -1,24 +1,12 @@
 /** Extracts the variables that determine elections from a server's possible states. */
-import { type Configuration, isVoter } from '../../raft/Configuration.ts'
-import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import { isVoter } from '../../raft/Configuration.ts'
+import type { ServerId } from '../../raft/Server.ts'
 import type { RoleTag } from '../../trace/Variables.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { observable } from '../search/CheckContext.ts'
 import { type CheckerState, statesOf } from './CheckerState.ts'
-
-export interface ElectionView {
-  readonly role: RoleTag
-  readonly currentTerm: Term
-  readonly votedFor: ServerId | null
-  readonly heardFromLeader: boolean
-  /** The term and index of the server's last entry, which may be in its snapshot. */
-  readonly end: readonly [Term, Index]
-  /** The server's effective configuration. */
-  readonly configuration: Configuration
-  /** Set if the server may not campaign. A voter still may until its removal is committed. */
-  readonly isNonVoter?: true
-}
+import type { ElectionView } from '../../progress/ElectionView.ts'
 
 /** Returns one `ElectionView` for each of the server's possible states. */
 export const electionViewsOf = (

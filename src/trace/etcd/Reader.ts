@@ -10,7 +10,7 @@ import { show } from '../explain.ts'
 import { withSignedIndexes } from '../ImpossibleValues.ts'
 import { jsonValue, parseJson } from '../Json.ts'
 import type { Lines, NumberedText, TraceProblem } from '../Lines.ts'
-import type { OpenTrace } from '../Read.ts'
+import type { OpenTrace } from '../OpenTrace.ts'
 
 /**
  * The maximum number of events, which bounds memory use. An etcd log has no header, so it must be

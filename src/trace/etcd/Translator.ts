@@ -19,7 +19,7 @@ import type { EtcdCluster, EventHandler, EtcdServer } from './Steps.ts'
 import type { TraceProblem } from '../Lines.ts'
 import type { TraceHeader } from '../RaftTrace.ts'
 import { FORMAT, MAX_SERVERS, VERSION } from '../RaftTrace.ts'
-import type { NumberedLine } from '../Read.ts'
+import type { NumberedLine } from '../OpenTrace.ts'
 
 export interface EtcdTrace {
   readonly header: TraceHeader

@@ -6,13 +6,12 @@
 import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
+import type { NumberedLine } from '../trace/OpenTrace.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
-import type { CheckedLine, Checker } from './Checker.ts'
-import type { ElectionView } from './state/ElectionView.ts'
-import { createReachability, type Reachability } from '../progress/Reachability.ts'
-import { isLeaderRequest, receivedType } from '../progress/Received.ts'
-import { createSeenVotes, type SeenVotes } from '../progress/SeenVotes.ts'
-import { isUpToDate, textOf } from './observed/Records.ts'
+import { type ElectionView, isUpToDate } from './ElectionView.ts'
+import { createReachability, type Reachability } from './Reachability.ts'
+import { isLeaderRequest, receivedType } from './Received.ts'
+import { createSeenVotes, type SeenVotes } from './SeenVotes.ts'
 
 export type Prediction = 'yes' | 'no' | 'unknown'
 
@@ -346,9 +345,21 @@ const leadershipOf = (
   }
 }
 
-/** Returns a reducer over a checker's results that reports the leadership after the last line. */
+/** A trace line, with the role and term that its server has afterward, if they are known. */
+export interface LeadershipStep extends NumberedLine {
+  readonly role: string | undefined
+  readonly currentTerm: Term | undefined
+  /** True if no later line will be read. */
+  readonly stops: boolean
+}
+
+/**
+ * Returns a reducer over a trace's steps that reports the leadership after the last one.
+ *
+ * @param viewsOf returns one view for each state that a server can be in after the latest step
+ */
 export const createLeadershipTracker = (
-  checker: Checker,
+  viewsOf: (id: ServerId) => readonly ElectionView[],
   { servers, options = [], mayLoseLines = false }: TraceHeader,
 ) => {
   const reachability = createReachability(servers)
@@ -357,16 +368,16 @@ export const createLeadershipTracker = (
   let last = 1
   let hasStopped = false
   return {
-    add: ({ line, number, nodes, stop }: CheckedLine): void => {
+    add: ({ line, number, role, currentTerm, stops }: LeadershipStep): void => {
       reachability.observe(line, number)
       last = number
-      hasStopped ||= stop !== undefined
+      hasStopped ||= stops
       votes.add(line)
-      if (textOf(nodes[0]?.view.role) === 'Leader') votes.forget(line.server)
+      if (role === 'Leader') votes.forget(line.server)
       const { source: from, term } = line.message ?? {}
       if (from === undefined || term === undefined) return
       // A request from an earlier term is no contact with the leader.
-      if (term === nodes[0]?.view.currentTerm && isLeaderRequest(receivedType(line))) {
+      if (term === currentTerm && isLeaderRequest(receivedType(line))) {
         contacts.heard.set(line.server, { from, term, line: number })
         votes.forget(line.server)
       }
@@ -376,7 +387,7 @@ export const createLeadershipTracker = (
       else contacts.refused.delete(line.server)
     },
     result: (): Leadership => {
-      const electionViews = new Map(servers.map((id) => [id, distinct(checker.electionViews(id))]))
+      const electionViews = new Map(servers.map((id) => [id, distinct(viewsOf(id))]))
       const isLoyal = options.includes('PreVote') || options.includes('CheckQuorum')
       const unknown = servers.filter(
         (id) => mayLoseLines && reachability.lastLine(id) === undefined,

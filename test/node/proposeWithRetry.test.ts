@@ -1,6 +1,6 @@
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { proposeWithRetry } from '../../examples/retry.ts'
+import { proposeWithRetry } from '../../examples/proposeWithRetry.ts'
 import { type NodeResult, type SessionPosition, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
 import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'

@@ -1,0 +1,22 @@
+/** A trace that is being read, whichever format its file has. */
+import type { SkippedEvent } from './etcd/Unknown.ts'
+import type { Lines } from './Lines.ts'
+import { TraceHeader, TraceLine } from './RaftTrace.ts'
+
+export interface NumberedLine {
+  readonly number: number
+  readonly line: TraceLine
+}
+
+export interface OpenTrace {
+  readonly header: TraceHeader
+  /**
+   * The lines after the header, in batches. Iterate only once, with `for await`. Finishing or
+   * leaving the loop closes the input.
+   */
+  readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
+  /** The unknown events of an etcd log, in the order of the file. */
+  readonly skipped?: readonly SkippedEvent[]
+  /** Closes the input. Needed only if `batches` is never iterated. */
+  readonly close: () => Promise<void>
+}
