@@ -6,14 +6,8 @@ import process from 'node:process'
 import { stable } from '../src/raft/Configuration.ts'
 import { fromEntries } from '../src/raft/Log.ts'
 import type { Message } from '../src/raft/Message.ts'
-import {
-  type Constants,
-  constantsOf,
-  follower,
-  forEachPeer,
-  noSnapshot,
-  type Server,
-} from '../src/raft/Server.ts'
+import type { Constants } from '../src/raft/Constants.ts'
+import { constantsOf, follower, forEachPeer, noSnapshot, type Server } from '../src/raft/Server.ts'
 import { dataOf, initialMachine } from '../src/raft/StateMachine.ts'
 import { step } from '../src/raft/step.ts'
 import { narrate } from '../docs/site/scenario/narrate.ts'

@@ -8,7 +8,8 @@ import type {
   RequestVoteRequest,
   RequestVoteResponse,
 } from '../../src/raft/Message.ts'
-import type { Command, Index, PerPeer, ServerId, Term } from '../../src/raft/Server.ts'
+import type { Command, Index, ServerId, Term } from '../../src/raft/Scalars.ts'
+import type { PerPeer } from '../../src/raft/Server.ts'
 
 /** One server's variables in raft.tla, without those that its role does not use. */
 export interface CanonicalState {

@@ -3,7 +3,7 @@
  * part, so the behaviors are independent of both.
  */
 import { readGrammar } from '../../src/cli/spec/Grammar.ts'
-import type { ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
 import { newRng, type Rng } from '../../src/sim/Rng.ts'
 import type { CompiledSpec, Value } from '../../src/tla/Tla.ts'
 import type { CanonicalAction, CanonicalBehavior, CanonicalStep } from './Behavior.ts'

@@ -11,14 +11,9 @@ import { toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { defaultPolicy } from '../../src/raft/Policy.ts'
 import type { Step } from '../../src/raft/Rule.ts'
-import {
-  type Constants,
-  constantsOf,
-  type Disk,
-  type Index,
-  type Server,
-  type ServerId,
-} from '../../src/raft/Server.ts'
+import type { Index, ServerId } from '../../src/raft/Scalars.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
 import { step as coreStep } from '../../src/raft/step.ts'
 import {
   type CanonicalBehavior,

@@ -1,5 +1,5 @@
 /** Colors, styles and SVG shapes shared by the diagrams. */
-import type { Term } from '../../src/raft/Server.ts'
+import type { Term } from '../../src/raft/Scalars.ts'
 
 /**
  * Paul Tol's colorblind-safe "light" palette. It is designed for dark labels, so it works on both

@@ -1,5 +1,5 @@
 /** Draws the terms of a scenario as bars, in the style of the paper's Figure 5. */
-import type { Term } from '../../src/raft/Server.ts'
+import type { Term } from '../../src/raft/Scalars.ts'
 import type { ScenarioResult } from '../../docs/site/scenario/Scenario.ts'
 import { barAt, svgOf, textAt } from './Svg.ts'
 

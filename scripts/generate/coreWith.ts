@@ -9,8 +9,9 @@ import type { SpecializedSpec } from './fold/Specification.ts'
 import type { CoreAssumptions } from './fold/Values.ts'
 
 /** The core modules that basic Raft may need, in the order in which they appear in the output. */
-const BASIC_MODULES = `Server Message Effect Rule Configuration Quorum Terms LeaderElection
-  LogReplication Storage Commitment StateMachine Restart Disk Log Invariant`.split(/\s+/)
+const BASIC_MODULES = `Scalars Server Constants Message Effect Rule Configuration Quorum Terms
+  LeaderElection LogReplication Storage Commitment EncodedMachine StateMachine Restart Disk Log
+  Invariant`.split(/\s+/)
 
 /** The exports besides the rules, which a caller needs in order to run them. */
 const OTHER_EXPORTS = ['initialServer', 'Constants', 'Message', 'Server', 'Step']

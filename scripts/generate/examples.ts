@@ -1,7 +1,7 @@
 /** Generates traces/examples: two short traces that show a bug, and one correct counterpart. */
 import type { Message } from '../../src/raft/Message.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
-import type { ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
 import { mutants } from '../mutants/mutants.ts'
 import { newToyCluster, type ToyCluster } from './ToyCluster.ts'
 

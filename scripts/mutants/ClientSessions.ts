@@ -14,7 +14,9 @@ import {
   termAt,
 } from '../../src/raft/Log.ts'
 import { type NoParameters, type Rule, taken } from '../../src/raft/Rule.ts'
-import type { Constants, Index, Server, ServerId } from '../../src/raft/Server.ts'
+import type { Index, ServerId } from '../../src/raft/Scalars.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import type { Server } from '../../src/raft/Server.ts'
 import {
   type ApplyResult,
   applied,

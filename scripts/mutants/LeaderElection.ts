@@ -9,13 +9,9 @@ import {
 } from '../../src/raft/LeaderElection.ts'
 import { lastTerm } from '../../src/raft/Log.ts'
 import { type NoParameters, type Received, type Rule, taken } from '../../src/raft/Rule.ts'
-import {
-  type Constants,
-  forEachPeer,
-  type Role,
-  type Server,
-  type ServerId,
-} from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { forEachPeer, type Role, type Server } from '../../src/raft/Server.ts'
 import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
 import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'

@@ -3,7 +3,7 @@
  * conformance check must detect every mutant. A mutant that survives reveals a gap in the check.
  */
 import type { Rules } from '../../src/raft/Actions.ts'
-import type { Options } from '../../src/raft/Server.ts'
+import type { Options } from '../../src/raft/Constants.ts'
 
 /** A section of the paper, or of the dissertation if it starts with 'D'. */
 export type PaperSection =

@@ -6,13 +6,8 @@ import { type DiskChange, type Effect, persist } from '../../src/raft/Effect.ts'
 import { type Entry, fromEntries, toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.ts'
-import {
-  type Constants,
-  follower,
-  type Options,
-  type Role,
-  type Server,
-} from '../../src/raft/Server.ts'
+import type { Constants, Options } from '../../src/raft/Constants.ts'
+import { follower, type Role, type Server } from '../../src/raft/Server.ts'
 
 /** Returns a rule that is enabled only if `condition` also holds. */
 export const onlyIf =

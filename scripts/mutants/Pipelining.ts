@@ -1,6 +1,7 @@
 /** Mutants of pipelining (dissertation §10.2.2). */
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
-import { type Index, ofPeer, type Server } from '../../src/raft/Server.ts'
+import type { Index } from '../../src/raft/Scalars.ts'
+import { ofPeer, type Server } from '../../src/raft/Server.ts'
 import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import { mapStep, withOptions, withRole } from './Patch.ts'

@@ -2,7 +2,7 @@
  * The sets of options that the vectors cover one by one. Without this, the only vector for a bug in
  * membership changes could need joint consensus, and a Raft with single-server changes would skip it.
  */
-import type { Options } from '../../src/raft/Server.ts'
+import type { Options } from '../../src/raft/Constants.ts'
 
 type OptionSet = readonly (keyof Options)[]
 

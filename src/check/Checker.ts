@@ -15,7 +15,7 @@
  */
 import { noteFreeNextIndex, searchWithFreeNextIndex } from './state/FreeNextIndex.ts'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import { possibleFields } from '../trace/ImpossibleValues.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'

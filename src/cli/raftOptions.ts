@@ -1,5 +1,5 @@
 /** Command-line options whose values are lists of Raft options or deviations. */
-import type { OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import { findPolicyError } from '../check/Verdict.ts'
 import { InvalidArgumentError, Option } from 'commander'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'

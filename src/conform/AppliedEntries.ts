@@ -11,7 +11,8 @@ import {
   isRegistration,
   isSessionRequest,
 } from '../raft/Log.ts'
-import type { Index, Server } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 import type { ClientResponse } from '../raft/StateMachine.ts'
 import { sameStructure } from '../mapping/sameStructure.ts'
 

@@ -8,7 +8,8 @@
  */
 import { type BoundAction, type BoundName, boundNames } from '../mapping/Correspondence.ts'
 import type { Message } from '../raft/Message.ts'
-import type { Server, ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 import { newRng, type Rng } from '../sim/Rng.ts'
 import type { Bindings } from './Bindings.ts'
 import type { ConformSetup } from './setUp.ts'

@@ -4,7 +4,7 @@
  * `step` did.
  */
 import type { Event } from '../raft/Event.ts'
-import type { Constants } from '../raft/Server.ts'
+import type { Constants } from '../raft/Constants.ts'
 import { actionsByEvent, eventActions } from '../raft/step.ts'
 import { type Domains, isPossible } from '../mapping/Correspondence.ts'
 import {

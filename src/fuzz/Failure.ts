@@ -1,7 +1,7 @@
 /** The failures that can end a run, and how to tell whether two of them show the same bug. */
 import { match, P } from 'ts-pattern'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { AdapterTimer } from '../trace/Adapter.ts'
 import { crashSignature } from './CrashReport.ts'
 import type { Recovery } from './Recovery.ts'

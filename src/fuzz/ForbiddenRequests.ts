@@ -4,7 +4,7 @@
  */
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { isVoter, sameServers, serverSet } from '../raft/Configuration.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { type Inputs, reportedState, type ScheduleView } from './Schedule.ts'

@@ -1,7 +1,7 @@
 /** Chooses the faults that last through a phase of a recovery, and decides whether Raft tolerates them. */
 import { membersOf } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import {
   compareLogs,
   electionAction,

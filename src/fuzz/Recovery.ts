@@ -12,7 +12,7 @@ import { STALL_EXCHANGES } from '../progress/ProgressResult.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import { membersOf, votersOf } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
-import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import { internalActions } from '../raft/step.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import {

@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
-import type { ServerId, Term } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { InitRequest } from '../trace/Adapter.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { executeRun, type Harness, type RunResult } from './AdapterRun.ts'

@@ -3,7 +3,7 @@
  * snapshot has no bug in its snapshots.
  */
 import type { ActionName } from '../raft/Actions.ts'
-import type { OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { FuzzResults } from './Campaign.ts'
 import {

@@ -3,7 +3,7 @@
  * options that each one adds. A run without a stage may use all of them.
  */
 import type { ActionName } from '../raft/Actions.ts'
-import type { OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import { SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
 import type { AdapterInput } from '../trace/Adapter.ts'
 

@@ -1,6 +1,7 @@
 /** Turns the inputs and responses of a run into a trace. */
 import * as t from 'io-ts'
-import { optionsNamed, type ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import { optionsNamed } from '../raft/Server.ts'
 import { findContradiction } from '../safety/Contradictions.ts'
 import type {
   AdapterEnvelope,

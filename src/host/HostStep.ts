@@ -4,7 +4,8 @@ import type { Label } from '../raft/Actions.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { AppendEntriesRequest, InstallSnapshotRequest } from '../raft/Message.ts'
-import type { Server, ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 
 /** A step in which the server took at least one action. `stepLines` converts it to trace lines. */
 export interface HostStep {

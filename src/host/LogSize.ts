@@ -6,7 +6,8 @@
 import { logChangeOf } from '../raft/Effect.ts'
 import { type Entry, isRegistration, type Log, slice } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
-import type { Index, Server } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
 import type { HostStep } from './HostStep.ts'
 

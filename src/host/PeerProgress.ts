@@ -12,7 +12,7 @@ import type {
   AppendEntriesResponse,
   InstallSnapshotRequest,
 } from '../raft/Message.ts'
-import type { Index } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
 import type { HostSettings } from './HostSettings.ts'
 import { entryBytes } from './LogSize.ts'
 

@@ -6,7 +6,8 @@
 import * as O from 'fp-ts/lib/Option.js'
 import { termAt } from '../raft/Log.ts'
 import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
-import type { Index, Server } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 
 /**
  * No real server is this far ahead: it would take nine years at a million terms or entries per second.

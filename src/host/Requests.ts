@@ -2,8 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Option } from 'fp-ts/lib/Option.js'
 import type { BatchableEvent } from '../raft/Event.ts'
-import type { Index, ServerId } from '../raft/Server.ts'
-import type { AppliedState, Json } from '../raft/StateMachine.ts'
+import type { Index, ServerId } from '../raft/Scalars.ts'
+import type { Json } from '../raft/EncodedMachine.ts'
+import type { AppliedState } from '../raft/StateMachine.ts'
 
 /** A request that appends an entry for a client. */
 export type Proposal = Exclude<BatchableEvent, { readonly _tag: 'WriteCompleted' }>

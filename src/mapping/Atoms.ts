@@ -3,7 +3,9 @@
  * the core. They are model values or strings in the specification, and strings in the core. Nil
  * maps to null.
  */
-import { constantsOf, type Constants, type ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Constants } from '../raft/Constants.ts'
+import { constantsOf } from '../raft/Server.ts'
 import type { Interner, SetValue } from '../tla/Embedding.ts'
 import type { ConfigValue, Specification, Value } from '../tla/Tla.ts'
 import type { Bijection } from './Bijection.ts'

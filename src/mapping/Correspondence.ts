@@ -5,7 +5,8 @@
  */
 import { type ActionName, actions, type Arguments, type Label } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
-import type { Command, Index, Options, ServerId } from '../raft/Server.ts'
+import type { Command, Index, ServerId } from '../raft/Scalars.ts'
+import type { Options } from '../raft/Constants.ts'
 import { internalActions } from '../raft/step.ts'
 import { ACTIONS } from '../trace/RaftTrace.ts'
 

@@ -4,7 +4,8 @@
  * does the network actions.
  */
 import type { Message } from '../raft/Message.ts'
-import type { Server, ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
 import type { BoundName } from './Correspondence.ts'
 
 export interface ClusterView {

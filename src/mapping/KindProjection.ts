@@ -15,7 +15,8 @@ import {
 } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import type { IncomingSnapshot, PerPeer, Snapshot } from '../raft/Server.ts'
-import type { AppliedState, Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
+import type { Json } from '../raft/EncodedMachine.ts'
+import type { AppliedState, Session, SnapshotChunk } from '../raft/StateMachine.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import {

@@ -9,7 +9,9 @@
  */
 import type { Message } from '../raft/Message.ts'
 import { appendAll, startAfter, toEntries } from '../raft/Log.ts'
-import type { Constants, Role, Server, ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Constants } from '../raft/Constants.ts'
+import type { Role, Server } from '../raft/Server.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import { variablesOf } from '../trace/Observe.ts'

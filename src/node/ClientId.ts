@@ -5,7 +5,7 @@
  * identifies the cluster, whose name changes with every such recovery.
  */
 import { createHash } from 'node:crypto'
-import type { Index } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
 import { isPositiveInteger } from '../raft/Validation.ts'
 
 /** Converts between the indexes of a cluster's sessions and their ids. */

@@ -12,7 +12,8 @@ import {
   sameConfiguration,
   withoutServers,
 } from '../raft/Configuration.ts'
-import type { Role, Server, ServerId, Term } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
+import type { Role, Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 
 /** A server's role in Raft, or Stopped once it has stopped or failed. */

@@ -5,7 +5,7 @@
  * Comparing the whole state at every command would be too slow, so the check takes samples. It has a
  * budget of values to compare, which covers the first commands after a start, and grows by one per command.
  */
-import type { Json } from '../raft/StateMachine.ts'
+import type { Json } from '../raft/EncodedMachine.ts'
 import type { StateMachine } from '../raft/TypedMachine.ts'
 
 const INITIAL_BUDGET = 100_000

@@ -1,6 +1,6 @@
 /** The options and tuning of the Node runtime. `npm run verify -- recovery` simulates the same ones. */
 import { defaultTuning, type Tuning } from '../host/Host.ts'
-import type { OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Constants.ts'
 
 /** The runtime's options. It does not use leases, so its safety does not depend on clocks. */
 export const RUNTIME_OPTIONS: readonly OptionName[] = [

@@ -1,6 +1,6 @@
 /** The interface between the runtime and the network. */
 import type { Message } from '../raft/Message.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { ServerIdentity } from './Storage.ts'
 
 /** The runtime's side of a transport. */

@@ -1,6 +1,6 @@
 /** The variables of a server that determine elections. */
 import type { Configuration } from '../raft/Configuration.ts'
-import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 
 export interface ElectionView {

@@ -1,5 +1,5 @@
 /** Decides whether the exchanges between a leader and one follower have any effect. */
-import type { Index } from '../raft/Server.ts'
+import type { Index } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { Repetition, RequestOutline, ResponseOutline } from './ProgressResult.ts'
 

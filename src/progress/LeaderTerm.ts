@@ -1,5 +1,5 @@
 /** Follows the log, the commitIndex and the followers of one leader through its own lines. */
-import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LoggedMessage } from '../safety/MonitoredStep.ts'
 import { isQuorum, type VoterSets } from '../safety/Voters.ts'

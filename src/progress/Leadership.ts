@@ -5,7 +5,7 @@
  */
 import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
-import type { ServerId, Term } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { NumberedLine } from '../trace/OpenTrace.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { type ElectionView, isUpToDate } from './ElectionView.ts'

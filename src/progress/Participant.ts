@@ -1,5 +1,5 @@
 /** Follows how one server reacts to leaders and elections, by that server's own lines. */
-import type { ServerId, Term } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LoggedMessage } from '../safety/MonitoredStep.ts'
 import { isQuorum, type VoterSets } from '../safety/Voters.ts'

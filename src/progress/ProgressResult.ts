@@ -1,5 +1,5 @@
 /** The results of the progress tracker (docs/check/stuck-cluster.md). */
-import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 
 /**

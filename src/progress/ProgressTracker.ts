@@ -6,7 +6,7 @@
  * The lines of different servers may therefore come in any order, and memory does not grow with the
  * length of the trace. It is independent of the safety monitor and the search.
  */
-import type { Index, ServerId, Term } from '../raft/Server.ts'
+import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LoggedMessage } from '../safety/MonitoredStep.ts'
 import { sameVoters, type VoterSets } from '../safety/Voters.ts'

@@ -4,7 +4,7 @@
  * time.
  */
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
 
 /**

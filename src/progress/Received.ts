@@ -1,5 +1,5 @@
 /** Identifies the message that a line receives. */
-import type { Term } from '../raft/Server.ts'
+import type { Term } from '../raft/Scalars.ts'
 import { handledTypes } from '../safety/MonitoredStep.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import type { MessageType } from '../trace/Variables.ts'

@@ -1,5 +1,5 @@
 /** Remembers how each server has responded to each candidate since the candidate last had a leader. */
-import type { ServerId, Term } from '../raft/Server.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { ignoredTermOn, receivedType } from './Received.ts'

@@ -1,5 +1,5 @@
 /** Follows a read that a leader has begun but not served (dissertation §6.4). */
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { type ReadStall, STALL_EXCHANGES } from './ProgressResult.ts'

@@ -47,7 +47,9 @@ import {
 import { BeginReadRound, ServeRead } from './ReadIndex.ts'
 import { Restart } from './Restart.ts'
 import type { Rule, Step } from './Rule.ts'
-import type { Command, Constants, Index, Options, Server, ServerId } from './Server.ts'
+import type { Command, Index, ServerId } from './Scalars.ts'
+import type { Constants, Options } from './Constants.ts'
+import type { Server } from './Server.ts'
 import { AddServer, RemoveServer } from './SingleServerChanges.ts'
 import { UpdateTerm } from './Terms.ts'
 

@@ -7,7 +7,9 @@
 import { none } from 'fp-ts/lib/Option.js'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
-import { type Constants, follower, type Server, type ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
+import { follower, type Server } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
 /**

@@ -10,7 +10,9 @@
 import { none, type Option } from 'fp-ts/lib/Option.js'
 import type { Entry } from './Log.ts'
 import type { NoParameters, Rule, Step } from './Rule.ts'
-import type { Command, Constants, Index, Server } from './Server.ts'
+import type { Command, Index } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
+import type { Server } from './Server.ts'
 import { appendEntry } from './Storage.ts'
 
 /**

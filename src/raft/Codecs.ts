@@ -9,8 +9,10 @@ import { type Configuration, sameServers, serverSet, votersOf } from './Configur
 import type { DiskChange } from './Effect.ts'
 import type { Entry } from './Log.ts'
 import type { AppendEntriesRequest, InstallSnapshotRequest, Message } from './Message.ts'
-import type { ServerId, Snapshot } from './Server.ts'
-import type { Json, Session, SnapshotChunk } from './StateMachine.ts'
+import type { ServerId } from './Scalars.ts'
+import type { Snapshot } from './Server.ts'
+import type { Json } from './EncodedMachine.ts'
+import type { Session, SnapshotChunk } from './StateMachine.ts'
 import { isEncodingOf, type StateMachine } from './TypedMachine.ts'
 import { isPositiveInteger, isServerId } from './Validation.ts'
 

@@ -3,7 +3,7 @@
  * and the servers that only replicate the log. A joint configuration (C-old,new in the paper)
  * requires separate majorities of the old and new voters.
  */
-import type { ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
 
 /** The membership of a cluster. Each list is sorted and has no duplicates. */
 export interface Configuration {

@@ -4,14 +4,14 @@
  */
 import type { DiskChange, Effect, LogChange } from './Effect.ts'
 import { appendAll, truncate, emptyLog, type Log, discardThrough } from './Log.ts'
+import type { ServerId } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
 import {
-  type Constants,
   type Disk,
   follower,
   followerWithLeaderContact,
   noSnapshot,
   type Server,
-  type ServerId,
 } from './Server.ts'
 import { initialMachine } from './StateMachine.ts'
 

@@ -2,7 +2,8 @@
 import type { Entry } from './Log.ts'
 import type { Message } from './Message.ts'
 import type { AppliedState, ClientResponse } from './StateMachine.ts'
-import type { Index, ServerId, Snapshot, Term } from './Server.ts'
+import type { Index, ServerId, Term } from './Scalars.ts'
+import type { Snapshot } from './Server.ts'
 
 /**
  * An instruction to the host. The host must perform effects in the order in which they are listed.

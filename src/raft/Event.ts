@@ -1,6 +1,6 @@
 /** Events: the timeouts, messages and requests that a host passes to `step`. */
 import type { Message } from './Message.ts'
-import type { Command, Index, ServerId } from './Server.ts'
+import type { Command, Index, ServerId } from './Scalars.ts'
 
 /** An event that can also be part of a Batch. */
 export type BatchableEvent =

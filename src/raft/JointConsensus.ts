@@ -8,7 +8,7 @@ import { none } from 'fp-ts/lib/Option.js'
 import { isJoint, sameServers, serverSet, withoutServers } from './Configuration.ts'
 import { appendConfiguration, hasCaughtUp, latestIsCommitted, mayChange } from './Membership.ts'
 import { type NoParameters, type Rule } from './Rule.ts'
-import type { ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
 /**

@@ -8,7 +8,8 @@ import { none } from 'fp-ts/lib/Option.js'
 import { send } from './Effect.ts'
 import { beginElection, isOtherVoter, mayCampaign } from './LeaderElection.ts'
 import { type NoParameters, type Received, type Rule, taken } from './Rule.ts'
-import { ofPeer, type Role, type ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
+import { ofPeer, type Role } from './Server.ts'
 
 /**
  * Starts transferring leadership to server `j`. Returns `none` if LeadershipTransfer is off, the

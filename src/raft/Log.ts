@@ -14,7 +14,7 @@
  */
 import { type Configuration, sameConfiguration } from './Configuration.ts'
 import { invariantViolated } from './Invariant.ts'
-import type { Command, Index, Term } from './Server.ts'
+import type { Command, Index, Term } from './Scalars.ts'
 
 /** An entry that holds a client's command (§5.3). */
 export interface CommandEntry {

@@ -15,16 +15,9 @@ import {
 } from './Configuration.ts'
 import { firstIndexOfTerm, latestConfigurationIndex, termAt } from './Log.ts'
 import { type NoParameters, type Rule, type Step, taken } from './Rule.ts'
-import {
-  type Constants,
-  follower,
-  type Leader,
-  ofPeer,
-  type Server,
-  type ServerId,
-  tracks,
-  withPeers,
-} from './Server.ts'
+import type { ServerId } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
+import { follower, type Leader, ofPeer, type Server, tracks, withPeers } from './Server.ts'
 import { configurationOf, configurationUpTo } from './ServerConfiguration.ts'
 import { appendEntry } from './Storage.ts'
 

@@ -5,7 +5,8 @@
  */
 import type { Entry } from './Log.ts'
 import type { Configuration } from './Configuration.ts'
-import type { Index, ServerId, SnapshotData, Term } from './Server.ts'
+import type { Index, ServerId, Term } from './Scalars.ts'
+import type { SnapshotData } from './StateMachine.ts'
 
 /** The fields that every message has. */
 export interface Envelope {

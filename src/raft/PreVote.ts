@@ -11,7 +11,7 @@ import { beginElection, isOtherVoter, mayCampaign, upToDate } from './LeaderElec
 import { lastTerm } from './Log.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Received, type Rule, taken } from './Rule.ts'
-import type { ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { hearsFromLeader, termComesFirst } from './Terms.ts'
 

@@ -1,6 +1,6 @@
 /** Quorums (§5.2, §6). Any two quorums of one configuration have a server in common. */
 import { type Configuration, isJoint } from './Configuration.ts'
-import type { ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
 
 /** Returns true if `servers` contains more than half of the voting servers. */
 const isMajority = (servers: readonly ServerId[], voters: readonly ServerId[]): boolean =>

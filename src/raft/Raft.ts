@@ -19,33 +19,27 @@ export type { Outcome } from './step.ts'
 export type { Event, BatchableEvent } from './Event.ts'
 export type { Label, Arguments } from './Actions.ts'
 export type { Effect, DiskChange, LogChange } from './Effect.ts'
+export type { EncodedMachine, Json } from './EncodedMachine.ts'
 export type {
-  EncodedMachine,
-  Json,
   AppliedState,
   Session,
   SnapshotChunk,
   ClientResponse,
+  SnapshotData,
 } from './StateMachine.ts'
 export { configurationOf } from './ServerConfiguration.ts'
 export { toEntries } from './Log.ts'
 export { quorumContact } from './CheckQuorum.ts'
+export type { ServerId, Term, Index, Command } from './Scalars.ts'
+export type { Constants, Options, OptionName } from './Constants.ts'
 export type {
-  Constants,
-  Options,
-  OptionName,
   Server,
-  ServerId,
-  Term,
-  Index,
-  Command,
   Role,
   Leader,
   PerPeer,
   LeaseWindow,
   Disk,
   Snapshot,
-  SnapshotData,
   IncomingSnapshot,
 } from './Server.ts'
 export type { Configuration } from './Configuration.ts'

@@ -9,7 +9,8 @@ import { answerRead } from './Effect.ts'
 import { termAt } from './Log.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
-import type { Constants, Leader, Server } from './Server.ts'
+import type { Constants } from './Constants.ts'
+import type { Leader, Server } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
 /**

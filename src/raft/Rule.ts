@@ -5,7 +5,8 @@
 import { type Option, some } from 'fp-ts/lib/Option.js'
 import type { Effect } from './Effect.ts'
 import type { Message } from './Message.ts'
-import type { Constants, Server } from './Server.ts'
+import type { Constants } from './Constants.ts'
+import type { Server } from './Server.ts'
 
 /** The result of taking an action. */
 export interface Step {

@@ -5,7 +5,9 @@
  */
 import { type Configuration, membersOf, serverSet } from './Configuration.ts'
 import { truncate, latestConfiguration } from './Log.ts'
-import type { Constants, Index, Server } from './Server.ts'
+import type { Index } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
+import type { Server } from './Server.ts'
 
 /**
  * Returns the latest configuration at or before `index` in the server's log, or the snapshot's

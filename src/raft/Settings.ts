@@ -4,15 +4,10 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { serverIdCodec } from './Codecs.ts'
 import { serverSet } from './Configuration.ts'
 import { findOptionConflict } from './OptionConflicts.ts'
-import {
-  type Constants,
-  constantsOf,
-  defaultMaxSessions,
-  findUnknownOption,
-  type OptionName,
-  type ServerId,
-} from './Server.ts'
-import type { Json } from './StateMachine.ts'
+import type { ServerId } from './Scalars.ts'
+import type { Constants, OptionName } from './Constants.ts'
+import { constantsOf, defaultMaxSessions, findUnknownOption } from './Server.ts'
+import type { Json } from './EncodedMachine.ts'
 import { defaultMaxResponseBytes, encodeMachine, type StateMachine } from './TypedMachine.ts'
 
 /** The settings that all servers of a cluster must share. They never change. */

@@ -7,7 +7,7 @@ import { none } from 'fp-ts/lib/Option.js'
 import { withoutServers, withServer } from './Configuration.ts'
 import { appendConfiguration, hasCaughtUp, mayChange } from './Membership.ts'
 import type { Rule } from './Rule.ts'
-import type { ServerId } from './Server.ts'
+import type { ServerId } from './Scalars.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
 /**

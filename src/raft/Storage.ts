@@ -9,7 +9,9 @@ import { type Option, some } from 'fp-ts/lib/Option.js'
 import { type Effect, type LogChange, persist } from './Effect.ts'
 import { append, type Entry, type Log, commonPrefixLength } from './Log.ts'
 import type { Step } from './Rule.ts'
-import { type Constants, type Index, type Server, updated } from './Server.ts'
+import type { Index } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
+import { type Server, updated } from './Server.ts'
 
 /**
  * Returns the server with its log replaced. With AsynchronousStorage, also records the write as in

@@ -7,7 +7,8 @@ import { none } from 'fp-ts/lib/Option.js'
 import { persist } from './Effect.ts'
 import type { Message } from './Message.ts'
 import { type Received, type Rule, taken } from './Rule.ts'
-import { type Constants, follower, type Server } from './Server.ts'
+import type { Constants } from './Constants.ts'
+import { follower, type Server } from './Server.ts'
 
 /** Returns true if followers track leader contact, which only PreVote and CheckQuorum need. */
 export const tracksLeaderContact = ({ options }: Constants): boolean =>

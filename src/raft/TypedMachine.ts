@@ -5,8 +5,9 @@
  */
 import * as O from 'fp-ts/lib/Option.js'
 import type * as t from 'io-ts'
-import type { Command } from './Server.ts'
-import type { AppliedState, EncodedMachine, Json } from './StateMachine.ts'
+import type { Command } from './Scalars.ts'
+import type { EncodedMachine, Json } from './EncodedMachine.ts'
+import type { AppliedState } from './StateMachine.ts'
 
 /**
  * An application's state machine, with state `S`, commands `C` and responses `R`. All three must be

@@ -3,7 +3,8 @@
  * or SequenceNum, so the rules and their proof take for granted that it is well formed.
  */
 import type { BatchableEvent, Event } from './Event.ts'
-import type { Command, Constants, ServerId } from './Server.ts'
+import type { Command, ServerId } from './Scalars.ts'
+import type { Constants } from './Constants.ts'
 
 /** Returns true for a string of 1 to 255 printable ASCII characters, without spaces. */
 export const isServerId = (id: unknown): boolean =>

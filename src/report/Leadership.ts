@@ -1,6 +1,6 @@
 /** Formats the current leader, or why there is none, for the `progress` command. */
 import type { Leadership, VoteDenialReason, ElectionStatus } from '../progress/Leadership.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import { showVoters } from '../safety/Voters.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'

@@ -1,6 +1,6 @@
 /** The state, requests and events of simulated clients. Their behavior is in `Clients.ts`. */
 import type { HostRequest, HostResult } from '../host/Requests.ts'
-import type { Index, ServerId } from '../raft/Server.ts'
+import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { StoreCommand } from './History.ts'
 
 /** A message from a client to a server. */

@@ -3,14 +3,9 @@
  * names are part of the output of `simulate --json`.
  */
 import { defaultTuning, type HostSettings, type RangeMs } from '../host/HostSettings.ts'
-import {
-  type Constants,
-  constantsOf as clusterOf,
-  defaultMaxSessions,
-  type Options,
-  optionsNamed,
-  type ServerId,
-} from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Constants, Options } from '../raft/Constants.ts'
+import { constantsOf as clusterOf, defaultMaxSessions, optionsNamed } from '../raft/Server.ts'
 import { register } from '../raft/StateMachine.ts'
 import { keyValueStore } from './KeyValueStore.ts'
 import type { Policy } from '../raft/Policy.ts'

@@ -5,7 +5,7 @@
 import { entryBytes } from '../host/LogSize.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
-import type { ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import { type LinkSettings, newLink, type VirtualLink } from './Link.ts'
 import { US_PER_MS } from './Rng.ts'
 

@@ -10,7 +10,7 @@
  * A value may contain spaces, but a key may not. Because `append` is not idempotent, it exposes a
  * request that executes twice.
  */
-import type { Json, EncodedMachine } from '../raft/StateMachine.ts'
+import type { Json, EncodedMachine } from '../raft/EncodedMachine.ts'
 
 /** The store's state, an immutable map from keys to values. */
 export type Store = Readonly<Record<string, string>>

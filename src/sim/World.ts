@@ -14,7 +14,9 @@ import type { Rules } from '../raft/Actions.ts'
 import { emptyDisk } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
-import type { Constants, Disk, Server, ServerId } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Constants } from '../raft/Constants.ts'
+import type { Disk, Server } from '../raft/Server.ts'
 import {
   type ClientEvent,
   type ClientRequest,

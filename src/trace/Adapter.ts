@@ -5,7 +5,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId, OptionName } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import type { Codec } from './Codec.ts'
 import {
   anything,

@@ -4,7 +4,8 @@
  */
 import { sameConfiguration } from '../raft/Configuration.ts'
 import { slice, termAt } from '../raft/Log.ts'
-import type { Constants, Server } from '../raft/Server.ts'
+import type { Constants } from '../raft/Constants.ts'
+import type { Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import { applied } from '../raft/StateMachine.ts'
 import { digestOf } from './Digest.ts'

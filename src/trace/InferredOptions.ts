@@ -3,7 +3,7 @@
  * trace, and from the header's `membership`.
  */
 import { type ActionName, actions } from '../raft/Actions.ts'
-import type { OptionName } from '../raft/Server.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
 import { namesOf, OPTIONS, type TraceHeader, type TraceLine } from './RaftTrace.ts'
 

@@ -4,14 +4,9 @@ import { type Effect, logChangeOf } from '../raft/Effect.ts'
 import type { Label } from '../raft/Actions.ts'
 import { append, lastTerm, slice, toEntries } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
-import {
-  type Command,
-  type Constants,
-  defaultMaxSessions,
-  type Index,
-  peersOf,
-  type Server,
-} from '../raft/Server.ts'
+import type { Command, Index } from '../raft/Scalars.ts'
+import type { Constants } from '../raft/Constants.ts'
+import { defaultMaxSessions, peersOf, type Server } from '../raft/Server.ts'
 import { isObject } from './Codec.ts'
 import type {
   ObservedMessage,
@@ -29,7 +24,8 @@ import {
   type TraceLine,
   VERSION,
 } from './RaftTrace.ts'
-import type { Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
+import type { Json } from '../raft/EncodedMachine.ts'
+import type { Session, SnapshotChunk } from '../raft/StateMachine.ts'
 import { durableIndex, withLog } from '../raft/Storage.ts'
 import { forEachKind, type Variables, variables } from './Variables.ts'
 

@@ -3,7 +3,7 @@
  * optional, because an implementation may log any subset of its state.
  */
 import type { Message } from '../raft/Message.ts'
-import type { Command as ClientCommand, Index, ServerId as Id, Term } from '../raft/Server.ts'
+import type { Command as ClientCommand, Index, ServerId as Id, Term } from '../raft/Scalars.ts'
 import type { ClosedForm, Codec, OptionalField } from './Codec.ts'
 import {
   cases,

@@ -7,7 +7,9 @@
  */
 import { type ActionName, actions, type Arguments } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
-import { optionsNamed, type ServerId as Id, type OptionName } from '../raft/Server.ts'
+import type { ServerId as Id } from '../raft/Scalars.ts'
+import type { OptionName } from '../raft/Constants.ts'
+import { optionsNamed } from '../raft/Server.ts'
 import {
   anything,
   closed,

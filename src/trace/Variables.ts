@@ -6,7 +6,10 @@
 import type { Configuration } from '../raft/Configuration.ts'
 import type { Entry } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
-import type { Options, PerPeer, Role, Server, ServerId, SnapshotData } from '../raft/Server.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { Options } from '../raft/Constants.ts'
+import type { SnapshotData } from '../raft/StateMachine.ts'
+import type { PerPeer, Role, Server } from '../raft/Server.ts'
 
 export type RoleTag = Role['_tag']
 export type MessageType = Message['type']

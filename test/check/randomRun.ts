@@ -6,13 +6,9 @@
 import type { HostStep } from '../../src/host/HostStep.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import {
-  constantsOf,
-  type Constants,
-  type Server,
-  type ServerId,
-  type OptionName,
-} from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
+import type { Constants, OptionName } from '../../src/raft/Constants.ts'
+import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { type Node, restartNode, startNode, stepNode } from '../../docs/site/scenario/Node.ts'
 import { lineOf, restartLine } from '../../src/trace/Observe.ts'

@@ -4,13 +4,9 @@ import { initialServer } from '../../src/raft/Disk.ts'
 import { type Effect, send } from '../../src/raft/Effect.ts'
 import { type Entry, fromEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import {
-  type Constants,
-  forEachPeer,
-  type Role,
-  type Server,
-  type ServerId,
-} from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { forEachPeer, type Role, type Server } from '../../src/raft/Server.ts'
 
 const entriesOf = (log: basic.Server['log']): readonly Entry[] =>
   log.entry === null ? [] : [...entriesOf(log.previous), log.entry]

@@ -7,7 +7,7 @@ import { copiesOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import {
   accepted,
   act,

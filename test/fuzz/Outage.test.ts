@@ -3,7 +3,7 @@ import test from 'ava'
 import { canSpecificationProgress } from '../../src/fuzz/Outage.ts'
 import type { ScheduleView } from '../../src/fuzz/Schedule.ts'
 import type { ElectionView } from '../../src/progress/ElectionView.ts'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import { serverIds } from '../../src/sim/Config.ts'
 import { uncheckedCore } from './uncheckedCore.ts'
 

@@ -5,7 +5,7 @@ import { createClient } from '../../src/fuzz/Client.ts'
 import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { inMemoryAdapter } from './coreAdapter.ts'
 

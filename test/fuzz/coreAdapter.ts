@@ -13,13 +13,8 @@ import { afterCrash, diskAfter, emptyDisk, initialServer, afterWrite } from '../
 import type { Effect } from '../../src/raft/Effect.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import {
-  constantsOf,
-  type Constants,
-  type Disk,
-  type Server,
-  type OptionName,
-} from '../../src/raft/Server.ts'
+import type { Constants, OptionName } from '../../src/raft/Constants.ts'
+import { constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
 import { eventActions, step } from '../../src/raft/step.ts'
 import type { InitRequest } from '../../src/trace/Adapter.ts'
 import { sentIn, observedMessage, stateOf } from '../../src/trace/Observe.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import test from 'ava'
 import { defaultTuning } from '../../src/host/Host.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import { appendResponse } from '../raft/Fixtures.ts'
 import { put, sentIn, withLeader } from './virtualCluster.ts'
 

@@ -15,7 +15,7 @@ import {
 } from '../../src/host/Host.ts'
 import { emptyDisk } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import type { ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
 import { configure } from '../../src/raft/Settings.ts'
 import { newLink, type VirtualLink } from '../../src/sim/Link.ts'
 

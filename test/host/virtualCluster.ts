@@ -22,7 +22,9 @@ import {
 } from '../../src/host/Host.ts'
 import { emptyDisk } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import { constantsOf, type OptionName, type ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
+import { constantsOf } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { deepFreeze } from '../raft/deepFreeze.ts'
 

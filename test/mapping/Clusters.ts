@@ -5,7 +5,8 @@ import fc from 'fast-check'
 import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { appendAll, type Entry, startAfter } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import type { IncomingSnapshot, Role, Server, ServerId, Snapshot } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
+import type { IncomingSnapshot, Role, Server, Snapshot } from '../../src/raft/Server.ts'
 import type { AppliedState, Session, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   forEachKind,

@@ -1,4 +1,4 @@
-import type { Options } from '../../src/raft/Server.ts'
+import type { Options } from '../../src/raft/Constants.ts'
 import type { PaperSection } from '../../scripts/mutants/Mutant.ts'
 
 /**

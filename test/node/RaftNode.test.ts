@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
 import { type NodeEvent, type StableStorage, startNode } from '../../src/node/Node.ts'
-import type { Json } from '../../src/raft/StateMachine.ts'
+import type { Json } from '../../src/raft/EncodedMachine.ts'
 import { appendRequest } from '../raft/Fixtures.ts'
 import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 

@@ -1,6 +1,6 @@
 /** Converts the initial server states in a trace header into Start lines for spec/TraceRaft.tla. */
 import { observedEntryValues } from '../../src/check/observed/Commands.ts'
-import type { ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
 import { startOf, type ServerStart } from '../../src/trace/Initial.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { record } from './Literal.ts'

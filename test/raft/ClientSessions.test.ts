@@ -4,7 +4,8 @@ import { keyValueStore } from '../../src/sim/KeyValueStore.ts'
 import { RegisterClient, SessionRequest } from '../../src/raft/ClientSessions.ts'
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import type { Entry } from '../../src/raft/Log.ts'
-import { type Constants, constantsOf } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { constantsOf } from '../../src/raft/Server.ts'
 import {
   type ApplyResult,
   applied,

@@ -8,7 +8,8 @@ import {
 } from '../../src/raft/Compaction.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { InstallSnapshotRequest, InstallSnapshotResponse } from '../../src/raft/Message.ts'
-import type { Constants, Snapshot } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import type { Snapshot } from '../../src/raft/Server.ts'
 import type { AppliedState, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   aCandidate,

@@ -16,20 +16,17 @@ import type {
   TimeoutNowRequest,
 } from '../../src/raft/Message.ts'
 import type { Rule } from '../../src/raft/Rule.ts'
+import type { Index, ServerId, Term } from '../../src/raft/Scalars.ts'
+import type { Constants, Options } from '../../src/raft/Constants.ts'
 import {
-  type Constants,
   constantsOf,
   follower,
   noSnapshot,
-  type Index,
   type Leader,
-  type Options,
   optionsNamed,
   type PerPeer,
   type Server,
-  type ServerId,
   type Snapshot,
-  type Term,
 } from '../../src/raft/Server.ts'
 import { initialMachine, register } from '../../src/raft/StateMachine.ts'
 import { deepFreeze } from './deepFreeze.ts'

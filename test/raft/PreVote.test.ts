@@ -8,7 +8,7 @@ import {
   HandlePreVoteResponse,
   RequestPreVote,
 } from '../../src/raft/PreVote.ts'
-import type { Constants } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
 import {
   aCandidate,

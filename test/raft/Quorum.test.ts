@@ -2,7 +2,7 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { type Configuration, serverSet, stable } from '../../src/raft/Configuration.ts'
 import { isQuorum } from '../../src/raft/Quorum.ts'
-import type { ServerId } from '../../src/raft/Server.ts'
+import type { ServerId } from '../../src/raft/Scalars.ts'
 import { joint, withLearners } from './Fixtures.ts'
 
 const ids = (count: number) => Array.from({ length: count }, (_, k) => `s${k + 1}`)

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { stable } from '../../src/raft/Configuration.ts'
-import { type Constants, constantsOf } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { constantsOf } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import {

@@ -2,7 +2,7 @@
 import type { Label, Rules } from '../../src/raft/Actions.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import type { Constants } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
 import { defaultPolicy, type Policy } from '../../src/raft/Policy.ts'
 import { step } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'

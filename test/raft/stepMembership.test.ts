@@ -1,7 +1,8 @@
 import test from 'ava'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Event } from '../../src/raft/Event.ts'
-import { type Constants, constantsOf } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { constantsOf } from '../../src/raft/Server.ts'
 import {
   aLeader,
   appendResponse,

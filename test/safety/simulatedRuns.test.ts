@@ -1,7 +1,8 @@
 /** Runs of the Raft core have no violation, under any option and however little of them is logged. */
 import test, { type ExecutionContext } from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { optionsNamed, type OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
 import { completeHeaderOf, headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'

@@ -1,7 +1,8 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
 import { keyValueStore, chunkedKeyValueStore } from '../../src/sim/KeyValueStore.ts'
-import { register, type Json, type EncodedMachine } from '../../src/raft/StateMachine.ts'
+import type { Json, EncodedMachine } from '../../src/raft/EncodedMachine.ts'
+import { register } from '../../src/raft/StateMachine.ts'
 
 /** Applies the commands in order, and returns the final state and the last response. */
 const after = (machine: EncodedMachine, commands: readonly string[]) =>

@@ -1,6 +1,7 @@
 /** Checks for stale reads under simulated faults. Virtual time lets these tests cover leases. */
 import test from 'ava'
-import { optionsNamed, type Options } from '../../src/raft/Server.ts'
+import type { Options } from '../../src/raft/Constants.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
 import type { SimulationStats } from '../../src/sim/Stats.ts'

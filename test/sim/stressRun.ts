@@ -4,7 +4,8 @@
  * of fault to be frequent and another to be absent.
  */
 import type { HostStep } from '../../src/host/HostStep.ts'
-import { type Constants, optionsNamed } from '../../src/raft/Server.ts'
+import type { Constants } from '../../src/raft/Constants.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { run, start } from '../../src/sim/Simulation.ts'

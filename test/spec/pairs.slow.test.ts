@@ -4,7 +4,7 @@
  */
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import { conform } from '../../src/conform/conform.ts'
 import { memoSpecRunner } from '../../src/conform/memoSpecRunner.ts'
 import type { Rules } from '../../src/raft/Actions.ts'

@@ -2,7 +2,7 @@
  * Checks pairwise coverage of options, because two options that work separately may interact badly.
  */
 import test from 'ava'
-import type { OptionName } from '../../src/raft/Server.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { pairs } from './pairs.ts'
 

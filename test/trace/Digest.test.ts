@@ -1,6 +1,7 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import type { AppliedState, Json } from '../../src/raft/StateMachine.ts'
+import type { Json } from '../../src/raft/EncodedMachine.ts'
+import type { AppliedState } from '../../src/raft/StateMachine.ts'
 import { digestOf } from '../../src/trace/Digest.ts'
 
 const machineOf = (state: Json): AppliedState => ({ state, sessions: [] })

@@ -10,7 +10,7 @@ import {
   type VNode,
 } from 'vue'
 import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/RecentHistory.ts'
-import type { ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
 import { explainAt } from '../worker/Client.ts'
 import { chartView } from '../playground/view/ChartView.ts'

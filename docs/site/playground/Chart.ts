@@ -1,5 +1,5 @@
 /** Converts a playground run into a message sequence chart with one step per moment. */
-import type { ServerId, Term } from '../../../src/raft/Server.ts'
+import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
 import type { SequenceChart, StepRange } from '../../../src/report/ChartLayout.ts'
 import { type DisplayRole, roleOf } from './Display.ts'
 import { narrationOf, type Player } from './Player.ts'

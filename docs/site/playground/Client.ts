@@ -1,6 +1,6 @@
 /** Derives the client's view of a run: the commands that it submitted, and the responses. */
 import { toEntries } from '../../../src/raft/Log.ts'
-import type { Command, ServerId } from '../../../src/raft/Server.ts'
+import type { Command, ServerId } from '../../../src/raft/Scalars.ts'
 import { parseCommand } from '../scenario/Command.ts'
 import type { Node } from '../scenario/Node.ts'
 import type { RunMoment } from '../scenario/Run.ts'

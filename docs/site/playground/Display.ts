@@ -10,7 +10,8 @@ import {
   sameEntry,
 } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import type { Role, Server, ServerId, Term } from '../../../src/raft/Server.ts'
+import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
+import type { Role, Server } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import type { Node } from '../scenario/Node.ts'

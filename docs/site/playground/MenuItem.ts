@@ -3,7 +3,8 @@
  * its command has no effect, so the menu does not duplicate any Raft rules.
  */
 import type { Message } from '../../../src/raft/Message.ts'
-import type { Options, ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { Options } from '../../../src/raft/Constants.ts'
 import { leaderOf } from './Display.ts'
 import { parseCommand } from '../scenario/Command.ts'
 import { select, type Cluster } from '../scenario/Cluster.ts'

@@ -1,7 +1,8 @@
 /** Chooses the actions that the rule panel offers for a step, and the one that it opens first. */
 import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
 import type { Label } from '../../../src/raft/Actions.ts'
-import type { Server, ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { Server } from '../../../src/raft/Server.ts'
 import type { RunMoment } from '../scenario/Run.ts'
 import { actionsBetween, type AttemptedAction, attemptIn } from './AttemptedAction.ts'
 import { isActionMoment } from './Counterexample.ts'

@@ -4,7 +4,7 @@
  * playback milliseconds that are derived from the run's commands.
  */
 import type { Message } from '../../../src/raft/Message.ts'
-import type { ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import { crosses } from '../scenario/Partition.ts'
 import type { RunMoment, ScenarioRun } from '../scenario/Run.ts'

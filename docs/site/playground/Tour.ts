@@ -2,7 +2,7 @@
  * A one-minute guided tour for visitors who are new to Raft. The visitor first tries and fails to
  * lose a committed entry, then disables the election restriction (§5.4.1) and succeeds.
  */
-import type { ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
 import { executeCommands, seek, type Player, playerOf } from './Player.ts'
 import { upTo } from '../scenario/Run.ts'
 import { runOf } from './Address.ts'

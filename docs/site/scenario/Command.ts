@@ -2,12 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { Event } from '../../../src/raft/Event.ts'
-import {
-  type Command as RaftCommand,
-  type Constants,
-  constantsOf,
-  type ServerId,
-} from '../../../src/raft/Server.ts'
+import type { Command as RaftCommand, ServerId } from '../../../src/raft/Scalars.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
+import { constantsOf } from '../../../src/raft/Server.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'

@@ -11,7 +11,8 @@ import {
   sameEntry,
   slice,
 } from '../../../src/raft/Log.ts'
-import type { Server, ServerId, Term } from '../../../src/raft/Server.ts'
+import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
+import type { Server } from '../../../src/raft/Server.ts'
 
 /** The safety properties, under their names in Figure 3. */
 export const PROPERTIES = [

@@ -2,7 +2,8 @@
 import type { Effect } from '../../../src/raft/Effect.ts'
 import type { Label } from '../../../src/raft/Actions.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import type { Constants, Server } from '../../../src/raft/Server.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
+import type { Server } from '../../../src/raft/Server.ts'
 
 /** A step to narrate. If the server crashed, this is only the part that took effect. */
 export interface NarratedStep {

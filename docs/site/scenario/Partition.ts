@@ -1,5 +1,5 @@
 /** A network partition, which splits a scenario's servers into two sides. */
-import type { ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
 import { showServers } from './Show.ts'
 
 /** The servers that are cut off from all the others. Empty if the network is connected. */

@@ -9,7 +9,7 @@ import {
   contentOf,
 } from '../../../src/raft/Log.ts'
 import type { AppendEntriesRequest, Message } from '../../../src/raft/Message.ts'
-import type { Index, ServerId, Term } from '../../../src/raft/Server.ts'
+import type { Index, ServerId, Term } from '../../../src/raft/Scalars.ts'
 
 /** Formats a set of servers as `{s1 s2}`. */
 export const showServers = (servers: readonly ServerId[]): string => `{${servers.join(' ')}}`

@@ -8,7 +8,8 @@ import type {
   PreVoteRequest,
   RequestVoteRequest,
 } from '../../../src/raft/Message.ts'
-import type { Constants, Server } from '../../../src/raft/Server.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
+import type { Server } from '../../../src/raft/Server.ts'
 import { hearsFromLeader } from '../../../src/raft/Terms.ts'
 import { mayCampaign, upToDate } from '../../../src/raft/LeaderElection.ts'
 import { showLastEntry } from './Show.ts'

@@ -1,4 +1,4 @@
-import type { ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
 import type { LeaderRequest } from './Command.ts'
 import { showServers } from './Show.ts'
 

@@ -1,6 +1,6 @@
 /** Narrates the effects of a step on client sessions. */
-import type { Index } from '../../../src/raft/Server.ts'
-import type { Json } from '../../../src/raft/StateMachine.ts'
+import type { Index } from '../../../src/raft/Scalars.ts'
+import type { Json } from '../../../src/raft/EncodedMachine.ts'
 import type { NarratedStep } from './NarratedStep.ts'
 import {
   isRegistration,

@@ -8,7 +8,9 @@ import {
 } from '../../../src/raft/Configuration.ts'
 import type { Event } from '../../../src/raft/Event.ts'
 import { hasCaughtUp, latestIsCommitted, mayChange } from '../../../src/raft/Membership.ts'
-import type { Constants, Leader, Server, ServerId } from '../../../src/raft/Server.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
+import type { Leader, Server } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 
 /** Returns the reason that the server cannot start any membership change, or null if it can. */

@@ -1,5 +1,5 @@
 /** Raft specialized to a set of options. The site's build generates it for the rule panel. */
-import type { Constants } from '../../../src/raft/Server.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
 import type { ModuleText } from '../../../src/tla/Tla.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 

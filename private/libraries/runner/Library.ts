@@ -4,7 +4,7 @@
  */
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
 import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
-import type { OptionName } from '../../../src/raft/Server.ts'
+import type { OptionName } from '../../../src/raft/Constants.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 /** A harness for a library that can be run one step at a time. */

@@ -2,7 +2,7 @@
 import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import { completesCrash, crashPointOf } from '../../../src/fuzz/Transcript.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
-import type { Index, ServerId } from '../../../src/raft/Server.ts'
+import type { Index, ServerId } from '../../../src/raft/Scalars.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf } from '../../../src/trace/RaftTrace.ts'
 

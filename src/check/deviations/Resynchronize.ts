@@ -5,7 +5,7 @@
  */
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type {
   ObservedConfiguration,
   ObservedEntry,

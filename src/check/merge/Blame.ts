@@ -2,7 +2,7 @@
  * Decides which line to report when the per-server logs (trace files) cannot be merged, that is,
  * when no interleaving lets every message be received after it was sent.
  */
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'

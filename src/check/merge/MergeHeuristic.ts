@@ -7,7 +7,7 @@
  * The heuristic only reduces backtracking. The later a line is checked, the more likely it is that
  * the message it really received has been sent.
  */
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { receivedBy } from '../search/Received.ts'
 

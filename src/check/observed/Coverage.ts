@@ -1,6 +1,6 @@
 /** Counts how often a check compared each field and took each action, and lists the unused ones. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { Options } from '../../raft/Server.ts'
+import type { Options } from '../../raft/Constants.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'

@@ -1,7 +1,7 @@
 /**
  * Fills in message fields that need not be logged because they are constant when an option is off.
  */
-import type { Options } from '../../raft/Server.ts'
+import type { Options } from '../../raft/Constants.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { type ValueKind, messageFields, messageTypes } from '../../trace/Variables.ts'
 

@@ -2,7 +2,8 @@
 import type { Configuration } from '../../raft/Configuration.ts'
 import type { Entry } from '../../raft/Log.ts'
 import type { Message } from '../../raft/Message.ts'
-import { optionsNamed, type Options } from '../../raft/Server.ts'
+import type { Options } from '../../raft/Constants.ts'
+import { optionsNamed } from '../../raft/Server.ts'
 import type { FunctionValue, Interner } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type {

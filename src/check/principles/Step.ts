@@ -1,6 +1,6 @@
 /** Takes the actions of `spec/Principles.tla`. Nothing else in this directory changes a state. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { Options } from '../../raft/Server.ts'
+import type { Options } from '../../raft/Constants.ts'
 import type { FunctionValue, SequenceValue, SetValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'

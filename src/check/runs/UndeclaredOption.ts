@@ -1,5 +1,5 @@
 /** Finds an option that the header lacks and that would explain a run's first failing line. */
-import type { OptionName } from '../../raft/Server.ts'
+import type { OptionName } from '../../raft/Constants.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates } from '../../trace/Read.ts'

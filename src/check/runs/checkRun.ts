@@ -1,6 +1,6 @@
 /** Checks one run: feeds its lines to the safety monitor, the progress tracker and the search. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { OptionName } from '../../raft/Server.ts'
+import type { OptionName } from '../../raft/Constants.ts'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'

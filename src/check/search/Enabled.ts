@@ -1,6 +1,6 @@
 /** Determines whether an input is enabled on a server, before the input is delivered and logged. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'

@@ -4,7 +4,7 @@
  */
 import { observedLastIndex } from '../observed/Observation.ts'
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import type { Options } from '../../raft/Server.ts'
+import type { Options } from '../../raft/Constants.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { ACTIONS, isSend } from '../../trace/RaftTrace.ts'

@@ -2,7 +2,7 @@
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { ServerInLine } from '../principles/Step.ts'
 import type { InterruptedStep } from '../search/InterruptedStep.ts'

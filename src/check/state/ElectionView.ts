@@ -1,6 +1,6 @@
 /** Extracts the variables that determine elections from a server's possible states. */
 import { isVoter } from '../../raft/Configuration.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { RoleTag } from '../../trace/Variables.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'

@@ -1,5 +1,5 @@
 /** Defines an entry of the bug gallery and tests an implementation for it. */
-import type { OptionName } from '../../raft/Server.ts'
+import type { OptionName } from '../../raft/Constants.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Situation } from '../../safety/situations/Situations.ts'
 import { serverIds } from '../../sim/Config.ts'

@@ -5,7 +5,8 @@
  */
 import { observedLastIndex } from '../../check/observed/Observation.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import type { Index, ServerId, Term, OptionName } from '../../raft/Server.ts'
+import type { Index, ServerId, Term } from '../../raft/Scalars.ts'
+import type { OptionName } from '../../raft/Constants.ts'
 import type {
   AdapterEnvelope,
   AdapterInput,

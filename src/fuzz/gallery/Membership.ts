@@ -1,5 +1,5 @@
 /** Gallery runs for bugs in membership changes. */
-import type { Index, ServerId } from '../../raft/Server.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration } from '../../trace/Observed.ts'
 import type { GalleryBug } from './GalleryBug.ts'

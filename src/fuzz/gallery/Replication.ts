@@ -1,5 +1,5 @@
 /** Gallery runs for bugs in log replication and commitment. */
-import type { Index, ServerId } from '../../raft/Server.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {

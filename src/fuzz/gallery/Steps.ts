@@ -5,7 +5,7 @@
  * aborts the run.
  */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { Index, ServerId } from '../../raft/Server.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import { shorten } from '../Schedule.ts'

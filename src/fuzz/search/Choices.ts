@@ -1,6 +1,6 @@
 /** The random choices that all schedules of the search make: arguments, faults and delayed messages. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import { newRng, type Rng } from '../../sim/Rng.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../../trace/RaftTrace.ts'

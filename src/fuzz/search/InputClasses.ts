@@ -4,7 +4,7 @@
  * The search prefers inputs whose class it has seen least.
  */
 import { isJoint, isVoter, membersOf } from '../../raft/Configuration.ts'
-import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import type { Index, ServerId, Term } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { reportedState, type ScheduleView } from '../Schedule.ts'

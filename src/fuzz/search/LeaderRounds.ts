@@ -6,7 +6,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import { isVoter, membersOf } from '../../raft/Configuration.ts'
 import { isQuorum } from '../../raft/Quorum.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import { finishStep, sendHeartbeats } from '../Recovery.ts'
 import {

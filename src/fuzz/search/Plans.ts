@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
-import type { OptionName } from '../../raft/Server.ts'
+import type { OptionName } from '../../raft/Constants.ts'
 import { serverIds } from '../../sim/Config.ts'
 import { newRng, type Rng } from '../../sim/Rng.ts'
 import type { InitRequest } from '../../trace/Adapter.ts'

@@ -1,6 +1,6 @@
 /** A schedule that takes a random walk through the inputs, and prefers unseen input classes. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { ServerId } from '../../raft/Server.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import {
   handlerOf,

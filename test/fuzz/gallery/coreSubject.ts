@@ -1,5 +1,5 @@
 /** Connects the core, with or without injected bugs, to the bug gallery. */
-import type { OptionName } from '../../../src/raft/Server.ts'
+import type { OptionName } from '../../../src/raft/Constants.ts'
 import {
   type GalleryBug,
   type GalleryFinding,

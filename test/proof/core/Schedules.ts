@@ -18,13 +18,10 @@ import {
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
-import {
-  type Constants,
-  constantsOf,
-  type Server,
-  type ServerId,
-} from '../../../src/raft/Server.ts'
-import type { EncodedMachine, Json } from '../../../src/raft/StateMachine.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
+import { constantsOf, type Server } from '../../../src/raft/Server.ts'
+import type { EncodedMachine, Json } from '../../../src/raft/EncodedMachine.ts'
 import { newRng, type Rng } from '../../../src/sim/Rng.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'

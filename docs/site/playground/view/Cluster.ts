@@ -2,7 +2,7 @@
 import { h, type VNode } from 'vue'
 import { isJoint } from '../../../../src/raft/Configuration.ts'
 import { isConfigurationEntry } from '../../../../src/raft/Log.ts'
-import type { Index, ServerId } from '../../../../src/raft/Server.ts'
+import type { Index, ServerId } from '../../../../src/raft/Scalars.ts'
 import { crosses } from '../../scenario/Partition.ts'
 import { type DisplayEntry, termColorClass, entryLabel } from '../Display.ts'
 import { type ServerFrame, type ClusterFrame, logRowsOf } from '../ClusterFrame.ts'

@@ -1,7 +1,7 @@
 /** Explains how log entries are drawn. */
 import { h, type VNode } from 'vue'
 import { isPossible } from '../../../../src/mapping/Correspondence.ts'
-import type { Options } from '../../../../src/raft/Server.ts'
+import type { Options } from '../../../../src/raft/Constants.ts'
 import type { EntryStatus } from '../Display.ts'
 
 const item = (

@@ -1,6 +1,6 @@
 /** The playground page. It starts with a guided tour and then offers the full set of controls. */
 import { defineComponent, h, type VNode } from 'vue'
-import type { ServerId } from '../../../../src/raft/Server.ts'
+import type { ServerId } from '../../../../src/raft/Scalars.ts'
 import { chartOf } from '../Chart.ts'
 import { frameOf } from '../ClusterFrame.ts'
 import { seek, momentIndexOf } from '../Player.ts'

@@ -1,6 +1,6 @@
 /** The interaction state and handlers that the playground and the embedded exercises share. */
 import { type ShallowRef, shallowRef } from 'vue'
-import type { ServerId } from '../../../../src/raft/Server.ts'
+import type { ServerId } from '../../../../src/raft/Scalars.ts'
 import type { Flight } from '../Timeline.ts'
 import { advance, executeCommands, type Player, runFreely } from '../Player.ts'
 import { useClock } from './useClock.ts'
