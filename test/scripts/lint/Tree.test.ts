@@ -49,7 +49,7 @@ test('only private files may refer to a path in the private directory', (t) => {
     ['a.ts', `read(join('${directory}', 'traces'))`],
     ['a.mjs', `import '../../build/${directory}/a.js'`],
     ['a.yml', `go-version-file: ${directory}/go.mod`],
-    ['docs/a.md', `[reports](../${directory})`],
+    ['spec/a.md', `[reports](../${directory})`],
     ['RELEASING.md', `[reports](${directory}/reports)`],
   ] as const) {
     t.is(found(file, text).length, 1, text)
