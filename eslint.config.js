@@ -37,6 +37,7 @@ const restrictedSyntax = [
 ]
 
 const restrictedImports = {
+  paths: [{ name: 'node:util', importNames: ['isDeepStrictEqual'], message: 'Use deep-eql.' }],
   patterns: [
     {
       regex: String.raw`^(fp-ts|io-ts)/(?!lib/.+\.js$)`,

@@ -2,7 +2,7 @@
  * Replays behaviors of Ongaro's raft.tla on the core, with no options enabled. After each step, it
  * compares the server's variables, its disk, the messages that it sent and the entries that it applied.
  */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { toNullable } from 'fp-ts/lib/Option.js'
 import { type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { diskAfter, emptyDisk, recover } from '../../src/raft/Disk.ts'
@@ -139,7 +139,7 @@ const perform = (cluster: Cluster, server: Server, step: CanonicalStep): Step =>
 }
 
 const assertEqual = (name: string, actual: unknown, expected: unknown): void => {
-  if (!isDeepStrictEqual(actual, expected))
+  if (!deepEqual(actual, expected))
     throw new Error(`${name}: got ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`)
 }
 

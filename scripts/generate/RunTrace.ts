@@ -1,4 +1,5 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
+import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
 import { isNetworkAction } from '../../src/mapping/Correspondence.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
@@ -33,9 +34,6 @@ const stringsOf = ({ constants }: Specification, constant: string): readonly str
     ? value.items.flatMap((item) => (item.kind === 'String' ? [item.value] : []))
     : []
 }
-
-const same = (a: SpecJson | undefined, b: SpecJson | undefined): boolean =>
-  JSON.stringify(a) === JSON.stringify(b)
 
 const valueOf = ({ variables }: Specification, state: State, variable: string): Value =>
   state[variables.findIndex(({ name }) => name === variable)] as Value
@@ -74,7 +72,7 @@ const listOf = (json: SpecJson | undefined): readonly SpecJson[] =>
 
 /** Returns the length of the longest common prefix of two logs. */
 const commonPrefixLength = (log: readonly SpecJson[], other: readonly SpecJson[]): number => {
-  const difference = log.findIndex((entry, k) => !same(entry, other[k]))
+  const difference = log.findIndex((entry, k) => !deepEqual(entry, other[k]))
   return difference < 0 ? log.length : difference
 }
 
@@ -112,7 +110,7 @@ const lineOf = (
   const inFlight = networkOf(specification, before)
   const was = observable(variablesOf(specification, before, server))
   const changed = Object.entries(observable(variablesOf(specification, state, server)))
-    .filter(([name, value]) => !unloggedVariables.has(name) && !same(value, was[name]))
+    .filter(([name, value]) => !unloggedVariables.has(name) && !deepEqual(value, was[name]))
     .map(([name, value]) => [name, loggedValue(name, value)] as const)
   return {
     server,

@@ -5,7 +5,7 @@
  * A kept vector retains its stored `why` text, even if its goal or mutant is reworded.
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { coverageOf, coverageErrors, coveragePage, table } from './Coverage.ts'
 import { schema } from './Schema.ts'
@@ -33,7 +33,7 @@ const meaningOf = ({ before, refused, expect, level }: Vector) => ({
 export const changed = (old: readonly Vector[], now: readonly Vector[]): readonly string[] => {
   const meanings = new Map(now.map((vector) => [vector.id, meaningOf(vector)]))
   return old
-    .filter((vector) => !isDeepStrictEqual(meaningOf(vector), meanings.get(vector.id)))
+    .filter((vector) => !deepEqual(meaningOf(vector), meanings.get(vector.id)))
     .map(({ id }) => id)
 }
 

@@ -1,5 +1,5 @@
 /** Searches for a small test case that covers each goal, preferring cases with fewer options. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { serverIds } from '../../src/sim/Config.ts'
@@ -180,9 +180,7 @@ function* casesForCommonSet(
   set: Options,
   wanted: readonly CoverageGoal[],
 ): Generator<readonly [VectorCase, CoverageGoal]> {
-  let targets = wanted.filter(
-    ({ kind, options }) => kind === 'common' && isDeepStrictEqual(options, set),
-  )
+  let targets = wanted.filter(({ kind, options }) => kind === 'common' && deepEqual(options, set))
   const clusters = [
     clusterOf(set, 'usual'),
     set.length === 0 ? settingOf(set, serverIds(4)) : clusterOf(set, 'minimal'),
@@ -228,7 +226,7 @@ export const search = (
     step: VectorStep,
     targets: readonly CoverageGoal[],
   ): void => {
-    const changes = !isDeepStrictEqual(step.server, testCase.before)
+    const changes = !deepEqual(step.server, testCase.before)
     // With options enabled, skip action pairs that leave the state unchanged. They add little.
     if (changes || testCase.setting.options.length === 0)
       for (const pair of pairsIn(testCase, step))

@@ -14,7 +14,7 @@ import {
 import type { Index } from '../raft/Scalars.ts'
 import type { Server } from '../raft/Server.ts'
 import type { ClientResponse } from '../raft/StateMachine.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
+import { sameStructure } from './sameStructure.ts'
 
 type Apply = Effect & { readonly _tag: 'Apply' }
 

@@ -8,7 +8,7 @@ import type { Value } from '../tla/Tla.ts'
 import type { Message } from '../raft/Message.ts'
 import type { InFlightMessages, SpecProjection } from '../mapping/Projection.ts'
 import { numberOf, mappingOf } from '../mapping/ReadValue.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
+import { sameStructure } from './sameStructure.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs } from './IntPairs.ts'
 

@@ -5,7 +5,7 @@
 import { answerRead, type Effect } from '../raft/Effect.ts'
 import type { Label } from '../raft/Actions.ts'
 import type { Server } from '../raft/Server.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
+import { sameStructure } from './sameStructure.ts'
 
 /**
  * Returns the read responses that an action must emit: one for ServeRead and ServeLeaseRead, and

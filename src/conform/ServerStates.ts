@@ -18,7 +18,7 @@ import {
 } from '../mapping/Projection.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { makeIntPairs, type IntPairs } from './IntPairs.ts'
-import { sameStructure } from '../mapping/sameStructure.ts'
+import { sameStructure } from './sameStructure.ts'
 import type { RowSpace } from './RowSpace.ts'
 
 export interface ServerStates {

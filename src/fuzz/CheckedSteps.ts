@@ -2,6 +2,7 @@
  * Checks an implementation's responses, one at a time. Each step becomes a trace line and is validated
  * in the same way as by `check`. The specification also decides which inputs may come next.
  */
+import deepEqual from 'deep-eql'
 import { type CheckedLine, type Checker, createChecker } from '../check/Checker.ts'
 import { type ConformanceResult, createTally } from '../check/ConformanceResult.ts'
 import type { ElectionView } from '../progress/ElectionView.ts'
@@ -92,12 +93,15 @@ const isStale = (timer: AdapterTimer, server: ServerId, status: ElectionView): b
 const hasAppliedRemoval = ({ options, statusOf }: ScheduleView, server: ServerId): boolean =>
   options.ConfigurationAppliedLate && !isVoter(statusOf(server).configuration, server)
 
-const areAlike = (statuses: readonly ElectionView[]): boolean =>
-  new Set(
-    statuses.map(({ role, currentTerm, end, configuration }) =>
-      JSON.stringify([role, currentTerm, end, configuration]),
-    ),
-  ).size === 1
+const areAlike = (statuses: readonly ElectionView[]): boolean => {
+  const [first, ...others] = statuses.map((view) => [
+    view.role,
+    view.currentTerm,
+    view.end,
+    view.configuration,
+  ])
+  return first !== undefined && others.every((other) => deepEqual(other, first))
+}
 
 /**
  * Tracks the followers that granted a vote or pre-vote while they heard from a leader. The checker infers

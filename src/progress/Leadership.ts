@@ -3,6 +3,7 @@
  * leader, which servers could win the next election. It uses each server's possible states and the
  * estimated reachability between servers, and reports `unknown` when the trace is ambiguous.
  */
+import deepEqual from 'deep-eql'
 import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId, Term } from '../raft/Scalars.ts'
@@ -92,9 +93,7 @@ const commonFields = (electionViews: readonly ElectionView[]): Partial<ElectionV
   const [first, ...others] = electionViews
   return Object.fromEntries(
     Object.entries(first ?? {}).filter(([name, value]) =>
-      others.every(
-        (other) => JSON.stringify(other[name as keyof ElectionView]) === JSON.stringify(value),
-      ),
+      others.every((other) => deepEqual(other[name as keyof ElectionView], value)),
     ),
   )
 }

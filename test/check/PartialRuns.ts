@@ -1,5 +1,5 @@
 /** Builds partial traces, which start in the middle of a run or lack the lines lost in crashes. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { initialServer } from '../../src/raft/Disk.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
@@ -74,9 +74,7 @@ export const runWithLostLines = ({
     if (restart.action !== 'Restart') return
     for (const { line } of steps.slice(0, at).reverse()) {
       if (line.server !== restart.server) continue
-      const wasReceived = (line.sent ?? []).some((m) =>
-        received.some((r) => isDeepStrictEqual(m, r)),
-      )
+      const wasReceived = (line.sent ?? []).some((m) => received.some((r) => deepEqual(m, r)))
       if (wasReceived || line.action === 'Restart') return
       lost.add(line)
     }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { checkedRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
@@ -22,7 +22,7 @@ test('the pre-parsed specification equals the one parsed from the TLA+ sources',
     config: { file: `${root}.cfg`, text: configuration },
   })
   t.true(fromBuild.definitions.size > 50)
-  t.true(isDeepStrictEqual(fromBuild, fromText))
+  t.true(deepEqual(fromBuild, fromText))
 })
 
 test('SequencesExt resolves to the faster built-in module instead of the copy in spec', async (t) => {

@@ -14,3 +14,15 @@ test('the order of entries, a repeated server and a missing field are difference
   t.false(sameObserved({}, { votedFor: null }))
   t.false(sameObserved({ s2: 1, s3: 2 }, { s3: 1, s2: 2 }))
 })
+
+test('an undefined field is the same as a missing field', (t) => {
+  t.true(sameObserved([{ term: 1, value: undefined }], [{ term: 1 }]))
+})
+
+test('keys that name properties of Object.prototype are compared as data', (t) => {
+  for (const key of ['constructor', 'valueOf', 'toString', '__proto__']) {
+    t.true(sameObserved({ [key]: { term: 1 } }, { [key]: { term: 1 } }), key)
+    t.false(sameObserved({ [key]: { term: 1 } }, { [key]: { term: 2 } }), key)
+    t.false(sameObserved({ [key]: {} }, {}), key)
+  }
+})

@@ -3,8 +3,8 @@
  * allows. This test checks our host against that relation. It derives the allowed answers from the
  * steps of the core, and never reads the host's pending requests.
  */
-import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
 import type { HostRequest, HostStep } from '../../src/host/Host.ts'
 import type { Index, Term } from '../../src/raft/Scalars.ts'
@@ -114,7 +114,7 @@ const checkRun = (history: readonly RunEvent[]) => {
     }
     const allowed =
       request._tag === 'Read' ? { _tag: 'Read', machine: server.machine } : coreReplyTo(request)
-    check(isDeepStrictEqual(answer, allowed), request, 'got a wrong answer')
+    check(deepEqual(answer, allowed), request, 'got a wrong answer')
   }
 
   for (const event of history) {

@@ -1,4 +1,5 @@
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
 import { checkDeletedEntries } from '../../src/conform/CoreRules.ts'
 import type { HostStep } from '../../src/host/HostStep.ts'
@@ -72,7 +73,7 @@ const persistsCorrectly = (
   return (
     effects.findLastIndex(({ _tag }) => _tag === 'Persist') <= 0 &&
     checkDeletedEntries(before, effects) === undefined &&
-    JSON.stringify(comparable(disk)) === JSON.stringify(comparable(diskOf(constants, server)))
+    deepEqual(comparable(disk), comparable(diskOf(constants, server)))
   )
 }
 

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { mock } from 'node:test'
-import { isDeepStrictEqual } from 'node:util'
 import ava, { type ExecutionContext } from 'ava'
+import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeJournal, encodeRecord, noRecord } from '../../src/node/JournalFormat.ts'
 import { createJournal, openJournal } from '../../src/node/Node.ts'
@@ -118,7 +118,7 @@ test('a journal that is cut at any length yields its complete records, or is rej
       count === 0
         ? [1, length]
         : [RECORDS.slice(0, count).flat(), bytes.lastIndexOf(NEWLINE, length - 1) + 1]
-    if (!isDeepStrictEqual([result, fs.statSync(path).size], expected)) wrong.push(length)
+    if (!deepEqual([result, fs.statSync(path).size], expected)) wrong.push(length)
   }
   t.deepEqual(wrong, [])
 })
@@ -270,9 +270,7 @@ test('a large state and large sessions are stored in small records, all or none'
   const { directory, path } = await filledJournal(t)
   const journal = openJournal(directory)
   await Promise.all([journal.replace(LARGE), journal.append([{ currentTerm: 5 }]), journal.close()])
-  t.true(
-    JSON.stringify(await recovered(directory)) === JSON.stringify([...LARGE, { currentTerm: 5 }]),
-  )
+  t.true(deepEqual(await recovered(directory), [...LARGE, { currentTerm: 5 }]))
   const lines = fs.readFileSync(path, 'utf8').split(/(?<=\n)/)
   t.true(lines.every(({ length }) => length < 5 * text.length))
   for (const count of [1, 6, lines.length - 2])

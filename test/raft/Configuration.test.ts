@@ -1,5 +1,6 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import {
   type Configuration,
   isJoint,
@@ -70,11 +71,13 @@ testProp(
   'sameServers and sameConfiguration test for structural equality',
   [configurations, configurations],
   (t, a, b) => {
-    const equal = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right)
-    t.is(sameServers(a.voters, b.voters), equal(a.voters, b.voters))
-    t.is(sameConfiguration(a, b), equal(a, b))
+    t.is(sameServers(a.voters, b.voters), deepEqual(a.voters, b.voters))
+    t.is(sameConfiguration(a, b), deepEqual(a, b))
     t.true(sameConfiguration(a, structuredClone(a)))
-    t.is(sameConfiguration(a, { ...a, newVoters: b.newVoters }), equal(a.newVoters, b.newVoters))
-    t.is(sameConfiguration(a, { ...a, learners: b.learners }), equal(a.learners, b.learners))
+    t.is(
+      sameConfiguration(a, { ...a, newVoters: b.newVoters }),
+      deepEqual(a.newVoters, b.newVoters),
+    )
+    t.is(sameConfiguration(a, { ...a, learners: b.learners }), deepEqual(a.learners, b.learners))
   },
 )

@@ -1,5 +1,6 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { stable } from '../../src/raft/Configuration.ts'
 import {
   append,
@@ -110,7 +111,7 @@ testProp(
   'sameLog is true exactly when two logs have equal entries',
   [someEntries, someEntries],
   (t, list, other) => {
-    const same = JSON.stringify(list) === JSON.stringify(other)
+    const same = deepEqual(list, other)
     t.is(sameLog(fromEntries(list), fromEntries(other)), same)
   },
 )

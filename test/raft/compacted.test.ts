@@ -3,8 +3,8 @@
  * its full log, except that it cannot send compacted entries. The runs omit ConflictHint, because
  * hints depend on how much of the log is compacted.
  */
-import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { isNone } from 'fp-ts/lib/Option.js'
 import type { HostStep } from '../../src/host/HostStep.ts'
 import { diskAfter, diskOf } from '../../src/raft/Disk.ts'
@@ -98,7 +98,7 @@ test('a server with a snapshot behaves as it would with its full log', (t) => {
         disk: comparable(diskOf(constants, after)),
       }
       // t.deepEqual is slow, so call it only to report a mismatch.
-      if (!isDeepStrictEqual(actual, expected)) t.deepEqual(actual, expected, label.action)
+      if (!deepEqual(actual, expected)) t.deepEqual(actual, expected, label.action)
     }
   return t.true(discarded > 0, 'a leader needed a compacted entry')
 })

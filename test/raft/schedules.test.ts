@@ -1,6 +1,6 @@
 /** Properties of every step of the core, in random runs with faults. */
-import { isDeepStrictEqual } from 'node:util'
 import test, { type ExecutionContext } from 'ava'
+import deepEqual from 'deep-eql'
 import { isNone, isSome } from 'fp-ts/lib/Option.js'
 import type { HostStep } from '../../src/host/HostStep.ts'
 import { ioOf } from '../../src/host/Outbox.ts'
@@ -65,7 +65,7 @@ const comparable = (disk: Disk) => ({
   stored: disk.stored.map(contentOf),
 })
 
-const sameState = (a: Disk, b: Disk): boolean => isDeepStrictEqual(comparable(a), comparable(b))
+const sameState = (a: Disk, b: Disk): boolean => deepEqual(comparable(a), comparable(b))
 
 const sameLeadership = ({ before, after }: HostStep): boolean =>
   before.role._tag === 'Leader' &&
@@ -109,7 +109,7 @@ test('bugs 25 and 33 to 36: Election Safety and State Machine Safety hold under 
     const first = new Map<string, unknown>()
     const assertUnique = (key: string, value: unknown): void => {
       if (!first.has(key)) first.set(key, value)
-      if (!isDeepStrictEqual(value, first.get(key))) t.fail(`${name} has two ${key}`)
+      if (!deepEqual(value, first.get(key))) t.fail(`${name} has two ${key}`)
     }
     for (const { after } of steps) {
       if (after.role._tag === 'Leader')
@@ -178,7 +178,7 @@ test('a step equals a replay of its labels', (t) => {
       server = result.value.server
       replayed.push(...result.value.effects)
     }
-    return sameState(server, after) && isDeepStrictEqual(replayed, effects)
+    return sameState(server, after) && deepEqual(replayed, effects)
   })
 })
 
@@ -232,8 +232,8 @@ test('the host combines the writes of a step without changing the disk, and then
     const expected = diskAfter(diskOf(constants, taken.before), taken.effects)
     const flushed = (disk: Disk): Disk => disk.stored.reduce(afterWrite, disk)
     return (
-      isDeepStrictEqual(performed.slice(writes.length), sends) &&
-      sends.every((sent) => taken.effects.some((effect) => isDeepStrictEqual(effect, sent))) &&
+      deepEqual(performed.slice(writes.length), sends) &&
+      sends.every((sent) => taken.effects.some((effect) => deepEqual(effect, sent))) &&
       (inProgress[0]?.count ?? 0) === started &&
       sameState(afterCrash(actual), afterCrash(expected)) &&
       sameState(flushed(actual), flushed(expected))

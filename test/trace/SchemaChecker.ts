@@ -1,3 +1,4 @@
+import deepEqual from 'deep-eql'
 import type { JsonSchema } from '../../scripts/generate/Schema.ts'
 
 /**
@@ -38,8 +39,6 @@ const resolve = (root: JsonSchema, reference: unknown): JsonSchema => {
 
 const always = (): boolean => true
 
-const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-
 const checks: Readonly<Record<string, Check>> = {
   $schema: always,
   $defs: always,
@@ -56,7 +55,7 @@ const checks: Readonly<Record<string, Check>> = {
   uniqueItems: (unique, value) =>
     unique !== true ||
     !Array.isArray(value) ||
-    value.every((item, k) => value.findIndex((other) => same(item, other)) === k),
+    value.every((item, k) => value.findIndex((other) => deepEqual(item, other)) === k),
   items: (of, value, _, root) =>
     !Array.isArray(value) || value.every((item) => accepts(asSchema(of), item, root)),
   required: (keys, value) =>

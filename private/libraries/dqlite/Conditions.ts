@@ -1,5 +1,5 @@
 /** Tests whether a failed run has the cause of a known bug. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
@@ -39,9 +39,7 @@ const inEvidence =
   (run: RunResult): boolean => {
     const witness = run.results?.safety.violations[0]?.witness ?? []
     const { message } = run.lines.at(-1) ?? {}
-    const sender = run.lines.findLastIndex(({ sent }) =>
-      sent?.some((m) => isDeepStrictEqual(m, message)),
-    )
+    const sender = run.lines.findLastIndex(({ sent }) => sent?.some((m) => deepEqual(m, message)))
     // The header is line 1.
     return [run.lines.length, sender + 1, ...witness.map(({ line }) => line - 1)].some((end) =>
       inFailedStep(holds)({ ...run, lines: run.lines.slice(0, end) }),
@@ -106,7 +104,7 @@ export const soleVoterKeepsTerm = inFailedStep((failed, run) =>
       after.role === 'Leader' &&
       (before.role !== 'Leader' || namesOf(line).includes('Restart')) &&
       after.currentTerm === (failed.after.currentTerm ?? failed.before.currentTerm) &&
-      isDeepStrictEqual(votersIn(after, run), [line.server]),
+      deepEqual(votersIn(after, run), [line.server]),
   ),
 )
 
@@ -168,7 +166,7 @@ export const snapshotsLaterConfiguration = inFailedStep(({ before, after: { snap
   indexedLog(before).some(
     ({ index, configuration }) =>
       index > (snapshot.lastIncludedIndex ?? Infinity) &&
-      isDeepStrictEqual(configuration, snapshot.configuration),
+      deepEqual(configuration, snapshot.configuration),
   ),
 )
 
@@ -178,7 +176,7 @@ export const campaignedDuringWrite = inFailedStep(({ before }, run) => {
   return sinceRestart(run).some(
     ({ after }) =>
       after.role?.endsWith('Candidate') === true &&
-      isDeepStrictEqual(lastChangeOf(after), change) &&
+      deepEqual(lastChangeOf(after), change) &&
       (change?.index ?? 0) > (after.durableIndex ?? Infinity),
   )
 })
@@ -199,7 +197,7 @@ export const lostEntryAfterRestart = (run: RunResult): boolean => {
   if (change === undefined) return false
   const { configuration = change.configuration } = steps.at(-1)?.after ?? {}
   return (
-    isDeepStrictEqual(configuration, change.configuration) &&
+    deepEqual(configuration, change.configuration) &&
     steps.some((step) => replacesEntry(step, change.index))
   )
 }
@@ -211,7 +209,7 @@ export const changesAgainAfterRestart = inFailedStep(({ line, before }, run) => 
   return (
     /^(Add|Remove)/.test(line.action ?? '') &&
     (change?.index ?? 0) > (before.commitIndex ?? 0) &&
-    isDeepStrictEqual(lastChangeOf(restart?.after ?? {}), change)
+    deepEqual(lastChangeOf(restart?.after ?? {}), change)
   )
 })
 

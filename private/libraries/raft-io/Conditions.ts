@@ -1,5 +1,5 @@
 /** Tests whether a failed run has the cause of a known bug. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { termAt } from '../../../src/fuzz/search/InputClasses.ts'
 import {
   indexedLog,
@@ -34,7 +34,7 @@ export const snapshotsItself = inFailedStep(({ line, before, after }, { header }
   const { initialVoters = header.servers } = header
   const { lastIncludedIndex = 0, configuration } = after.snapshot ?? {}
   return (
-    isDeepStrictEqual(configuration?.voters, [...initialVoters, line.server]) &&
+    deepEqual(configuration?.voters, [...initialVoters, line.server]) &&
     indexedLog(before).every((entry) => entry.index > lastIncludedIndex || !entry.configuration)
   )
 })

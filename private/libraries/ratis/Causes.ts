@@ -1,5 +1,5 @@
 /** Tests a trace of Apache Ratis for the cause of its failure. The lines end with the failing one. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import type { ObservedEntry } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { receivedAs } from '../runner/FailedStep.ts'
@@ -31,7 +31,7 @@ const isConfiguration = (entry: ObservedEntry | undefined): boolean =>
 /** Returns the trace through each line that may have sent the last line's message. */
 const sendsOf = (lines: Lines): readonly Lines[] =>
   lines.flatMap(({ sent = [] }, k) =>
-    sent.some((message) => isDeepStrictEqual(message, lines.at(-1)?.message))
+    sent.some((message) => deepEqual(message, lines.at(-1)?.message))
       ? [lines.slice(0, k + 1)]
       : [],
   )
@@ -74,10 +74,7 @@ const hasWrongConfiguration = (lines: Lines): boolean => {
   const append = lines.findIndex(
     ({ state }) => state?.lastLogIndex === lastLogIndex && state?.lastLogTerm === lastLogTerm,
   )
-  return !isDeepStrictEqual(
-    configurationAfter(lines.slice(0, append + 1)),
-    configurationAfter(lines),
-  )
+  return !deepEqual(configurationAfter(lines.slice(0, append + 1)), configurationAfter(lines))
 }
 
 /** Returns true if a request ends before a configuration in the log, or has one at or after a conflict. */
@@ -112,7 +109,7 @@ export const dropsSnapshotConfiguration = (lines: Lines): boolean => {
 const stalenessOfSends = (lines: Lines): readonly boolean[] => {
   const { currentTerm, lastLogTerm, lastLogIndex = 0 } = lines.at(-1)?.state ?? {}
   return sendsOf(lines)
-    .filter((send) => isDeepStrictEqual(configurationAfter(send), configurationAfter(lines)))
+    .filter((send) => deepEqual(configurationAfter(send), configurationAfter(lines)))
     .map((send) => {
       const leader = send.at(-1)?.state ?? {}
       const isOvertaken = lastLogTerm === currentTerm && lastLogIndex > (leader.lastLogIndex ?? 0)
@@ -142,5 +139,5 @@ export const winsInSingleMode = (lines: Lines): boolean => {
   )
   const winner = lines[win]?.server ?? ''
   const { voters, newVoters = [] } = configurationAfter(lines.slice(0, win + 1)) ?? {}
-  return isDeepStrictEqual(voters, [winner]) && newVoters.length === 2 && newVoters.includes(winner)
+  return deepEqual(voters, [winner]) && newVoters.length === 2 && newVoters.includes(winner)
 }

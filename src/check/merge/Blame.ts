@@ -2,11 +2,11 @@
  * Decides which line to report when the per-server logs (trace files) cannot be merged, that is,
  * when no interleaving lets every message be received after it was sent.
  */
+import deepEqual from 'deep-eql'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { Checker } from '../Checker.ts'
 import { textOf } from '../observed/Records.ts'
 import type { Reason, BlockedReceive } from '../reasons/Divergence.ts'
@@ -45,7 +45,7 @@ export interface Blame {
 export const messagesAgree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
   Object.entries(received).every(([field, value]) => {
     const given = Object.entries(sent).find(([name]) => name === field)
-    return given === undefined || sameStructure(given[1], value)
+    return given === undefined || deepEqual(given[1], value)
   })
 
 const isResponse = (message: ObservedMessage = {}): boolean =>

@@ -1,7 +1,7 @@
 /** Recognizes trace files that are parts of one run, and combines them (ADR 0009). */
+import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
-import { sameStructure } from '../../mapping/sameStructure.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/etcd/Header.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import {
@@ -138,7 +138,7 @@ const collectInitialStates = (
   for (const { file, header, servers } of files)
     for (const [server, state] of Object.entries(header.initial ?? {})) {
       const known = declared.get(server)
-      if (known !== undefined && !sameStructure(known.state, state))
+      if (known !== undefined && !deepEqual(known.state, state))
         return E.left({
           file,
           line: 1,

@@ -1,8 +1,8 @@
 /** Removing information from a trace with benign deviations may make it inconclusive, but should not fail it. */
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { checkedRunOf } from '../TestTraces.ts'
 import { readLines, REMOVALS } from './Removals.ts'
 
@@ -31,7 +31,7 @@ test('a passing trace does not fail when a field is removed', async (t) => {
     if (verdict !== 'passed' || conformance?.conformance !== 'deviates') continue
     for (const [field, remove] of Object.entries(REMOVALS)) {
       const sparse = remove(trace)
-      if (!isDeepStrictEqual(sparse, trace) && (await checkedRunOf(sparse)).verdict === 'failed')
+      if (!deepEqual(sparse, trace) && (await checkedRunOf(sparse)).verdict === 'failed')
         failed.push(`${basename(file, '.ndjson')} without ${field}`)
     }
   }

@@ -1,5 +1,5 @@
 /** Simulates a short run of each mutant, and logs it with all fields and with fewer. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import { lastTerm } from '../../../src/raft/Log.ts'
 import type { Server } from '../../../src/raft/Server.ts'
@@ -32,7 +32,7 @@ const faultyRun = (mutant: Mutant) => {
     const config = configOf(seed, mutant)
     const correct = correctRun(config)
     const steps = [...stepsOf(config, mutant.replaces)]
-    const fault = steps.findIndex(({ line }, k) => !isDeepStrictEqual(line, correct[k]))
+    const fault = steps.findIndex(({ line }, k) => !deepEqual(line, correct[k]))
     if (fault === -1) continue
     const header = completeHeaderOf(config, { name: 'mutant' })
     return { header, steps: steps.slice(0, fault + 1 + LINES_AFTER_FAULT) }

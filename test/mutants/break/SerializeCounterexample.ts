@@ -2,7 +2,7 @@
  * Serializes the counterexample of a specification mutant in the format that
  * `docs/site/playground/Counterexample.ts` plays back.
  */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import {
   bindAction,
   type CounterexampleHeader,
@@ -105,8 +105,7 @@ const differenceFromCore = (
   const differs = serverVariables.flatMap((name) =>
     changes(name, show(right[name]), show(values[name])),
   )
-  if (step && differs.length === 0 && isDeepStrictEqual(sentIn(step.effects), sent))
-    return undefined
+  if (step && differs.length === 0 && deepEqual(sentIn(step.effects), sent)) return undefined
   const { log, stored, ...rest } = gammaServer(id, values)
   return { differs, sent, server: { ...rest, log: toEntries(log), stored: stored.map(toEntries) } }
 }

@@ -4,7 +4,8 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { inspect, isDeepStrictEqual } from 'node:util'
+import { inspect } from 'node:util'
+import deepEqual from 'deep-eql'
 import type { CoreTranslation } from '../../../scripts/proof/core/Translation.ts'
 import type { Lake } from '../../../scripts/proof/Lean.ts'
 import { printLine } from '../../../scripts/running/CommandLine.ts'
@@ -78,7 +79,7 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const differenceOf = (node: unknown, lean: unknown, path: string): string => {
   if (isObject(node) && isObject(lean))
     for (const key of Object.keys({ ...node, ...lean }))
-      if (!isDeepStrictEqual(node[key], lean[key]))
+      if (!deepEqual(node[key], lean[key]))
         return differenceOf(node[key], lean[key], `${path}.${key}`)
   const show = (value: unknown) => inspect(value, { depth: 0, breakLength: Infinity })
   return `${path} is ${show(node)} in Node, but ${show(lean)} in Lean`
@@ -93,7 +94,7 @@ const disagreementsIn = (
   for (const [k, call] of calls.entries()) {
     const [node, lean] = [toWire(call.result), JSON.parse(answers[k] as string) as unknown]
     const subject = subjectOf(call)
-    if (messages.has(subject) || isDeepStrictEqual(node, lean)) continue
+    if (messages.has(subject) || deepEqual(node, lean)) continue
     messages.set(
       subject,
       `${subject} (${call.source}): ${differenceOf(node, lean, 'result')}. The arguments are:\n  ${JSON.stringify(toWire(call.args))}`,

@@ -1,6 +1,6 @@
 /** The safety monitor finds no violation in a run that follows every rule of the specification. */
-import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { thin } from '../adversary/thin.ts'
 import { monitorLines } from '../HandWritten.ts'
 import { loadRandomRunModel, randomRuleRun } from './RandomRuns.ts'
@@ -28,7 +28,7 @@ const commitsInSeveralTerms = ({ states }: RuleRun): boolean =>
 const replacesAnEntry = ({ states }: RuleRun): boolean =>
   states.some(({ log }, k) =>
     Object.entries(states[k - 1]?.log ?? {}).some(([server, before]) =>
-      log[server]?.some((entry, n) => n < before.length && !isDeepStrictEqual(entry, before[n])),
+      log[server]?.some((entry, n) => n < before.length && !deepEqual(entry, before[n])),
     ),
   )
 

@@ -6,7 +6,7 @@
  * acknowledgments just before it commits. A leader serves a read whenever the
  * rules allow one. A step that no single input explains is logged without an action.
  */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
@@ -29,7 +29,7 @@ interface LoggedStep extends Pick<TraceLine, 'server' | 'action' | 'message' | '
   readonly responses?: readonly ObservedMessage[]
 }
 
-const isPrefix = (a: RuleLog, b: RuleLog): boolean => isDeepStrictEqual(a, b.slice(0, a.length))
+const isPrefix = (a: RuleLog, b: RuleLog): boolean => deepEqual(a, b.slice(0, a.length))
 
 const leaderOf = ({ leaders }: RuleState, term: number): string | undefined =>
   leaders.find(([led]) => led === term)?.[1]
@@ -39,9 +39,7 @@ const peersOf = ({ log }: RuleState, server: string): readonly string[] =>
 
 /** Returns the key at which two records or lists differ, if there is one. */
 const changedKey = (before: object = {}, after: object = {}): string | undefined =>
-  Object.keys(after).find(
-    (key) => !isDeepStrictEqual(Reflect.get(before, key), Reflect.get(after, key)),
-  )
+  Object.keys(after).find((key) => !deepEqual(Reflect.get(before, key), Reflect.get(after, key)))
 
 const changedTerm = (before: readonly unknown[], after: readonly unknown[]): number | undefined => {
   const key = changedKey(before, after)
@@ -121,7 +119,7 @@ const vote: StepReader = ({ before, after }) => {
 }
 
 const becomeLeader: StepReader = ({ before, after }) => {
-  const elected = after.leaders.find((a) => !before.leaders.some((b) => isDeepStrictEqual(a, b)))
+  const elected = after.leaders.find((a) => !before.leaders.some((b) => deepEqual(a, b)))
   if (elected === undefined) return undefined
   const [term, server] = elected
   const responses = peersOf(after, server)
@@ -136,8 +134,7 @@ const createEntries: StepReader = ({ before, after }) => {
   if (server === undefined) return undefined
   // A leader that has given up its term or its log first takes its old log back.
   const leads =
-    before.currentTerm[server] === term &&
-    isDeepStrictEqual(before.log[server], before.leaderLog[term - 1])
+    before.currentTerm[server] === term && deepEqual(before.log[server], before.leaderLog[term - 1])
   const isChange = after.leaderLog[term - 1]?.at(-1)?.configuration !== undefined
   const action = isChange ? 'ChangeConfiguration' : 'ClientRequest'
   return { server, ...(leads && { action }), sent: broadcast(after, server, term) }
@@ -199,12 +196,10 @@ const stateOf = (state: RuleState, server: string): ObservedState => {
   const [currentTerm = 0, log = []] = [state.currentTerm[server], state.log[server]]
   const cast = state.votes[currentTerm - 1]?.[server]
   const hasLed = state.leaders.some(([term, id]) => term === currentTerm && id === server)
-  const leads = hasLed && isDeepStrictEqual(log, state.leaderLog[currentTerm - 1])
+  const leads = hasLed && deepEqual(log, state.leaderLog[currentTerm - 1])
   const [lastLogTerm, lastLogIndex] = [log.at(-1)?.term ?? 0, log.length]
   const campaigns =
-    !hasLed &&
-    cast?.candidate === server &&
-    isDeepStrictEqual(cast.end, [lastLogTerm, lastLogIndex])
+    !hasLed && cast?.candidate === server && deepEqual(cast.end, [lastLogTerm, lastLogIndex])
   const counted = leads ? (state.leaderCommit[currentTerm - 1] ?? 0) : 0
   return {
     currentTerm,

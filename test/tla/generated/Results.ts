@@ -1,5 +1,5 @@
 /** Model checks a generated specification with and without memoization and compares the results. */
-import { isDeepStrictEqual } from 'node:util'
+import deepEqual from 'deep-eql'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { createFreeBinders, reaches } from '../../../src/tla/compile/Walk.ts'
@@ -87,8 +87,7 @@ export const checkGenerated = async (
   })
   const [counts, found] = memoized
   const isSafe = typeof found === 'object'
-  const isSound =
-    isDeepStrictEqual(memoized, plain) && (!isSafe || isDeepStrictEqual(counts, found))
+  const isSound = deepEqual(memoized, plain) && (!isSafe || deepEqual(counts, found))
   if (isSound && typeof counts === 'object')
     return right({ counts, isSafe, constructs: constructsIn(checked) })
   return left(

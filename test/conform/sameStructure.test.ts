@@ -1,5 +1,5 @@
 import test from 'ava'
-import { sameStructure } from '../../src/mapping/sameStructure.ts'
+import { sameStructure } from '../../src/conform/sameStructure.ts'
 
 test('sameStructure compares values deeply and ignores key order', (t) => {
   t.true(sameStructure({ a: 1, b: [1, { c: null }] }, { b: [1, { c: null }], a: 1 }))
