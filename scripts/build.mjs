@@ -79,7 +79,7 @@ const install = (directory) => {
   const cwd = join(root, directory)
   return npm?.endsWith('.js')
     ? run('installing packages', process.execPath, [npm, 'ci'], { cwd })
-    : run('installing packages', 'npm', ['ci'], { cwd, shell: process.platform === 'win32' })
+    : run('installing packages', 'npm ci', [], { cwd, shell: true })
 }
 
 const filesBelow = (directory) =>

@@ -29,30 +29,30 @@ jobs:
           - browser
           - libraries
           - private
-        node: [20]
+        node: [24]
         include:
-          - { stage: quick, node: 22 }
-          - { stage: quick, node: 24 }
+          - { stage: quick, node: 20 }
+          - { stage: quick, node: 26 }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
           cache: npm
       # Java runs TLC, MicroRaft and the Java integrations.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         if: contains(fromJSON('["slow", "libraries", "oracles"]'), matrix.stage)
         with:
           distribution: temurin
           java-version: 17
       # Go builds Porcupine, the Go libraries and the Go integrations.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         if: contains(fromJSON('["slow", "recorders", "libraries", "oracles", "faults"]'), matrix.stage)
         with:
           go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       # The proof stage installs Lean with micromamba.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: matrix.stage == 'proof'
       - run: .ci/run ${{ matrix.stage }}
 
@@ -69,8 +69,8 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
@@ -80,12 +80,12 @@ jobs:
       - run: brew install bash && npm test
         if: runner.os == 'macOS'
 
-  # Tests the GitHub action as its users get it: built from source with the runner's default Node.
+  # Tests the GitHub action as its users get it: built from source.
   action:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: ./.github/actions/check
         with:
           traces: traces/examples/follower-commits-rightly.ndjson

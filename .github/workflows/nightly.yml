@@ -32,16 +32,16 @@ jobs:
           - npm run verify -- network
           - npm run verify -- libraries --stepped --runs 50 --seed 1
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'

@@ -1,5 +1,5 @@
-import { register } from 'node:module'
 import { deferredHooks, deferredTests } from './DeferredAva.ts'
+import { redirectAva } from './RedirectAva.ts'
 
 /** Returns "search › Path › " for check/search/Path.test.js. ava adds the name of the batch. */
 const titlePrefix = (file: string): string =>
@@ -17,7 +17,7 @@ const titlePrefix = (file: string): string =>
  * @param files paths relative to `root`
  */
 export const runBatch = async (root: URL, files: readonly string[]): Promise<void> => {
-  register('./RedirectAva.js', import.meta.url)
+  redirectAva()
   const loaded = []
   for (const file of files) {
     await import(new URL(file, root).href)

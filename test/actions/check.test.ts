@@ -26,8 +26,8 @@ interface Action {
     readonly using: string
     readonly steps: readonly {
       readonly name: string
-      readonly shell: string
-      readonly run: string
+      readonly shell?: string
+      readonly run?: string
       readonly env?: Readonly<Record<string, string>>
     }[]
   }
@@ -47,7 +47,7 @@ const expandInputs = (
     return inputs[name] ?? action.inputs[name]?.default ?? ''
   })
 
-/** Runs the action's steps in a temporary workspace, stopping at the first step that fails. */
+/** Runs the action's scripts in a temporary workspace, stopping at the first one that fails. */
 const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prelude = '') => {
   // On macOS, the temporary directory's path has a symbolic link, unlike a runner's workspace.
   const workspace = mkdtempSync(join(realpathSync(tmpdir()), 'raft workspace '))
@@ -76,6 +76,7 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prel
   }
   const results = []
   for (const [k, { run: script, shell, env = {} }] of action.runs.steps.entries()) {
+    if (script === undefined) continue
     t.is(shell, 'bash')
     t.notRegex(script, /\$\{\{/, 'interpolating an input into a script allows shell injection')
     const file = join(workspace, `step${k}.sh`)

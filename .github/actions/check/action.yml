@@ -7,9 +7,18 @@ inputs:
   arguments:
     description: Options for "raft-conformance check", one per line, such as --html=run.html.
     default: ''
+  node-version:
+    description: The version of Node to install, which later steps of the job also get. Set it to '' to use the Node on the PATH.
+    default: '24'
 runs:
   using: composite
   steps:
+    - name: Install Node
+      if: inputs.node-version != ''
+      uses: actions/setup-node@v6
+      with:
+        node-version: ${{ inputs.node-version }}
+        package-manager-cache: false
     # GitHub checks out this entire repository with the action, so build the checker from source.
     - name: Build raft-conformance
       shell: bash
