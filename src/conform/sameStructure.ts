@@ -3,6 +3,9 @@ type Fields = Readonly<Record<string, unknown>>
 /**
  * Returns true if two values of plain data are deeply equal. The order of array elements matters,
  * and the order of keys does not. A key set to undefined differs from a missing key.
+ *
+ * This is a hot path: `conform` compares states, disks and messages after every rule that it runs. On a
+ * message with two entries, `deep-eql` was measured to take about six times as long.
  */
 export const sameStructure = (a: unknown, b: unknown): boolean => {
   if (Object.is(a, b)) return true
