@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { inspectLock, inspectText, showFinding } from './lint/Tree.ts'
+import { projectFiles } from './running/projectFiles.ts'
 
 type CheckResult = { readonly passed: boolean; readonly output: string }
 
@@ -23,32 +24,11 @@ const tool = (program: string, ...args: readonly string[]): (() => CheckResult) 
   }
 }
 
-/** Returns all tracked files, and the untracked files that git does not ignore. */
-const repositoryFiles = (): readonly string[] => {
-  const { status, stdout, stderr } = spawnSync(
-    'git',
-    ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--deduplicate'],
-    { encoding: 'utf8' },
-  )
-  if (status !== 0) throw new Error(`git ls-files failed: ${stderr}`)
-  return stdout.split('\0').filter((name) => name !== '')
-}
-
-const readIfText = (file: string): string | undefined => {
-  try {
-    const text = readFileSync(file, 'utf8')
-    return text.includes('\0') ? undefined : text
-  } catch {
-    // The file was deleted but is still in git's index.
-    return undefined
-  }
-}
-
 const inspectTree = (): CheckResult => {
   const localPaths = [process.cwd(), homedir()]
-  const findings = repositoryFiles().flatMap((file) => {
-    const text = readIfText(file)
-    if (text === undefined) return []
+  const findings = projectFiles().flatMap((file) => {
+    const text = readFileSync(file, 'utf8')
+    if (text.includes('\0')) return []
     return [
       ...inspectText(file, text, localPaths),
       ...(file.endsWith('package-lock.json') ? inspectLock(file, text) : []),

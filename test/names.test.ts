@@ -3,11 +3,11 @@
  * module and parameters in the specification, the core and the tests. Exported type names
  * must be unique.
  */
-import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
+import { projectFiles } from '../scripts/running/projectFiles.ts'
 import { type BoundName, boundNames, kindOf, parametersOf } from '../src/mapping/Correspondence.ts'
 import { eventsIn } from '../src/conform/StepReplay.ts'
 import { internalActions, eventActions } from '../src/raft/step.ts'
@@ -100,11 +100,8 @@ test('each rule appears in the test file for its module', async (t) => {
   }
 })
 
-/** Returns the tracked files that match Git's pathspecs. */
-const trackedFiles = (...pathspecs: readonly string[]): readonly string[] =>
-  execFileSync('git', ['ls-files', '-z', '--', ...pathspecs], { cwd: root, encoding: 'utf8' })
-    .split('\0')
-    .filter((file) => file !== '' && existsSync(`${root}${file}`))
+const modulesOutside = (directory: string): readonly string[] =>
+  projectFiles(root).filter((file) => file.endsWith('.ts') && !file.startsWith(`${directory}/`))
 
 const followsCaseRule = (name: string, text: string): boolean => {
   if (!/^[a-z][a-z\d]*$/i.test(name)) return false
@@ -116,7 +113,7 @@ test('a module’s name is in PascalCase, unless it names an exported value or a
   t.false(followsCaseRule('log', 'export const logOf = 1'))
   t.false(followsCaseRule('Log-cache', ''))
   // Users copy the files in integrations into projects that have their own conventions.
-  const files = trackedFiles('*.ts', ':!*.d.ts', ':!integrations')
+  const files = modulesOutside('integrations').filter((file) => !file.endsWith('.d.ts'))
   t.true(files.includes('src/raft/step.ts'))
   t.deepEqual(
     files.filter((file) => !followsCaseRule(basename(file).replace(/\..*/, ''), textOf(file))),
@@ -126,7 +123,7 @@ test('a module’s name is in PascalCase, unless it names an exported value or a
 
 test('no two exported types have the same name', (t) => {
   // docs/basic is generated from src/raft and repeats its names.
-  const files = trackedFiles('*.ts', ':!docs/basic')
+  const files = modulesOutside('docs/basic')
   const filesByType = new Map<string, ReadonlySet<string>>()
   for (const file of files)
     for (const [, name = ''] of textOf(file).matchAll(/^export (?:type|interface|class) (\w+)/gm))
@@ -139,8 +136,10 @@ test('no two exported types have the same name', (t) => {
 })
 
 test('no two paths differ only in case, which macOS and Windows ignore', (t) => {
-  const args = ['ls-tree', '-r', '-t', '-z', '--name-only', 'HEAD']
-  const paths = execFileSync('git', args, { cwd: root, encoding: 'utf8' }).toLowerCase().split('\0')
+  const withParents = projectFiles(root).flatMap((file) =>
+    file.split('/').map((_, k, names) => names.slice(0, k + 1).join('/')),
+  )
+  const paths = [...new Set(withParents)].map((path) => path.toLowerCase())
   t.true(paths.includes('src/raft'))
   t.deepEqual(
     paths.toSorted().filter((path, k, sorted) => path === sorted[k + 1]),

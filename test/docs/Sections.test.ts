@@ -132,7 +132,15 @@ for (const page of [...pages(), ...OTHER_PAGES])
   })
 
 test('every page that a source file mentions exists, and has the cited heading', (t) => {
-  const args = ['grep', '-hoE', String.raw`docs/[A-Za-z0-9/-]+\.md(#[a-z0-9-]+)?`, '--', ':!*.md']
+  const args = [
+    'grep',
+    '--no-index',
+    '--exclude-standard',
+    '-hoE',
+    String.raw`docs/[A-Za-z0-9/-]+\.md(#[a-z0-9-]+)?`,
+    '--',
+    ':!*.md',
+  ]
   const links = new Set(execFileSync('git', args, { encoding: 'utf8' }).trim().split('\n'))
   t.true(links.has('docs/reference/trace-format.md'))
   t.deepEqual(
