@@ -20,12 +20,7 @@ import { build, type Metafile } from 'esbuild'
 import { licensesIn } from './build/Licenses.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 
-const DIRECTORY = 'build/binary'
-const PROGRAM = `${DIRECTORY}/raft-conformance${process.platform === 'win32' ? '.exe' : ''}`
-const BUNDLE = `${DIRECTORY}/program.cjs`
-const BLOB = `${DIRECTORY}/program.blob`
-const LIST = `${DIRECTORY}/files.json`
-const SETTINGS = `${DIRECTORY}/settings.json`
+const PROGRAM = `raft-conformance${process.platform === 'win32' ? '.exe' : ''}`
 
 /** The package files that the program reads at run time. They are embedded in the executable. */
 const EMBEDDED = [
@@ -42,10 +37,10 @@ const EMBEDDED = [
  * Bundles the program into one CommonJS script, as Node requires for a single executable. Replaces
  * the modules that expect the package's files to be on disk.
  */
-const bundle = async (): Promise<Metafile> => {
+const bundle = async (outfile: string): Promise<Metafile> => {
   const { metafile } = await build({
     entryPoints: ['build/scripts/binary/main.js'],
-    outfile: BUNDLE,
+    outfile,
     bundle: true,
     metafile: true,
     platform: 'node',
@@ -88,37 +83,44 @@ const nodeLicense = (): string => {
   return `Node.js\n\n${file === undefined ? url : readFileSync(file, 'utf8')}`
 }
 
-const buildExecutable = async (): Promise<void> => {
-  rmSync(DIRECTORY, { recursive: true, force: true })
-  const metafile = await bundle()
+/** Replaces a directory with the executable and its licenses. Returns the executable's path. */
+export const buildExecutable = async (directory: string): Promise<string> => {
+  const program = `${directory}/${PROGRAM}`
+  const script = `${directory}/program.cjs`
+  const blob = `${directory}/program.blob`
+  const list = `${directory}/files.json`
+  const settingsFile = `${directory}/settings.json`
+  rmSync(directory, { recursive: true, force: true })
+  const metafile = await bundle(script)
   const files = EMBEDDED.flatMap(filesOf).filter((file) => !file.startsWith('spec/proof/'))
-  writeFileSync(LIST, JSON.stringify(files))
+  writeFileSync(list, JSON.stringify(files))
   const embedded = Object.fromEntries(files.map((file) => [file, file] as const))
-  const assets = { 'files.json': LIST, 'program.cjs': BUNDLE, ...embedded }
-  const settings = { main: BUNDLE, output: BLOB, disableExperimentalSEAWarning: true, assets }
-  writeFileSync(SETTINGS, JSON.stringify(settings))
-  run(process.execPath, '--experimental-sea-config', SETTINGS)
-  copyFileSync(process.execPath, PROGRAM)
+  const assets = { 'files.json': list, 'program.cjs': script, ...embedded }
+  const settings = { main: script, output: blob, disableExperimentalSEAWarning: true, assets }
+  writeFileSync(settingsFile, JSON.stringify(settings))
+  run(process.execPath, '--experimental-sea-config', settingsFile)
+  copyFileSync(process.execPath, program)
   const isMac = process.platform === 'darwin'
-  if (isMac) run('codesign', '--remove-signature', PROGRAM)
+  if (isMac) run('codesign', '--remove-signature', program)
   const fuse = ['--sentinel-fuse', 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2']
   const mac = isMac ? ['--macho-segment-name', 'NODE_SEA'] : []
   const postject = 'node_modules/postject/dist/cli.js'
-  run(process.execPath, postject, PROGRAM, 'NODE_SEA_BLOB', BLOB, ...fuse, ...mac)
-  if (isMac) run('codesign', '--sign', '-', PROGRAM)
+  run(process.execPath, postject, program, 'NODE_SEA_BLOB', blob, ...fuse, ...mac)
+  if (isMac) run('codesign', '--sign', '-', program)
   writeFileSync(
-    `${DIRECTORY}/THIRD-PARTY-LICENSES`,
+    `${directory}/THIRD-PARTY-LICENSES`,
     [nodeLicense(), ...licensesIn(metafile, 'build/grammar')].join('\n\n\n'),
   )
-  copyFileSync('LICENSE', `${DIRECTORY}/LICENSE`)
-  for (const file of [BUNDLE, BLOB, LIST, SETTINGS]) rmSync(file)
+  copyFileSync('LICENSE', `${directory}/LICENSE`)
+  for (const file of [script, blob, list, settingsFile]) rmSync(file)
+  return program
 }
 
 /** Builds the executable. Returns the exit code: 0 on success and 2 on failure. */
 export const main = async (): Promise<number> => {
   try {
-    await buildExecutable()
-    printLine(`${PROGRAM}: ${String(Math.round(statSync(PROGRAM).size / 1e6))} MB`)
+    const program = await buildExecutable('build/binary')
+    printLine(`${program}: ${String(Math.round(statSync(program).size / 1e6))} MB`)
     return 0
   } catch (error) {
     return reportError(error)

@@ -19,10 +19,6 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { commandsBelow, runBlockCommands } from '../scripts/pages/Page.ts'
-import {
-  PUBLIC_AS_UNDISCLOSED,
-  undisclosedDetailsIn,
-} from '../private/libraries/runner/Disclosure.ts'
 import { brokenLinksIn } from './docs/Markdown.ts'
 import { TEST_TIMEOUT_MS } from './Timeout.ts'
 
@@ -205,11 +201,6 @@ test('npm accepts the package without corrections, and it has no tests, scripts 
 })
 
 const unpacked = join(directory, 'node_modules/raft-conformance')
-
-test('the package has no details of an undisclosed bug', (t) => {
-  t.deepEqual(undisclosedDetailsIn(unpacked), [])
-  t.regex(undisclosedDetailsIn(unpacked, PUBLIC_AS_UNDISCLOSED).join('\n'), /bugs-found\.md:/)
-})
 
 test('the package has the pages that its messages name, and the inputs of its documented commands', (t) => {
   const read = (file: string): string => readFileSync(join(unpacked, file), 'utf8')

@@ -93,6 +93,11 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'HandleRequestVoteResponse.log-longer at 19',
   ],
   'raft-rs-0.7.0': ['next-index-out-of-range at 152'],
+  'raft-tlaplus-lost-entry': [
+    'LeaderCompleteness',
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.log-shorter at 22',
+  ],
   'raftos-0.2.6-half-is-a-majority': [
     'ElectionSafety',
     'ElectionQuorum',

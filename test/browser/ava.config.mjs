@@ -1,2 +1,2 @@
 /** These tests need a browser, so `npm test` skips them. Run them with `npm test -- --browser`. */
-export default { files: ['test/browser/*.browser.mjs'], timeout: '30m' }
+export default { files: ['{test,private}/**/*.browser.mjs'], timeout: '30m' }

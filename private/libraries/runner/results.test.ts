@@ -153,11 +153,18 @@ for (const { library, results } of measured)
     t.true(tested.length >= 0.75 * applicable.length, `${tested.length} of ${applicable.length}`)
   })
 
-test('the bugs link to exactly the reports in disclosure', (t) => {
+test('the bugs link to exactly the reports that this repository reproduces', (t) => {
   const linked = LIBRARIES.flatMap(({ bugs }) => bugs.flatMap(({ report }) => report ?? []))
   t.deepEqual(
     ['README', ...new Set(linked)].map((name) => `${name}.md`).toSorted(),
-    readdirSync('private/reports').toSorted(),
+    readdirSync('private/reports')
+      .filter(
+        (file) =>
+          !/^\*\*Not reproduced in this repository/m.test(
+            readFileSync(`private/reports/${file}`, 'utf8'),
+          ),
+      )
+      .toSorted(),
   )
 })
 

@@ -3,9 +3,6 @@ import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { undisclosedDetailsIn } from '../../../private/libraries/runner/Disclosure.ts'
-import { LIBRARIES } from '../../../private/libraries/runner/Libraries.ts'
-import { forgetsVote, toy } from '../../../private/libraries/runner/ToyLibrary.ts'
 import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
 
 /**
@@ -25,15 +22,6 @@ const run = (program: string, args: readonly string[]) => {
 
 test.before(async (t) => {
   t.is(await main(), 0)
-})
-
-test('the standalone executable has no details of an undisclosed bug', (t) => {
-  // As a positive control, a made-up bug has a message of the program as its title.
-  const title = 'is not embedded in the executable'
-  const control = { ...toy, bugs: [{ ...forgetsVote, title }] }
-  t.deepEqual(undisclosedDetailsIn('build/binary', [...LIBRARIES, control]), [
-    `build/binary/raft-conformance: ${title}`,
-  ])
 })
 
 test('the standalone executable gives the same results as the npm package', async (t) => {

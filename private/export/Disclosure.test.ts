@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { detailFinder } from './Disclosure.ts'
-import { LIBRARIES } from './Libraries.ts'
-import { forgetsVote, toy } from './ToyLibrary.ts'
+import { LIBRARIES } from '../libraries/runner/Libraries.ts'
+import { forgetsVote, toy } from '../libraries/runner/ToyLibrary.ts'
 
 const findPrivate = detailFinder([{ ...toy, bugs: [forgetsVote] }])
 const findPublic = detailFinder([{ ...toy, bugs: [{ ...forgetsVote, isPublic: true }] }])
@@ -55,7 +55,9 @@ test('a copy of a patch or a reproducer is recognized', (t) => {
 
 test('a library is recognized by its short name', (t) => {
   const find = detailFinder([{ ...toy, name: 'toy-io/raft', bugs: [forgetsVote] }])
-  t.deepEqual(find('Toy violates VoteRetention.'), ['VoteRetention near toy-io/raft'])
+  t.deepEqual(find('Toy violates VoteRetention.'), [
+    { offset: 0, detail: 'VoteRetention near toy-io/raft' },
+  ])
   t.deepEqual(find('See toy-io/raft#12 for VoteRetention.'), [])
 })
 

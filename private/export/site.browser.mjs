@@ -3,8 +3,8 @@ import test from 'ava'
 import {
   PUBLIC_AS_UNDISCLOSED,
   undisclosedDetailsIn,
-} from '../../build/private/libraries/runner/Disclosure.js'
-import { BUILT } from './site.mjs'
+} from '../../build/private/export/Disclosure.js'
+import { BUILT } from '../../test/browser/site.mjs'
 
 test('the site has no details of an undisclosed bug', (t) => {
   t.deepEqual(undisclosedDetailsIn(BUILT), [])

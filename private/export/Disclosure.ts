@@ -1,16 +1,14 @@
 /**
  * Searches published files for the details of bugs that are not public upstream. It finds copies of
- * our descriptions, reports, reproducers and traces, but it cannot recognize a paraphrase.
+ * our descriptions, reports, reproducers and traces. See `Mentions.ts` for paraphrases.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { LIBRARIES } from './Libraries.ts'
-import type { Library, LibraryBug } from './Library.ts'
+import { LIBRARIES } from '../libraries/runner/Libraries.ts'
+import type { Library, LibraryBug } from '../libraries/runner/Library.ts'
+import { type Leak, type LeakFinder, searchFiles } from './FileSearch.ts'
 
 const TRACES = 'private/traces'
-
-/** The saved traces that the documentation uses. They show no bug, a public one, or our own. */
-const PUBLIC_TRACES = ['etcd-3.7.0-trace-log', 'lab-vote-forgotten', 'pysyncobj-0.3.11-169']
 
 /** The number of consecutive words that count as a quotation of a bug's description. */
 const QUOTE_WORDS = 10
@@ -18,12 +16,39 @@ const QUOTE_WORDS = 10
 /** The number of characters around a library's name that count as a statement about the library. */
 const NEARBY = 120
 
+/**
+ * Pairs of a subject and a topic that reveal a bug when they are near each other. They cover the
+ * findings without a harness, etcd's bugs, and a story that identifies a bug without naming its library.
+ */
+const CLUES: readonly (readonly [RegExp, RegExp])[] = [
+  [
+    /\bnuraft\b(?![#@/])/gi,
+    /figure.?8|CommitOwnTerm|(earlier|old|previous).term|match(ed)?.?index/i,
+  ],
+  [/get_expected/g, /committed_log_idx/],
+  [/vanlightly|raft-tlaplus/gi, /LeaderCompleteness|LeaderHasAllAckedValues|truncat|committed/i],
+  [/maelstrom/gi, /truncat|los\w+\s+committed|mishandl/i],
+  [/\betcd\b/gi, /(removed|demoted)\s+leader[^.]*\bread|(outdated|stale)\s+configuration/i],
+  [/four\s+(voters|servers)/gi, /split.brain/i],
+]
+
+/** Replaces inline tags, entities and escapes with spaces, and keeps the offsets of all other text. */
+const withoutMarkup = (text: string): string =>
+  text.replace(/<\/?(?:a|code|em|span|strong)\b[^<>]*>|&#?\w+;|\\(?:n|u[\da-f]{4})/gi, (markup) =>
+    ' '.repeat(markup.length),
+  )
+
 /** Reduces text to lowercase words, so that Markdown, HTML and JavaScript strings compare equal. */
 const wordsOf = (text: string): string =>
-  ` ${text} `
-    .replace(/<\/?(?:a|code|em|span|strong)\b[^<>]*>|&#?\w+;|\\(?:n|u[\da-f]{4})/gi, ' ')
-    .replace(/[^a-z\d]+/gi, ' ')
-    .toLowerCase()
+  ` ${withoutMarkup(text)} `.replace(/[^a-z\d]+/gi, ' ').toLowerCase()
+
+/** Returns the offset in a text of its word number `n`, counted from 0. */
+const offsetOfWord = (text: string, n: number): number => {
+  let count = 0
+  for (const { index } of withoutMarkup(text).matchAll(/[a-z\d]+/gi))
+    if (count++ === n) return index
+  return text.length
+}
 
 const quotesOf = (text: string): readonly string[] => {
   const words = wordsOf(text).trim().split(' ')
@@ -45,7 +70,6 @@ const phrasesOf = ({ title, details, code, report }: LibraryBug): readonly strin
 /** Returns the name of each private trace, and its last lines, which survive a new name or header. */
 const tracePhrases = (): readonly string[] =>
   readdirSync(TRACES)
-    .filter((file) => !PUBLIC_TRACES.some((name) => file === `${name}.ndjson`))
     .flatMap((file) => {
       const lines = readFileSync(join(TRACES, file), 'utf8').trim().split('\n').slice(1)
       return [file, lines.slice(-5).join('\n')]
@@ -70,18 +94,33 @@ const reportPhrases = (): readonly string[] => [
   ),
 ]
 
-/** Returns the passages around a library's name, except where the name is part of an issue's. */
-const passagesAbout = ({ id, name }: Library, text: string): readonly string[] =>
-  [...text.matchAll(new RegExp(`\\b(${name}|${id})\\b(?![#@/]|-io/)`, 'gi'))].map(({ index }) =>
-    text.slice(Math.max(0, index - NEARBY), index + NEARBY),
+export const passageAt = (text: string, offset: number): string =>
+  text.slice(Math.max(0, offset - NEARBY), offset + NEARBY)
+
+const cluesIn = (text: string): readonly Leak[] =>
+  CLUES.flatMap(([subject, topic]) =>
+    [...text.matchAll(subject)].flatMap(({ 0: name, index }) => {
+      const found = topic.exec(passageAt(text, index))
+      return found === null
+        ? []
+        : [{ offset: index, detail: wordsOf(`${found[0]} near ${name}`).trim() }]
+    }),
   )
 
 /** Returns true if a word is a gallery test, safety rule or unexplained deviation that shows a bug. */
 const isSymptom = (word: string, { pattern, galleryTests = [] }: LibraryBug): boolean =>
   /^[A-Z]/.test(word) && (galleryTests.includes(word) || pattern?.test(word) === true)
 
+/** Returns the symptoms near a library's name, except where the name is part of an issue's. */
+const symptomsIn = (text: string, { id, name, bugs }: Library): readonly Leak[] =>
+  [...text.matchAll(new RegExp(`\\b(${name}|${id})\\b(?![#@/]|-io/)`, 'gi'))].flatMap(({ index }) =>
+    (passageAt(text, index).match(/\w+(\.[\w-]+)?/g) ?? [])
+      .filter((word) => bugs.some((bug) => !bug.isPublic && isSymptom(word, bug)))
+      .map((word) => ({ offset: index, detail: `${word} near ${name}` })),
+  )
+
 /** Returns a function that lists the undisclosed details in a text. */
-export const detailFinder = (libraries: readonly Library[] = LIBRARIES) => {
+export const detailFinder = (libraries: readonly Library[] = LIBRARIES): LeakFinder => {
   const bugs = libraries.flatMap((library) => library.bugs)
   const phrasesIf = (isPublic: boolean): readonly string[] =>
     bugs.filter((bug) => bug.isPublic === isPublic).flatMap(phrasesOf)
@@ -94,8 +133,11 @@ export const detailFinder = (libraries: readonly Library[] = LIBRARIES) => {
     ...tracePhrases(),
     ...reportPhrases().filter((each) => !published.includes(each)),
   ]
-  const sought = [...new Set(phrases)].map((phrase) => ({ phrase, parts: phrase.split(' ') }))
-  return (text: string): readonly string[] => {
+  const sought = [...new Set(phrases)].map((phrase) => ({
+    phrase,
+    parts: phrase.trim().split(' '),
+  }))
+  return (text) => {
     const words = wordsOf(text)
     // Most phrases have a word that the text lacks, which saves a scan of the text.
     const vocabulary = new Set(words.split(' '))
@@ -103,36 +145,21 @@ export const detailFinder = (libraries: readonly Library[] = LIBRARIES) => {
       .filter(
         ({ phrase, parts }) => parts.every((it) => vocabulary.has(it)) && words.includes(phrase),
       )
-      .map(({ phrase }) => phrase.trim())
-    const symptoms = libraries.flatMap((library) =>
-      passagesAbout(library, text)
-        .flatMap((passage) => passage.match(/\w+(\.[\w-]+)?/g) ?? [])
-        .filter((word) => library.bugs.some((bug) => !bug.isPublic && isSymptom(word, bug)))
-        .map((word) => `${word} near ${library.name}`),
-    )
-    return [...quoted, ...symptoms]
+      .map(({ phrase }) => {
+        const wordsBefore = words.slice(0, words.indexOf(phrase)).split(' ').length - 1
+        return { offset: offsetOfWord(text, wordsBefore), detail: phrase.trim().slice(0, 200) }
+      })
+    return [
+      ...quoted,
+      ...libraries.flatMap((library) => symptomsIn(text, library)),
+      ...cluesIn(text),
+    ]
   }
 }
 
-/** Returns the text of a file. For a binary file, omits the short pieces between null bytes. */
-const textOf = (file: string): string => {
-  const content = readFileSync(file, 'latin1')
-  return content.includes('\0')
-    ? (content.match(/(?<![^\0])[^\0]{64}[^\0]*/g) ?? []).join('\n')
-    : content
-}
-
 /** Returns a message for each undisclosed detail in the names and contents of a directory's files. */
-export const undisclosedDetailsIn = (
-  directory: string,
-  libraries = LIBRARIES,
-): readonly string[] => {
-  const find = detailFinder(libraries)
-  return readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .flatMap((file) => find(`${file}\n${textOf(file)}`).map((detail) => `${file}: ${detail}`))
-}
+export const undisclosedDetailsIn = (directory: string, libraries = LIBRARIES): readonly string[] =>
+  searchFiles(detailFinder(libraries), directory)
 
 /** A positive control: the public bugs marked as undisclosed, which a search must then report. */
 export const PUBLIC_AS_UNDISCLOSED: readonly Library[] = LIBRARIES.map((library) => ({

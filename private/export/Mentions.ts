@@ -1,0 +1,52 @@
+/**
+ * Guards against paraphrases, which no search for quotations can find. A line that names a project
+ * with an undisclosed bug, in a passage about Raft's behavior, must be listed as reviewed.
+ */
+import { readFileSync } from 'node:fs'
+import { LIBRARIES } from '../libraries/runner/Libraries.ts'
+import { passageAt } from './Disclosure.ts'
+import type { LeakFinder } from './FileSearch.ts'
+
+export const REVIEWED = 'private/export/reviewed.txt'
+
+/** Hundreds of passages cite etcd's design, so `Disclosure.ts` has clues for its bugs instead. */
+const PROJECTS = [
+  ...LIBRARIES.map(({ id }) => id).filter((id) => id !== 'etcd'),
+  'canonical/raft',
+  'gaggle',
+  'jraft',
+  'maelstrom',
+  'nuraft',
+  'raft-tlaplus',
+  'raftos',
+  'sofajraft',
+  'vanlightly',
+]
+
+/** Matches a project's name, unless it cites a public issue or commit. */
+const NAME = new RegExp(
+  String.raw`(?<![a-z])(${PROJECTS.join('|')})(?![a-z]|[\w/-]*([#@]\w|/(issues|pull|commit)/))`,
+  'gi',
+)
+
+const BEHAVIOR =
+  /\b(acknowledg|appl[iy]|bug|candidate|commit|configuration|crash|elect|entr[iy]|follower|heartbeat|leader|learner|lease|los[est]|majority|member|panic|quorum|reads?\b|restart|snapshot|split|stale|terms?\b|truncat|unsafe|violat|vot[ei])/i
+
+/** Returns the words of a line. Omits figures and link targets, which change without new meaning. */
+const lineAt = (text: string, offset: number): string => {
+  const [line = ''] = text.slice(text.lastIndexOf('\n', offset) + 1).split('\n', 1)
+  return line
+    .replace(/]\(\S+\)|[^a-z]/gi, ' ')
+    .replace(/ +/g, ' ')
+    .trim()
+}
+
+/** Returns a function that lists the mentions in a text that nobody has reviewed. */
+export const mentionFinder = (): LeakFinder => {
+  const reviewed = new Set(readFileSync(REVIEWED, 'utf8').split('\n'))
+  return (text) =>
+    [...text.matchAll(NAME)]
+      .filter(({ index }) => BEHAVIOR.test(passageAt(text, index)))
+      .filter(({ index }) => !reviewed.has(lineAt(text, index)))
+      .map(({ index }) => ({ offset: index, detail: `unreviewed mention: ${lineAt(text, index)}` }))
+}
