@@ -67,6 +67,13 @@ const ONLY_PARTIAL_STEPS = {
   remedy: 'set "interrupted" only on steps during which the server crashed',
 }
 
+/** Explains, at its last line, why a trace that shows nothing to check is inconclusive. */
+const emptyAt = (last: CheckedLine, hasCheckedLine: boolean) => ({
+  server: last.line.server,
+  line: last.number,
+  ...(hasCheckedLine ? SHOWS_NOTHING : ONLY_PARTIAL_STEPS),
+})
+
 /**
  * Returns true if a crash explains everything about a line that the specification does not match.
  * The specification has atomic steps and no disk loss, so the proof does not cover such a line.
@@ -141,15 +148,7 @@ export const createTally = (
       const deviations = [...groups.values()]
       const report = coverage.report()
       const showsNothing = !namesActions && Object.keys(report.fields).length === 0
-      const stop =
-        last?.stop ??
-        (last && showsNothing
-          ? {
-              server: last.line.server,
-              line: last.number,
-              ...(hasCheckedLine ? SHOWS_NOTHING : ONLY_PARTIAL_STEPS),
-            }
-          : undefined)
+      const stop = last?.stop ?? (last && showsNothing ? emptyAt(last, hasCheckedLine) : undefined)
       const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
       return {
         conformance: stop === undefined || failures.length > 0 ? ifComplete : 'inconclusive',
