@@ -1,5 +1,5 @@
 /**
- * `npm test`: runs ava and ends with the line `N passed, N failed`, which ava does not print.
+ * `npm test`: runs ava, prints failures and progress, and ends with `N passed, N failed`.
  *
  * ava can fail without a failed test, for example when a file crashes or times out. Such a run
  * counts as one failure, and so do a run without any test and each skipped test.
@@ -16,11 +16,12 @@ import { printLine, reportError } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
+const PROGRESS_INTERVAL_MS = 10_000
 
 /** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
-  quick: writeBatches,
-  slow: () => ['build/test/**/*.slow.test.js'],
+  quick: () => writeBatches('quick'),
+  slow: () => ['build/test/**/*.slow.test.js', ...writeBatches('slow')],
   browser: () => ['--config', 'test/browser/ava.config.mjs'],
 }
 
@@ -30,7 +31,7 @@ const compiled = (name: string): string => {
   return path.endsWith('.js') ? path : join(path, '**')
 }
 
-/** Runs ava, forwards its output, and counts its result lines. */
+/** Runs ava, counts its result lines, and forwards all output except that of passed tests. */
 const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
   const child = spawn(process.execPath, [AVA, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -38,13 +39,21 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
   })
   const closed = once(child, 'close')
   let [passed, failed] = [0, 0]
+  let isInPassedTest = false
+  const progress = setInterval(() => {
+    printLine(`testing ... ${passed + failed} done${failed > 0 ? `, ${failed} failed` : ''}`)
+  }, PROGRESS_INTERVAL_MS)
   for await (const line of createInterface(child.stdout)) {
-    printLine(line)
     const text = stripVTControlCharacters(line)
-    if (/^ {2}[✔√] /.test(text)) passed++
+    const isPass = /^ {2}[✔√] /.test(text)
+    if (isPass) passed++
     if (/^ {2}(?:[✘×]|- \[(?:skip|todo)\]) /.test(text)) failed++
+    // ava indents the output of `t.log` below the test's line.
+    isInPassedTest = isPass || (isInPassedTest && text.startsWith('    '))
+    if (!isInPassedTest) printLine(line)
   }
   await closed
+  clearInterval(progress)
   return { passed, failed: child.exitCode === 0 && passed > 0 ? failed : Math.max(failed, 1) }
 }
 
@@ -65,10 +74,11 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (missing !== undefined) return reportError(`${missing}: no such test file or directory`)
   if (values.browser && (await buildSite([])) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
-  const counts = await runAva(
-    positionals.length > 0 ? positionals.map(compiled) : suite(),
-    values.coverage ? coverageEnvironment() : {},
-  )
+  const isQuickTier = suite === SUITES.quick && positionals.length === 0
+  const counts = await runAva(positionals.length > 0 ? positionals.map(compiled) : suite(), {
+    ...(values.coverage ? coverageEnvironment() : {}),
+    SWEEPS: isQuickTier ? 'sample' : 'full',
+  })
   if (values.coverage) counts[isCovered() ? 'passed' : 'failed']++
   printLine(`${counts.passed} passed, ${counts.failed} failed`)
   return counts.failed === 0 ? 0 : 1

@@ -1,12 +1,12 @@
 import { deferredHooks, deferredTests } from './DeferredAva.ts'
 import { redirectAva } from './RedirectAva.ts'
 
-/** Returns "search › Path › " for check/search/Path.test.js. ava adds the name of the batch. */
-const titlePrefix = (file: string): string =>
+/** Returns "raft › Log › " for raft/Log.test.js. Omits the name of the batch, which ava adds. */
+const titlePrefix = (batch: string, file: string): string =>
   file
     .replace(/\.test\.js$/, '')
     .split('/')
-    .slice(1)
+    .filter((name, k) => k > 0 || name !== batch)
     .map((name) => `${name} › `)
     .join('')
 
@@ -16,13 +16,17 @@ const titlePrefix = (file: string): string =>
  *
  * @param files paths relative to `root`
  */
-export const runBatch = async (root: URL, files: readonly string[]): Promise<void> => {
+export const runBatch = async (
+  root: URL,
+  batch: string,
+  files: readonly string[],
+): Promise<void> => {
   redirectAva()
   const loaded = []
   for (const file of files) {
     await import(new URL(file, root).href)
     if (deferredTests.length === 0) throw new Error(`${file} declares no test`)
-    loaded.push({ prefix: titlePrefix(file), tests: deferredTests.splice(0) })
+    loaded.push({ prefix: titlePrefix(batch, file), tests: deferredTests.splice(0) })
   }
   // A later declaration would never run, so make it throw.
   Object.freeze(deferredTests)

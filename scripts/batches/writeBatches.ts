@@ -1,31 +1,50 @@
 /**
- * Groups the quick tests into batches, one per entry of `test`. ava starts a worker thread for each
+ * Groups the quick tests into batches by their entry of `test`. ava starts a worker thread for each
  * file, and every thread loads, compiles and optimizes the same modules again. The files of a batch
  * share one thread (docs/adr/0005-test-runner.md).
  */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 
 const TESTS = join('build', 'test')
-const BATCHES = join('build', 'batches')
 const RUNNER = new URL('runBatch.js', import.meta.url).href
 
-/** Returns "check" for check/search/Path.test.js, and "names" for names.test.js. */
-const batchOf = (file: string): string => file.replace(/[/.].*/, '')
+/** The entries of `test` that share a batch, because they run mostly the same modules. */
+const SHARED_BATCHES = Object.entries({
+  traces: ['benchmarks', 'mapping', 'progress', 'report', 'safety', 'trace'],
+  commands: ['cli', 'fuzz', 'modules'],
+  models: ['conform', 'mutants', 'names', 'oracles', 'proof', 'spec', 'tla'],
+  pages: ['docs', 'scripts', 'site'],
+  core: ['host', 'long', 'raft', 'sim'],
+})
 
-/** Writes one ava test file per batch, and returns the paths of those files. */
-export const writeBatches = (): readonly string[] => {
+/** Returns "core" for raft/Log.test.js, and "ci" for ci.test.js. */
+const batchOf = (file: string): string => {
+  const entry = file.replace(/[/.].*/, '')
+  return SHARED_BATCHES.find(([, entries]) => entries.includes(entry))?.[0] ?? entry
+}
+
+const hasSweep = (file: string): boolean =>
+  /from ['"][./]+\/Sweep\.js['"]/.test(readFileSync(join(TESTS, file), 'utf8'))
+
+/**
+ * Writes one ava test file per batch, and returns the paths of those files. The batches of the slow
+ * tier contain only the files that import `test/Sweep.ts`.
+ */
+export const writeBatches = (tier: 'quick' | 'slow'): readonly string[] => {
   const files = readdirSync(TESTS, { recursive: true, encoding: 'utf8' })
     .filter((file) => /(?<!\.slow)\.test\.js$/.test(file))
+    .filter((file) => tier === 'quick' || hasSweep(file))
     .map((file) => file.replaceAll(sep, '/'))
     .sort()
-  mkdirSync(BATCHES, { recursive: true })
+  const directory = join('build', tier === 'quick' ? 'batches' : 'sweeps')
+  mkdirSync(directory, { recursive: true })
   return [...new Set(files.map(batchOf))].map((name) => {
     const members = files.filter((file) => batchOf(file) === name)
-    const path = join(BATCHES, `${name}.js`)
+    const path = join(directory, `${name}.js`)
     const lines = [
       `import { runBatch } from ${JSON.stringify(RUNNER)}`,
-      `await runBatch(new URL('../test/', import.meta.url), ${JSON.stringify(members)})`,
+      `await runBatch(new URL('../test/', import.meta.url), '${name}', ${JSON.stringify(members)})`,
     ]
     writeFileSync(path, `${lines.join('\n')}\n`)
     return path

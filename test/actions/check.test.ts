@@ -17,6 +17,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test, { type ExecutionContext } from 'ava'
 import { parse } from 'yaml'
+import { slowTest } from '../Sweep.ts'
 
 interface Action {
   readonly inputs: Readonly<
@@ -100,7 +101,7 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prel
   return { results, read }
 }
 
-test('the GitHub action passes for a conforming trace', (t) => {
+slowTest('the GitHub action passes for a conforming trace', (t) => {
   const { results, read } = run(t, { traces: 'traces/good.ndjson' })
   t.deepEqual(
     results.map(({ status }) => status),
@@ -122,13 +123,13 @@ test('the GitHub action expands recursive globs, allows spaces in paths, and fai
   t.regex(read('run.html'), /^<!doctype html>/)
 })
 
-test('the GitHub action fails if a glob matches no trace', (t) => {
+slowTest('the GitHub action fails if a glob matches no trace', (t) => {
   const { results } = run(t, { traces: 'none/*.ndjson; touch broken' })
   t.is(results[1]?.status, 2)
   t.regex(results[1]?.stderr ?? '', /^none\/\*\.ndjson; touch broken: no such file or directory/m)
 })
 
-test('with the Bash of macOS, the GitHub action rejects only recursive globs', (t) => {
+slowTest('with the Bash of macOS, the GitHub action rejects only recursive globs', (t) => {
   const withoutGlobstar = 'shopt() { return 1; }\n'
   t.is(run(t, { traces: 'traces/*.ndjson' }, withoutGlobstar).results[1]?.status, 0)
   const { results } = run(t, { traces: 'traces/**/*.ndjson' }, withoutGlobstar)

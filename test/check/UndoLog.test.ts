@@ -7,6 +7,7 @@ import { showView } from '../../src/check/reasons/Divergence.ts'
 import { defaultLimits } from '../../src/check/state/CheckerState.ts'
 import { createUndoLog, type UndoMark } from '../../src/check/UndoLog.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import { isFullRun, sweepSize } from '../Sweep.ts'
 import { membershipRun } from './PartialRuns.ts'
 import {
   checkLines,
@@ -125,7 +126,7 @@ for (const [name, traceOf, log] of [
   test(`a restored checker equals one that never saw the undone lines, on ${name}`, async (t) => {
     const specification = await raftSpecification()
     let undoneDeviations = 0
-    for (let seed = 0; seed < 12; seed++) {
+    for (let seed = 0; seed < sweepSize(12, 1); seed++) {
       const trace = traceOf(seed)
       const { header } = trace
       const at = 3 * seed
@@ -153,5 +154,5 @@ for (const [name, traceOf, log] of [
       }
       t.deepEqual(observe(checker, rest), observe(afterPrefix(), rest), `seed ${seed}`)
     }
-    t.true(undoneDeviations > 0)
+    if (isFullRun) t.true(undoneDeviations > 0)
   })

@@ -5,6 +5,7 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { slowTest } from '../Sweep.ts'
 import { checkLines, deviationsOf, firstFinding } from './TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
@@ -51,7 +52,7 @@ const election: readonly TraceLine[] = [
 const requests = (count: number, line: Partial<TraceLine>): readonly TraceLine[] =>
   Array.from({ length: count }, () => ({ server: 's1', action: 'ClientRequest', ...line }))
 
-test('a line may send thousands of messages, up to the per-line limit', async (t) => {
+slowTest('a line may send thousands of messages, up to the per-line limit', async (t) => {
   const sends = (count: number): readonly TraceLine[] => [
     { server: 's1', action: 'Timeout', sent: Array.from({ length: count }, () => asksForVote) },
   ]
@@ -62,12 +63,12 @@ test('a line may send thousands of messages, up to the per-line limit', async (t
   )
 })
 
-test('a leader with a long uncommitted log stays within the per-line limit', async (t) => {
+slowTest('a leader with a long uncommitted log stays within the per-line limit', async (t) => {
   const long = [...election, ...requests(11_000, { sent: [] }), { server: 's1' }]
   t.is(await verdictOn({ ...header, options: ['JointConsensus'] }, long), 'conforms')
 })
 
-test('thousands of pending writes do not overflow the stack', async (t) => {
+slowTest('thousands of pending writes do not overflow the stack', async (t) => {
   const of: TraceHeader = { ...header, options: ['AsynchronousStorage'] }
   t.is(await verdictOn(of, [...election, ...requests(5_000, {})]), 'conforms')
   const restarts: TraceLine = { server: 's1', action: 'Restart' }
@@ -77,14 +78,17 @@ test('thousands of pending writes do not overflow the stack', async (t) => {
   )
 })
 
-test('a leader with a long log and an unconstrained nextIndex stays within the per-line limit', async (t) => {
-  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
-  const pipelines = requests(1, { sent: [], state: { nextIndex: { s2: 2 } } })
-  const lines = [...election, ...pipelines, ...requests(11_000, { sent: [] }), { server: 's1' }]
-  const results = checkLines(checker, lines)
-  t.deepEqual([...new Set(results.flatMap(deviationsOf))], ['next-index-moved'])
-  t.is(results.at(-1)?.stop, undefined)
-})
+slowTest(
+  'a leader with a long log and an unconstrained nextIndex stays within the per-line limit',
+  async (t) => {
+    const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
+    const pipelines = requests(1, { sent: [], state: { nextIndex: { s2: 2 } } })
+    const lines = [...election, ...pipelines, ...requests(11_000, { sent: [] }), { server: 's1' }]
+    const results = checkLines(checker, lines)
+    t.deepEqual([...new Set(results.flatMap(deviationsOf))], ['next-index-moved'])
+    t.is(results.at(-1)?.stop, undefined)
+  },
+)
 
 test('an initial snapshot may cover hundreds of thousands of entries', async (t) => {
   const snapshot = { lastIncludedIndex: 300_000, lastIncludedTerm: 1 }

@@ -2,13 +2,14 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { isFullRun, sweep } from '../Sweep.ts'
 import { clusters, createTraceChecker, unexplainedLine } from './TestTraces.ts'
 import { randomRun } from './randomRun.ts'
 
 test('random runs with membership changes conform', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const actions = new Set<string>()
-  for (const [k, cluster] of [...clusters, ...clusters, ...clusters].entries()) {
+  for (const [k, cluster] of sweep([...clusters, ...clusters, ...clusters].entries(), 2)) {
     const { header, steps } = randomRun({
       servers: ['s1', 's2', 's3', 's4', 's5'],
       initialVoters: ['s1', 's2', 's3'],
@@ -21,6 +22,7 @@ test('random runs with membership changes conform', async (t) => {
     for (const { action, actions: several = [] } of lines)
       for (const name of action === undefined ? several : [action]) actions.add(name)
   }
+  if (!isFullRun) return
   for (const action of ['AddLearner', 'StartRound', 'ChangeConfiguration', 'AddServer'])
     t.true(actions.has(action), action)
   for (const action of ['AppendNewConfiguration', 'StepDown', 'TransferLeadership', 'TimeoutNow'])

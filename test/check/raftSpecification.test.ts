@@ -5,10 +5,11 @@ import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { checkedRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'
+import { slowTest } from '../Sweep.ts'
 
 const { root, configuration } = checkedRaft
 
-test('the pre-parsed specification equals the one parsed from the TLA+ sources', async (t) => {
+slowTest('the pre-parsed specification equals the one parsed from the TLA+ sources', async (t) => {
   const fromBuild = await raftSpecification()
   const fromText = loadSpecification({
     grammar: await readGrammar(),

@@ -4,6 +4,7 @@ import test from 'ava'
 import { runScenario } from '../../docs/site/scenario/Scenario.ts'
 import { lastOf } from '../../docs/site/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { sweep } from '../Sweep.ts'
 import { createTraceChecker } from './TestTraces.ts'
 
 const traces = new URL('../../../traces/', import.meta.url)
@@ -16,7 +17,7 @@ const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'u
 test('every scenario conforms to the specification unless it disables a rule', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   t.true(files.length > 0)
-  for (const file of files) {
+  for (const file of sweep(files, 3)) {
     const ran = runScenario(readFileSync(new URL(file, traces), 'utf8'))
     if (ran._tag === 'Left') return t.fail(`${file}: ${ran.left.message}`)
     const { disabledRule } = lastOf(ran.right.moments).cluster

@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { slowTest, sweepSize } from '../Sweep.ts'
 import { randomRun } from './randomRun.ts'
 import { createTraceChecker } from './TestTraces.ts'
 
@@ -14,7 +15,7 @@ const sendsSessions = ({ lines }: Logged): boolean =>
   JSON.stringify(lines).includes('"sessions":[{')
 
 /** Traces of random runs in which clients retry their requests. */
-const allRuns: readonly Logged[] = Array.from({ length: 200 }, (_, seed) => {
+const allRuns: readonly Logged[] = Array.from({ length: sweepSize(200, 2) }, (_, seed) => {
   const servers = ['s1', 's2', 's3']
   const { header, steps } = randomRun({
     servers,
@@ -79,7 +80,7 @@ test('a session entry must match the arguments of its request', async (t) => {
   t.is(check({ header: without, lines: requestLines(2, entry) }).conformance, 'deviates')
 })
 
-test('sending a snapshot without its sessions deviates', async (t) => {
+slowTest('sending a snapshot without its sessions deviates', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const withoutSessions = (line: TraceLine): TraceLine => ({
     ...line,

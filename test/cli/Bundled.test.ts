@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import test from 'ava'
+import { sweep } from '../Sweep.ts'
 
 const node = (...args: readonly string[]) => {
   const env = { ...process.env, NODE_V8_COVERAGE: '', GITHUB_ACTIONS: '' }
@@ -7,11 +8,14 @@ const node = (...args: readonly string[]) => {
   return { status, stderr, stdout: stdout.replace(/[\d,]+ lines\/s|\(.* peak memory .*/, '') }
 }
 
-for (const [status, ...args] of [
-  [1, 'check', 'traces/examples/old-term-committed.ndjson'],
-  [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
-  [0, 'help', 'conform'],
-] as const)
+for (const [status, ...args] of sweep(
+  [
+    [1, 'check', 'traces/examples/old-term-committed.ndjson'],
+    [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
+    [0, 'help', 'conform'],
+  ] as const,
+  1,
+))
   test(`${args.join(' ')}: the bundle and the unbundled modules print the same output`, (t) => {
     const bundled = node('build/src/cli/bin.js', ...args)
     t.like(bundled, { status, stderr: '' })

@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
+import { sweep } from '../Sweep.ts'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 
 const program = fileURLToPath(new URL('../../src/cli/bin.js', import.meta.url))
@@ -102,7 +103,7 @@ const invalidInputs: readonly InvalidInput[] = [
   },
 ]
 
-for (const { of, files, args, message } of invalidInputs)
+for (const { of, files, args, message } of sweep(invalidInputs, 2))
   test(`${of} is rejected with one error message`, (t) => {
     const { status, stdout, stderr } = run(t, files, args)
     t.deepEqual([status, stdout, stderr], [2, '', `${message}\n`])
@@ -137,7 +138,10 @@ if (existsSync('/dev/full'))
   test('a full disk causes exit code 2 instead of a verdict', (t) => {
     const trace = '{"format":"raft-trace","version":1,"servers":["a"]}\n{"server":"a"}\n'
     const command = `"${process.execPath}" "${program}"`
-    for (const args of ['check a.ndjson', 'simulate --steps 1000', '--help', 'init none --json']) {
+    for (const args of sweep(
+      ['check a.ndjson', 'simulate --steps 1000', '--help', 'init none --json'],
+      1,
+    )) {
       const { status, stderr } = spawnSync('sh', ['-c', `${command} ${args} > /dev/full`], {
         cwd: directoryWith(t, { 'a.ndjson': trace }),
         encoding: 'utf8',

@@ -7,6 +7,7 @@ import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import type { ClientResponse } from '../../src/raft/StateMachine.ts'
 import { applicationMutants } from '../../scripts/mutants/Application.ts'
 import { makeModels, killByConform } from '../mutants/Kill.ts'
+import { sweep } from '../Sweep.ts'
 
 const log = fromEntries([
   { term: 1, value: 'x' },
@@ -70,7 +71,7 @@ test('reports an Apply effect that is missing, duplicated, out of order, or has 
 
 test('conform detects every mutant that passes the wrong entries to the state machine', async (t) => {
   const models = makeModels()
-  for (const mutant of applicationMutants) {
+  for (const mutant of sweep(applicationMutants, 1)) {
     const outcome = await killByConform(models, mutant, mutant.replaces)
     t.is(outcome._tag, 'Killed', mutant.name)
     t.regex(outcome.detail, /applied/, mutant.name)

@@ -5,6 +5,7 @@ import { baseModels } from '../spec/loadModel.ts'
 import { makeModels, killByConform } from '../mutants/Kill.ts'
 import { readResponseMutants } from '../../scripts/mutants/ReadIndex.ts'
 import { aFollower, aLeader, fromPlain, leaderRole } from '../raft/Fixtures.ts'
+import { slowTest } from '../Sweep.ts'
 
 const peers = { nextIndex: { s2: 1, s3: 1 }, matchIndex: { s2: 0, s3: 0 } }
 const leader = fromPlain({
@@ -29,15 +30,18 @@ test('reports a missing, extra, or incorrect read response', (t) => {
   t.regex(checkReadResponses('ServeRead', follower, [answerRead(4, 2)]) ?? '', wrong)
 })
 
-test('conform detects mutants that reach the correct state but emit wrong read responses', async (t) => {
-  const models = makeModels()
-  const small = baseModels().filter(({ name }) =>
-    ['LeaseTransfer', 'ReadIndexRestart'].includes(name),
-  )
-  for (const { replaces, options } of readResponseMutants) {
-    const wanted = { options }
-    const outcome = await killByConform(models, wanted, replaces, small)
-    t.is(outcome._tag, 'Killed')
-    t.regex(outcome.detail, /^the read responses are /)
-  }
-})
+slowTest(
+  'conform detects mutants that reach the correct state but emit wrong read responses',
+  async (t) => {
+    const models = makeModels()
+    const small = baseModels().filter(({ name }) =>
+      ['LeaseTransfer', 'ReadIndexRestart'].includes(name),
+    )
+    for (const { replaces, options } of readResponseMutants) {
+      const wanted = { options }
+      const outcome = await killByConform(models, wanted, replaces, small)
+      t.is(outcome._tag, 'Killed')
+      t.regex(outcome.detail, /^the read responses are /)
+    }
+  },
+)

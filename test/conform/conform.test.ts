@@ -14,6 +14,7 @@ import { type Rule, type Step, taken } from '../../src/raft/Rule.ts'
 import { explore } from '../../src/tla/Tla.ts'
 import { type Edit, loadModel } from '../spec/loadModel.ts'
 import { smallModel } from '../spec/smallModel.ts'
+import { slowTest } from '../Sweep.ts'
 
 const compared = async ({
   config = smallModel(),
@@ -321,7 +322,7 @@ test('rejects a model without the constant MaxLog', async (t) => {
   t.true(isLeft(result) && /MaxLog/.test(result.left))
 })
 
-test('conform counts the same states as explore, with and without memoization', async (t) => {
+slowTest('conform counts the same states as explore, with and without memoization', async (t) => {
   const { machine, leavesOut } = await loadModel(smallModel())
   const explored = explore(machine)
   if (isLeft(explored)) throw new Error(explored.left.message)

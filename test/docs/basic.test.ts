@@ -17,6 +17,7 @@ import type { Constants } from '../../src/raft/Constants.ts'
 import { constantsOf, optionsNamed } from '../../src/raft/Server.ts'
 import { compile, explore } from '../../src/tla/Tla.ts'
 import { configText, loadModel } from '../spec/loadModel.ts'
+import { slowTest, sweep } from '../Sweep.ts'
 import { toFullEffect, toFullServer } from './FullCore.ts'
 
 /** A model in which every action of basic Raft occurs. */
@@ -60,7 +61,7 @@ const WITH_OPTIONS = [
   'TogetherSessions',
 ]
 
-for (const model of WITH_OPTIONS)
+for (const model of sweep(WITH_OPTIONS, 1))
   test(`specializing the specification to the options of ${model} preserves its state counts`, async (t) => {
     const config = configText(model)
     const [, named = ''] = /^ {2}Options = \{(.*)\}$/m.exec(config) ?? []
@@ -95,7 +96,7 @@ const toFullRule =
 
 const { initialServer: initialBasicServer, ...basicRules } = basic
 
-test('the basic core conforms to the full specification without options', async (t) => {
+slowTest('the basic core conforms to the full specification without options', async (t) => {
   const { machine, leavesOut } = await loadModel(configText(MODEL))
   const rules = Object.fromEntries(
     Object.entries(basicRules).map(([name, rule]) => [name, toFullRule(rule)]),

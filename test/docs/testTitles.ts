@@ -9,7 +9,7 @@ export const testTitles: readonly string[] = readdirSync('test', {
   .filter((name) => name.endsWith('.test.ts'))
   .flatMap((name) => [
     ...readFileSync(join('test', name), 'utf8').matchAll(
-      /\btest(?:Prop|\.\w+)?\(\s*(['"])(.+?)\1,/g,
+      /\b(?:test|slowTest)(?:Prop|\.\w+)?\(\s*(['"])(.+?)\1,/g,
     ),
   ])
   .map(([, , title = '']) => title)

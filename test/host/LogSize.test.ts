@@ -2,6 +2,7 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { toEntries } from '../../src/raft/Log.ts'
 import { appendRequest } from '../raft/Fixtures.ts'
+import { sweepSize } from '../Sweep.ts'
 import {
   executed,
   put,
@@ -138,5 +139,5 @@ testProp(
       c.runUntil(c.clock.nowMs + 400)
     }
   },
-  { numRuns: 20 },
+  { numRuns: sweepSize(20, 3) },
 )

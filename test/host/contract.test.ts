@@ -10,6 +10,7 @@ import type { HostRequest, HostStep } from '../../src/host/Host.ts'
 import type { Index, Term } from '../../src/raft/Scalars.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import type { ClientResponse } from '../../src/raft/StateMachine.ts'
+import { isFullRun, sweepSize } from '../Sweep.ts'
 import { faultyRun, type RunEvent } from './faultyRun.ts'
 
 const RUNS = 40
@@ -142,11 +143,11 @@ const checkRun = (history: readonly RunEvent[]) => {
 
 test('the host answers clients only as the proof assumes, and rejected requests have no effect', (t) => {
   const seen: string[] = []
-  for (let seed = 1; seed <= RUNS; seed++) {
+  for (let seed = 1; seed <= sweepSize(RUNS, 3); seed++) {
     const { violations, situations } = checkRun(faultyRun(seed))
     t.deepEqual(violations, [], `seed ${seed}`)
     seen.push(...situations)
   }
   const rare = SITUATIONS.filter((wanted) => seen.filter((each) => each === wanted).length < 3)
-  t.deepEqual(rare, [])
+  if (isFullRun) t.deepEqual(rare, [])
 })

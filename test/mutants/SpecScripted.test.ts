@@ -1,6 +1,7 @@
 import test from 'ava'
 import type { State } from '../../src/tla/Tla.ts'
 import { type Edit, loadSafetyModel } from '../spec/loadModel.ts'
+import { sweep } from '../Sweep.ts'
 import { editOf } from './Kill.ts'
 import { largeClusterMutant, scriptedSpecMutants } from './SpecScripted.ts'
 
@@ -133,7 +134,7 @@ const violatesLeaderCompleteness = async (script: Script, edit?: Edit): Promise<
     .some((state) => !model.predicate('LeaderCompleteness')(state))
 }
 
-for (const mutant of [...scriptedSpecMutants, largeClusterMutant])
+for (const mutant of sweep([...scriptedSpecMutants, largeClusterMutant], 1))
   test(`a script violates Leader Completeness only if ${mutant.describe}`, async (t) => {
     const script = SCRIPTS[mutant.name]
     if (script === undefined) throw new Error(`${mutant.name} has no script`)

@@ -10,6 +10,7 @@ import { decodeJournal, encodeRecord, noRecord } from '../../src/node/JournalFor
 import { createJournal, openJournal } from '../../src/node/Node.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { DiskChange } from '../../src/raft/Effect.ts'
+import { slowTest, sweep } from '../Sweep.ts'
 import { scratchDirectory } from './Helpers.ts'
 
 /** The tests run one at a time, because some of them replace functions of `fs`. */
@@ -87,7 +88,7 @@ test('a journal recovers its identity and everything since the last replacement'
 test('flipping any bit, or changing any byte to a newline, is reported with its line', async (t) => {
   const { directory, bytes } = await filledJournal(t)
   const missed = []
-  for (const [position, byte] of bytes.entries()) {
+  for (const [position, byte] of sweep(bytes.entries(), 12)) {
     const flipped = Array.from({ length: 8 }, (_, bit) => byte ^ (1 << bit))
     for (const value of byte === NEWLINE ? flipped : [...flipped, NEWLINE]) {
       const result = await open(directory, withByte(bytes, position, value))
@@ -266,7 +267,7 @@ const LARGE: readonly DiskChange[] = [
   { currentTerm: 4 },
 ]
 
-test('a large state and large sessions are stored in small records, all or none', async (t) => {
+slowTest('a large state and large sessions are stored in small records, all or none', async (t) => {
   const { directory, path } = await filledJournal(t)
   const journal = openJournal(directory)
   await Promise.all([journal.replace(LARGE), journal.append([{ currentTerm: 5 }]), journal.close()])

@@ -13,6 +13,7 @@ import {
 } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
 import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
+import { slowTest } from '../Sweep.ts'
 import { eventually, memoryStorage, scratchDirectory } from './Helpers.ts'
 import { closing, listenAnywhere, onFreePort } from './Sockets.ts'
 
@@ -246,7 +247,7 @@ test('a transport connects to at most 128 peers', async (t) => {
   t.regex(warnings.join('\n'), /^.* to s2@127.0.0.1:129: .* connections to 128 peers$/)
 })
 
-test.serial('the incomplete messages of all connections share a limit', async (t) => {
+slowTest('the incomplete messages of all connections share a limit', async (t) => {
   const { hello, connect, warnings } = await startWithPeer(t)
   const part = Buffer.alloc(50 * 1024 * 1024, ' ')
   const sockets = [connect(), connect(), connect()]

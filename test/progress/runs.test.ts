@@ -7,6 +7,7 @@ import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
 import { thin } from '../safety/adversary/thin.ts'
 import { checkedRunOf } from '../check/TestTraces.ts'
+import { sweepSize } from '../Sweep.ts'
 import { firstWarningOf, progressOf, simulatedTrace, variedConfig } from './CorrectRuns.ts'
 
 const progressIn = async (path: string) =>
@@ -45,7 +46,7 @@ test('no saved trace of a library has a warning', async (t) => {
 })
 
 test('correct runs have no warning after any line, whether full or thinned', (t) => {
-  for (let seed = 0; seed < 8; seed++) {
+  for (let seed = 0; seed < sweepSize(8, 1); seed++) {
     const trace = simulatedTrace(variedConfig(seed, 800))
     t.is(firstWarningOf(trace), undefined, `seed ${seed}`)
     t.is(firstWarningOf(thin(trace, seed)), undefined, `seed ${seed}, thinned`)

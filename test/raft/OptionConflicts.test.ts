@@ -4,6 +4,7 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { OPTIONS, type TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { sweep } from '../Sweep.ts'
 
 /**
  * Every option and pair of options, both with and without LeaseRead, which requires two other
@@ -18,7 +19,7 @@ const combinations: readonly (readonly string[])[] = OPTIONS.flatMap((one, k) =>
 
 test('findOptionConflict rejects exactly the combinations that the specification rejects', async (t) => {
   const specification = await raftSpecification()
-  for (const options of combinations) {
+  for (const options of sweep(combinations, 100)) {
     const header: TraceHeader = {
       format: 'raft-trace',
       version: 1,

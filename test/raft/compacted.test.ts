@@ -18,6 +18,7 @@ import { configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { applied, initialMachine } from '../../src/raft/StateMachine.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { stressRuns } from '../sim/stressRun.ts'
+import { sweepSize } from '../Sweep.ts'
 
 /** Returns server `s` as if it had taken a snapshot just after applying the entry at `index`. */
 const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
@@ -68,12 +69,16 @@ const outcome = (constants: Constants, before: Server, { server, effects }: Step
 })
 
 const runs = [
-  ...stressRuns(6, []),
-  ...stressRuns(6, ['LeaderNoOp']),
-  ...stressRuns(6, ['JointConsensus', 'CatchUp', 'CheckQuorum', 'LeadershipTransfer'], 4),
-  ...stressRuns(6, ['SingleServerChanges', 'LeaderNoOp', 'PreVote'], 4),
-  ...stressRuns(8, ['ClientSessions']),
-  ...stressRuns(8, ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp']),
+  ...stressRuns(sweepSize(6, 1), []),
+  ...stressRuns(sweepSize(6, 1), ['LeaderNoOp']),
+  ...stressRuns(
+    sweepSize(6, 1),
+    ['JointConsensus', 'CatchUp', 'CheckQuorum', 'LeadershipTransfer'],
+    4,
+  ),
+  ...stressRuns(sweepSize(6, 1), ['SingleServerChanges', 'LeaderNoOp', 'PreVote'], 4),
+  ...stressRuns(sweepSize(8, 1), ['ClientSessions']),
+  ...stressRuns(sweepSize(8, 1), ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp']),
 ]
 
 test('a server with a snapshot behaves as it would with its full log', (t) => {

@@ -9,6 +9,7 @@ import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
 import { step } from '../../src/raft/step.ts'
 import { randomRun } from '../check/randomRun.ts'
+import { isFullRun, sweepSize } from '../Sweep.ts'
 import {
   aCandidate,
   aFollower,
@@ -105,7 +106,7 @@ for (const options of [
     const servers = [...initialVoters, 'constructor', 's4']
     const cluster = { servers, initialVoters, options: [...options, 'ProgressReset'] } as const
     const leaders = new Set<string>()
-    for (let seed = 1; seed <= 20; seed++) {
+    for (let seed = 1; seed <= sweepSize(20, 2); seed++) {
       const { constants, coreSteps } = randomRun({ ...cluster, steps: 300, seed })
       const initialOnly = { ...constants, servers: initialVoters }
       /** Maps each state to its twin. A server that has just started is its own twin. */
@@ -120,5 +121,6 @@ for (const options of [
         if (after.role._tag === 'Leader') leaders.add(after.id)
       }
     }
-    t.true(leaders.has('constructor') || leaders.has('s4'), 'a server that joined became leader')
+    if (isFullRun)
+      t.true(leaders.has('constructor') || leaders.has('s4'), 'a server that joined became leader')
   })

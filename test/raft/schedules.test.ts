@@ -16,6 +16,7 @@ import { serverIds } from '../../src/sim/Config.ts'
 import { newRng } from '../../src/sim/Rng.ts'
 import { randomRun } from '../check/randomRun.ts'
 import { stressRun } from '../sim/stressRun.ts'
+import { slowTest, sweepSize } from '../Sweep.ts'
 
 const OPTIONAL = ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'CatchUp'] as const
 
@@ -35,7 +36,7 @@ const families: readonly (readonly [OptionName[], readonly OptionName[], number[
 
 /** Each seed gives a simulation, and a run in which timeouts and requests occur in any state. */
 const runs = families.flatMap(([required, optional, sizes], family) =>
-  Array.from({ length: 16 }, (_, k) => {
+  Array.from({ length: sweepSize(16, 1) }, (_, k) => {
     const seed = 100 * family + k
     const rng = newRng(seed + 1000)
     const extra = [...optional, 'ConflictHint', 'LeaderNoOp'] as const
@@ -241,7 +242,7 @@ test('the host combines the writes of a step without changing the disk, and then
   })
 })
 
-test('the runs reach commits, log truncations, later terms and restarts', (t) => {
+slowTest('the runs reach commits, log truncations, later terms and restarts', (t) => {
   const countRuns = (reached: (step: HostStep, k: number, steps: readonly HostStep[]) => boolean) =>
     runs.filter(({ steps }) => steps.some(reached)).length
   t.true(countRuns(({ after }) => after.commitIndex > 2) > 100, 'commitment')
@@ -255,7 +256,7 @@ test('the runs reach commits, log truncations, later terms and restarts', (t) =>
   t.true(countRuns(followsRestart) > 50, 'restarts')
 })
 
-test('the runs cover every action', (t) => {
+slowTest('the runs cover every action', (t) => {
   const taken = runs.flatMap(({ steps }) => steps.flatMap(({ labels }) => labels))
   // A restart goes through `recover` rather than `step`, so it has no label.
   const names = new Set([...taken.map(({ action }) => action), 'Restart'])

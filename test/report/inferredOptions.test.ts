@@ -5,6 +5,7 @@ import { headerText, lineText } from '../../src/trace/Write.ts'
 import { OPTIONS, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { createInferredOptions } from '../../src/trace/InferredOptions.ts'
 import { validTrace } from '../check/TestTraces.ts'
+import { isFullRun, sweepSize } from '../Sweep.ts'
 
 /** Options that can change a run's behavior without leaving direct evidence in any trace line. */
 const mayBeUndetected = ['ConfigurationAppliedLate'] as const
@@ -22,7 +23,7 @@ test('a learner that is not yet in effect implies ConfigurationAppliedLate, unle
 
 test('simulated runs conform when their options are omitted from the header', async (t) => {
   const seen = new Set<string>()
-  for (let seed = 1; seed <= 36; seed++) {
+  for (let seed = 1; seed <= sweepSize(36, 4); seed++) {
     const { header, lines } = validTrace(seed)
     const { options = [], ...plain } = header
     const shown = createInferredOptions()
@@ -45,6 +46,7 @@ test('simulated runs conform when their options are omitted from the header', as
     t.true(passes || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
     t.is(safety, 'no violation found', `seed ${seed}`)
   }
+  if (!isFullRun) return
   // Every option must be inferred at least once, except ClientSessions and CatchUp. These runs use
   // no sessions and are rarely long enough for a catch-up round. ProgressReset and Pipelining are
   // never inferred.

@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import test from 'ava'
+import { sweep } from '../Sweep.ts'
 import { assertOneScreen } from './assertOneScreen.ts'
 
 const paths = readdirSync('traces', { recursive: true, encoding: 'utf8' })
@@ -15,7 +16,7 @@ const runOf = (path: string): string =>
 test('the default report of every trace fits on one screen and uses the current verdicts', async (t) => {
   const runs = new Set(paths.map(runOf))
   t.true(runs.size > 300)
-  for (const run of runs) {
+  for (const run of sweep(runs, 12)) {
     const files = paths.filter((path) => runOf(path) === run)
     await assertOneScreen(t, files)
   }

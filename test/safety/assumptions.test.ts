@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { SafetyViolation, TraceAssumption } from '../../src/safety/SafetyResult.ts'
 import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
+import { sweep } from '../Sweep.ts'
 import { FAULTS, faultyRun } from './adversary/Faults.ts'
 import { thin } from './adversary/thin.ts'
 import { monitorTrace } from './adversary/Verdicts.ts'
@@ -21,7 +22,10 @@ const weaken = (header: TraceHeader, { assumptions }: SafetyViolation): TraceHea
   }
 }
 
-for (const { rule, bug, seed } of FAULTS.filter(({ span }) => span !== 'other'))
+for (const { rule, bug, seed } of sweep(
+  FAULTS.filter(({ span }) => span !== 'other'),
+  8,
+))
   test(`violations need only the listed declarations when ${bug} breaks ${rule}`, (t) => {
     const run = faultyRun(bug, seed, (broken) => broken === rule)
     for (const [k, { header, lines }] of [

@@ -7,6 +7,7 @@ import { defaultConfig } from '../../src/sim/Config.ts'
 import { completeHeaderOf, headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
+import { sweep } from '../Sweep.ts'
 import { monitorLines } from './HandWritten.ts'
 
 const OPTION_SETS: readonly (readonly OptionName[])[] = [
@@ -73,7 +74,7 @@ test('the option sets include every option', (t) => {
   t.deepEqual([...new Set(OPTION_SETS.flat())].sort(), OPTIONS.toSorted())
 })
 
-for (const [seed, options] of OPTION_SETS.entries()) {
+for (const [seed, options] of sweep(OPTION_SETS.entries(), 3)) {
   const name = options.join(', ') || 'no options'
   const changesVoters =
     options.includes('JointConsensus') || options.includes('SingleServerChanges')

@@ -59,6 +59,7 @@ test('a failed test and a file that throws while loading are reported, with exit
   t.regex(result.last ?? '', /^1 passed, [2-9] failed$/)
   t.regex(result.out, /bad › adds\n[^]*Difference[^]*2[^]*3/)
   t.regex(result.out, /while loading/)
+  t.notRegex(result.out, /is good/)
 })
 
 test('a test that exits the process counts as a failure', (t) => {
@@ -98,10 +99,11 @@ test('the files of a directory share a thread, and keep their own titles', (t) =
     'build/test/a.test.js': counts(1),
     'build/test/in/b.test.js': counts(1),
     'build/test/in/deep/c.test.js': counts(2),
+    'build/test/in/deep/d.test.js': counts(0),
   }
   const { out, last } = runIn(t, files, [])
-  t.is(last, '3 passed, 0 failed')
-  t.regex(out, /✔ in › deep › c › counts!/)
+  t.is(last, '3 passed, 1 failed')
+  t.regex(out, /in › deep › d › counts!/)
 })
 
 test('a file without tests and a nested test are failures in a shared thread too', (t) => {
@@ -134,4 +136,16 @@ test('slow tests run only with --slow, which excludes the quick tests', (t) => {
   }
   t.is(runIn(t, files, []).last, '2 passed, 0 failed')
   t.is(runIn(t, files, ['--slow']).last, '2 passed, 1 failed')
+})
+
+test('a sweep is sampled in the quick tier, and runs in full with --slow or by name', (t) => {
+  const files = {
+    'build/test/Sweep.js': `export * from '${new URL('../Sweep.js', import.meta.url).href}'`,
+    'build/test/in/a.test.js': GOOD,
+    'build/test/in/b.test.js': `${IMPORT}import { sweep } from '../Sweep.js'
+      for (const n of sweep([0, 1, 2, 3, 4, 5], 2)) test('tries ' + n, t => t.is(n % 3, 0))`,
+  }
+  t.is(runIn(t, files, []).last, '3 passed, 0 failed')
+  t.is(runIn(t, files, ['--slow']).last, '2 passed, 4 failed')
+  t.is(runIn(t, files, ['test/in/b.test.ts']).last, '2 passed, 4 failed')
 })

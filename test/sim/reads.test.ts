@@ -6,6 +6,7 @@ import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
 import type { SimulationStats } from '../../src/sim/Stats.ts'
 import { namesOf } from '../../src/trace/RaftTrace.ts'
+import { sweep } from '../Sweep.ts'
 
 const configOf = (seed: number, options: Options): SimulationConfig => ({
   ...defaultConfig,
@@ -49,7 +50,7 @@ const staleReads = (
 
 test('ReadIndex never serves a stale read', (t) => {
   const options = optionsNamed(['ReadIndex', 'LeaderNoOp'])
-  for (const seed of [1, 2, 3, 4, 5]) {
+  for (const seed of sweep([1, 2, 3, 4, 5], 1)) {
     const { stale, stats } = staleReads(configOf(seed, options))
     t.is(stale, 0, `seed ${seed}`)
     t.true(stats.readRounds > 100 && stats.readsServed > 50 && stats.leaseReads === 0)
@@ -65,7 +66,7 @@ test('LeaseRead never serves a stale read, despite crashes and leadership transf
     'LeaderNoOp',
     'LeadershipTransfer',
   ])
-  for (const seed of [1, 2, 3, 4, 5]) {
+  for (const seed of sweep([1, 2, 3, 4, 5], 1)) {
     const { stale, stats } = staleReads(configOf(seed, options))
     t.is(stale, 0, `seed ${seed}`)
     t.true(stats.leaseReads > 50 && stats.leaders > 2)

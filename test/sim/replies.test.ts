@@ -9,6 +9,7 @@ import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { run, start } from '../../src/sim/Simulation.ts'
 import { type HandledInput, newWorld, type SimulatedRequest } from '../../src/sim/World.ts'
+import { sweep } from '../Sweep.ts'
 
 /** The time without faults that a run gives the pending requests to complete. */
 const RECOVERY_MS = 4000
@@ -100,7 +101,7 @@ const configOf = (names: readonly string[], seed: number): SimulationConfig => (
   partition: 0.003,
 })
 
-for (const names of VARIANTS)
+for (const names of sweep(VARIANTS, 1))
   test(`every request gets one reply unless its server crashes, and no rejected command is applied (${names.join(', ')})`, (t) => {
     const seen = new Set<string | undefined>()
     for (let seed = 1; seed <= 2; seed += 1) {

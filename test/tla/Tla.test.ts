@@ -1,6 +1,7 @@
 import test from 'ava'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { compile } from '../../src/tla/Tla.ts'
+import { slowTest } from '../Sweep.ts'
 import { grammar, moduleM } from './Support.ts'
 
 const codeOf = (lines: string): string => {
@@ -22,7 +23,7 @@ test('compile returns a Left for an undefined name', (t) => {
   t.is(codeOf("Next == x' = y"), 'TLA101')
 })
 
-test('compile returns a Left for a chain of definitions that overflows the stack', (t) => {
+slowTest('compile returns a Left for a chain of definitions that overflows the stack', (t) => {
   const chain = Array.from({ length: 20_000 }, (_, i) => `D${String(i + 1)} == D${String(i)}`)
   t.is(codeOf(`D0 == x\n${chain.join('\n')}\nNext == x' = D20000`), 'TLA403')
 })

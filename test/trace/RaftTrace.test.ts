@@ -6,6 +6,7 @@ import type { Codec, Form } from '../../src/trace/Codec.ts'
 import { explain } from '../../src/trace/explain.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generate/Schema.ts'
+import { sweepSize } from '../Sweep.ts'
 import { accepted, edit, edited } from './Arbitraries.ts'
 import { accepts } from './SchemaChecker.ts'
 
@@ -74,7 +75,7 @@ for (const [name, codec, schema] of both) {
       t.is(codec.is(wrong), accepts(schema, wrong))
       t.is(isLeft(codec, wrong), !codec.is(wrong))
     },
-    { numRuns: 2000 },
+    { numRuns: sweepSize(2000, 100) },
   )
 
   testProp(

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import test from 'ava'
+import { sweep, sweepSize } from '../../Sweep.ts'
 import { type Variant, writeVariant, variants } from './Variants.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
@@ -69,8 +70,9 @@ test('every variant of a valid trace conforms, and no variant conforms if a term
     string,
     string,
   ]
+  const steps = String(sweepSize(3000, 60))
   const faults = ['--loss', '0.05', '--crash', '0.001', '--seed', '5']
-  t.is(await run('simulate', '--servers', '3', '--steps', '3000', ...faults, '--out', valid), 0)
+  t.is(await run('simulate', '--servers', '3', '--steps', steps, ...faults, '--out', valid), 0)
   writeFileSync(
     invalid,
     `${readFileSync(valid, 'utf8')}{"server":"s1","state":{"currentTerm":0}}\n`,
@@ -82,7 +84,7 @@ test('every variant of a valid trace conforms, and no variant conforms if a term
     await main(['check', '--json', ...files], { ...silent, stdout })
     return JSON.parse(output.join(''))
   }
-  for (const variant of variants) {
+  for (const variant of sweep(variants, 2)) {
     const safety = 'no violation found'
     t.like(await check(valid, variant), [{ safety, conformance: 'conforms' }], variant.name)
     const failed = { safety: 'violates', conformance: 'deviates' }

@@ -6,6 +6,7 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { configOf, linesOf } from '../../mutants/killByCheck.ts'
+import { sweep } from '../../Sweep.ts'
 import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const entries = [
@@ -226,15 +227,18 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
   t.deepEqual(malformed.filter(isDeviationName), [])
 })
 
-for (const [name, reported, seed = 9] of [
-  ['AcknowledgesItsLastIndex', 'acknowledged-beyond-request'],
-  ['PreVoteForAnyLog', 'message-unusual'],
-  ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
-  ['PreVoteRefusalCounts', 'campaigned-without-cause'],
-  ['UnionGrantsPreVotes', 'campaigned-without-cause', 10],
-  ['EqualLogRefused', 'request-rejected'],
-  ['CampaignersRefuseOneAnother', 'request-rejected'],
-] as const)
+for (const [name, reported, seed = 9] of sweep(
+  [
+    ['AcknowledgesItsLastIndex', 'acknowledged-beyond-request'],
+    ['PreVoteForAnyLog', 'message-unusual'],
+    ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
+    ['PreVoteRefusalCounts', 'campaigned-without-cause'],
+    ['UnionGrantsPreVotes', 'campaigned-without-cause', 10],
+    ['EqualLogRefused', 'request-rejected'],
+    ['CampaignersRefuseOneAnother', 'request-rejected'],
+  ] as const,
+  2,
+))
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
     const config = configOf(seed, mutant)

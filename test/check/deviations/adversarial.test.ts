@@ -6,6 +6,7 @@ import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { newRng } from '../../../src/sim/Rng.ts'
 import { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { isFullRun, sweepSize } from '../../Sweep.ts'
 import { membershipRun } from '../PartialRuns.ts'
 import { checkLines, corruptedTraces, deviationsOf } from '../TestTraces.ts'
 import { corruptions } from '../corruptions.ts'
@@ -40,7 +41,9 @@ const specFor = createSpecCache(await raftSpecification())
 
 test('corrupted traces are checked to the end, and `accept` takes every reported name', (t) => {
   const names = new Set<string>()
-  for (const { header, lines, kind, seed } of corruptedTraces(3 * corruptions.length)) {
+  for (const { header, lines, kind, seed } of corruptedTraces(
+    sweepSize(3 * corruptions.length, 8),
+  )) {
     const results = checkLines(createChecker(specFor(header), header), lines)
     t.is(results.at(-1)?.stop, undefined, `${kind}, seed ${seed}`)
     for (const name of results.flatMap(deviationsOf)) names.add(name)
@@ -49,13 +52,13 @@ test('corrupted traces are checked to the end, and `accept` takes every reported
     [...names].filter((name) => !isDeviationName(name)),
     [],
   )
-  t.true(names.size > 100, `only ${names.size} names`)
+  if (isFullRun) t.true(names.size > 100, `only ${names.size} names`)
 })
 
 test('randomly distorted lines never crash the checker', (t) => {
   const randomInt = newRng(1).below
   let deviations = 0
-  for (let run = 1; run <= RUNS; run++) {
+  for (let run = 1; run <= sweepSize(RUNS, 2); run++) {
     const { header, steps } = membershipRun(run)
     const lines = steps.map(({ line }) => {
       const other = { ...(distorted(line, randomInt) as TraceLine), server: line.server }
@@ -69,5 +72,5 @@ test('randomly distorted lines never crash the checker', (t) => {
     )
     deviations += names.length
   }
-  t.true(deviations > RUNS)
+  if (isFullRun) t.true(deviations > RUNS)
 })

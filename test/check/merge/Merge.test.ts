@@ -8,6 +8,7 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { isFullRun, sweep, sweepSize } from '../../Sweep.ts'
 import { createTraceChecker, corruptedTraces, validTrace } from '../TestTraces.ts'
 import { membershipRun, runWithLostLines } from '../PartialRuns.ts'
 import {
@@ -26,13 +27,13 @@ import {
 const seeds = Array.from({ length: 24 }, (_, seed) => seed)
 
 test('every valid trace conforms when split into per-server logs', async (t) => {
-  for (const seed of seeds)
+  for (const seed of sweep(seeds, 2))
     t.like(await merged(validTrace(seed)), { conformance: 'conforms' }, `seed ${String(seed)}`)
 })
 
 test('a run on an ordered network conforms when split into per-server logs', async (t) => {
   const order = { compared: 0, notCompared: 0 }
-  for (const seed of seeds) {
+  for (const seed of sweep(seeds, 2)) {
     const { header, steps } = membershipRun(seed, 'ordered')
     const checker = createChecker(specFor(header), header)
     const trace = { header, lines: steps.map(({ line }) => line) }
@@ -83,19 +84,19 @@ test('a reordered message is reported with line numbers from the logs of both se
 
 test('per-server logs that lost their last lines in a crash do not deviate', async (t) => {
   const seen = { conforms: 0, inconclusive: 0, deviates: 0 }
-  for (const seed of seeds) {
+  for (const seed of sweep(seeds, 2)) {
     const trace = runWithLostLines(membershipRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
     const { conformance } = await merged(trace)
     t.not(conformance, 'deviates', `seed ${seed}`)
     seen[conformance]++
   }
-  t.true(seen.conforms > seen.inconclusive, JSON.stringify(seen))
+  if (isFullRun) t.true(seen.conforms > seen.inconclusive, JSON.stringify(seen))
 })
 
 test('splitting a corrupted trace into per-server logs adds no deviations and preserves most', async (t) => {
   const checked = createTraceChecker(await raftSpecification())
   const deviates = { inOne: 0, inSeveral: 0 }
-  for (const trace of corruptedTraces(120)) {
+  for (const trace of corruptedTraces(sweepSize(120, 6))) {
     const inOne = checked(trace).conformance
     const inSeveral = (await merged(trace)).conformance
     if (inOne === 'conforms')
@@ -103,7 +104,7 @@ test('splitting a corrupted trace into per-server logs adds no deviations and pr
     if (inOne === 'deviates') deviates.inOne++
     if (inSeveral === 'deviates') deviates.inSeveral++
   }
-  t.true(deviates.inSeveral > 0.8 * deviates.inOne, JSON.stringify(deviates))
+  t.true(deviates.inSeveral > (isFullRun ? 0.8 : 0) * deviates.inOne, JSON.stringify(deviates))
 })
 
 /**
@@ -120,7 +121,7 @@ test('the merge backtracks after a wrong guess about a partially logged message'
 
 test('partially logged received messages cause no false deviations', async (t) => {
   for (const fields of [['term', 'source'], ['matchIndex'], ['type', 'success'], ['prevLogIndex']])
-    for (const seed of seeds.slice(0, 12))
+    for (const seed of sweep(seeds.slice(0, 12), 1))
       t.is(
         (await merged(without(validTrace(seed), fields), { strict: true })).conformance,
         'conforms',

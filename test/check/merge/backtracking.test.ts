@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { slowTest } from '../../Sweep.ts'
 import type { InMemoryTrace } from '../TestTraces.ts'
 import { counting, deniesVote, header, heartbeat, merged } from './MergedRuns.ts'
 
@@ -59,7 +60,7 @@ for (const guesses of [0, 12])
     t.like(await merged({ header, lines }, { limits }), { conformance: 'conforms' })
   })
 
-test('a correct lab run with benign deviations needs no backtracking', async (t) => {
+slowTest('a correct lab run with benign deviations needs no backtracking', async (t) => {
   const run = readCase('benign-backtracking/run')
   const trace: InMemoryTrace = { ...run, header: { ...run.header, options: ['Compaction'] } }
   const { checker, count } = counting(trace)

@@ -5,23 +5,24 @@ import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { isFullRun, sweepSize } from '../../Sweep.ts'
 import { ELECTED } from '../principles/TraceLines.ts'
 import { createTraceChecker } from '../TestTraces.ts'
 import { membershipRun, runWithLostLines } from '../PartialRuns.ts'
 
 test('a trace that lost the last lines before each crash does not deviate', async (t) => {
   const check = createTraceChecker(await raftSpecification())
-  const seen = { conforms: 0, inconclusive: 0, needed: 0 }
-  for (let seed = 0; seed < 48; seed++) {
+  const seen = { conforms: 0, inconclusive: 0, deviates: 0, needed: 0 }
+  for (let seed = 0; seed < sweepSize(48, 3); seed++) {
     const trace = runWithLostLines(membershipRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
     const { conformance } = check(trace)
-    if (conformance === 'deviates') return t.fail(`seed ${String(seed)}`)
+    t.not(conformance, 'deviates', `seed ${String(seed)}`)
     seen[conformance]++
     const { logMayLoseTail, ...strictHeader } = trace.header
     if (logMayLoseTail && check({ ...trace, header: strictHeader }).conformance === 'deviates')
       seen.needed++
   }
-  t.true(seen.needed > 0 && seen.conforms > seen.inconclusive, JSON.stringify(seen))
+  if (isFullRun) t.true(seen.needed > 0 && seen.conforms > seen.inconclusive, JSON.stringify(seen))
 })
 
 const header: TraceHeader = {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { sweepSize } from '../../Sweep.ts'
 import {
   checkedRunOf,
   createTraceChecker,
@@ -165,6 +166,6 @@ test('with Pipelining, requests of unknown length do not multiply the possible s
 
 test('simulated runs with Pipelining conform without their sends', async (t) => {
   const check = createTraceChecker(await raftSpecification())
-  for (let seed = 0; seed < 12; seed++)
+  for (let seed = 0; seed < sweepSize(12, 1); seed++)
     t.is(check(pipelinedWithoutSends(seed, 200)).conformance, 'conforms', `seed ${seed}`)
 })

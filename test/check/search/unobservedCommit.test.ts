@@ -2,6 +2,7 @@
 import test from 'ava'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { sweepSize } from '../../Sweep.ts'
 import { createTraceChecker, validTrace } from '../TestTraces.ts'
 
 /**
@@ -21,7 +22,7 @@ const carriesCommit = ({ message }: TraceLine): boolean =>
 test('simulated runs conform when sends and commitIndex are not logged', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   let carried = 0
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= sweepSize(10, 2); seed++) {
     const trace = validTrace(seed)
     const lines = trace.lines.map(withoutCommit)
     carried += lines.filter(carriesCommit).length

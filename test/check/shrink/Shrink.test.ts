@@ -6,6 +6,7 @@ import { shrink } from '../../../src/check/shrink/Shrink.ts'
 import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { isFullRun, sweepSize } from '../../Sweep.ts'
 import {
   corruptedTraces,
   createTraceChecker,
@@ -46,7 +47,7 @@ test('a shrunk trace deviates at its last line for the same reason as the origin
   const machineFor = createSpecCache(specification)
   const check = createTraceChecker(specification)
   const shrunk: number[] = []
-  for (const trace of corruptedTraces(40)) {
+  for (const trace of corruptedTraces(sweepSize(40, 4))) {
     const finding = check(trace)
     if (finding.conformance !== 'deviates') continue
     const target = targetOf(finding)
@@ -63,7 +64,7 @@ test('a shrunk trace deviates at its last line for the same reason as the origin
     t.is(lines.at(-1), upTo.at(-1))
     if (!limitReached) shrunk.push(lines.length / upTo.length)
   }
-  t.true(shrunk.length > 10 && shrunk.some((share) => share < 0.5), shrunk.join(' '))
+  if (isFullRun) t.true(shrunk.length > 10 && shrunk.some((share) => share < 0.5), shrunk.join(' '))
 })
 
 test('shrinking returns a deviating trace even if it reaches its limit', async (t) => {

@@ -5,6 +5,7 @@ import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { sweepSize } from '../../Sweep.ts'
 import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../TestTraces.ts'
 import { membershipRun, suffixOfRun, withoutOptionalFields } from '../PartialRuns.ts'
 
@@ -20,7 +21,7 @@ const check = async (of: TraceHeader, ...lines: readonly TraceLine[]) =>
 
 test('a trace that starts in the middle of a run conforms', async (t) => {
   const checked = createTraceChecker(await raftSpecification())
-  for (let seed = 0; seed < 24; seed++) {
+  for (let seed = 0; seed < sweepSize(24, 3); seed++) {
     const at = 20 + seed
     t.deepEqual(
       checked(suffixOfRun(membershipRun(seed), at)),
@@ -34,7 +35,7 @@ test('a trace that starts in the middle of a run conforms', async (t) => {
 
 test('a trace that starts mid-run conforms even if the header omits optional fields', async (t) => {
   const checked = createTraceChecker(await raftSpecification())
-  for (let seed = 0; seed < 24; seed++)
+  for (let seed = 0; seed < sweepSize(24, 3); seed++)
     t.deepEqual(
       checked(suffixOfRun(membershipRun(seed), 20 + seed, withoutOptionalFields)),
       { conformance: 'conforms' },

@@ -3,6 +3,7 @@ import test from 'ava'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { sweepSize } from '../../Sweep.ts'
 import { createTraceChecker, validTrace } from '../TestTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
@@ -147,7 +148,7 @@ const withoutCommand = (line: TraceLine): TraceLine => {
 test('simulated runs conform when ClientRequest lines omit their commands', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   let hidden = 0
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= sweepSize(10, 2); seed++) {
     const trace = validTrace(seed)
     const lines = trace.lines.map(withoutCommand)
     hidden += lines.filter((line, k) => line !== trace.lines[k]).length

@@ -11,6 +11,7 @@ import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { workerStarter } from '../../../src/cli/io/WorkerThread.ts'
 import { main } from '../../../src/cli/program.ts'
+import { sweep } from '../../Sweep.ts'
 import { memoryIo } from '../memoryIo.ts'
 import { filesOf, RUNS, traceOf } from './RunCheck.ts'
 
@@ -82,11 +83,10 @@ const runWith = async (args: readonly string[], start?: Io['startWorker']) => {
   return { output: { code, texts }, posted, workerExit: await exited }
 }
 
-for (const command of [
-  ['check', '--html', 'suite.html', '--junit', 'suite.xml'],
-  ['check', '--json'],
-  ['progress'],
-])
+for (const command of sweep(
+  [['check', '--html', 'suite.html', '--junit', 'suite.xml'], ['check', '--json'], ['progress']],
+  1,
+))
   test(`${command.join(' ')} has the same output with a worker`, (t) =>
     withSuite(async (suite) => {
       const args = [...command, suite, '-']

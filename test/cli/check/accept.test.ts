@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { sweep } from '../../Sweep.ts'
 import { checkFiles, checkText, RUNS, traceOf } from './RunCheck.ts'
 
 const offeredBy = (report: string) => /pass --accept (\S+)$/m.exec(report)?.[1]
@@ -52,7 +53,7 @@ const OFFERED: Readonly<Record<string, readonly [string, string?]>> = {
   'canonical-spec/vote-after-timeout': ['Timeout.votedFor-cleared'],
 }
 
-for (const [name, [logged, inferred = logged]] of Object.entries(OFFERED))
+for (const [name, [logged, inferred = logged]] of sweep(Object.entries(OFFERED), 2))
   for (const [variant, files] of Object.entries(variantsOf(name)))
     test(`${name} passes ${variant} once the offered name is accepted`, async (t) => {
       const offered = variant === 'without actions' ? inferred : logged

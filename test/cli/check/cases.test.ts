@@ -5,6 +5,7 @@ import { check as checkOnSite } from '../../../docs/site/worker/check.ts'
 import { showSection } from '../../../src/report/ReportSection.ts'
 import { main } from '../../../src/cli/program.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { isFullRun, sweep } from '../../Sweep.ts'
 import { specIo } from '../specIo.ts'
 import { checkFiles, checkText, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
@@ -81,7 +82,7 @@ test('a file, standard input, checkTrace and the site give the same results', as
     traceOf(RUNS.twoLeaders).slice(0, -5),
   ]
   const codes = new Set<number>()
-  for (const text of traces) {
+  for (const text of sweep(traces, 5)) {
     const { code, stdout, stderr } = await checkFiles({ '-': text })
     const pipe = specIo({ '-': text }, { isFile: () => Promise.resolve(false) })
     t.deepEqual(
@@ -103,7 +104,7 @@ test('a file, standard input, checkTrace and the site give the same results', as
     t.is(runs.find((run) => run.verdict !== 'passed')?.verdict ?? 'passed', verdict)
     codes.add(code)
   }
-  t.deepEqual([...codes].toSorted(), [0, 1, 2, 3])
+  if (isFullRun) t.deepEqual([...codes].toSorted(), [0, 1, 2, 3])
 })
 
 test('a receive that is logged before its send is reported as reordered', async (t) => {

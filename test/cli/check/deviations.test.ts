@@ -1,6 +1,7 @@
 /** Tests how `check` reports runs that deviate from the paper or are logged in an unusual way. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
+import { sweep } from '../../Sweep.ts'
 import { assertSameWhenSplit } from './assertSameWhenSplit.ts'
 import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
 
@@ -160,7 +161,7 @@ test('splitting a trace into per-server files does not change the findings', asy
   )
   // The etcd trace log is not in raft-trace format.
   const named = traces.filter((path) => /(?<!trace-log)\.ndjson$/.test(path))
-  for (const path of named) {
+  for (const path of sweep(named, 2)) {
     await assertSameWhenSplit(t, path)
   }
   t.true(named.length > 20)

@@ -5,6 +5,7 @@ import test from 'ava'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
 import { smallModel } from '../../spec/smallModel.ts'
+import { slowTest } from '../../Sweep.ts'
 import { memoryIo } from '../memoryIo.ts'
 
 const spec = join(nodeIo().packageRoot, 'spec')
@@ -96,18 +97,15 @@ test.serial('an unexpected state count causes exit code 1', async (t) => {
   )
 })
 
-test.serial(
-  'an action that a model disables without declaring it causes exit code 1',
-  async (t) => {
-    const cfg = `${smallModel()}  Restart <- Never\n`
-    const { code, stdout } = await runConform([], {
-      files: { '/package/spec/models/conformance/Small.cfg': cfg },
-    })
-    t.is(code, 1)
-    t.true(stdout.includes('Small: vacuous: Restart never occurs'), stdout)
-    t.true(stdout.includes('vacuous: Restart never occurs in any model'), stdout)
-  },
-)
+slowTest('an action that a model disables without declaring it causes exit code 1', async (t) => {
+  const cfg = `${smallModel()}  Restart <- Never\n`
+  const { code, stdout } = await runConform([], {
+    files: { '/package/spec/models/conformance/Small.cfg': cfg },
+  })
+  t.is(code, 1)
+  t.true(stdout.includes('Small: vacuous: Restart never occurs'), stdout)
+  t.true(stdout.includes('vacuous: Restart never occurs in any model'), stdout)
+})
 
 const MISMATCH_REPORT = `Small: the action is enabled in the core but not in the specification
   at RequestVote(i = s1, j = s2)
@@ -177,23 +175,20 @@ test.serial(
   },
 )
 
-test.serial(
-  'without model names, --up-to selects the models by their number of states',
-  async (t) => {
-    const expected = { Small: counts, Large: { ...counts, distinct: 13_001 } }
-    const { stdout } = await runConform(['--json'], { expected })
-    const { models } = JSON.parse(stdout) as { readonly models: readonly { model: string }[] }
-    t.deepEqual(
-      models.map(({ model }) => model),
-      ['Small'],
-    )
-    t.deepEqual(await runConform(['--up-to', '174'], { expected }), {
-      code: 2,
-      stdout: '',
-      stderr: 'every model has more than 174 states; increase --up-to\n',
-    })
-  },
-)
+slowTest('without model names, --up-to selects the models by their number of states', async (t) => {
+  const expected = { Small: counts, Large: { ...counts, distinct: 13_001 } }
+  const { stdout } = await runConform(['--json'], { expected })
+  const { models } = JSON.parse(stdout) as { readonly models: readonly { model: string }[] }
+  t.deepEqual(
+    models.map(({ model }) => model),
+    ['Small'],
+  )
+  t.deepEqual(await runConform(['--up-to', '174'], { expected }), {
+    code: 2,
+    stdout: '',
+    stderr: 'every model has more than 174 states; increase --up-to\n',
+  })
+})
 
 const randomFiles = {
   '/package/spec/models/random/Long.cfg': smallModel(

@@ -4,11 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
+import { sweep } from '../../Sweep.ts'
 
-for (const [title, next] of [
-  ['many states', "n' = n + 1 /\\ window' = n..(n + 5000)"],
-  ['the successors of one state', "n' \\in 1..5000 /\\ window' = n'..(n' + 100000)"],
-] as const)
+for (const [title, next] of sweep(
+  [
+    ['many states', "n' = n + 1 /\\ window' = n..(n + 5000)"],
+    ['the successors of one state', "n' \\in 1..5000 /\\ window' = n'..(n' + 100000)"],
+  ] as const,
+  1,
+))
   test(`a search stops with exit code 3 and its counts before ${title} fill the heap`, (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'heap-'))
     t.teardown(() => {

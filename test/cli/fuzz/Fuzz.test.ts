@@ -10,6 +10,7 @@ import { taken } from '../../../src/raft/Rule.ts'
 import type { StepResponse } from '../../../src/trace/Adapter.ts'
 import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { slowTest, sweep } from '../../Sweep.ts'
 import {
   basic,
   firstIn,
@@ -56,7 +57,7 @@ test('a failing run is shrunk, saved and drawn, and replays until the bug is fix
   t.like(await fuzzOn(basic(), ['run.ndjson'], saved), { code: 0 })
 })
 
-test('a seed determines the runs, and a larger budget only adds runs', async (t) => {
+slowTest('a seed determines the runs, and a larger budget only adds runs', async (t) => {
   const requestsOf = async (...flags: readonly string[]): Promise<string> => {
     const [core, requests] = [basic(), [] as string[]]
     await fuzzOn((line) => core(requests[requests.push(line) - 1] ?? ''), flags)
@@ -190,7 +191,7 @@ const findings: readonly (readonly [title: string, adapter: () => Responder, rep
   ],
 ]
 
-for (const [title, adapter, report] of findings)
+for (const [title, adapter, report] of sweep(findings, 3))
   test(`the search reports ${title}, and the saved run fails again`, async (t) => {
     const { code, stdout, files } = await fuzzOn(adapter(), firstIn(30))
     t.is(code, 1)

@@ -3,6 +3,7 @@ import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import { type AdapterEvent, coreAdapter } from '../../fuzz/coreAdapter.ts'
+import { slowTest } from '../../Sweep.ts'
 import { specIo } from '../specIo.ts'
 import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
 
@@ -35,7 +36,7 @@ const panicsOnOvertaking = (): Responder => {
   }
 }
 
-test('a saved run tells apart messages that differ only in their notes', async (t) => {
+slowTest('a saved run tells apart messages that differ only in their notes', async (t) => {
   const { stdout, files } = await fuzzOn(panicsOnOvertaking(), firstIn(20))
   t.regex(stdout, /crash: Error: overtaken\n[^]*shrunk from \d+ to \d events/)
   const saved = savedRun(files)['run.ndjson']

@@ -4,6 +4,7 @@ import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { sweep } from '../../Sweep.ts'
 import { coreSubject, findingsOf } from './coreSubject.ts'
 
 const REJOINS = 'AnswerFromBeforeTheRemovalCounts'
@@ -21,13 +22,20 @@ const outcomesFor = async (subject: GallerySubject, ...names: string[]) =>
 
 const coreWithBug = (bug: string) => coreSubject(faultyCores.find(({ name }) => name === bug)?.core)
 
-for (const [how, subject] of Object.entries({
-  'with no extra options': coreSubject(),
-  'with no-ops, PreVote and CheckQuorum': coreSubject({}, ['LeaderNoOp', 'PreVote', 'CheckQuorum']),
-  'with sends on request only': coreSubject({
-    waitsFor: ['ApplyEntry', ...ACTIONS.filter(isSend)],
+for (const [how, subject] of sweep(
+  Object.entries({
+    'with no extra options': coreSubject(),
+    'with no-ops, PreVote and CheckQuorum': coreSubject({}, [
+      'LeaderNoOp',
+      'PreVote',
+      'CheckQuorum',
+    ]),
+    'with sends on request only': coreSubject({
+      waitsFor: ['ApplyEntry', ...ACTIONS.filter(isSend)],
+    }),
   }),
-}))
+  1,
+))
   test(`the core ${how} is not affected by any gallery bug`, async (t) => {
     const open = (await findingsOf(gallery, subject)).filter(
       (finding) =>

@@ -5,6 +5,7 @@ import type { ModuleSignature } from '../../../scripts/proof/Signatures.ts'
 import { translateSpecification } from '../../../scripts/proof/Translation.ts'
 import { attempt } from '../../../src/tla/Embedding.ts'
 import { mutated, proofMutants } from '../../proof/Mutants.ts'
+import { slowTest } from '../../Sweep.ts'
 
 const source = await specificationSource()
 
@@ -199,7 +200,7 @@ test('conjuncts that only their position tells apart get no name', (t) => {
   t.deepEqual(projectionsOf('x < limit', 'y < limit', 'Ready'), { Ready: 'h.2.2' })
 })
 
-test('swapping two conjuncts of a Raft action changes no name', (t) => {
+slowTest('swapping two conjuncts of a Raft action changes no name', (t) => {
   const namesIn = (files: ReadonlyMap<string, string>) =>
     files.get('RaftConjuncts.lean')?.match(/def \S+/g) ?? []
   const [swapped = []] = proofMutants(source)

@@ -7,6 +7,7 @@ import {
   TIMEOUTS,
   percentileMs,
 } from '../../../scripts/timing/Figure16.ts'
+import { slowTest } from '../../Sweep.ts'
 
 /**
  * The election timeout ranges of Figure 16, except the two narrowest. In those two, the jitter of
@@ -14,7 +15,7 @@ import {
  */
 const randomized = TIMEOUTS.filter((timeout) => !['150-150', '150-151'].includes(timeout))
 
-test('with randomized timeouts, the median downtime is within 10% of Figure 16', (t) => {
+slowTest('with randomized timeouts, the median downtime is within 10% of Figure 16', (t) => {
   // Split votes spread the downtime of the narrowest range, so its median needs more trials.
   const curves = randomized.flatMap((timeout) =>
     curvesOf([timeout], DELAY_MS, DISK_MS, timeout === '150-155' ? 4000 : 500),

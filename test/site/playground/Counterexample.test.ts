@@ -9,6 +9,7 @@ import { pages } from '../../../scripts/pages.ts'
 import { PROPERTIES, observeStep } from '../../../docs/site/scenario/Figure3.ts'
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
 import { specMutants } from '../../mutants/Spec.ts'
+import { slowTest } from '../../Sweep.ts'
 
 const violatingMutants = specMutants.flatMap(({ breaks, ...rest }) =>
   breaks ? [{ ...rest, breaks }] : [],
@@ -49,12 +50,15 @@ test('Leader Completeness is violated when a stale leader commits an entry that 
   ])
 })
 
-test('the stored counterexamples for the CheckQuorumSafety model match the model checker output', async (t) => {
-  for (const mutant of violatingMutants.filter(
-    ({ breaks }) => breaks.model === 'CheckQuorumSafety',
-  ))
-    t.is(files.get(`break/${mutant.name}`), await serializeCounterexample(mutant, mutant.breaks))
-})
+slowTest(
+  'the stored counterexamples for the CheckQuorumSafety model match the model checker output',
+  async (t) => {
+    for (const mutant of violatingMutants.filter(
+      ({ breaks }) => breaks.model === 'CheckQuorumSafety',
+    ))
+      t.is(files.get(`break/${mutant.name}`), await serializeCounterexample(mutant, mutant.breaks))
+  },
+)
 
 test('every page that prints a counterexample also links to it', (t) => {
   for (const page of pages()) {

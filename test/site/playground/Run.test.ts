@@ -5,6 +5,7 @@ import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.
 import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Timeline.ts'
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
+import { sweep } from '../../Sweep.ts'
 
 const traces = new URL('../../../../traces/scenarios/', import.meta.url)
 
@@ -26,7 +27,7 @@ const errorOf = (scenario: string): string | undefined => {
 
 test('every scenario runs the same in the playground, in the scenario runner, and from its URL', async (t) => {
   t.true(scenarios.length >= 30)
-  for (const [name, text] of scenarios) {
+  for (const [name, text] of sweep(scenarios, 4)) {
     const expected = runScenario(text)
     const actual = unwrap(runOf(text))
     t.deepEqual(lastOf(actual).cluster.lines, isRight(expected) ? expected.right.lines : [], name)
@@ -46,7 +47,7 @@ test('a URL uses a single deliver command where the run delivers all messages in
 })
 
 test('every scenario has a consistent timeline, and violates Figure 3 if and only if it disables a rule', (t) => {
-  for (const [name, text] of scenarios) {
+  for (const [name, text] of sweep(scenarios, 4)) {
     const run = unwrap(runOf(text))
     const timeline = timelineOf(run)
     const { violated, cluster } = lastOf(run)

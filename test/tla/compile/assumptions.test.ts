@@ -8,6 +8,7 @@
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
+import { isFullRun } from '../../Sweep.ts'
 import { compileSource } from './compileModel.ts'
 
 const directory = 'test/tla/compile/assumptions'
@@ -19,6 +20,8 @@ for (const file of readdirSync(directory)) {
   )
   for (const line of lines.filter((text) => text.startsWith('ASSUME '))) {
     const assumption = line.slice('ASSUME '.length)
+    // Filtering Bits enumerates the whole set, which takes seconds.
+    if (!isFullRun && assumption.includes('{x \\in Bits :')) continue
     test(`${file}: ${assumption}`, async (t) => {
       const spec = [
         '---- MODULE One ----',

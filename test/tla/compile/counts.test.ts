@@ -6,6 +6,7 @@
  */
 import test from 'ava'
 import { explore } from '../../../src/tla/Tla.ts'
+import { sweep } from '../../Sweep.ts'
 import { compileModel } from './compileModel.ts'
 
 const models = [
@@ -22,7 +23,7 @@ const models = [
   { name: 'Asked', generated: 7, distinct: 2, depth: 2 },
 ]
 
-for (const { name, ...counts } of models) {
+for (const { name, ...counts } of sweep(models, 5)) {
   for (const memo of [false, true]) {
     test(`the state counts of ${name} match TLC ${memo ? 'with' : 'without'} memoization`, async (t) => {
       const result = explore(await compileModel(name), { memo })

@@ -4,6 +4,7 @@
  */
 import test from 'ava'
 import fc from 'fast-check'
+import { isFullRun, sweepSize } from '../../Sweep.ts'
 import { checkGenerated, constructs } from './Results.ts'
 import { choices } from './Specifications.ts'
 
@@ -17,7 +18,8 @@ test('generated specifications have the same counts and verdicts with and withou
       for (const name of constructs)
         occurred.set(name, (occurred.get(name) ?? new Set()).add(isSafe))
   })
-  await fc.assert(property, { seed: 1, numRuns: 50 })
+  await t.notThrowsAsync(fc.assert(property, { seed: 1, numRuns: sweepSize(50, 5) }))
+  if (!isFullRun) return
   // Each construct must occur in both a safe and an unsafe specification with more than one state.
   for (const name of constructs) t.is(occurred.get(name)?.size, 2, name)
 })

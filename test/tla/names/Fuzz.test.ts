@@ -1,6 +1,7 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
+import { sweepSize } from '../../Sweep.ts'
 import { loadM, load, moduleM } from '../Support.ts'
 
 /** Runs `act` and rethrows any error other than a TlaError with a nonempty message. */
@@ -46,7 +47,7 @@ test('the loader does not crash when tokens are replaced, deleted or inserted', 
       for (const { at, remove, insert } of edits) parts.splice(at, remove, ...insert)
       survives(() => loadM(parts.join(''), config))
     }),
-    { numRuns: 300 },
+    { numRuns: sweepSize(300, 30) },
   )
   t.pass()
 })
@@ -60,7 +61,7 @@ test('the loader does not crash on random input', (t) => {
       survives(() => load({ M: text }, 'INIT Init NEXT Next'))
       survives(() => load({ M: moduleM(text) }, text))
     }),
-    { numRuns: 150 },
+    { numRuns: sweepSize(150, 15) },
   )
   t.pass()
 })

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { loadGrammar } from '../../../src/tla/syntax/Grammar.ts'
 import { parseModule } from '../../../src/tla/syntax/Parse.ts'
+import { sweep } from '../../Sweep.ts'
 import { loadM, messageOf, moduleM, errorOf } from '../Support.ts'
 
 const deep = [
@@ -19,7 +20,7 @@ const deep = [
 const nested = (n: number, part: (i: string) => string): string =>
   Array.from({ length: n }, (_, i) => part(String(i))).join('')
 
-for (const [title, text] of deep)
+for (const [title, text] of sweep(deep, 2))
   test(`the parser accepts 300 nested ${title} and rejects 420`, (t) => {
     t.is(
       errorOf(() => loadM(`A == ${text(300)}`)),

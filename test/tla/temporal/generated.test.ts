@@ -3,6 +3,7 @@
  * `npm run verify -- oracles temporal` checks a much larger sample against TLC.
  */
 import test from 'ava'
+import { isFullRun, sweepSize } from '../../Sweep.ts'
 import { exploreModules } from '../exploreModules.ts'
 import { CONFIG, generateCases, KINDS } from './Generated.ts'
 import type { LassoBehavior, Case } from './Generated.ts'
@@ -25,7 +26,7 @@ const extendsToCounterexample = (testCase: Case, states: readonly number[]): boo
 
 test('every reported lasso is a fair counterexample, and a property that holds has no short counterexample', (t) => {
   const seen = new Set<string>()
-  for (const testCase of generateCases(1, 150)) {
+  for (const testCase of generateCases(1, sweepSize(150, 30))) {
     const { outcome, states } = exploreModules({ M: testCase.text }, CONFIG)
     const { ending } = outcome
     if (ending._tag !== 'Violated') {
@@ -40,5 +41,5 @@ test('every reported lasso is a fair counterexample, and a property that holds h
     } else continue
     for (const kind of testCase.kinds) seen.add(`${kind} ${ending._tag}`)
   }
-  t.is(seen.size, 2 * KINDS.length)
+  if (isFullRun) t.is(seen.size, 2 * KINDS.length)
 })

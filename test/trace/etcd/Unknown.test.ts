@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { checkedRunOf, findingsOf } from '../../check/TestTraces.ts'
+import { isFullRun, sweep } from '../../Sweep.ts'
 
 const linesOf = (path: string): readonly string[] =>
   readFileSync(path, 'utf8').trimEnd().split('\n')
@@ -30,14 +31,14 @@ test('unknown events are skipped with a note, and no rule is then fully checked'
 test('a correct run does not fail if any one kind of step has an unknown name', async (t) => {
   const names = log.map((line) => /"name":"(\w+)"/.exec(line)?.[1])
   const verdicts = new Set<string>()
-  for (const name of new Set(names)) {
+  for (const name of sweep(new Set(names), 3)) {
     const { verdict, explanation } = await checkTrace(
       renamed(log, names.lastIndexOf(name)).join('\n'),
     )
     t.not(verdict, 'failed', explanation)
     verdicts.add(verdict)
   }
-  t.true(verdicts.has('inconclusive'))
+  if (isFullRun) t.true(verdicts.has('inconclusive'))
 })
 
 test('an unknown event in one file can explain a line of another file', async (t) => {

@@ -1,0 +1,21 @@
+/**
+ * A sweep repeats one check over many inputs. `npm test` runs a fixed sample of each sweep, and
+ * `npm test -- --slow` runs the test files that import this module again, in full. Import it only
+ * in test files, because the runner does not follow indirect imports.
+ */
+import test, { type Implementation } from 'ava'
+
+/** False in the quick tier. Guards assertions about the totals of a whole sweep. */
+export const isFullRun = process.env['SWEEPS'] !== 'sample'
+
+/** Returns `full`, such as a number of seeds, or `sample` in the quick tier. */
+export const sweepSize = (full: number, sample: number): number => (isFullRun ? full : sample)
+
+/** Returns all inputs, or in the quick tier `sample` evenly spaced ones, starting with the first. */
+export const sweep = <A>(inputs: Iterable<A>, sample: number): readonly A[] =>
+  [...inputs].filter((_, k, all) => isFullRun || (k * sample) % all.length < sample)
+
+/** Declares a test for the slow tier only, because it is expensive and has no meaningful sample. */
+export const slowTest = (title: string, body: Implementation<[]>): void => {
+  if (isFullRun) test.serial(title, body)
+}
