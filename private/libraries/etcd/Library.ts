@@ -33,7 +33,7 @@ export const etcd: Library = {
   },
   restrictions: [
     'If a voter denies its vote and then grants it in the same campaign, the grant is lost, because the library counts only the first response.',
-    'A server finishes every write before its next input, even with `AsyncStorageWrites`, and syncs every `HardState`. Our specification has no asynchronous term or vote, and it needs a durable `commitIndex` for configurations that take effect when applied.',
+    'A server finishes every write before its next input, even with `AsyncStorageWrites`, and syncs every `HardState`. Our specification cannot express a delayed write of that state.',
     'A snapshot is written together with its `HardState`, because `loadState` panics unless the commit index lies within the stored log.',
     'Lease-based reads are not tested. The search has no clock, and the documentation of `ReadOnlyLeaseBased` says that with unbounded clock drift, “ReadIndex is not safe”.',
     'A leader sends a snapshot only if it lists every current member. `restore` ignores a snapshot that lacks its recipient, and logs that this “should never happen”.',

@@ -187,7 +187,7 @@ export const hashicorp: Library = {
       latestRelease: 'affected',
       isPublic: true,
       details:
-        'The term and the candidate of a vote are stored separately, so a crash can leave them inconsistent. We observed conflicting commits, with a setting that is not the default.',
+        'The term and the candidate of a vote are stored separately, so a crash can leave them inconsistent.',
       code: 'raft.go:2153-2161',
       status: `${issueLink('hashicorp/raft', 661)} reports the separate writes.`,
       pattern: /^(stepped-down-without-cause|Restart\.votedFor-(set|different|cleared))$/,

@@ -10,7 +10,7 @@ export const microRaft: Library = {
   version: '0.9',
   released: '2026-12-15',
   harness:
-    'Whole nodes run on a simulated executor, clock, transport and store. The results come from the adapter, which reports every step. The shipped recorder runs alongside it until the first crash in the middle of a step, because it delays sends and would hide a late write. The adapter fires a timer by running its task, numbers the read rounds itself, and reports a denied pre-vote with the term of its sender. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
+    'Whole nodes run on a simulated executor, clock, transport and store. The results come from the adapter, which reports every step. The shipped recorder runs alongside it until the first crash in the middle of a step, because it delays sends and would hide a late write. The adapter fires a timer by running its task, numbers the read rounds itself, and converts pre-votes to the trace format. It shortens the tail of entries that a node keeps after a snapshot by setting a private field.',
   lacks: {
     JointConsensus: '`RaftNode.changeMembership` takes one endpoint.',
     ConflictHint:

@@ -26,7 +26,7 @@ export const ratis: Library = {
   isThreaded: true,
   harness: [
     "Five servers run with the library's segmented log, snapshot files and default log appender. The harness replaces the transport, and rewrites the library's blocking calls so that its threads run one at a time, in virtual time.",
-    'The network duplicates and reorders messages, which gRPC and Netty do only across connections. Servers purge their logs through each snapshot, which is not the default.',
+    'The network duplicates and reorders messages, which gRPC and Netty do only across connections. Some settings differ from the defaults.',
     'The trace adds one to each index. It logs metadata entries, and configuration entries that change nothing, as commands, and a joint configuration that changes only listeners as a stable one.',
     "It derives the pre-candidate role, pre-vote terms and read rounds, and shows a transfer only while the leader sends TimeoutNow. A follower's response gets the request's term, although Ratis sends the term from before the request, which the leader ignores. A rejection of committed entries is logged as an acknowledgment of the follower's commitIndex.",
     'The trace omits forwarded reads, TimeoutNow responses, and messages that a server disregards.',
