@@ -25,6 +25,8 @@ const CLUES: readonly (readonly [RegExp, RegExp])[] = [
     /\bnuraft\b(?![#@/])/gi,
     /figure.?8|CommitOwnTerm|(earlier|old|previous).term|match(ed)?.?index/i,
   ],
+  // The commits that we tested would otherwise pass for citations of public fixes.
+  [/nuraft|raft-tlaplus/gi, /0b01b18|69ad9d6/],
   [/get_expected/g, /committed_log_idx/],
   [/vanlightly|raft-tlaplus/gi, /LeaderCompleteness|LeaderHasAllAckedValues|truncat|committed/i],
   [/maelstrom/gi, /truncat|los\w+\s+committed|mishandl/i],

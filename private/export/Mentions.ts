@@ -23,9 +23,9 @@ const PROJECTS = [
   'vanlightly',
 ]
 
-/** Matches a project's name, unless it cites a public issue or commit. */
+/** Matches a project's name, unless it cites a public issue or commit. A version is no citation. */
 const NAME = new RegExp(
-  String.raw`(?<![a-z])(${PROJECTS.join('|')})(?![a-z]|[\w/-]*([#@]\w|/(issues|pull|commit)/))`,
+  String.raw`(?<![a-z])(${PROJECTS.join('|')})(?![a-z]|[\w/-]*(#\d|@[\da-f]{7}|/(issues|pull|commit)/))`,
   'gi',
 )
 

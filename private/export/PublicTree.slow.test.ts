@@ -42,6 +42,8 @@ const LEAKS = [
   'Vanlightly/raft-tlaplus loses a committed entry.',
   "Maelstrom's Python demo truncates the log on every request.",
   'In etcd, a removed leader still answers reads.',
+  'hashicorp/raft@v1.8.0 installs an old snapshot.',
+  'Seen in eBay/NuRaft@0b01b18.',
 ] as const
 
 test('the public files have no leak', (t) => {
@@ -73,7 +75,7 @@ test('every leak is reported with its file and line, and nothing is written', (t
   const places = exportPublicTree(repository, target).map((leak) => leak.replace(/: .*/, ''))
   t.deepEqual([...new Set(places)].toSorted(), [
     '.hidden/trace:25',
-    ...LEAKS.map((_, k) => `${k}.md:3`),
+    ...LEAKS.map((_, k) => `${k}.md:3`).toSorted(),
     'archive.zip:1',
     'cut.gz:1',
     'ratis-stale-read.txt',
