@@ -41,7 +41,7 @@ const lineAt = (text: string, offset: number): string => {
     .trim()
 }
 
-/** Returns a function that lists the mentions in a text that nobody has reviewed. */
+/** Returns a function that lists the mentions in a text that have not been reviewed. */
 export const mentionFinder = (): LeakFinder => {
   const reviewed = new Set(readFileSync(REVIEWED, 'utf8').split('\n'))
   return (text) =>

@@ -353,7 +353,7 @@ const doubtAbout = ({ limits, forgotten, choices, ended }: MergeState, last: Che
 }
 
 /**
- * Returns true if a benign deviation may be the first sign of the wrong choice behind a failure. The
+ * Returns true if a benign deviation may be the first sign of the choice that led to a failure. The
  * merge must then backtrack from that deviation, or it would spend all its retries on later choices.
  */
 const suspectsBenign = (run: MergeState): boolean =>

@@ -21,7 +21,7 @@ export interface FailingLine {
   readonly names: readonly string[]
   /** The lines through the run's first failing line, in the order of checking. A long prefix is cut off. */
   readonly prefix: readonly TraceLine[]
-  /** What each server has logged through this line. */
+  /** A summary of each server's lines through this one. */
   readonly histories: ReadonlyMap<string, ServerHistory>
 }
 

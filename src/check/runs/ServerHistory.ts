@@ -1,4 +1,4 @@
-/** Summarizes what each server has logged so far, in a space that does not grow with the run. */
+/** Summarizes the lines of each server so far, in a space that does not grow with the run. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import { receivedBy } from '../search/Received.ts'

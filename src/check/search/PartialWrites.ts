@@ -3,7 +3,7 @@
  * snapshot, commitIndex and each appended or deleted entry may be separate writes.
  *
  * Some orders of those writes are unsafe, such as clearing the vote before raising the term. They are
- * listed only if the Restart line shows their result, so that the safety monitor can judge it.
+ * listed only if the Restart line shows their result, so that the safety monitor can check it.
  */
 import {
   commonLength,
