@@ -193,8 +193,11 @@ const core = {
   },
 }
 
-/** The command-line interface may write to the console. */
-const commandLine = { files: ['src/cli/**/*.ts'], rules: { 'no-console': 'off' } }
+/** The command-line interface and a lesson's example may write to the console. */
+const commandLine = {
+  files: ['src/cli/**/*.ts', 'examples/reducer/main.ts'],
+  rules: { 'no-console': 'off' },
+}
 
 /** Configuration files, and the scripts that run before anything is installed or compiled. */
 const javascript = {

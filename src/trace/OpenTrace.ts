@@ -1,7 +1,7 @@
 /** A trace that is being read, whichever format its file has. */
 import type { SkippedEvent } from './etcd/Unknown.ts'
 import type { Lines } from './Lines.ts'
-import { TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { TraceHeader, TraceLine } from './RaftTrace.ts'
 
 export interface NumberedLine {
   readonly number: number
