@@ -17,7 +17,7 @@ test('a faulty rule is detected, and the result names the seed and the trace lin
     _tag: 'Killed',
     model: 'seed 1',
     depth: 2,
-    detail: 'violates SingleVote, deviates (campaigned-without-cause)',
+    detail: 'violates SingleVote, deviates (terms-skipped)',
   })
 })
 
