@@ -1,5 +1,4 @@
 import test from 'ava'
-import deepEqual from 'deep-eql'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
 import { checkDeletedEntries } from '../../src/conform/CoreRules.ts'
 import type { HostStep } from '../../src/host/HostStep.ts'
@@ -73,7 +72,8 @@ const persistsCorrectly = (
   return (
     effects.findLastIndex(({ _tag }) => _tag === 'Persist') <= 0 &&
     checkDeletedEntries(before, effects) === undefined &&
-    deepEqual(comparable(disk), comparable(diskOf(constants, server)))
+    // This runs for every instance of every rule, and deep-eql takes more than twice as long.
+    JSON.stringify(comparable(disk)) === JSON.stringify(comparable(diskOf(constants, server)))
   )
 }
 
