@@ -1,5 +1,5 @@
 /**
- * The sets of options that the vectors cover one by one. Without this, the only vector for a bug in
+ * The sets of options that each need vectors of their own. Otherwise, the only vector for a bug in
  * membership changes could need joint consensus, and a Raft with single-server changes would skip it.
  */
 import type { Options } from '../../src/raft/Constants.ts'
@@ -17,7 +17,7 @@ export const COMMON_SETS: readonly OptionSet[] = [
 
 export const nameOfSet = (set: OptionSet): string => set.join(' and ') || 'no options'
 
-/** The mutants that no common set can have, although their options and actions would allow it. */
+/** The mutants that apply to no common set, keyed by the additional feature that they need. */
 export const inapplicable: Readonly<Record<string, readonly string[]>> = {
   'snapshot chunks': [
     'SentOnInTheMiddle',

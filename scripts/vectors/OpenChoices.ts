@@ -79,7 +79,7 @@ const openChoices: readonly OpenChoice[] = [
   ],
   [
     'A follower may acknowledge its durable entries immediately, or wait for its pending writes.',
-    (_situation, { server, sent }) =>
+    (_testCase, { server, sent }) =>
       server.stored.length > 1 && sent.some((m) => 'success' in m && m.success),
   ],
 ]

@@ -80,7 +80,7 @@ export const findMissingParts = (results: FuzzResults): readonly string[] => {
   )
 }
 
-/** Returns the reason that the results cannot show the stage to be complete, if there is one. */
+/** Returns the reason why the stage's result is inconclusive, or undefined if there is none. */
 export const findStageUncertainty = (results: FuzzResults): string | undefined => {
   const { stage, totals, omitted = [], digests = [], reported } = results
   if (stage === undefined) return undefined

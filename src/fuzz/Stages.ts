@@ -13,7 +13,7 @@ export type FuzzStage = (typeof STAGES)[number]
 /** The default number of runs in a stage's search. A time limit would make the verdict depend on the machine. */
 export const STAGE_RUNS = 40
 
-/** The actions that each stage adds to those of elections, including those of options that no stage needs. */
+/** The actions that each stage after elections adds. Some belong to options that no stage requires. */
 const ADDED_ACTIONS: Readonly<Partial<Record<FuzzStage, readonly ActionName[]>>> = {
   replication: [
     'ClientRequest',

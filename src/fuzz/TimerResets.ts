@@ -15,7 +15,7 @@ type ResetCause = 'election' | 'granted-vote' | 'append-entries' | 'install-snap
 
 export type ResetMistake = `no-reset-on-${ResetCause}` | typeof RESET_ON_DENIED_VOTE
 
-/** `extra` is a reset that the core does not make, but that passes. */
+/** `extra` means that the core would not reset its timer, but that the reset is allowed. */
 type ResetOutcome = ResetMistake | 'expected' | 'extra' | 'unreported'
 
 export interface JudgedReset {
@@ -92,7 +92,7 @@ const outcomeOf = (
 
 /**
  * Compares a step's `electionTimerReset` with the expected value. Returns undefined if both values are
- * correct, or if the outcome depends on a variable that the responses leave open.
+ * correct, or if the outcome depends on an unreported variable.
  */
 const judgeReset = (step: TimedStep): ResetOutcome | undefined => {
   const { action, crash, meanwhile } = step.input

@@ -4,7 +4,7 @@ import type { ObservedMessage } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { ignoredTermOn, receivedType } from './Received.ts'
 
-/** The latest responses in a row in which one voter gave a candidate the same answer. */
+/** The latest consecutive responses in which one voter gave a candidate the same answer. */
 export interface SeenVotes {
   readonly server: ServerId
   readonly isPreVote: boolean
@@ -12,7 +12,7 @@ export interface SeenVotes {
   readonly responses: number
   /** The term of the last response, if it is logged. */
   readonly term: Term | undefined
-  /** True if the candidate received the last denial and stayed in a lower term, against §5.1. */
+  /** True if the candidate received the last denial and stayed in a lower term, contrary to §5.1. */
   readonly isTermIgnored: boolean
 }
 

@@ -30,6 +30,10 @@ export const wrapList = (items: readonly string[]): readonly string[] => {
   return lines
 }
 
+/** Formats an indented list under a title, or nothing if the list is empty. */
+export const titledList = (title: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [`  ${title}`, ...wrapList(items).map((line) => `    ${line}`)]
+
 export const notReached = (counts: SituationCounts): readonly Situation[] =>
   SITUATIONS.filter((name) => counts[name].steps === 0)
 
@@ -125,12 +129,7 @@ export const showEtcdLimits = (
     SNAPSHOT_FAMILY.members.includes(name) ||
     ![undefined, 'message'].includes(counts[name].missing)
   const hidden = names.filter(isHidden)
-  return hidden.length === 0
-    ? []
-    : [
-        "  etcd's trace log does not show whether the tests reach these:",
-        ...wrapList(hidden).map((line) => `    ${line}`),
-      ]
+  return titledList("etcd's trace log does not show whether the tests reach these:", hidden)
 }
 
 /** Puts the rows of both sections under their headings. */

@@ -32,6 +32,7 @@ import {
   showShortReach,
   situationsToJson,
   SNAPSHOT_FAMILY,
+  titledList,
   wrapList,
 } from './Reach.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
@@ -51,7 +52,7 @@ export interface SuiteReport {
   readonly text: readonly string[]
   /** The logging gaps and the situations of all runs. */
   readonly coverage: readonly string[]
-  /** Present if no run reached some required situation. Reports list it like one more run. */
+  /** Present if no run reached some required situation. Reports list it as an additional run. */
   readonly unmet: { readonly outcome: TraceOutcome; readonly json: object } | undefined
 }
 
@@ -70,7 +71,7 @@ const showOnce = (linesByRun: readonly (readonly string[])[], limit = Infinity) 
   return [...rows.slice(0, limit), ...more]
 }
 
-/** Formats the notes of the runs that are not shown. Many notes of one kind do not displace another kind. */
+/** Formats the notes of the runs that are not shown. Each kind of note has its own limit. */
 const showOtherNotes = (runs: readonly ReportedRun[], isShown: (run: ReportedRun) => boolean) => {
   const notes = runs.map((run) =>
     isShown(run) ? [] : [showOutOfOrder(run.safety.outOfOrderAt), ...notesByKind(run)],
@@ -179,10 +180,7 @@ const showFullReach = (
   return showReach(showReachedSituations(situations), [
     ...showFaults(missed, verbose ? [] : families),
     ...showOmissions(runs, situations, missed),
-    ...titled(
-      '  No run exercised these safety rules:',
-      wrapList(rules).map((line) => `    ${line}`),
-    ),
+    ...titledList('No run exercised these safety rules:', rules),
     ...(isSafetyOnly
       ? [
           '  To check conformance, omit --safety-only, which can miss a bug even in a reached situation.',

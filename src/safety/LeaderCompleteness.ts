@@ -50,7 +50,10 @@ const followsUnknownStep = ({ line, restarts, inputUnknown, previousAt }: Monito
   return step.message?.type === undefined && namesOf(step).every((name) => name === 'Restart')
 }
 
-/** Returns true from a crash in an unknown step through the next line that shows commitIndex. */
+/**
+ * Returns true if the server may have committed entries in a step that a crash kept out of the trace.
+ * This holds from the restart through the next line that shows commitIndex.
+ */
 export const mayRecoverUnseenCommit = (step: MonitoredStep): boolean =>
   followsUnknownStep(step) ||
   (step.server.mayHaveUnseenCommit && step.before.commitIndex === undefined)

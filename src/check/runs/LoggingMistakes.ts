@@ -48,7 +48,7 @@ const lacksPreCandidateRole = async (cited: CitedLine): Promise<boolean> => {
   return true
 }
 
-/** Yields the servers that a line shows a vote for. A vote for itself counts only if it campaigns. */
+/** Yields the candidates that a line votes for. A server's vote for itself counts only if it campaigns. */
 function* realVotes(line: TraceLine): Iterable<string> {
   const { server, state: { role, votedFor } = {}, sent = [] } = line
   if (role === 'Leader' || (role === 'Candidate' && !asksForPreVotes(line))) yield server
@@ -61,7 +61,7 @@ function* realVotes(line: TraceLine): Iterable<string> {
 }
 
 /**
- * Returns true if a server names itself in votedFor for a pre-vote, and nothing comes of it. If it
+ * Returns true if a server names itself in votedFor only because it starts a pre-vote. If it
  * also campaigns in that term, or votes for two other servers, the overwritten vote is a real bug.
  */
 const logsPreVoteAsVote = async (cited: CitedLine): Promise<boolean> => {

@@ -32,7 +32,7 @@ interface Evidence extends Pick<FailingLine, 'histories'>, Pick<CheckedLine, 'be
 }
 
 interface Omission {
-  /** The field and its place, as the object of "log". */
+  /** Completes the advice "log ...", by naming the field and where it belongs. */
   readonly remedy: string
   readonly applies: (evidence: Evidence) => boolean
   /** Matches the names of the deviations that a wrong guess at the field can cause. */
@@ -179,7 +179,7 @@ const OMISSIONS: readonly Omission[] = [
     causes: [/^TakeSnapshot\.log-longer$/],
   },
   {
-    // A follower may record its leader as its vote, which only the message tells from a second vote.
+    // A follower may record its leader as its vote, which looks like a second vote without the message.
     remedy: 'each received "message"',
     applies: (evidence) => omitsMessages(evidence) && namesOf(evidence.line).length === 0,
     causes: [/\.votedFor-(set|different)$/],
@@ -196,14 +196,14 @@ const OMISSIONS: readonly Omission[] = [
     causes: [/^TimeoutNow\.disabled-by-matchIndex$/],
   },
   {
-    // A pre-vote leaves no mark on the voter's state, so only its response shows how it decided.
+    // A pre-vote does not change the voter's state, so only its response shows how it decided.
     remedy: '"sent" on each line',
     applies: ({ line, neverLogs }) =>
       receivedBy(line)?.type === 'PreVoteResponse' && neverLogs('sent.type'),
     causes: [/^message-unusual$/, /^PreVoteResponse\./],
   },
   {
-    // Neither does a vote that a server denies in its old term because it still trusts its leader.
+    // A server that has a live leader may deny a vote without changing its state, even its term.
     remedy: '"sent" on each line',
     applies: ({ line, neverLogs }) => line.message?.voteGranted === false && neverLogs('sent.type'),
     causes: [/^message-unusual$/],
@@ -224,7 +224,7 @@ const OMISSIONS: readonly Omission[] = [
 const mayRestart = (line: TraceLine): boolean =>
   namesOf(line).includes('Restart') || (namesOf(line).length === 0 && line.message === undefined)
 
-/** Returns true if a running server lowers its commitIndex, which no message can call for. */
+/** Returns true if a running server lowers its commitIndex, which no message can justify. */
 const lowersCommitIndex = ({ line, before }: CheckedLine): boolean =>
   !mayRestart(line) &&
   before().every(({ commitIndex }) => commitIndex > (line.state?.commitIndex ?? Infinity))
@@ -235,6 +235,9 @@ const exceedsLeaderCommit = ({ line: { message, state }, before }: CheckedLine):
     ({ commitIndex }) =>
       (state?.commitIndex ?? 0) > Math.max(commitIndex, message?.leaderCommit ?? Infinity),
   )
+
+const hasUnjustifiedCommitIndex = (checked: CheckedLine): boolean =>
+  lowersCommitIndex(checked) || exceedsLeaderCommit(checked)
 
 const commitsBeyondLog = ({ state }: TraceLine): boolean =>
   (state?.commitIndex ?? 0) > (state?.lastLogIndex ?? Infinity)
@@ -248,7 +251,7 @@ const LOCAL_DEVIATIONS = [
   /^Timeout\.log-(longer|shorter)$/,
 ]
 
-/** These are local too, but only on the sender's line. */
+/** Matches deviations that count as `LOCAL_DEVIATIONS` only on the sender's line. */
 const WRONG_VOTE_REQUEST = /^RequestVoteRequest\.lastLog/
 
 /**
@@ -266,13 +269,13 @@ const isSelfEvident = ({ checked: { line }, names, histories }: FailingLine): bo
   )
 }
 
-/** Returns true if the line and the server's previous one log a commitIndex that no request justifies. */
+/** Returns true if commitIndex is unjustified, and its previous value was logged and not guessed. */
 const showsWrongCommit = ({ checked, histories }: FailingLine): boolean =>
   histories.get(checked.line.server)?.previous?.state?.commitIndex !== undefined &&
-  (lowersCommitIndex(checked) || exceedsLeaderCommit(checked))
+  hasUnjustifiedCommitIndex(checked)
 
 /**
- * Returns an obstacle if omitted fields can have caused every deviation of the first failing line, and the
+ * Returns an obstacle if omitted fields could have caused every deviation of the first failing line, and the
  * later failures may be its consequences.
  */
 export const omissionAt = (
@@ -286,14 +289,14 @@ export const omissionAt = (
   const { line, before } = checked
   const evidence = { line, before, histories, neverLogs: (field: string) => !(field in fields) }
   const omitted = OMISSIONS.filter(({ applies }) => applies(evidence))
-  const causes = names.map((name) =>
+  const explanations = names.map((name) =>
     omitted.filter(({ causes }) => causes.some((pattern) => pattern.test(name))),
   )
-  if (causes.some((each) => each.length === 0)) return undefined
-  if (lowersCommitIndex(checked) || exceedsLeaderCommit(checked)) return undefined
+  if (explanations.some((each) => each.length === 0)) return undefined
+  if (hasUnjustifiedCommitIndex(checked)) return undefined
   return {
     line: checked.number,
     reason: `this line seems to deviate (${names.join(', ')}), but a field that the trace omits may explain it`,
-    remedy: `log ${[...new Set(causes.flat().map(({ remedy }) => remedy))].join(', and ')}`,
+    remedy: `log ${[...new Set(explanations.flat().map(({ remedy }) => remedy))].join(', and ')}`,
   }
 }

@@ -1,4 +1,4 @@
-/** Summarizes the lines of each server so far, in a space that does not grow with the run. */
+/** Summarizes the lines of each server so far, in constant space. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import { receivedBy } from '../search/Received.ts'
@@ -12,7 +12,7 @@ export interface ServerHistory {
   readonly hasNamedAction: boolean
   /** True if the server has received an AppendEntriesResponse. */
   readonly hasReceivedResponse: boolean
-  /** The fields that all sent messages of a type have. Undefined if the server may have sent others. */
+  /** For each type, the fields that every sent message logs. Undefined if a send or its type is unlogged. */
   readonly sentFields: FieldsByType | undefined
 }
 

@@ -33,10 +33,16 @@ interface Crash {
   readonly recovered: ObservedState
 }
 
-type Ballot = Pick<ServerView, 'currentTerm' | 'votedFor'>
+type TermAndVote = Pick<ServerView, 'currentTerm' | 'votedFor'>
 
 /** Returns the terms and votes that can be on disk. A vote that the step has sent must be there. */
-const ballots = ({ context, step, before, after, recovered }: Crash): readonly Ballot[] => {
+const termsAndVotes = ({
+  context,
+  step,
+  before,
+  after,
+  recovered,
+}: Crash): readonly TermAndVote[] => {
   const { nil } = context.vocabulary
   const written = { currentTerm: after.currentTerm, votedFor: after.votedFor }
   const hasGranted =
@@ -50,7 +56,7 @@ const ballots = ({ context, step, before, after, recovered }: Crash): readonly B
   return term && vote ? [{ currentTerm: term.currentTerm, votedFor: vote.votedFor }] : ordered
 }
 
-/** Returns each log on the way through `versions`, if entries are deleted and appended one by one. */
+/** Returns the logs in `versions` and those in between, as entries are deleted and appended one by one. */
 const logsThrough = (versions: readonly SequenceValue[]): ReadonlySet<SequenceValue> => {
   const logs = new Set<SequenceValue>()
   for (const [k, to] of versions.entries()) {
@@ -190,7 +196,8 @@ export function* partialWrites(
         commitIndex,
         ...appliedState(disk, commitIndex),
       }
-      for (const ballot of ballots(crash)) yield put(start, server, { ...values, ...ballot })
+      for (const termAndVote of termsAndVotes(crash))
+        yield put(start, server, { ...values, ...termAndVote })
     }
   }
 }

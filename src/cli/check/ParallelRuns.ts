@@ -17,7 +17,7 @@ const GROW_INTERVAL_MS = 500
 /** The remaining work that justifies one worker, which has to compile the checker for itself. */
 const WORK_PER_WORKER_MS = 1500
 /**
- * For about this long, V8 keeps a second core busy with optimizing a thread's code. Threads on more
+ * For about this long, V8 keeps a second core busy optimizing a thread's code. Threads on more
  * than half of the cores therefore slow each other down, unless the remaining work is long.
  */
 const WARM_UP_MS = 3000
@@ -130,7 +130,7 @@ const createStepsFilter = (): ((checked: Checked) => Checked) => {
 }
 
 export interface RunPool {
-  /** Returns the result of a run. While a worker has that run, checks later ones. */
+  /** Returns the result of a run. Checks later runs while it waits for a worker to finish that one. */
   readonly resultOf: (index: number) => Promise<Checked>
   /** Starts workers if enough work remains. Call it regularly during a check. */
   readonly grow: () => void
@@ -181,7 +181,7 @@ export const createRunPool = async (
   const checkHere = async (index: number): Promise<void> => {
     const result = timed(io, (pending[index] as PendingRun).check).then(dropUnusedSteps)
     results.set(index, result)
-    // An exception must wait for its turn, after the results of the earlier runs.
+    // Do not throw yet, because the results of earlier runs must be reported first.
     await Promise.allSettled([result])
     // Let the event loop deliver the workers' results.
     if (running.size > 0) await setImmediate()

@@ -23,7 +23,7 @@ export const workerStarter =
       resourceLimits: { maxOldGenerationSizeMb: heapMb },
     })
     worker.on('message', onMessage)
-    // The caller repeats unfinished work, and so encounters any error that is not the thread's own.
+    // The main thread repeats a failed worker's run, and reports the error if it happens again.
     worker.on('error', () => undefined)
     return {
       exited: new Promise((resolve) => worker.once('exit', resolve)),

@@ -49,6 +49,10 @@ export interface RecognizerContext {
 /** Reads each step of one server, in order. */
 export type Recognizer = (step: MonitoredStep) => void
 
+/** Returns true if the step's only action is UpdateTerm. */
+export const onlyUpdatesTerm = ({ actions }: MonitoredStep): boolean =>
+  actions.length === 1 && actions[0] === 'UpdateTerm'
+
 /** Evaluates a condition on the voters of the server's configuration. */
 export const withVoters = (
   { monitor: { logs, logsChanges }, configuration }: RecognizerContext,

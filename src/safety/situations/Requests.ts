@@ -12,6 +12,7 @@ import {
   less,
   type LoggedTruth,
   not,
+  onlyUpdatesTerm,
   type RecognizerContext,
   shown,
 } from './Recognizer.ts'
@@ -32,7 +33,7 @@ const hadEntry = (
   return equal(termAt(monitor.logs, logOwner, index), term, 'state.logTail')
 }
 
-/** Returns whether the server is in the request's term after the step, so did not ignore it. */
+/** Returns whether the server is in the request's term after the step. */
 const isCurrent = ({ term }: MonitoredStep, m: LoggedMessage): LoggedTruth =>
   m.term === undefined ? 'message.term' : equal(term, m.term, 'state.currentTerm')
 
@@ -175,7 +176,7 @@ const recognizeSnapshot: RequestRecognizer = (context, step, m) => {
 
 /**
  * Returns true if a request extends a log that came from the same leader, or is a heartbeat for it.
- * Almost all requests do, and they are in no situation.
+ * Almost all requests do, and none of them counts toward a situation.
  */
 const isRoutine = (
   { logOwner }: RecognizerContext,
@@ -188,9 +189,8 @@ const isRoutine = (
   (m.entries.length === 0 || (m.prevLogIndex ?? 0) + m.entries.length >= lengthBefore)
 
 export const recognizeRequest = (context: RecognizerContext, step: MonitoredStep): void => {
-  const { message: m, actions, previousAt } = step
-  const onlyAdoptsTerm = actions.length === 1 && actions[0] === 'UpdateTerm'
-  if (m === undefined || previousAt === undefined || onlyAdoptsTerm) return
+  const { message: m, previousAt } = step
+  if (m === undefined || previousAt === undefined || onlyUpdatesTerm(step)) return
   if (m.type === 'AppendEntriesRequest' && !isRoutine(context, step, m))
     recognizeAppendRequest(context, step, m)
   else if (m.type === 'RequestVoteRequest') recognizeVoteRequest(context, step, m)

@@ -167,7 +167,7 @@ export const createLeaderRecognizer = (context: RecognizerContext): Recognizer =
     if (led !== undefined && m.source !== undefined && m.term === leaderTerm) {
       const index = acknowledgedIndex(m)
       if (index > (led.acknowledged.get(m.source) ?? 0)) led.acknowledged.set(m.source, index)
-      // Most responses acknowledge the leader's whole log, and are in no situation.
+      // Most responses acknowledge the leader's whole log, and count toward no situation.
       if (index === step.lengthBefore && knownLess(led.inherited, index)) return
     }
     if (m.type === 'AppendEntriesResponse') recognizeAppendResponse(context, step, m, led)

@@ -5,7 +5,13 @@
 import { type MonitoredStep, mayReceiveEntries } from '../MonitoredStep.ts'
 import { usesAsynchronousStorage } from '../MonitorState.ts'
 import { knownLess } from '../Unknown.ts'
-import { less, not, type Recognizer, type RecognizerContext } from './Recognizer.ts'
+import {
+  less,
+  not,
+  onlyUpdatesTerm,
+  type Recognizer,
+  type RecognizerContext,
+} from './Recognizer.ts'
 
 type Change = 'vote' | 'campaign' | 'term' | 'entries' | 'command' | 'other'
 
@@ -75,13 +81,13 @@ export const createRestartRecognizer = (context: RecognizerContext): Recognizer 
   // A handler may log UpdateTerm on a line of its own, and still write only once.
   let followsUpdateTerm = false
   return (step) => {
-    const { line, restarts, actions } = step
+    const { line, restarts } = step
     if (line.interrupted === true) context.count('crash-during-step')
     else if (restarts && line.diskLost !== true) recognizeRestart(context, step, last)
     // The handler for AppendEntries may save the term and the vote even if nothing has changed.
     if (last !== 'entries' && mayReceiveEntries(step)) last = 'other'
     last =
       restarts || line.interrupted === true ? 'other' : (changeIn(step, followsUpdateTerm) ?? last)
-    followsUpdateTerm = actions.length === 1 && actions[0] === 'UpdateTerm'
+    followsUpdateTerm = onlyUpdatesTerm(step)
   }
 }

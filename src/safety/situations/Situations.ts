@@ -42,7 +42,7 @@ export type Situation = keyof typeof SITUATION_FAULTS
 
 export const SITUATIONS = Object.keys(SITUATION_FAULTS) as readonly Situation[]
 
-/** The situations without which a rule holds even in a server that does not implement it. */
+/** The situations that test each rule. Until they occur, even a server that ignores the rule passes. */
 export const SITUATIONS_BY_RULE: Readonly<Partial<Record<SafetyRule, readonly Situation[]>>> = {
   TermMonotonicity: ['restart-after-new-term'],
   SingleVote: ['second-candidate'],
@@ -66,7 +66,7 @@ export type SituationCounts = Readonly<Record<Situation, SituationCount>>
 
 /**
  * Returns the omission that hides a situation in several runs. A run without messages, or with lost
- * lines, gives no sign of the situation, so it is to blame only if no other run could have shown it.
+ * lines, gives no sign of the situation, so its omission counts only if every run has an omission.
  */
 const missingInAll = (counts: readonly SituationCount[]): string | undefined => {
   const omissions = counts.flatMap(({ missing }) => missing ?? [])
