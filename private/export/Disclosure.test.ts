@@ -53,6 +53,10 @@ test('a copy of a patch or a reproducer is recognized', (t) => {
     t.notDeepEqual(findPublic(readFileSync(`${directory}/${file}`, 'utf8')), [], file)
 })
 
+test('a copy of a library’s results, which name its failures, is recognized', (t) => {
+  t.notDeepEqual(findPublic(readFileSync('private/libraries/etcd/results.json', 'utf8')), [])
+})
+
 test('a library is recognized by its short name', (t) => {
   const find = detailFinder([{ ...toy, name: 'toy-io/raft', bugs: [forgetsVote] }])
   t.deepEqual(find('Toy violates VoteRetention.'), [

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { LIBRARIES } from '../libraries/runner/Libraries.ts'
 import type { Library, LibraryBug } from '../libraries/runner/Library.ts'
 import { type Leak, type LeakFinder, searchFiles } from './FileSearch.ts'
+import { matchWords, spellingsOf, splitIdentifiers } from './Names.ts'
 
 const TRACES = 'private/traces'
 
@@ -22,15 +23,16 @@ const NEARBY = 120
  */
 const CLUES: readonly (readonly [RegExp, RegExp])[] = [
   [
-    /\bnuraft\b(?![#@/])/gi,
-    /figure.?8|CommitOwnTerm|(earlier|old|previous).term|match(ed)?.?index/i,
+    /nuraft(?![#@/])/gi,
+    /figure.?8|commit.?own.?term|(earlier|old|previous).term|match(ed)?.?index/i,
   ],
   // The commits that we tested would otherwise pass for citations of public fixes.
   [/nuraft|raft-tlaplus/gi, /0b01b18|69ad9d6/],
-  [/get_expected/g, /committed_log_idx/],
-  [/vanlightly|raft-tlaplus/gi, /LeaderCompleteness|LeaderHasAllAckedValues|truncat|committed/i],
+  [/get_expected/g, /committed log idx/],
+  [/vanlightly|raft-tlaplus/gi, /leader.?completeness|all.?acked.?values|truncat|committed/i],
   [/maelstrom/gi, /truncat|los\w+\s+committed|mishandl/i],
-  [/\betcd\b/gi, /(removed|demoted)\s+leader[^.]*\bread|(outdated|stale)\s+configuration/i],
+  [/etcd/gi, /los\w+\s+(\w+\s+)?commit\s+index|crash\w*\s+between[^.]*hard.?state/i],
+  [/etcd/gi, /(removed|demoted)\s+leader[^.]*\bread|(outdated|stale)\s+configuration/i],
   [/four\s+(voters|servers)/gi, /split.brain/i],
 ]
 
@@ -88,12 +90,13 @@ const excerptsIn = (directory: string, names: RegExp, size: number): readonly st
     })
     .map(wordsOf)
 
-/** Returns phrases from all reports and reproducers. Even a public bug's can say more than upstream. */
+/** Returns phrases from all reports, reproducers and results. Even a public bug's can say more than upstream. */
 const reportPhrases = (): readonly string[] => [
   ...excerptsIn('private/reports', /(?<!README)\.md$/, 15),
   ...LIBRARIES.flatMap(({ id }) =>
     excerptsIn(`private/libraries/${id}/reproducers`, /\.(patch|c|go|java|py|rs)$/, 40),
   ),
+  ...excerptsIn('private/libraries', /results\.json$/, 40),
 ]
 
 export const passageAt = (text: string, offset: number): string =>
@@ -101,8 +104,8 @@ export const passageAt = (text: string, offset: number): string =>
 
 const cluesIn = (text: string): readonly Leak[] =>
   CLUES.flatMap(([subject, topic]) =>
-    [...text.matchAll(subject)].flatMap(({ 0: name, index }) => {
-      const found = topic.exec(passageAt(text, index))
+    matchWords(text, subject).flatMap(({ 0: name, index }) => {
+      const found = topic.exec(splitIdentifiers(passageAt(text, index)))
       return found === null
         ? []
         : [{ offset: index, detail: wordsOf(`${found[0]} near ${name}`).trim() }]
@@ -115,10 +118,11 @@ const isSymptom = (word: string, { pattern, galleryTests = [] }: LibraryBug): bo
 
 /** Returns the symptoms near a library's name, except where the name is part of an issue's. */
 const symptomsIn = (text: string, { id, name, bugs }: Library): readonly Leak[] =>
-  [...text.matchAll(new RegExp(`\\b(${name}|${id})\\b(?![#@/]|-io/)`, 'gi'))].flatMap(({ index }) =>
-    (passageAt(text, index).match(/\w+(\.[\w-]+)?/g) ?? [])
-      .filter((word) => bugs.some((bug) => !bug.isPublic && isSymptom(word, bug)))
-      .map((word) => ({ offset: index, detail: `${word} near ${name}` })),
+  matchWords(text, new RegExp(`(${name}|${spellingsOf(id)})(?![#@/]|-io/)`, 'gi')).flatMap(
+    ({ index }) =>
+      (passageAt(text, index).match(/\w+(\.[\w-]+)?/g) ?? [])
+        .filter((word) => bugs.some((bug) => !bug.isPublic && isSymptom(word, bug)))
+        .map((word) => ({ offset: index, detail: `${word} near ${name}` })),
   )
 
 /** Returns a function that lists the undisclosed details in a text. */

@@ -29,6 +29,8 @@ const textOf = (path: string): string => {
   if (ARCHIVE.test(bytes.toString('hex', 0, 264)) || path.endsWith('.br'))
     throw new Error('unsupported archive')
   const text = bytes.toString('latin1')
+  // UTF-16, which starts with a byte order mark, pads each ASCII character with a null byte.
+  if (/^(\xff\xfe|\xfe\xff)/.test(text)) return text.replaceAll('\0', '')
   // A gzip header can hold the file's original name.
   if (isGzip) return `${text}\n${stored.toString('latin1', 10, stored.indexOf(0, 10))}`
   // The short pieces between an executable's null bytes are machine code.

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { LIBRARIES } from '../libraries/runner/Libraries.ts'
 import { passageAt } from './Disclosure.ts'
 import type { LeakFinder } from './FileSearch.ts'
+import { matchWords, spellingsOf, splitIdentifiers } from './Names.ts'
 
 export const REVIEWED = 'private/export/reviewed.txt'
 
@@ -19,13 +20,12 @@ const PROJECTS = [
   'nuraft',
   'raft-tlaplus',
   'raftos',
-  'sofajraft',
   'vanlightly',
 ]
 
 /** Matches a project's name, unless it cites a public issue or commit. A version is no citation. */
 const NAME = new RegExp(
-  String.raw`(?<![a-z])(${PROJECTS.join('|')})(?![a-z]|[\w/-]*(#\d|@[\da-f]{7}|/(issues|pull|commit)/))`,
+  String.raw`(${PROJECTS.map(spellingsOf).join('|')})(?![\w/-]*(#\d|@[\da-f]{7}|/(issues|pull|commit)/))`,
   'gi',
 )
 
@@ -33,20 +33,28 @@ const BEHAVIOR =
   /\b(acknowledg|appl[iy]|bug|candidate|commit|configuration|crash|elect|entr[iy]|follower|heartbeat|leader|learner|lease|los[est]|majority|member|panic|quorum|reads?\b|restart|snapshot|split|stale|terms?\b|truncat|unsafe|violat|vot[ei])/i
 
 /** Returns the words of a line. Omits figures and link targets, which change without new meaning. */
-const lineAt = (text: string, offset: number): string => {
-  const [line = ''] = text.slice(text.lastIndexOf('\n', offset) + 1).split('\n', 1)
-  return line
+const wordsIn = (line: string): string =>
+  line
     .replace(/]\(\S+\)|[^a-z]/gi, ' ')
     .replace(/ +/g, ' ')
     .trim()
+
+/**
+ * Returns the words of the line at an offset. A line with little more than a name includes the next
+ * one, because a reviewed heading would otherwise allow any statement below that name.
+ */
+const lineAt = (text: string, offset: number): string => {
+  const rest = text.slice(text.lastIndexOf('\n', offset) + 1)
+  const [line = '', next = ''] = rest.split(/\n[^a-z]*/i, 2).map(wordsIn)
+  return line.split(' ').length > 3 ? line : `${line} ${next}`.trim()
 }
 
 /** Returns a function that lists the mentions in a text that have not been reviewed. */
 export const mentionFinder = (): LeakFinder => {
   const reviewed = new Set(readFileSync(REVIEWED, 'utf8').split('\n'))
   return (text) =>
-    [...text.matchAll(NAME)]
-      .filter(({ index }) => BEHAVIOR.test(passageAt(text, index)))
+    matchWords(text, NAME)
+      .filter(({ index }) => BEHAVIOR.test(splitIdentifiers(passageAt(text, index))))
       .filter(({ index }) => !reviewed.has(lineAt(text, index)))
       .map(({ index }) => ({ offset: index, detail: `unreviewed mention: ${lineAt(text, index)}` }))
 }

@@ -13,6 +13,7 @@ import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import test, { type ExecutionContext } from 'ava'
 import { projectFiles } from '../../scripts/running/projectFiles.ts'
+import { REVIEWED } from './Mentions.ts'
 import { exportPublicTree, leaksInSources, REMEDY } from './PublicTree.ts'
 
 /** Commits files to a new repository, which is alone in its parent directory. */
@@ -44,6 +45,13 @@ const LEAKS = [
   'In etcd, a removed leader still answers reads.',
   'hashicorp/raft@v1.8.0 installs an old snapshot.',
   'Seen in eBay/NuRaft@0b01b18.',
+  'fn raft_rs_answers_a_stale_read()',
+  'class MicroRaftSplitBrain',
+  'func TestHashicorpOldSnapshot()',
+  'PY_SYNC_OBJ_LOSES_WRITES',
+  'testEtcdRemovedLeaderServesRead',
+  'etcd can lose its commit index.',
+  '## MicroRaft\n\nTwo leaders acknowledge writes.',
 ] as const
 
 test('the public files have no leak', (t) => {
@@ -68,9 +76,11 @@ test('every leak is reported with its file and line, and nothing is written', (t
   const { parent, repository, target } = repositoryWith(t, {
     ...Object.fromEntries(LEAKS.map((text, k) => [`${k}.md`, `Title\n\n${text}\n`])),
     '.hidden/trace': gzipSync(readFileSync('private/traces/raft-tlaplus-lost-entry.ndjson')),
+    'harmless.md': 'A gratis vote, a GRATIS vote, and a stale read in tikv/raft-rs#1.',
     'archive.zip': 'PK\x03\x04',
     'cut.gz': gzipSync(LEAKS[0]).subarray(0, 20),
     'ratis-stale-read.txt': '',
+    'utf16.txt': Buffer.from(`\ufeff${LEAKS[0]}`, 'utf16le'),
   })
   const places = exportPublicTree(repository, target).map((leak) => leak.replace(/: .*/, ''))
   t.deepEqual([...new Set(places)].toSorted(), [
@@ -79,8 +89,15 @@ test('every leak is reported with its file and line, and nothing is written', (t
     'archive.zip:1',
     'cut.gz:1',
     'ratis-stale-read.txt',
+    'utf16.txt:1',
   ])
   t.deepEqual(readdirSync(parent), ['repository'])
+})
+
+test('an uncommitted change in the private directory stops the export', (t) => {
+  const { repository, target } = repositoryWith(t, { 'a.md': '', [REVIEWED]: '' })
+  writeFileSync(join(repository, REVIEWED), LEAKS[0])
+  t.throws(() => exportPublicTree(repository, target), { message: /Commit.*\n.*reviewed\.txt/ })
 })
 
 test('a target must be empty and outside the repository, even through a symbolic link', (t) => {

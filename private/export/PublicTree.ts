@@ -37,12 +37,24 @@ const resolveTarget = (repository: string, target: string): string => {
   return path
 }
 
+/** The search reads `private` from the working tree, where an uncommitted edit could allow a leak. */
+const requireCommittedSearch = (repository: string): void => {
+  const args = ['status', '--porcelain', '--untracked-files=no', '--', 'private']
+  const changes = execFileSync('git', args, { cwd: repository, stdio: 'pipe', encoding: 'utf8' })
+  if (changes !== '')
+    throw new Error(
+      `Uncommitted changes can affect the search for leaks. Commit or discard them:\n${changes.trimEnd()}`,
+    )
+}
+
 /**
  * Writes the public files of a repository's last commit to `target`, unless they have leaks.
- * Returns the leaks, and throws if the target is unsuitable. The target gets all files or none.
+ * Returns the leaks, and throws if the target is unsuitable or `private` has uncommitted changes.
+ * The target gets all files or none.
  */
 export const exportPublicTree = (repository: string, target: string): readonly string[] => {
   const destination = resolveTarget(repository, resolve(target))
+  requireCommittedSearch(repository)
   // A sibling is on the same file system, so the final rename is atomic.
   const staging = mkdtempSync(join(dirname(destination), '.unfinished-export-'))
   try {
