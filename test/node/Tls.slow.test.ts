@@ -105,8 +105,9 @@ for (const protocol of ['TCP', 'TLS']) {
   test.serial(`with ${protocol}, only 64 unauthenticated connections stay open`, async (t) => {
     const [{ port }] = await startPair(t)
     // Without timers, only the limit on their number can close connections.
-    mock.timers.enable({ apis: ['setTimeout'] })
-    t.teardown(() => mock.timers.reset())
+    const idleTimer = setTimeout(() => undefined)
+    mock.method(globalThis, 'setTimeout', () => idleTimer)
+    t.teardown(() => mock.reset())
     const sockets = Array.from({ length: 100 }, () => net.connect(port, '127.0.0.1'))
     await Promise.all(sockets.map(closing).slice(0, 36))
     t.is(sockets.filter(({ destroyed }) => !destroyed).length, 64)
