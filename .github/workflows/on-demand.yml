@@ -30,6 +30,10 @@ jobs:
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@v6
+      - if: contains(inputs.command, 'librar') && hashFiles('private/*') == ''
+        run: |
+          echo "::error::This check needs the private directory. Ask a maintainer to run it."
+          exit 2
       - uses: actions/setup-node@v6
         with:
           node-version: 24
