@@ -9,8 +9,15 @@ const DEFAULT_EXPORT = {
   message: 'Use a named export, so that the name is the same everywhere.',
 }
 
+const LITERAL = ':matches(ObjectExpression, ArrayExpression)'
+const TYPED = ':matches(TSAsExpression, TSSatisfiesExpression, TSTypeAssertion)'
+
 const LITERAL_SPREAD = {
-  selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+  selector: [
+    `SpreadElement > ${LITERAL}`,
+    `SpreadElement > ${TYPED} > ${LITERAL}`,
+    `SpreadElement > ${TYPED} > ${TYPED} > ${LITERAL}`,
+  ].join(', '),
   message: 'Write the elements in place. If the code gets too long, split it by meaning.',
 }
 
@@ -37,7 +44,11 @@ const restrictedSyntax = [
 ]
 
 const restrictedImports = {
-  paths: [{ name: 'node:util', importNames: ['isDeepStrictEqual'], message: 'Use deep-eql.' }],
+  paths: ['node:util', 'util'].map((name) => ({
+    name,
+    importNames: ['isDeepStrictEqual'],
+    message: 'Use deep-eql.',
+  })),
   patterns: [
     {
       regex: String.raw`^(fp-ts|io-ts)/(?!lib/.+\.js$)`,

@@ -49,6 +49,7 @@ const checks: readonly Check[] = [
       'test',
       'scripts',
       'examples',
+      'integrations',
       'docs/site',
       ...(existsSync('private') ? ['private'] : []),
     ),

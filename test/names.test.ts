@@ -106,11 +106,12 @@ const modulesOutside = (directory: string): readonly string[] =>
 const followsCaseRule = (name: string, text: string): boolean => {
   if (!/^[a-z][a-z\d]*$/i.test(name)) return false
   const namesakeOrMain = new RegExp(`^export (const|(async )?function\\*?) (${name}|main)\\b`, 'm')
-  return /^[A-Z]/.test(name) || namesakeOrMain.test(text) || !/^export /m.test(text)
+  return /^[A-Z](?![A-Z]+$)/.test(name) || namesakeOrMain.test(text) || !/^export /m.test(text)
 }
 
 test('a module’s name is in PascalCase, unless it names an exported value or a program', (t) => {
   t.false(followsCaseRule('log', 'export const logOf = 1'))
+  t.false(followsCaseRule('LOG', 'export const logOf = 1'))
   t.false(followsCaseRule('Log-cache', ''))
   // Users copy the files in integrations into projects that have their own conventions.
   const files = modulesOutside('integrations').filter((file) => !file.endsWith('.d.ts'))

@@ -45,14 +45,22 @@ const PATTERNS: readonly Pattern[] = [
   },
   {
     message: 'a link leads into the private directory, which the public tree lacks; remove it',
-    pattern: /(?:\]\(|\]: |(?:href|src)=")[./]*private(?![\w.-])/,
+    pattern: /(?:\]\(\s*<?|\]:\s*<?|(?:href|src)=["']?)[./]*private(?![\w.-])/,
     files: /^(?!private\/).*\.md$/,
   },
   {
     message: 'a path leads into the private directory; move this code or text there',
-    pattern: /(?<![\w/-])(?:\.\.?\/|build\/)*private\/[\w$]|(?:join|resolve)\(.*'private'/,
-    // The task runner looks for private tasks, and the release checklist names private files.
-    files: /^(?!private\/|scripts\/run\.mjs$|RELEASING\.md$)/,
+    pattern: new RegExp(
+      [
+        /(?<![\w/-])(?:\.\/|build\/)*private\/[\w$]/,
+        /(?:\.\.|\}|\$\w+|\/(?:blob|tree)\/[\w.-]+)\/(?:build\/)?private(?![\w.-])/,
+        /(?:[jJ]oin|resolve)\(.*['"]private['"]/,
+      ]
+        .map(({ source }) => source)
+        .join('|'),
+    ),
+    // The task runner looks for private tasks, and the test of CI creates its own private directory.
+    files: /^(?!private\/|scripts\/run\.mjs$|test\/ci\.test\.ts$)/,
   },
 ]
 

@@ -100,8 +100,18 @@ export const isCarriedOut = (
 
 /** The fields that can outlast a restart or affect safety. A queued request may show in the others. */
 const LASTING_FIELDS: readonly (keyof ObservedState)[] = [
-  ...(['currentTerm', 'votedFor', 'role', 'commitIndex', 'configuration', 'snapshot'] as const),
-  ...(['log', 'logTail', 'logLength', 'lastLogIndex', 'lastLogTerm', 'durableIndex'] as const),
+  'currentTerm',
+  'votedFor',
+  'role',
+  'commitIndex',
+  'configuration',
+  'snapshot',
+  'log',
+  'logTail',
+  'logLength',
+  'lastLogIndex',
+  'lastLogTerm',
+  'durableIndex',
 ]
 
 /**

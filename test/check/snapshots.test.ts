@@ -32,9 +32,11 @@ const response = {
 
 test('a leader may commit, send, and compact an entry in one line', async (t) => {
   const decides = [
-    ...(['HandleAppendEntriesResponse', 'AdvanceCommitIndex'] as const),
-    ...(['AppendEntries', 'ApplyEntry'] as const),
-  ]
+    'HandleAppendEntriesResponse',
+    'AdvanceCommitIndex',
+    'AppendEntries',
+    'ApplyEntry',
+  ] as const
   const asked = { type: 'RequestVoteRequest', ...between('s1', 's2') } as const
   const lines: readonly TraceLine[] = [
     { server: 's1', actions: ['Timeout', 'RequestVote'], sent: [asked] },

@@ -46,11 +46,14 @@ for (const j of ['s3', 'constructor', '__proto__']) {
     const m = appendResponse({ source: j, term: 2, success: true, matchIndex: 3 })
     t.deepEqual(run(HandleAppendEntriesResponse, leader, { m }, clusterWith()), ignored)
     const installed = {
-      ...({ type: 'InstallSnapshotResponse', source: j, dest: 's1', term: 2 } as const),
+      type: 'InstallSnapshotResponse',
+      source: j,
+      dest: 's1',
+      term: 2,
       lastIncludedIndex: 3,
       offset: 0,
       done: true,
-    }
+    } as const
     t.deepEqual(
       run(HandleInstallSnapshotResponse, leader, { m: installed }, clusterWith()),
       ignored,

@@ -116,14 +116,16 @@ const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length >
 
 /** The actions that can become enabled when a leader commits. */
 const NEED_COMMIT: readonly ActionName[] = [
-  ...([
-    'BeginReadRound',
-    'ServeRead',
-    'ServeLeaseRead',
-    'StepDown',
-    'AppendNewConfiguration',
-  ] as const),
-  ...(['AddServer', 'RemoveServer', 'AddLearner', 'RemoveLearner', 'ChangeConfiguration'] as const),
+  'BeginReadRound',
+  'ServeRead',
+  'ServeLeaseRead',
+  'StepDown',
+  'AppendNewConfiguration',
+  'AddServer',
+  'RemoveServer',
+  'AddLearner',
+  'RemoveLearner',
+  'ChangeConfiguration',
 ]
 
 /**

@@ -76,7 +76,9 @@ type Verdict =
  * these actions at the wrong time, so the gallery must leave the timing to the implementation.
  */
 const requiredAutomaticActions = (options: readonly OptionName[]): readonly ActionName[] => [
-  ...(['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const),
+  'UpdateTerm',
+  'BecomeLeader',
+  'AdvanceCommitIndex',
   ...(options.includes('JointConsensus') ? (['AppendNewConfiguration'] as const) : []),
   ...(options.includes('ReadIndex') ? (['ServeRead'] as const) : []),
 ]

@@ -69,8 +69,11 @@ const asStudentLine = ({ server, message, state = {} }: TraceLine): TraceLine =>
 
 /** Actions that a server takes on its own as a consequence of an earlier input. */
 const FOLLOW_UP_ACTIONS: ReadonlySet<ActionName> = new Set([
-  ...(['RequestVote', 'BecomeLeader', 'AppendEntries'] as const),
-  ...(['AdvanceCommitIndex', 'ApplyEntry'] as const),
+  'RequestVote',
+  'BecomeLeader',
+  'AppendEntries',
+  'AdvanceCommitIndex',
+  'ApplyEntry',
 ])
 
 /** Merges each input with its follow-up actions into one line, like a Ready batch in etcd. */

@@ -49,10 +49,17 @@ test('only private files may refer to a path in the private directory', (t) => {
     ['a.ts', `read(join('${directory}', 'traces'))`],
     ['a.mjs', `import '../../build/${directory}/a.js'`],
     ['a.yml', `go-version-file: ${directory}/go.mod`],
+    ['a.ts', `new URL('../../${directory}', import.meta.url)`],
+    ['a.ts', `read(\`\${root}/${directory}/a.md\`)`],
+    ['a.sh', `cat "$ROOT/${directory}/a.md"`],
+    ['a.go', `filepath.Join(root, "${directory}")`],
+    ['a.md', `https://github.com/owner/repo/blob/main/${directory}/a.md`],
+    ['a.md', `[reports](<${directory}>)`],
+    ['a.md', `<a href='${directory}'>`],
     ['spec/a.md', `[reports](../${directory})`],
     ['RELEASING.md', `[reports](${directory}/reports)`],
   ] as const) {
-    t.is(found(file, text).length, 1, text)
+    t.regex(found(file, text).join(), /leads into the private directory/, text)
     t.deepEqual(found(`${directory}/${file}`, text), [])
   }
   t.deepEqual(found('a.md', 'a [private key](private-keys.md) in /private/tmp'), [])
