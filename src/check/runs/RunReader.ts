@@ -127,6 +127,26 @@ export const openRun = async (
 }
 
 /**
+ * Reads a file to its current end, and passes each batch of lines to `consume` after the reader's
+ * `onLine` has seen all of it. Two large consumers run faster this way than if they alternate on every
+ * line, which evicts each one's code from the CPU's caches.
+ */
+export const readInBatches = async (
+  file: FileReader,
+  consume: (line: NumberedLine) => void,
+): Promise<void> => {
+  while (await file.fill()) {
+    const batch: NumberedLine[] = []
+    while (file.peek() !== undefined) {
+      const line = file.take()
+      if (line === undefined) return
+      batch.push(line)
+    }
+    for (const line of batch) consume(line)
+  }
+}
+
+/**
  * Reads all files to their current ends.
  *
  * @param pick chooses among the next lines of the unfinished files, and returns a position

@@ -26,7 +26,7 @@ import {
 import { omissionAt } from './Omissions.ts'
 import { searchInCausalOrder } from './OutOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
-import { openRun, readInStep, type RunReader } from './RunReader.ts'
+import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
 import {
   createRunSearch,
   type RunSearch,
@@ -177,8 +177,19 @@ const readRun = async (
   return problem === undefined ? E.right({ tornLines, skipped }) : E.left(problem)
 }
 
+/**
+ * Returns true if the monitor may read ahead of the search. A growing file is checked only up to its
+ * first failure, and the HTML report asks the monitor about each line as the search reaches it.
+ */
+const mayReadAhead = ({ waitForMore, collect = [] }: RunOptions): boolean =>
+  waitForMore === undefined && !collect.includes('recent')
+
 /** Feeds the search, if there is one. Reading a line also feeds the monitor. */
-const consumeLines = async (reader: RunReader, checkers: Checkers): Promise<void> => {
+const consumeLines = async (
+  reader: RunReader,
+  options: RunOptions,
+  checkers: Checkers,
+): Promise<void> => {
   const { monitor, search, isDecided } = checkers
   const waitForMore = async () => reader.problem() === undefined && checkers.waitForMore()
   const logs = reader.files.map(({ server = '', next }) => ({
@@ -187,6 +198,8 @@ const consumeLines = async (reader: RunReader, checkers: Checkers): Promise<void
   }))
   const [only, another] = logs
   if (search !== undefined && another !== undefined) await search.merge(logs, waitForMore)
+  else if (search !== undefined && mayReadAhead(options))
+    for (const file of reader.files) await readInBatches(file, search.add)
   else if (search !== undefined && only !== undefined)
     do for (let line; (line = await only.next()) !== undefined;) search.add(line)
     while (await waitForMore())
@@ -217,7 +230,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
     !options.waitForMore &&
     run.files.every(({ source }) => !source.peek)
   const first = readsTwice ? { ...checkers, search: undefined } : checkers
-  const ignored = await readRun(run, feedMonitor, (reader) => consumeLines(reader, first))
+  const ignored = await readRun(run, feedMonitor, (reader) => consumeLines(reader, options, first))
   if (E.isLeft(ignored)) return ignored
   const safety = monitor.finish()
   const second = readsTwice
