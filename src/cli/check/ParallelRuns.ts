@@ -17,10 +17,9 @@ const GROW_INTERVAL_MS = 500
 /** The remaining work that justifies one worker, which has to compile the checker for itself. */
 const WORK_PER_WORKER_MS = 1500
 /**
- * For about this long, V8 keeps a second core busy optimizing a thread's code. Threads on more
- * than half of the cores therefore slow each other down, unless the remaining work is long.
+ * The remaining work that justifies threads on more than half of the cores. At first they slow each
+ * other down, because V8 uses a second core to optimize each thread's code.
  */
-const WARM_UP_MS = 3000
 const LONG_WORK_MS = 8000
 
 /** The owners of a run, other than the workers, whose IDs are positive. */
@@ -92,8 +91,7 @@ const workersWanted = (
 ): number => {
   const unclaimed = owners.filter((owner) => owner === UNCLAIMED).length
   const remainingMs = (elapsedMs * threads * unclaimed) / (owners.length - unclaimed)
-  const usesAllCores = elapsedMs >= WARM_UP_MS && remainingMs >= LONG_WORK_MS
-  const limit = usesAllCores ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
+  const limit = remainingMs >= LONG_WORK_MS ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
   return Math.min(limit, unclaimed, Math.floor(remainingMs / WORK_PER_WORKER_MS))
 }
 
