@@ -66,7 +66,7 @@ const recordLeaderRequest = (self: Participant, line: TraceLine, term: Term, at:
   const before = self.ignored?.term === term ? self.ignored : undefined
   if (!ignores(line, term)) self.ignored = undefined
   // A follower may respond only to the last chunk of a snapshot.
-  else if (offset === 0) self.ignored = { ...repeated(before, at), term }
+  else if (offset === 0) self.ignored = { term, ...repeated(before, at) }
 }
 
 const recordContact = (self: Participant, term: Term): void => {

@@ -26,25 +26,15 @@ export const findImpossibility = (field: string, value: unknown): Impossibility 
     return new Set(value).size < value.length
       ? { direction: 'different', expected: 'distinct servers' }
       : undefined
-  for (const part of Array.isArray(value) ? value : Object.values(value)) {
-    const found = findImpossibility(field, part)
-    if (found !== undefined) return found
-  }
-  return undefined
+  let found: Impossibility | undefined
+  if (Array.isArray(value)) for (const item of value) found ??= findImpossibility(field, item)
+  else for (const key in value) found ??= findImpossibility(field, value[key as keyof object])
+  return found
 }
 
 const hasImpossible = (fields: object | undefined): boolean => {
-  for (const field in fields) {
-    const value: unknown = fields[field as keyof object]
-    if (typeof value === 'number' ? value >= 0 : typeof value !== 'object') continue
-    // Entries are the bulk of most lines, and this test of them allocates nothing.
-    if (
-      field === 'entries'
-        ? (value as readonly object[]).some(hasImpossible)
-        : findImpossibility(field, value)
-    )
-      return true
-  }
+  for (const field in fields)
+    if (findImpossibility(field, fields[field as keyof object])) return true
   return false
 }
 
