@@ -137,15 +137,19 @@ const bindersUsed = (expr: Expr): readonly Binder[] => [
     .map((arg) => arg.binder),
 ]
 
-const collectFree = (expr: Expr, visited: Set<OperatorDefinition>): Set<Binder> => {
+const collectFree = (
+  expr: Expr,
+  visited: Set<OperatorDefinition>,
+  isClosed: (definition: OperatorDefinition) => boolean,
+): Set<Binder> => {
   const free = new Set(bindersUsed(expr))
   for (const child of childrenOf(expr))
-    for (const binder of collectFree(child, visited)) free.add(binder)
+    for (const binder of collectFree(child, visited, isClosed)) free.add(binder)
   for (const binder of boundIn(expr)) free.delete(binder)
   for (const definition of definitionsUsed(expr)) {
-    if (visited.has(definition)) continue
+    if (visited.has(definition) || isClosed(definition)) continue
     visited.add(definition)
-    for (const binder of collectFree(definition.body, visited))
+    for (const binder of collectFree(definition.body, visited, isClosed))
       if (!definition.params.includes(binder)) free.add(binder)
   }
   return free
@@ -157,5 +161,18 @@ const collectFree = (expr: Expr, visited: Set<OperatorDefinition>): Set<Binder> 
  * names from its enclosing scope. Visiting each definition once is enough, since all references to
  * it share that scope.
  */
-export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) =>
-  memoize((expr) => collectFree(expr, new Set()))
+export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) => {
+  // Most definitions use no name but their own parameters, and need not be searched a second time.
+  const closed = new Map<OperatorDefinition, boolean>()
+  const isClosed = (definition: OperatorDefinition): boolean => {
+    const known = closed.get(definition)
+    if (known !== undefined) return known
+    // A recursive definition counts as open until its search has finished.
+    closed.set(definition, false)
+    const free = collectFree(definition.body, new Set([definition]), isClosed)
+    const result = [...free].every((binder) => definition.params.includes(binder))
+    closed.set(definition, result)
+    return result
+  }
+  return memoize((expr) => collectFree(expr, new Set(), isClosed))
+}
