@@ -60,7 +60,7 @@ const groupsIn = async (
       if (count > 1 && !hasGroups) break
     }
   }
-  return E.right([...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true })))
+  return E.right([...groups].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true })))
 }
 
 async function* filterGroup(
