@@ -43,7 +43,10 @@ const secondsToCheck = async (checkout: string, files: readonly string[]): Promi
   return (performance.now() - started) / 1000
 }
 
-/** Alternates between the checkouts, and prints the best time of each. Throws unless all runs pass. */
+/**
+ * Alternates between the checkouts, and prints the ratio of each pair of times, because the speed of a
+ * shared machine drifts from minute to minute. Throws unless all runs pass.
+ */
 export const compareWithBaseline = (
   baseline: string,
   lines: number,
@@ -59,19 +62,20 @@ export const compareWithBaseline = (
     printLine(`${io.cores} cores, seed ${seed}, Node ${process.version}`)
     for (const [name, path, rounds] of [
       ['a run with benign deviations', 'test/check/cases/benign-backtracking', 1],
-      [`${SUITE_RUNS} runs of ${count(perRun)} lines`, suite, 2],
-      [`one trace of ${count(lines)} lines`, long, 3],
+      [`${SUITE_RUNS} runs of ${count(perRun)} lines`, suite, 7],
+      [`one trace of ${count(lines)} lines`, long, 7],
     ] as const) {
       // An older checkout does not search subdirectories.
       const files = await expandDirectories(io, [path])
       if (E.isLeft(files)) throw new Error(`${path}: ${files.left.message}`)
-      let [theirs, ours] = [Infinity, Infinity]
+      const ratios: number[] = []
       for (let round = 0; round < rounds; round++) {
-        theirs = Math.min(theirs, await secondsToCheck(baseline, files.right))
-        ours = Math.min(ours, await secondsToCheck('.', files.right))
+        const theirs = await secondsToCheck(baseline, files.right)
+        ratios.push(theirs / (await secondsToCheck('.', files.right)))
       }
+      const sorted = ratios.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2))
       printLine(
-        `${name}: ${ours.toFixed(2)} s, baseline ${theirs.toFixed(2)} s, ${(theirs / ours).toFixed(2)} times as fast (best of ${rounds})`,
+        `${name}: ${sorted[Math.floor(rounds / 2)]} times as fast (median of ${sorted.join(', ')})`,
       )
     }
     return 0
