@@ -123,6 +123,13 @@ for (const [title, files] of Object.entries(SEPARATE))
 
 const c = file([{ server: 'c' }])
 
+/** Returns a trace of the whole cluster whose first lines look like the file of one server. */
+const startingWith = (server: string): string =>
+  file([
+    ...Array.from({ length: 500 }, () => ({ server })),
+    ...['a', 'b', 'c'].map((id) => ({ server: id })),
+  ])
+
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
   'a whole trace is next to an incomplete run': [
@@ -132,6 +139,10 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'each run has a directory for each server': [
     { '1/a/t': a, '1/b/t': b, '1/c/t': c, '2/a/t': a, '2/b/t': b, '2/c/t': c },
     ['1', '2'],
+  ],
+  'whole traces begin with many lines of different servers': [
+    { x: startingWith('a'), y: startingWith('b'), z: startingWith('c') },
+    ['x', 'y', 'z'],
   ],
   'one directory lacks a file': [
     { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
