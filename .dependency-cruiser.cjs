@@ -29,6 +29,7 @@ const CHECK_LAYERS = [
   'reasons',
   'deviations',
   'merge',
+  'shrink',
   'runs',
 ].map((name) => [name])
 
