@@ -79,7 +79,7 @@ const showWitness = (
       ? 'Evidence:'
       : `Evidence (the last ${shown.length} of ${places.length} lines):`,
     ...shown
-      .toSorted((a, b) => a.file.localeCompare(b.file) || a.line - b.line)
+      .toSorted((a, b) => a.file.localeCompare(b.file, 'en') || a.line - b.line)
       .map((at) => {
         const found = checked.witness.find(({ file, line }) => file === at.file && line === at.line)
         const content =
