@@ -143,8 +143,14 @@ const collectFree = (
   isClosed: (definition: OperatorDefinition) => boolean,
 ): Set<Binder> => {
   const free = new Set(bindersUsed(expr))
+  // A LET's definitions are its children, and count as visited only inside it. In
+  // `F(p) == LET h == p  g == F(0) + h IN ...`, the search of g first reaches h through F, which binds
+  // p. It must visit h again to find that p is free in g.
+  const local = expr.kind === 'Let' ? expr.definitions.filter((each) => !visited.has(each)) : []
+  for (const definition of local) visited.add(definition)
   for (const child of childrenOf(expr))
     for (const binder of collectFree(child, visited, isClosed)) free.add(binder)
+  for (const definition of local) visited.delete(definition)
   for (const binder of boundIn(expr)) free.delete(binder)
   for (const definition of definitionsUsed(expr)) {
     if (visited.has(definition) || isClosed(definition)) continue
@@ -158,8 +164,7 @@ const collectFree = (
 /**
  * Returns a memoized function that finds the free parameters and quantified variables of an
  * expression. The result includes those of referenced definitions, because a LET definition can use
- * names from its enclosing scope. Visiting each definition once is enough, since all references to
- * it share that scope.
+ * names from its enclosing scope.
  */
 export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) => {
   // Most definitions use no name but their own parameters, and need not be searched a second time.
