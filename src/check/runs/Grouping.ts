@@ -172,6 +172,29 @@ const previewAll = async (sources: readonly TraceSource[], maxLines: number) => 
   return files
 }
 
+/**
+ * Returns true if the file's only server so far has received a message whose send must be in another
+ * file. A trace of a whole cluster can also begin with one server, but it shows the send first.
+ */
+const needsAnotherFile = ({ header, servers, otherSenders }: TracePreview): boolean =>
+  servers.length === 1 &&
+  otherSenders.length > 0 &&
+  header.order !== 'per-server' &&
+  header.inFlight !== 'unknown' &&
+  header.mayLoseLines !== true
+
+/** Replaces the selected short previews with full ones. */
+const extendPreviews = async (
+  files: readonly Previewed[],
+  isSelected: (preview: TracePreview) => boolean,
+) => {
+  const extended = [...files]
+  for (const [k, { preview }] of files.entries())
+    if (E.isRight(preview) && isSelected(preview.right))
+      extended[k] = await previewSource(preview.right.source, PREVIEW_LINES)
+  return extended
+}
+
 /** Returns true if there are several runs, and each has exactly one file for each of its servers. */
 const isPerServerSuite = (runs: readonly NamedRun[]): boolean =>
   runs.length > 1 &&
@@ -191,8 +214,10 @@ export const groupIntoRuns = async (
   if (isSeparate) return E.right(asSeparateRuns(await previewAll(sources, 0)))
   if (oneRun) return asOneRun(await previewAll(sources, PREVIEW_LINES))
   // Full previews would decode most of a large suite on one thread before any check starts.
-  const likely = detectRuns(await previewAll(sources, SHORT_PREVIEW_LINES))
+  const short = await previewAll(sources, SHORT_PREVIEW_LINES)
+  const files = await extendPreviews(short, (preview) => !needsAnotherFile(preview))
+  const likely = detectRuns(files)
   return E.isRight(likely) && isPerServerSuite(likely.right)
     ? likely
-    : detectRuns(await previewAll(sources, PREVIEW_LINES))
+    : detectRuns(await extendPreviews(files, needsAnotherFile))
 }

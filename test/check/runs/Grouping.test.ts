@@ -124,11 +124,19 @@ for (const [title, files] of Object.entries(SEPARATE))
 const c = file([{ server: 'c' }])
 
 /** Returns a trace of the whole cluster whose first lines look like the file of one server. */
-const startingWith = (server: string): string =>
-  file([
-    ...Array.from({ length: 500 }, () => ({ server })),
-    ...['a', 'b', 'c'].map((id) => ({ server: id })),
-  ])
+const startingWith = (
+  server: string,
+  first: Partial<TraceLine> = {},
+  header: Partial<TraceHeader> = {},
+): string =>
+  file(
+    [
+      { server, ...first },
+      ...Array.from({ length: 500 }, () => ({ server })),
+      ...['a', 'b', 'c'].map((id) => ({ server: id })),
+    ],
+    header,
+  )
 
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
@@ -154,3 +162,32 @@ for (const [title, [files, runs]] of Object.entries(MIXED))
   test(`each run is found if ${title}`, async (t) => {
     t.deepEqual(await groupings(files), [runs, runs])
   })
+
+const receiving = (dest: string): Partial<TraceLine> => ({
+  message: { type: 'RequestVoteRequest', source: dest === 'a' ? 'b' : 'a', dest, term: 1 },
+})
+
+/** Returns two directories, each with a file that is named after each server. */
+const suiteOf = (textOf: (server: string) => string): Files =>
+  Object.fromEntries(
+    ['1', '2'].flatMap((run) => ['a', 'b', 'c'].map((id) => [`${run}/${id}`, textOf(id)])),
+  )
+
+const MISLEADING: Readonly<Record<string, (server: string) => string>> = {
+  'receive nothing': (id) => startingWith(id),
+  'precede their sends': (id) => startingWith(id, receiving(id), { order: 'per-server' }),
+  'receive older messages': (id) => startingWith(id, receiving(id), { inFlight: 'unknown' }),
+  'follow lost lines': (id) => startingWith(id, receiving(id), { mayLoseLines: true }),
+}
+
+for (const [title, textOf] of Object.entries(MISLEADING))
+  test(`directories of whole traces are not runs if one server's first lines ${title}`, async (t) => {
+    const files = suiteOf(textOf)
+    t.deepEqual(await groupings(files), [Object.keys(files), Object.keys(files)])
+  })
+
+test('directories of files that receive messages from each other are runs', async (t) => {
+  const runs = ['1', '2']
+  const files = suiteOf((server) => file([{ server, ...receiving(server) }]))
+  t.deepEqual(await groupings(files), [runs, runs])
+})
