@@ -1,16 +1,25 @@
 /** Groups trace files into runs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import { linesOf } from '../../trace/Lines.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import {
   combineIntoRun,
   isWholeRun,
   previewOf,
+  type RunFile,
   type RunFiles,
   showPartsOfRun,
   type TracePreview,
 } from './PerServerRun.ts'
-import { forPreview, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
+import {
+  forPreview,
+  forScanning,
+  type InputProblem,
+  openSource,
+  type TraceSource,
+} from './TraceSources.ts'
 
 /** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
 export interface GroupingOptions {
@@ -172,35 +181,38 @@ const previewAll = async (sources: readonly TraceSource[], maxLines: number) => 
   return files
 }
 
-/**
- * Returns true if the file's only server so far has received a message whose send must be in another
- * file. A trace of a whole cluster can also begin with one server, but it shows the send first.
- */
-const needsAnotherFile = ({ header, servers, otherSenders }: TracePreview): boolean =>
-  servers.length === 1 &&
-  otherSenders.length > 0 &&
-  header.order !== 'per-server' &&
-  header.inFlight !== 'unknown' &&
-  header.mayLoseLines !== true
+const SERVER_FIELD = /"server"\s*:\s*"[^"\\]*"/g
 
-/** Replaces the selected short previews with full ones. */
-const extendPreviews = async (
-  files: readonly Previewed[],
-  isSelected: (preview: TracePreview) => boolean,
-) => {
-  const extended = [...files]
-  for (const [k, { preview }] of files.entries())
-    if (E.isRight(preview) && isSelected(preview.right))
-      extended[k] = await previewSource(preview.right.source, PREVIEW_LINES)
-  return extended
+/**
+ * Returns true if the text of a file's first lines names no server but its own, which is much faster
+ * to find out than by decoding them. Returns false if in doubt, as for a log in another format.
+ */
+const hasOnlyOwnLines = async ({ source, server = '' }: RunFile): Promise<boolean> => {
+  const bytes = await forScanning(source).open()
+  if (E.isLeft(bytes)) return false
+  const isOwn = (field: string): boolean => field.endsWith(`"${server}"`)
+  for await (const batch of linesOf(bytes.right, MAX_LINE_LENGTH)) {
+    if (E.isLeft(batch)) return false
+    for (const { number, text } of batch.right.lines) {
+      if (number > 1 && !text.match(SERVER_FIELD)?.every(isOwn)) return false
+      if (number > PREVIEW_LINES) return true
+    }
+  }
+  return true
 }
 
-/** Returns true if there are several runs, and each has exactly one file for each of its servers. */
-const isPerServerSuite = (runs: readonly NamedRun[]): boolean =>
-  runs.length > 1 &&
-  runs.every(
-    ({ run }) => E.isRight(run) && run.right.files.length === run.right.header.servers.length,
-  )
+/**
+ * Returns true if there are several runs, and each has exactly one file for each of its servers. A short
+ * preview cannot tell, because a trace of a whole cluster may begin with many lines of one server.
+ */
+const isPerServerSuite = async (runs: readonly NamedRun[]): Promise<boolean> => {
+  if (runs.length < 2) return false
+  for (const { run } of runs) {
+    if (E.isLeft(run) || run.right.files.length !== run.right.header.servers.length) return false
+    for (const file of run.right.files) if (!(await hasOnlyOwnLines(file))) return false
+  }
+  return true
+}
 
 /**
  * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
@@ -214,10 +226,8 @@ export const groupIntoRuns = async (
   if (isSeparate) return E.right(asSeparateRuns(await previewAll(sources, 0)))
   if (oneRun) return asOneRun(await previewAll(sources, PREVIEW_LINES))
   // Full previews would decode most of a large suite on one thread before any check starts.
-  const short = await previewAll(sources, SHORT_PREVIEW_LINES)
-  const files = await extendPreviews(short, (preview) => !needsAnotherFile(preview))
-  const likely = detectRuns(files)
-  return E.isRight(likely) && isPerServerSuite(likely.right)
+  const likely = detectRuns(await previewAll(sources, SHORT_PREVIEW_LINES))
+  return E.isRight(likely) && (await isPerServerSuite(likely.right))
     ? likely
-    : detectRuns(await extendPreviews(files, needsAnotherFile))
+    : detectRuns(await previewAll(sources, PREVIEW_LINES))
 }

@@ -124,19 +124,12 @@ for (const [title, files] of Object.entries(SEPARATE))
 const c = file([{ server: 'c' }])
 
 /** Returns a trace of the whole cluster whose first lines look like the file of one server. */
-const startingWith = (
-  server: string,
-  first: Partial<TraceLine> = {},
-  header: Partial<TraceHeader> = {},
-): string =>
-  file(
-    [
-      { server, ...first },
-      ...Array.from({ length: 500 }, () => ({ server })),
-      ...['a', 'b', 'c'].map((id) => ({ server: id })),
-    ],
-    header,
-  )
+const startingWith = (server: string, first: Partial<TraceLine> = {}): string =>
+  file([
+    { server, ...first },
+    ...Array.from({ length: 500 }, () => ({ server })),
+    ...['a', 'b', 'c'].map((id) => ({ server: id })),
+  ])
 
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
@@ -175,9 +168,9 @@ const suiteOf = (textOf: (server: string) => string): Files =>
 
 const MISLEADING: Readonly<Record<string, (server: string) => string>> = {
   'receive nothing': (id) => startingWith(id),
-  'precede their sends': (id) => startingWith(id, receiving(id), { order: 'per-server' }),
-  'receive older messages': (id) => startingWith(id, receiving(id), { inFlight: 'unknown' }),
-  'follow lost lines': (id) => startingWith(id, receiving(id), { mayLoseLines: true }),
+  'precede their sends': (id) => startingWith(id, receiving(id)),
+  'are the only ones without escapes': (id) =>
+    startingWith(id).replaceAll(new RegExp(`"server":(?!"${id}")`, 'g'), '"\\u0073erver":'),
 }
 
 for (const [title, textOf] of Object.entries(MISLEADING))
