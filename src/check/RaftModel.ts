@@ -79,6 +79,9 @@ export const compileRaftSpec = (
   header: ClusterSettings,
 ): CompiledSpec => compileSpecification(withHeader(specification, header))
 
+/** Bounds the cache for a suite in which every run has new server IDs, such as random ports. */
+export const MAX_COMPILED_SPECS = 64
+
 const compiledSpecs = new WeakMap<Specification, Map<string, CompiledSpec>>()
 
 /**
@@ -99,6 +102,7 @@ export const createSpecCache = (
       options ?? [],
     ])
     const spec = cache.get(key) ?? compileRaftSpec(specification, header)
+    if (!cache.has(key) && cache.size >= MAX_COMPILED_SPECS) cache.clear()
     cache.set(key, spec)
     return spec
   }
