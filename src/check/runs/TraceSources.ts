@@ -21,7 +21,7 @@ export interface TraceSource {
   /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
   readonly peek?: () => Opened
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
-  readonly decoded?: OpenTrace
+  readonly decoded?: OpenTrace | undefined
 }
 
 const CHUNK_BYTES = 1 << 16
@@ -84,27 +84,41 @@ export const openSource = async ({
   )
 }
 
-const MAX_DECODED_BYTES = 1 << 19
-
-/**
- * Decodes a short trace once for all the passes of a check. Returns the source unchanged if it is
- * long, still growing, or has no valid header.
- */
-export const decodeIfShort = async (source: TraceSource): Promise<TraceSource> => {
+/** Returns all bytes of a source, or undefined if it exceeds `maxBytes` or can be read only once. */
+const readIfShort = async (source: TraceSource, maxBytes: number) => {
   const bytes = source.peek === undefined ? await source.open() : undefined
-  if (bytes === undefined || E.isLeft(bytes)) return source
+  if (bytes === undefined || E.isLeft(bytes)) return undefined
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of bytes.right) {
     size += chunk.length
-    if (size > MAX_DECODED_BYTES) return source
+    if (size > maxBytes) return undefined
     chunks.push(chunk)
   }
-  const trace = await openTrace(replay(chunks))
-  if (E.isLeft(trace)) return source
-  const batches: Lines<NumberedLine>[] = []
-  for await (const batch of trace.right.batches) batches.push(batch)
-  return { ...source, decoded: { ...trace.right, batches } }
+  return { chunks, size }
+}
+
+/**
+ * Decodes as many of the sources as fit in `maxBytes` of text, so that the passes of a check do not
+ * each parse them. Omits a source that is still growing or has no valid header.
+ */
+export const decodeSources = async (
+  sources: readonly TraceSource[],
+  maxBytes: number,
+): Promise<ReadonlyMap<TraceSource, OpenTrace>> => {
+  const decoded = new Map<TraceSource, OpenTrace>()
+  let remaining = maxBytes
+  for (const source of sources) {
+    const bytes = await readIfShort(source, remaining)
+    if (bytes === undefined) continue
+    const trace = await openTrace(replay(bytes.chunks))
+    if (E.isLeft(trace)) continue
+    const batches: Lines<NumberedLine>[] = []
+    for await (const batch of trace.right.batches) batches.push(batch)
+    decoded.set(source, { ...trace.right, batches })
+    remaining -= bytes.size
+  }
+  return decoded
 }
 
 /** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */

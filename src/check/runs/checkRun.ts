@@ -34,7 +34,7 @@ import {
   type SearchDetails,
 } from './SearchRun.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
-import { decodeIfShort, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
+import { decodeSources, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
 import { findUndeclaredOption } from './UndeclaredOption.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
@@ -76,10 +76,13 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly skipped: readonly SkippedLine[]
 }
 
+/** The most text of one run that is kept in memory in decoded form. Other files are streamed. */
+const MAX_DECODED_BYTES = 2 << 20
+
 const withShortFilesDecoded = async (run: RunFiles): Promise<RunFiles> => {
-  const decoded = new Map<TraceSource, TraceSource>()
-  for (const { source } of run.files) decoded.set(source, await decodeIfShort(source))
-  return mapFiles(run, (source) => decoded.get(source) ?? source)
+  const sources = run.files.map(({ source }) => source)
+  const decoded = await decodeSources(sources, MAX_DECODED_BYTES)
+  return mapFiles(run, (source) => ({ ...source, decoded: decoded.get(source) }))
 }
 
 /** Returns the header with the options that it and its lines imply, and with the caller's names added. */
