@@ -16,15 +16,16 @@ import type { InputProblem, TraceSource } from './TraceSources.ts'
 const MAX_GROUPS = 1_000
 const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
-async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<string> {
+/** Yields the lines that end in each chunk, including blank ones, and then the rest of the text. */
+async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<readonly string[]> {
   const decoder = new TextDecoder()
   let rest = ''
   for await (const chunk of bytes) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n')
     rest = lines.pop() ?? ''
-    yield* lines
+    if (lines.length > 0) yield lines
   }
-  yield rest + decoder.decode()
+  yield [rest + decoder.decode()]
 }
 
 /**
@@ -69,9 +70,9 @@ async function* filterGroup(
 ): AsyncIterable<Uint8Array> {
   const encoder = new TextEncoder()
   let separator = ''
-  for await (const line of linesIn(bytes)) {
-    const group = groupIn(line)
-    yield encoder.encode(separator + (group === undefined || group === wanted ? line : ''))
+  for await (const lines of linesIn(bytes)) {
+    const kept = lines.map((line) => ((groupIn(line) ?? wanted) === wanted ? line : ''))
+    yield encoder.encode(separator + kept.join('\n'))
     separator = '\n'
   }
 }
