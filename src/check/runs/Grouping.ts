@@ -63,7 +63,7 @@ const previewSource = async (source: TraceSource, maxLines: number): Promise<Pre
       if (lines.length >= maxLines || silent.size === 0) break
     }
   await close()
-  return { file, preview: E.right(previewOf(source, header, lines)) }
+  return { file, preview: E.right(previewOf(source, header, lines.slice(0, maxLines))) }
 }
 
 const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
@@ -181,7 +181,9 @@ const previewAll = async (sources: readonly TraceSource[], maxLines: number) => 
   return files
 }
 
-const SERVER_FIELD = /"server"\s*:\s*"[^"\\]*"/g
+const SERVER_FIELD = /"server"\s*:\s*"[^"]*"/g
+/** JSON can spell a key's letters as escapes, which would hide it from `SERVER_FIELD`. */
+const ESCAPED_LETTER = /\\u00[67]/
 
 /**
  * Returns true if the text of a file's first lines names no server but its own, which is much faster
@@ -191,11 +193,13 @@ const hasOnlyOwnLines = async ({ source, server = '' }: RunFile): Promise<boolea
   const bytes = await forScanning(source).open()
   if (E.isLeft(bytes)) return false
   const isOwn = (field: string): boolean => field.endsWith(`"${server}"`)
+  let events = 0
   for await (const batch of linesOf(bytes.right, MAX_LINE_LENGTH)) {
     if (E.isLeft(batch)) return false
     for (const { number, text } of batch.right.lines) {
-      if (number > 1 && !text.match(SERVER_FIELD)?.every(isOwn)) return false
-      if (number > PREVIEW_LINES) return true
+      if (number === 1) continue
+      if (ESCAPED_LETTER.test(text) || !text.match(SERVER_FIELD)?.every(isOwn)) return false
+      if (++events >= PREVIEW_LINES) return true
     }
   }
   return true

@@ -169,6 +169,12 @@ const suiteOf = (textOf: (server: string) => string): Files =>
 const MISLEADING: Readonly<Record<string, (server: string) => string>> = {
   'receive nothing': (id) => startingWith(id),
   'precede their sends': (id) => startingWith(id, receiving(id)),
+  'are separated by blank lines': (id) => startingWith(id).replaceAll('\n', '\n\n\n'),
+  'name the same server as the notes of the other lines': (id) =>
+    startingWith(id).replaceAll(
+      new RegExp(`"server":(?!"${id}")`, 'g'),
+      `"note":{"server":"${id}"},"\\u0073erver":`,
+    ),
   'are the only ones without escapes': (id) =>
     startingWith(id).replaceAll(new RegExp(`"server":(?!"${id}")`, 'g'), '"\\u0073erver":'),
 }
