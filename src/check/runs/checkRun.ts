@@ -34,7 +34,7 @@ import {
   type SearchDetails,
 } from './SearchRun.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
-import { decodeSources, type InputProblem, scanLines, type TraceSource } from './TraceSources.ts'
+import { decodeSources, type InputProblem, scanLines } from './TraceSources.ts'
 import { findUndeclaredOption } from './UndeclaredOption.ts'
 
 export interface RunOptions extends RunSearchOptions, CheckPolicy {
