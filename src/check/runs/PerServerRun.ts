@@ -77,7 +77,7 @@ export const locate = (
   return { file: (line === 1 ? initialStates?.get(server)?.file : undefined) ?? source.file, line }
 }
 
-const SEPARATE_RUNS_HINT = 'or pass --separate-runs if each file is a separate run'
+export const SEPARATE_RUNS_HINT = 'or pass --separate-runs if each file is a separate run'
 
 /** Returns the header fields that all files of a run must agree on, with defaults filled in. */
 const sharedFields = (header: TraceHeader) => ({

@@ -6,7 +6,7 @@ import { endsInCrash } from '../../safety/MonitoredStep.ts'
 import type { Lines } from '../../trace/Lines.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
-import type { RunFile, RunFiles } from './PerServerRun.ts'
+import { type RunFile, type RunFiles, SEPARATE_RUNS_HINT } from './PerServerRun.ts'
 import type { SkippedLine } from './Obstacles.ts'
 import { type InputProblem, openSource } from './TraceSources.ts'
 
@@ -62,7 +62,7 @@ export const openRun = async (
 
   const errorIn = (line: TraceLine, server = line.server): string | undefined => {
     if (line.server !== server)
-      return `server is "${line.server}", but the earlier lines are from ${server}; write one file per server`
+      return `server is "${line.server}", but the earlier lines are from ${server}; write one file per server, ${SEPARATE_RUNS_HINT}`
     const sender = line.message?.source
     if (sender !== undefined && !hasFile(sender))
       return `the message is from ${sender}, which has no trace file; add that server's file`

@@ -348,6 +348,6 @@ test('a line from another server is detected after the first 1,000 lines of a pe
   t.is(code, 2)
   t.is(
     stderr,
-    's2.ndjson:1003: server is "s1", but the earlier lines are from s2; write one file per server\n',
+    's2.ndjson:1003: server is "s1", but the earlier lines are from s2; write one file per server, or pass --separate-runs if each file is a separate run\n',
   )
 })
