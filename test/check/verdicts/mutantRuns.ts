@@ -31,11 +31,14 @@ const faultyRun = (mutant: Mutant) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const config = configOf(seed, mutant)
     const correct = correctRun(config)
-    const steps = [...stepsOf(config, mutant.replaces)]
-    const fault = steps.findIndex(({ line }, k) => !deepEqual(line, correct[k]))
-    if (fault === -1) continue
-    const header = completeHeaderOf(config, { name: 'mutant' })
-    return { header, steps: steps.slice(0, fault + 1 + LINES_AFTER_FAULT) }
+    const steps = []
+    let fault: number | undefined
+    for (const step of stepsOf(config, mutant.replaces)) {
+      if (fault === undefined && !deepEqual(step.line, correct[steps.length])) fault = steps.length
+      steps.push(step)
+      if (fault !== undefined && steps.length > fault + LINES_AFTER_FAULT) break
+    }
+    if (fault !== undefined) return { header: completeHeaderOf(config, { name: 'mutant' }), steps }
   }
   return undefined
 }
