@@ -1,5 +1,5 @@
 /** Breaks the long lines of an excerpt, so that TLA+ and TypeScript fit side by side. */
-import { wrapText } from '../generate/fold/Comments.ts'
+import { wrapText } from '../../src/report/Format.ts'
 
 /** A place to break a line of TLA+. The text from column `at` moves to column `indent`. */
 interface LineBreak {

@@ -1,4 +1,4 @@
-/** Formats numbers for reports. The output does not depend on the locale. */
+/** Formats numbers and text for reports. The output does not depend on the locale. */
 
 /** Formats an integer with thousands separators, as in `1,234,567`. */
 export const count = (n: number): string => n.toFixed(0).replace(/\B(?=(?:\d{3})+$)/g, ',')
@@ -34,3 +34,15 @@ export const percent = (part: number, total: number): string =>
  */
 export const abbreviate = (text: string, max: number): string =>
   text.length > max ? `${text.slice(0, max - 4).replace(/[\uD800-\uDBFF]$/, '')} ...` : text
+
+/** Wraps text into lines of at most `width` characters. */
+export const wrapText = (text: string, width: number): readonly string[] =>
+  text
+    .trim()
+    .split(/\s+/)
+    .reduce<readonly string[]>((lines, word) => {
+      const last = lines.at(-1)
+      return last === undefined || last.length + 1 + word.length > width
+        ? [...lines, word]
+        : [...lines.slice(0, -1), `${last} ${word}`]
+    }, [])

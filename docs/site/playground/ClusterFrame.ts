@@ -11,7 +11,7 @@ import type { Server } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import type { Partition } from '../scenario/Partition.ts'
-import { showMessage } from '../scenario/Show.ts'
+import { showMessage } from '../../../src/report/RaftValues.ts'
 import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Timeline.ts'
 import {
   type DisplayEntry,

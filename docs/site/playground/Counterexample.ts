@@ -26,7 +26,7 @@ import {
   momentAfter,
   type ScenarioRun,
 } from '../scenario/Run.ts'
-import { showMessage } from '../scenario/Show.ts'
+import { showMessage } from '../../../src/report/RaftValues.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'
 

@@ -21,7 +21,7 @@ import { narrate } from './narrate.ts'
 import { type Node, restartNode, rulesWithout, startNode, stepNode } from './Node.ts'
 import { noEffectReason } from './noEffectReason.ts'
 import { crosses, describePartition, type Partition } from './Partition.ts'
-import { showBroadcast, showLog, showMessage } from './Show.ts'
+import { showBroadcast, showLog, showMessage } from '../../../src/report/RaftValues.ts'
 
 /** The state of a scenario's servers and network. */
 export interface Cluster {

@@ -12,7 +12,7 @@ import type { Constants } from '../../../src/raft/Constants.ts'
 import type { Server } from '../../../src/raft/Server.ts'
 import { hearsFromLeader } from '../../../src/raft/Terms.ts'
 import { mayCampaign, upToDate } from '../../../src/raft/LeaderElection.ts'
-import { showLastEntry } from './Show.ts'
+import { showLastEntry } from '../../../src/report/RaftValues.ts'
 
 const moreUpToDate = (log: Log): string =>
   `its own log is more up-to-date (${showLastEntry(log.length, lastTerm(log))})`

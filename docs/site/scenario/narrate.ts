@@ -17,7 +17,13 @@ import { sentIn } from '../../../src/trace/Observe.ts'
 import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'
-import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './Show.ts'
+import {
+  showChunkCount,
+  showRange,
+  showConfiguration,
+  showMessage,
+  showEntriesAt,
+} from '../../../src/report/RaftValues.ts'
 import type { NarratedStep } from './NarratedStep.ts'
 
 const tookAction = ({ labels }: NarratedStep, action: Label['action']): boolean =>

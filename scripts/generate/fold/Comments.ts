@@ -3,24 +3,13 @@
  * src/raft: a remark about an option is a separate sentence, which mentions one of the option's
  * identifiers or cites its source.
  */
+import { wrapText } from '../../../src/report/Format.ts'
 
 const WIDTH = 90
 const BOX = 75
 
 /** Returns the sentences of a comment that should be kept, or '' if there are none. */
 export type CommentFilter = (text: string) => string
-
-/** Wraps text into lines of at most `width` characters. */
-export const wrapText = (text: string, width: number): readonly string[] =>
-  text
-    .trim()
-    .split(/\s+/)
-    .reduce<readonly string[]>((lines, word) => {
-      const last = lines.at(-1)
-      return last === undefined || last.length + 1 + word.length > width
-        ? [...lines, word]
-        : [...lines.slice(0, -1), `${last} ${word}`]
-    }, [])
 
 /** Matches a citation of the dissertation, or of §6, §7 or §8 of the paper. */
 const OPTION_CITATION = String.raw`§[678]\b|[Dd]issertation`

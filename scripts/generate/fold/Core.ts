@@ -4,7 +4,8 @@
  * unused.
  */
 import ts from 'typescript'
-import { type CommentFilter, wrapText } from './Comments.ts'
+import { wrapText } from '../../../src/report/Format.ts'
+import type { CommentFilter } from './Comments.ts'
 import {
   isFieldName,
   unparenthesized,

@@ -1,5 +1,6 @@
 /** Rewrites CONSTANTS and VARIABLES blocks, which have one name and its comment per line. */
-import { type CommentFilter, wrapText } from './Comments.ts'
+import { wrapText } from '../../../src/report/Format.ts'
+import type { CommentFilter } from './Comments.ts'
 
 const WIDTH = 100
 

@@ -1,5 +1,5 @@
 /** Realigns columns and rewraps lists in TLA+ source after names have been removed. */
-import { wrapText } from './Comments.ts'
+import { wrapText } from '../../../src/report/Format.ts'
 
 const WIDTH = 98
 /** Matches the padding before a symbol that the specification aligns vertically. */

@@ -10,7 +10,7 @@ import {
   type Tour,
   sanitizeWord,
 } from '../../../docs/site/playground/Tour.ts'
-import { showLog } from '../../../docs/site/scenario/Show.ts'
+import { showLog } from '../../../src/report/RaftValues.ts'
 
 const playedToEnd = (tour: Tour): Tour => ({
   ...tour,

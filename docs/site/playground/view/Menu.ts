@@ -1,6 +1,6 @@
 /** The popover menu for the selected server or message. */
 import { h, type VNode } from 'vue'
-import { showMessage } from '../../scenario/Show.ts'
+import { showMessage } from '../../../../src/report/RaftValues.ts'
 import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
 import { unusedCommand } from '../Client.ts'
 import { roleOf, showRole } from '../Display.ts'
