@@ -136,8 +136,8 @@ interface FindingDetails {
  */
 const findingAt =
   (sides: Sides, current: CurrentState, next: Int32Array) =>
-  (description: string, instance: number, details: FindingDetails = {}): ConformFinding => ({
-    description,
+  (what: string, instance: number, details: FindingDetails = {}): ConformFinding => ({
+    what,
     state: current.state,
     instance,
     ...(details.spec === true ? { spec: sides.spec.next.slice() } : {}),
@@ -187,10 +187,10 @@ export const makeComparison = (sides: Sides, current: CurrentState, counts: Inst
       return finding(cannotEvaluate(successors), number)
     }
     if (successors > 1) {
-      return finding(severalSuccessors(successors), number, { spec: true })
+      return finding(severalSuccessors(successors), number)
     }
     const result = resultOf(instance, number)
-    if (result._tag === 'Failed') return finding(result.description, number)
+    if (result._tag === 'Failed') return { ...result.fault, state: current.state, instance: number }
     if (result._tag === 'Disabled') {
       if (successors > 0) return finding(ONLY_SPEC, number, { spec: true })
       counts.disabled++
@@ -200,8 +200,10 @@ export const makeComparison = (sides: Sides, current: CurrentState, counts: Inst
       return finding('the core consumes a message that is not in the network', number)
     }
     if (successors === 0) return finding(ONLY_CORE, number, { core: true, explain: true })
-    const description = disagreement(instance, current.row, next, spec.next)
-    if (description !== undefined) return finding(description, number, { spec: true, core: true })
+    const what = disagreement(instance, current.row, next, spec.next)
+    if (what !== undefined) return finding(what, number, { spec: true, core: true })
+    if (result.fault !== undefined)
+      return { ...result.fault, state: current.state, instance: number }
     counts.occurred[instance.action] = (counts.occurred[instance.action] as number) + 1
     return true
   }

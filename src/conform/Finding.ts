@@ -1,8 +1,7 @@
 /** A mismatch between the specification and the core, in raw form with IDs instead of values. */
+import type { CoreFault } from './Fault.ts'
 
-export interface ConformFinding {
-  /** One sentence that describes the mismatch. */
-  readonly description: string
+export interface ConformFinding extends CoreFault {
   /** The index of the state in which the mismatch occurred, or -1 for a mismatch in Init. */
   readonly state: number
   /** The ID of the action instance at which the mismatch occurred, or -1 if there is none. */

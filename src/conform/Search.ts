@@ -61,8 +61,8 @@ export interface Search {
 export const isFinding = (result: boolean | ConformFinding): result is ConformFinding =>
   typeof result === 'object'
 
-const plainFinding = (description: string, state: number, instance: number): ConformFinding => ({
-  description,
+const plainFinding = (what: string, state: number, instance: number): ConformFinding => ({
+  what,
   state,
   instance,
 })

@@ -212,5 +212,5 @@ export const conform = (
     const args = bindings.argumentsOf(instance)
     return explainDisabled(machine, action, args, space.decode(row))?.conjunct
   }
-  return E.right({ ...result, difference: mismatchOf(run.setup.sides, run.table, finding, why) })
+  return E.right({ ...result, difference: mismatchOf(run.setup, run.table, finding, why) })
 }

@@ -1,7 +1,6 @@
 /** Formats the results of `conform`, which compares the core with the TLA+ specification. */
 import type { ActionRow, ConformResult } from '../conform/conform.ts'
-import type { ConformMismatch } from '../conform/Mismatch.ts'
-import { showConjunct } from './Divergence.ts'
+import { type FailureFormat, showFailures, type SourcedMismatch } from './Counterexamples.ts'
 import { count, duration, plural } from './Format.ts'
 import { type Column, showTable } from './Table.ts'
 
@@ -102,60 +101,20 @@ const actionTable = ({ models }: ConformanceReport): readonly string[] => {
   )
 }
 
-const counterexampleHeading = ({ depth, run, seed }: ConformMismatch): string =>
-  seed === undefined
-    ? `Shortest counterexample (${plural(depth, 'state')}, showing changed variables only):`
-    : `Random run with seed ${seed} (last ${run.length} of ${plural(depth, 'state')}, showing changed variables only):`
+/** Returns the mismatch of each model that has one. */
+export const mismatchesOf = ({ models }: ConformanceReport): readonly SourcedMismatch[] =>
+  models.flatMap(({ result: { model, difference } }) =>
+    difference === undefined ? [] : [{ source: `model ${model}`, mismatch: difference }],
+  )
 
-const showCounterexample = ({ run, depth }: ConformMismatch): readonly string[] =>
-  run.flatMap(({ action, state }, k) => {
-    const before = run[k - 1]?.state
-    const changed = state.filter(([, value], cell) => before?.[cell]?.[1] !== value)
-    return [
-      `  ${depth - run.length + k + 1}. ${action}`,
-      ...changed.map(([n, v]) => `       ${n} = ${v}`),
-    ]
-  })
-
-/**
- * Formats a mismatch between the core and the specification: the counterexample, the
- * variables that differ, and the false conjunct if the specification disables the action.
- */
-export const showConformMismatch = (
-  model: string,
-  difference: ConformMismatch,
-): readonly string[] => {
-  const { what, action, step, depth, variables, why } = difference
-  const sides = variables.flatMap(({ name, before, spec, core }) => [
-    `  ${name}`,
-    `    before         ${before}`,
-    `    specification  ${spec}`,
-    `    core           ${core}`,
-  ])
-  return [
-    `${model}: ${what}`,
-    ...(action === undefined ? [] : [`  at ${action}`]),
-    ...(step === undefined
-      ? []
-      : [`  step(${step.event}) reports the actions ${step.labels.join(', ')}`]),
-    ...(depth === 0 ? [] : [counterexampleHeading(difference), ...showCounterexample(difference)]),
-    ...(sides.length === 0 ? [] : ['Variables that differ:', ...sides]),
-    ...(why === undefined
-      ? []
-      : ['The specification does not enable this action:', ...showConjunct(why)]),
-  ]
-}
-
-/** Formats every mismatch and every other failure. Returns no lines if the report passes. */
-export const showFailures = ({
+/** Returns one line for each failure that is not a mismatch. */
+export const otherFailuresOf = ({
   models,
   never,
   neverInRandomRuns,
 }: ConformanceReport): readonly string[] => [
   ...models.flatMap(({ result, failures }) =>
-    result.difference === undefined
-      ? failures.map((failure) => `${result.model}: ${failure}`)
-      : showConformMismatch(result.model, result.difference),
+    result.difference === undefined ? failures.map((failure) => `${result.model}: ${failure}`) : [],
   ),
   ...never.map((action) => `vacuous: ${action} never occurs in any model`),
   ...neverInRandomRuns.map((action) => `vacuous: ${action} never occurs in any random run`),
@@ -188,15 +147,25 @@ const showSummary = (conformance: ConformanceReport): readonly string[] => {
   ]
 }
 
-/** Formats the full `conform` report: tables of models and actions, any failures, and a summary. */
-export const showConformance = (conformance: ConformanceReport): readonly string[] => [
+/** Formats the counts for every model and action. */
+export const showCountTables = (conformance: ConformanceReport): readonly string[] => [
   ...modelTable(conformance),
   '',
   ...actionTable(conformance),
-  '',
-  ...(isPassing(conformance) ? [] : [...showFailures(conformance), '']),
-  ...showSummary(conformance),
 ]
+
+/** Formats the `conform` report. A failure replaces the tables, unless the format is verbose. */
+export const showConformance = (
+  conformance: ConformanceReport,
+  format: FailureFormat,
+): readonly string[] => {
+  const failures = showFailures(mismatchesOf(conformance), otherFailuresOf(conformance), format)
+  return [
+    ...(format.verbose || failures.length === 0 ? [...showCountTables(conformance), ''] : []),
+    ...(failures.length === 0 ? [] : [...failures, '']),
+    ...showSummary(conformance),
+  ]
+}
 
 /** Returns `failed` if no mismatch was found but another check failed, such as a state count. */
 const overallVerdictOf = (conformance: ConformanceReport): 'conforms' | 'deviates' | 'failed' => {

@@ -41,5 +41,5 @@ test('a random run detects a quorum that is correct for three servers', (t) => {
     seed: 1,
     what: 'the action is enabled in the core but not in the specification',
   })
-  t.regex(difference?.action ?? '', /^BecomeLeader/)
+  t.is(difference?.action?.action, 'BecomeLeader')
 })

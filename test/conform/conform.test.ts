@@ -11,6 +11,7 @@ import { UpdateTerm } from '../../src/raft/Terms.ts'
 import { HandleRequestVoteRequest, RequestVote, Timeout } from '../../src/raft/LeaderElection.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { type Rule, type Step, taken } from '../../src/raft/Rule.ts'
+import { ofPeer } from '../../src/raft/Server.ts'
 import { explore } from '../../src/tla/Tla.ts'
 import { type Edit, loadModel } from '../spec/loadModel.ts'
 import { smallModel } from '../spec/smallModel.ts'
@@ -70,25 +71,21 @@ test('rule results are memoized by server state and arguments', async (t) => {
   t.true(applications > 0)
 })
 
-test('detects a rule that produces the wrong next state and reports the differing variables', async (t) => {
+test('detects a rule that produces the wrong next state and reports the differing field', async (t) => {
   const { difference } = await compared({
     replaced: { Timeout: (c, s, a) => Timeout(c, { ...s, currentTerm: s.currentTerm + 1 }, a) },
   })
-  t.is(difference?.action, 'Timeout(i = s1)')
-  t.is(difference?.depth, 1)
+  t.deepEqual(difference?.action, { action: 'Timeout', i: 's1' })
+  t.is(difference?.steps.length, 0)
   t.regex(difference?.what ?? '', /reach different states/)
-  t.deepEqual(
-    difference?.variables.map(({ name, spec, core }) => [name, spec, core]),
-    [['currentTerm', '[s1 |-> 1, s2 |-> 0]', '[s1 |-> 2, s2 |-> 0]']],
-  )
+  t.deepEqual(difference?.field, { path: 'currentTerm[s1]', spec: '1', core: '2' })
 })
 
 test('a mismatch comes with a shortest counterexample that names each action', async (t) => {
   const found = await compared({ replaced: { ClientRequest: () => none } })
   t.deepEqual(
-    found.difference?.run.map(({ action }) => action.replace(/\(.*/, '')),
+    found.difference?.steps.map(({ action }) => action),
     [
-      'Init',
       'Timeout',
       'RequestVote',
       'UpdateTerm',
@@ -105,7 +102,7 @@ test('detects a rule that is enabled when the action in the specification is not
     replaced: { RequestVote: (_, s) => taken(s, []) },
   })
   t.is(difference?.what, 'the action is enabled in the core but not in the specification')
-  t.is(difference?.action, 'RequestVote(i = s1, j = s1)')
+  t.deepEqual(difference?.action, { action: 'RequestVote', i: 's1', j: 's1' })
 })
 
 test('detects a rule that sends an extra message', async (t) => {
@@ -117,11 +114,8 @@ test('detects a rule that sends an extra message', async (t) => {
         ),
     },
   })
-  t.regex(difference?.action ?? '', /^UpdateTerm/)
-  t.deepEqual(
-    difference?.variables.map(({ name }) => name),
-    ['messages'],
-  )
+  t.is(difference?.action?.action, 'UpdateTerm')
+  t.like(difference?.field, { path: 'messages[RequestVoteRequest]', spec: '(absent)' })
 })
 
 test('detects a rule that persists twice, even if the disk ends up correct', async (t) => {
@@ -146,7 +140,7 @@ test('detects a rule that never starts its asynchronous write', async (t) => {
   })
   t.is(
     difference?.what,
-    'after the effects of the rule, the disk does not match the persistent part of the next state',
+    'the next state is correct, but the Persist effects leave a different state on disk',
   )
 })
 
@@ -171,7 +165,8 @@ test('detects an internal action that changes nothing, even if both sides agree'
 
 test('detects a Restart rule that disagrees with recovery from disk', async (t) => {
   const { difference } = await compared({
-    replaced: { Restart: (_, s) => taken({ ...s, commitIndex: s.commitIndex + 1 }, []) },
+    edit: replacing('Restart.tla', 'Restart(i) ==', 'Restart(i) == UNCHANGED vars\nRight(i) =='),
+    replaced: { Restart: (_, s) => taken(s, []) },
   })
   t.is(difference?.what, 'recover(disk) and the Restart rule produce different states')
 })
@@ -182,7 +177,36 @@ test('detects a rule that omits its Persist effect', async (t) => {
       Timeout: (c, s, a) => map((step: Step) => ({ ...step, effects: [] }))(Timeout(c, s, a)),
     },
   })
-  t.regex(difference?.what ?? '', /disk/)
+  t.deepEqual(difference?.field, { path: 'disk[s1].currentTerm', spec: '1', core: '0' })
+})
+
+test('reports a wrong state before the wrong disk that it causes', async (t) => {
+  const withoutVote = map((step: Step) => ({ ...step, server: { ...step.server, votedFor: null } }))
+  const { difference } = await compared({
+    replaced: { Timeout: (c, s, a) => withoutVote(Timeout(c, s, a)) },
+  })
+  t.deepEqual(difference?.field, { path: 'votedFor[s1]', spec: '"s1"', core: 'Nil' })
+})
+
+test('names the field in which a sent message differs', async (t) => {
+  const { difference } = await compared({
+    replaced: {
+      RequestVote: (c, s, a) =>
+        map((step: Step) => ({ ...step, server: s }))(RequestVote(c, { ...s, currentTerm: 7 }, a)),
+    },
+  })
+  t.deepEqual(difference?.field, {
+    path: 'messages[RequestVoteRequest].term',
+    spec: '1',
+    core: '7',
+  })
+})
+
+test('names the function of the core that throws an error', async (t) => {
+  const { difference } = await compared({
+    replaced: { Timeout: (_, s) => taken({ ...s, currentTerm: ofPeer({}, 's2') }, []) },
+  })
+  t.deepEqual(difference?.thrownIn, { module: 'Server', name: 'ofPeer' })
 })
 
 test('detects a rule that sends before it persists', async (t) => {
@@ -238,7 +262,7 @@ test('detects a missing conjunct in the specification', async (t) => {
   const { difference } = await compared({
     edit: replacing('LeaderElection.tla', '/\\ votedFor[i] \\in {Nil, m.source}', '/\\ TRUE'),
   })
-  t.regex(difference?.action ?? '', /^HandleRequestVoteRequest/)
+  t.is(difference?.action?.action, 'HandleRequestVoteRequest')
 })
 
 test('detects an action instance with two successors in the specification', async (t) => {
@@ -342,8 +366,8 @@ test('reports the step that violates an invariant of the model', async (t) => {
     edit: defining('NoLeader == \\A i \\in Server : role[i] # "Leader"'),
   })
   t.is(difference?.what, 'the step violates NoLeader')
-  t.is(difference?.action, 'BecomeLeader(i = s1)')
-  t.is(difference?.depth, 6)
+  t.deepEqual(difference?.action, { action: 'BecomeLeader', i: 's1' })
+  t.is(difference?.steps.length, 5)
 })
 
 test('reports the step that violates an action property of the model', async (t) => {
@@ -352,7 +376,7 @@ test('reports the step that violates an action property of the model', async (t)
     edit: defining("Silent == [][messages' = messages]_vars"),
   })
   t.is(difference?.what, 'the step violates Silent')
-  t.is(difference?.depth, 2)
+  t.is(difference?.steps.length, 1)
 })
 
 test('reaching maxStates leaves the result incomplete', async (t) => {
@@ -408,7 +432,7 @@ test('detects that step takes an action that is not enabled in the specification
     replaced: { ClientRequest: faultyOnRepeat(ClientRequest, (_, s) => taken(s, [])) },
   })
   t.is(difference?.what, 'step() reports an action that is not enabled in the specification')
-  t.regex(difference?.action ?? '', /^ClientRequest/)
+  t.is(difference?.action?.action, 'ClientRequest')
 })
 
 test('detects that step omits a Persist effect', async (t) => {
@@ -419,5 +443,8 @@ test('detects that step omits a Persist effect', async (t) => {
       ),
     },
   })
-  t.regex(difference?.what ?? '', /after the effects of step\(\), the disk does not match/)
+  t.like(difference, {
+    step: { event: '{"_tag":"ElectionTimeout"}' },
+    field: { path: 'disk[s1].currentTerm' },
+  })
 })

@@ -8,6 +8,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { atomsOf } from '../../src/mapping/Atoms.ts'
 import { memoSpecRunner } from '../../src/conform/memoSpecRunner.ts'
 import { directSpecRunner } from '../../src/conform/directSpecRunner.ts'
+import { depthOf } from '../../src/conform/Mismatch.ts'
 import type { RandomRuns } from '../../src/conform/RandomRuns.ts'
 import type { SpecRunner } from '../../src/conform/SpecRunner.ts'
 import { conform } from '../../src/conform/conform.ts'
@@ -99,9 +100,9 @@ const tryModel = (model: ModelUnderTest, faulty: Rules, maxStates: number): Muta
   if (isLeft(result)) throw new Error(`${name}: ${result.left}`)
   const { difference } = result.right
   if (difference === undefined) return survived
-  const { what, action, depth } = difference
-  const place = action === undefined ? '' : `, at ${action.replace(/\(.*/s, '')}`
-  return { _tag: 'Killed', model: name, depth, detail: `${what}${place}` }
+  const { what, action } = difference
+  const place = action === undefined ? '' : `, at ${action.action}`
+  return { _tag: 'Killed', model: name, depth: depthOf(difference), detail: `${what}${place}` }
 }
 
 /**

@@ -25,8 +25,8 @@ export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'RecoverUnchecked',
     file: 'conform/CoreRules',
-    passage: "if (label.action === 'Restart')",
-    replacement: 'if (false)',
+    passage: "label.action === 'Restart'",
+    replacement: 'false',
     test: ['conform/conform', 'detects a Restart rule that disagrees with recovery from disk'],
   },
   {

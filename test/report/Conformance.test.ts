@@ -5,13 +5,12 @@ import {
   conformanceToJson,
   isPassing,
   showConformance,
-  showConformMismatch,
   type ConformanceReport,
 } from '../../src/report/Conformance.ts'
 import { sanitizeLines } from '../../src/report/Sanitize.ts'
 
-const shown = (conformance: ConformanceReport): string =>
-  sanitizeLines(showConformance(conformance))
+const shown = (conformance: ConformanceReport, verbose = true): string =>
+  sanitizeLines(showConformance(conformance, { files: new Map(), verbose }))
 
 const result: ConformResult = {
   model: 'Small',
@@ -77,73 +76,7 @@ test('conform fails if a model has a failure or an action never occurs', (t) => 
   t.regex(text, /\nFAILED: could not show that the specification and the core agree\.\n/)
 })
 
-const difference: ConformMismatch = {
-  what: 'only the core enables the action',
-  action: 'Timeout(i = s1)',
-  depth: 2,
-  run: [
-    {
-      action: 'Init',
-      state: [
-        ['role', 'f'],
-        ['log', '<<>>'],
-      ],
-    },
-    {
-      action: 'Restart(i = s1)',
-      state: [
-        ['role', 'c'],
-        ['log', '<<>>'],
-      ],
-    },
-  ],
-  variables: [{ name: 'role', before: 'c', spec: '-', core: 'l' }],
-  why: {
-    text: 'role = "f"',
-    span: { file: 'M.tla', line: 3, column: 6, endLine: 3, endColumn: 16 },
-    values: [{ text: 'role', shown: '"c"' }],
-  },
-}
-
-test('a mismatch shows the counterexample, the differing variables, and the false conjunct', (t) => {
-  t.is(
-    sanitizeLines(showConformMismatch('Small', difference)),
-    `\
-Small: only the core enables the action
-  at Timeout(i = s1)
-Shortest counterexample (2 states, showing changed variables only):
-  1. Init
-       role = f
-       log = <<>>
-  2. Restart(i = s1)
-       role = c
-Variables that differ:
-  role
-    before         c
-    specification  -
-    core           l
-The specification does not enable this action:
-      M.tla:3:6: role = "f" is false
-        role = "c"
-`,
-  )
-})
-
-test('a mismatch shows no counterexample at depth 0 and lists the actions that step reported', (t) => {
-  const step = { event: 'ElectionTimeout', labels: ['Timeout', 'RequestVote'] }
-  t.is(
-    sanitizeLines(
-      showConformMismatch('Small', {
-        what: 'the initial states differ',
-        step,
-        depth: 0,
-        run: [],
-        variables: [],
-      }),
-    ),
-    'Small: the initial states differ\n  step(ElectionTimeout) reports the actions Timeout, RequestVote\n',
-  )
-})
+const difference: ConformMismatch = { what: 'the initial states differ', steps: [] }
 
 test('a mismatch hides the other failures of its model', (t) => {
   const differing: ConformanceReport = {
@@ -152,7 +85,7 @@ test('a mismatch hides the other failures of its model', (t) => {
   }
   const text = shown(differing)
   t.regex(text, /\nSmall +DEVIATES /)
-  t.true(text.includes(sanitizeLines(showConformMismatch('Small', difference))))
+  t.regex(shown(differing, false), /^Mismatch: the initial states differ\n/)
   t.false(text.includes('hidden failure'))
 })
 

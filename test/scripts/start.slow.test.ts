@@ -50,7 +50,18 @@ test('a mismatch fails its part of Raft, and leaves the others inconclusive', as
   })
   t.is(code, 1)
   t.is(statuses, 'inconclusive, FAILED, not run, inconclusive, inconclusive, inconclusive, not run')
-  t.regex(output, /FAILED PlainRaft[^]*Shortest counterexample[^]*mismatch at AdvanceCommitIndex/)
+  t.regex(output, /FAILED PlainRaft[^]*Counterexample[^]*mismatch at AdvanceCommitIndex/)
+})
+
+test('a mismatch fits on a screen, and makes the safety line inconclusive', async (t) => {
+  const { output } = await runStart([], {
+    'runs.json': () => '{}',
+    'Commitment.tla': (text) => text.replace('N > commitIndex[i]', 'FALSE'),
+  })
+  t.true(output.split('\n').length <= 60)
+  t.notRegex(output, /.{121}/)
+  t.is(output.match(/^Counterexample/gm)?.length, 1)
+  t.regex(output, /^Safety \S+ +inconclusive +the specification/m)
 })
 
 test('a safety violation and an action that never occurs are both reported', async (t) => {

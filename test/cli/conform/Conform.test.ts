@@ -107,47 +107,20 @@ slowTest('an action that a model disables without declaring it causes exit code 
   t.true(stdout.includes('vacuous: Restart never occurs in any model'), stdout)
 })
 
-const MISMATCH_REPORT = `Small: the action is enabled in the core but not in the specification
-  at RequestVote(i = s1, j = s2)
-Shortest counterexample (2 states, showing changed variables only):
-  1. Init
-       messages = <<>>
-       currentTerm = [s1 |-> 0, s2 |-> 0]
-       votedFor = [s1 |-> Nil, s2 |-> Nil]
-       log = [s1 |-> <<>>, s2 |-> <<>>]
-       stored = [s1 |-> <<>>, s2 |-> <<>>]
-       snapshot = [s1 |-> [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, configuration |-> [voters |-> {"s1", "s2"}, newVoters |-> {}, learners |-> {}], machine |-> [state |-> Nil, sessions |-> <<>>]], s2 |-> [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, configuration |-> [voters |-> {"s1", "s2"}, newVoters |-> {}, learners |-> {}], machine |-> [state |-> Nil, sessions |-> <<>>]]]
-       role = [s1 |-> "Follower", s2 |-> "Follower"]
-       commitIndex = [s1 |-> 0, s2 |-> 0]
-       lastApplied = [s1 |-> 0, s2 |-> 0]
-       machine = [s1 |-> [state |-> Nil, sessions |-> <<>>], s2 |-> [state |-> Nil, sessions |-> <<>>]]
-       incoming = [s1 |-> [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, data |-> <<>>], s2 |-> [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, data |-> <<>>]]
-       heardFromLeader = [s1 |-> FALSE, s2 |-> FALSE]
-       votesGranted = [s1 |-> {}, s2 |-> {}]
-       leadershipTransfer = [s1 |-> FALSE, s2 |-> FALSE]
-       nextIndex = [s1 |-> [s2 |-> 1], s2 |-> [s1 |-> 1]]
-       matchIndex = [s1 |-> [s2 |-> 0], s2 |-> [s1 |-> 0]]
-       snapshotOffset = [s1 |-> [s2 |-> 0], s2 |-> [s1 |-> 0]]
-       roundEnd = [s1 |-> [s2 |-> 0], s2 |-> [s1 |-> 0]]
-       transferTarget = [s1 |-> Nil, s2 |-> Nil]
-       readRound = [s1 |-> 0, s2 |-> 0]
-       readIndex = [s1 |-> 0, s2 |-> 0]
-       readAcks = [s1 |-> {}, s2 |-> {}]
-       leaseWindow = [s1 |-> "Closed", s2 |-> "Closed"]
-  2. Timeout(i = s1)
-       currentTerm = [s1 |-> 1, s2 |-> 0]
-       votedFor = [s1 |-> "s1", s2 |-> Nil]
-       role = [s1 |-> "Candidate", s2 |-> "Follower"]
-       votesGranted = [s1 |-> {"s1"}, s2 |-> {}]
-Variables that differ:
-  messages
-    before         <<>>
-    specification  (not enabled)
-    core           ([type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, leadershipTransfer |-> FALSE] :> 1)
-The specification does not enable this action:
-      /package/spec/LeaderElection.tla:48:6: role[i] = "Leader" is false (sections 5.2 and 5.4.1 of the paper)
-        role[i] = "Candidate"
-        i = "s1"
+const MISMATCH_REPORT = `Mismatch: the action is enabled in the core but not in the specification
+Counterexample (model Small, 2 steps):
+    1. s1 times out and starts an election
+>   2. s1 requests a vote from s2
+First difference: messages[RequestVoteRequest]
+  specification  (absent)
+  core           [type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0,
+                 lastLogTerm |-> 0, leadershipTransfer |-> FALSE]
+The specification disables the action at spec/LeaderElection.tla:48 (sections 5.2 and 5.4.1 of the paper):
+  role[i] = "Leader" is false
+    role[i] = "Candidate"
+    i = "s1"
+Rule:   RequestVote in src/raft
+Action: RequestVote at spec/LeaderElection.tla:47
 
 FAILED: could not show that the specification and the core agree.
 Compared 6 transitions of the rules in src/raft (107 distinct rule applications).
@@ -171,7 +144,7 @@ test.serial(
     )
     const { code, stdout } = await runConform([], given)
     t.is(code, 1)
-    t.is(stdout.slice(stdout.indexOf('Small: ')), MISMATCH_REPORT)
+    t.is(stdout, MISMATCH_REPORT)
   },
 )
 
@@ -203,7 +176,7 @@ test.serial(
     const runs = {
       '/package/spec/models/random/runs.json': '{ "Long": { "runs": 2, "steps": 1 } }',
     }
-    const { code, stdout } = await runConform(['--workers', '1'], {
+    const { code, stdout } = await runConform(['--workers', '1', '--verbose'], {
       files: { ...randomFiles, ...runs },
     })
     t.is(code, 1)
@@ -214,17 +187,14 @@ test.serial(
 )
 
 test.serial(
-  'a mismatch in a random run is reported with the seed and the last states',
+  'a mismatch in a random run is reported with the seed and the last steps',
   async (t) => {
     const { files } = withSpecChange('/\\ UpToDate(m, i)', '/\\ UpToDate(m, i) /\\ m.term < 3')
     const { code, stdout } = await runConform(['Long'], { files: { ...randomFiles, ...files } })
     t.is(code, 1)
-    const [, depth] = /^Random run with seed [12] \(last 5 of (\d+) states/m.exec(stdout) ?? []
-    t.deepEqual(
-      [...stdout.matchAll(/^ {2}(\d+)\. \w+\(/gm)].map(
-        ([, number]) => Number(depth) - Number(number),
-      ),
-      [4, 3, 2, 1, 0],
+    t.regex(
+      stdout,
+      /\(model Long, seed [12], (\d+) steps\):\n +\(\d+ earlier steps\)\n(?: +\d+\. .*\n){20}> +\1\. /,
     )
   },
 )
