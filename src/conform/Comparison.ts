@@ -98,8 +98,9 @@ export const sameRow = (a: Int32Array, b: Int32Array): boolean => {
   return true
 }
 
-const ONLY_SPEC = 'the action is enabled in the specification but not in the core'
-const ONLY_CORE = 'the action is enabled in the core but not in the specification'
+export const DIFFERENT_STATES = 'the specification and the core reach different states'
+export const ONLY_SPEC = 'the action is enabled in the specification but not in the core'
+export const ONLY_CORE = 'the action is enabled in the core but not in the specification'
 
 const networkResult = (bags: Bags, { label, message }: ActionInstance): CoreResult => ({
   _tag: 'Taken',
@@ -156,7 +157,7 @@ const disagreement = (
   core: Int32Array,
   spec: Int32Array,
 ): string | undefined => {
-  if (!sameRow(core, spec)) return 'the specification and the core reach different states'
+  if (!sameRow(core, spec)) return DIFFERENT_STATES
   return kind === 'internal' && sameRow(core, current)
     ? 'an internal action leaves the state unchanged, so a server would repeat it forever'
     : undefined
