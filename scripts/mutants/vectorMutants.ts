@@ -3,11 +3,12 @@
  * wrong condition in the specification. `conform` compares every transition and does not need them,
  * but the vectors are a small sample that must be chosen to catch them.
  */
+import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import { HandleInstallSnapshotRequest, InstallSnapshot } from '../../src/raft/Compaction.ts'
 import { isVoter } from '../../src/raft/Configuration.ts'
 import { resetElectionTimer } from '../../src/raft/Effect.ts'
 import { HandleRequestVoteRequest, RequestVote, Timeout } from '../../src/raft/LeaderElection.ts'
-import { truncate, type Entry, toEntries } from '../../src/raft/Log.ts'
+import { truncate, type Entry, isSessionRequest, toEntries } from '../../src/raft/Log.ts'
 import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesRequest } from '../../src/raft/Message.ts'
 import { RequestPreVote } from '../../src/raft/PreVote.ts'
@@ -253,5 +254,47 @@ export const vectorMutants: readonly Mutant[] = [
     replaces: withLogAfter((log, m) =>
       log[m.prevLogIndex]?.term === m.entries[0]?.term ? log : undefined,
     ),
+  }),
+  defineMutant({
+    name: 'CandidateInstallsSnapshot',
+    section: '7',
+    options: { Compaction: true },
+    describe: 'a candidate that installs the leader’s snapshot stays a candidate',
+    replaces: {
+      HandleInstallSnapshotRequest: mapStep(HandleInstallSnapshotRequest, (step, before) =>
+        before.role._tag === 'Candidate' && step.server.snapshot !== before.snapshot
+          ? withRole(step, before.role)
+          : step,
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'HintSkipsSnapshot',
+    section: '7',
+    options: { Compaction: true, ConflictHint: true },
+    describe: 'a conflict hint overlooks that the snapshot’s last entry has the conflicting term',
+    replaces: {
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, { snapshot }) =>
+        mapMessages(step, (m) =>
+          m.type === 'AppendEntriesResponse' && m.conflictTerm > 0
+            ? { ...m, conflictIndex: Math.max(m.conflictIndex, snapshot.lastIncludedIndex + 1) }
+            : m,
+        ),
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'OlderRequestExecuted',
+    section: 'D 6.3',
+    options: { ClientSessions: true },
+    describe: 'a session recognizes only its latest sequence number, and executes older requests',
+    replaces: {
+      ApplyEntry: mapStep(ApplyEntry, (step) => {
+        const apply = step.effects.find((effect) => effect._tag === 'Apply')
+        if (apply?.reply?._tag !== 'Superseded' || !isSessionRequest(apply.entry)) return step
+        const machine = { ...step.server.machine, state: apply.entry.value }
+        return { ...step, server: { ...step.server, machine } }
+      }),
+    },
   }),
 ]

@@ -99,7 +99,7 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
     /^SupersededReportedAsExecuted$/,
   ],
   'The bug shows in clusters of four or more servers, and vectors with options have at most three.':
-    [/^OneResponseConfirmsRead$/, /^OneCaughtUpServerSuffices$/],
+    [/^OneResponseConfirmsRead$/],
 }
 
 /** Returns the reason why a goal needs no vector, or undefined if the goal is not exempt. */

@@ -91,6 +91,8 @@ const initialPlans: readonly SearchPlan[] = [
   [settingOf([], serverIds(4)), 4],
   [clusterOf([], 'minimal'), 2],
   ...features.map((options): SearchPlan => [clusterOf(options, 'usual'), 10]),
+  // Two servers can join at once.
+  [settingOf(['JointConsensus', 'CatchUp'], serverIds(3), serverIds(1)), 40],
   ...[...variations, ...featurePairs]
     .sort((a, b) => a.length - b.length)
     .map((options): SearchPlan => [clusterOf(options, 'usual'), 3]),
