@@ -12,7 +12,8 @@ import { basicRaft } from './generate/Basic.ts'
 import { scenarios } from './generate/scenarios.ts'
 import { updatePages } from './pages.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
-import { VECTORS_DIRECTORY, vectorFiles } from './vectors/Files.ts'
+import { vectorFiles } from './vectors/Files.ts'
+import { VECTORS_DIRECTORY } from './vectors/Published.ts'
 
 /** One kind of generated file. */
 export interface GeneratedFiles {

@@ -4,23 +4,13 @@
  *
  * A kept vector retains its stored `why` text, even if its goal or mutant is reworded.
  */
-import { readdirSync, readFileSync } from 'node:fs'
 import deepEqual from 'deep-eql'
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { coverageOf, coverageErrors, coveragePage, table } from './Coverage.ts'
+import { published, type Vector } from './Published.ts'
 import { schema } from './Schema.ts'
 import { search } from './Search.ts'
-import { caseOf, textOf, type Vector, vectorOf } from './Vector.ts'
-
-export const VECTORS_DIRECTORY = 'traces/vectors'
-
-export const publishedFiles = (): readonly string[] =>
-  readdirSync(`${VECTORS_DIRECTORY}/v1`)
-    .sort()
-    .map((name) => `${VECTORS_DIRECTORY}/v1/${name}`)
-
-export const published = (): readonly Vector[] =>
-  publishedFiles().flatMap((file) => JSON.parse(readFileSync(file, 'utf8')) as Vector[])
+import { caseOf, textOf, vectorOf } from './Vector.ts'
 
 const meaningOf = ({ before, refused, expect, level }: Vector) => ({
   before,

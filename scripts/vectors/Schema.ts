@@ -8,7 +8,7 @@ import { schemaDocument } from '../generate/Schema.ts'
 import { variables } from '../../src/trace/Variables.ts'
 import { CAPABILITIES } from './Capabilities.ts'
 import { VECTOR_OPTIONS } from './Step.ts'
-import type { Vector } from './Vector.ts'
+import type { Vector } from './Published.ts'
 
 /** Returns the schema (`Form`) nested at a path of keys. In a list, any key selects the items. */
 const partOf = (form: Form, ...[key, ...rest]: string[]): Form => {

@@ -15,6 +15,7 @@ import { diskOf } from '../../src/raft/Disk.ts'
 import { commonPrefixLength, entryAt } from '../../src/raft/Log.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
 import type { Server } from '../../src/raft/Server.ts'
+import { explainDisabled } from '../../src/tla/Embedding.ts'
 import type { Value } from '../../src/tla/Tla.ts'
 import { variablesOf } from '../../src/trace/Observe.ts'
 import { type ConditionMutation, withMutations } from './Conditions.ts'
@@ -67,14 +68,27 @@ const modelFor = memoize(({ constants, options }: Setting) => {
   return { ...model, options: set(options.map(string)) }
 })
 
-/** Returns a function from a mutation's number (0 for none) to the action's next state, if any. */
-const nextBy = (setting: Setting, { server, label }: StepAttempt) => {
+/** Returns the TLA+ state and arguments of an attempted action, without any mutation. */
+const instanceOf = (setting: Setting, { server, label }: StepAttempt) => {
   const { machine, atoms, projection, stateOf, options } = modelFor(setting)
   const state = [...stateOf(server)]
   state[MESSAGES] = projection.alphaNetwork('m' in label ? [{ message: label.m, copies: 1 }] : [])
   state[OPTIONS] = options
+  state[FAULT] = 0
   const args = alphaArguments(label, atoms, 'm' in label && projection.alphaMessage(label.m))
-  const { run } = machine.action(label.action)
+  return { machine, state, args }
+}
+
+/** Returns the first false conjunct of an action, or undefined if the action is enabled. */
+export const whyDisabled = (setting: Setting, attempt: StepAttempt) => {
+  const { machine, state, args } = instanceOf(setting, attempt)
+  return explainDisabled(machine, attempt.label.action, args, state)?.conjunct
+}
+
+/** Returns a function from a mutation's number (0 for none) to the action's next state, if any. */
+const nextBy = (setting: Setting, attempt: StepAttempt) => {
+  const { machine, state, args } = instanceOf(setting, attempt)
+  const { run } = machine.action(attempt.label.action)
   return (fault: number) => {
     state[FAULT] = fault
     return run(args, state)[0]

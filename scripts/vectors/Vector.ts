@@ -1,13 +1,12 @@
-/** Builds and serializes test vectors. See docs/reference/adapter-protocol.md for the format. */
+/** Builds and serializes test vectors. */
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { capabilitiesOf, type VectorCapability } from './Capabilities.ts'
+import { capabilitiesOf } from './Capabilities.ts'
 import { knownBugs, goalsCoveredBy } from './Goals.ts'
+import { settingOfVector, type Vector } from './Published.ts'
 import type { SelectedCase } from './Search.ts'
 import {
   agrees,
-  type Fields,
-  type VectorInput,
   serializeInput,
   labelOf,
   type VectorOutcome,
@@ -30,26 +29,6 @@ import {
   withRequired,
 } from './Step.ts'
 import { openChoiceIn } from './OpenChoices.ts'
-
-export interface Vector {
-  readonly id: string
-  readonly why: string
-  readonly section: string
-  readonly level: 'must' | 'may'
-  readonly free?: string
-  readonly bugs: readonly string[]
-  readonly options: readonly (VectorOption | VectorCapability)[]
-  readonly unless: readonly VectorOption[]
-  readonly servers: readonly string[]
-  readonly initialVoters: readonly string[]
-  readonly server: string
-  readonly before: Fields
-  readonly input: VectorInput
-  readonly refused: boolean
-  readonly expect: VectorOutcome
-  readonly run: readonly VectorInput[]
-  readonly runUnless: readonly VectorOption[]
-}
 
 /**
  * Tries adding each disabled option to the setting, one at a time. Returns those that cannot be
@@ -137,30 +116,12 @@ export const vectorOf = (chosen: SelectedCase): Vector => {
 /**
  * Converts a vector back to a test case, replaying its run on the core to reconstruct the state.
  */
-export const caseOf = ({
-  id,
-  why,
-  options,
-  servers,
-  initialVoters,
-  server,
-  run,
-  input,
-}: Vector): SelectedCase => ({
-  ...stateAfter(
-    core,
-    settingOf(
-      VECTOR_OPTIONS.filter((option) => options.includes(option)),
-      servers,
-      initialVoters,
-    ),
-    server,
-    run.map((one) => labelOf(server, one)),
-  ),
-  input: labelOf(server, input),
-  id,
-  why,
-})
+export const caseOf = (vector: Vector): SelectedCase => {
+  const { id, why, server } = vector
+  const run = vector.run.map((input) => labelOf(server, input))
+  const state = stateAfter(core, settingOfVector(vector), server, run)
+  return { ...state, input: labelOf(server, vector.input), id, why }
+}
 
 /**
  * Returns the vectors as JSON, with one line per field, per outcome field and per input of a run.

@@ -4,7 +4,7 @@ import { delimiter, resolve } from 'node:path'
 import test from 'ava'
 import { mavenJar } from '../../scripts/running/Maven.ts'
 import { run } from '../../scripts/running/Process.ts'
-import { published, publishedFiles } from '../../scripts/vectors/Files.ts'
+import { published, publishedFiles } from '../../scripts/vectors/Published.ts'
 
 const BUILT = resolve('build/runners')
 

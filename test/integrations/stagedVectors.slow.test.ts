@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { run } from '../../scripts/running/Process.ts'
 import { CAPABILITY_FIELDS } from '../../scripts/vectors/Capabilities.ts'
-import { publishedFiles } from '../../scripts/vectors/Files.ts'
+import { publishedFiles } from '../../scripts/vectors/Published.ts'
 
 const RUNNER = readFileSync('integrations/runners/python/runner.py', 'utf8')
 const ABSENT_FIELDS = ['machine', ...CAPABILITY_FIELDS]

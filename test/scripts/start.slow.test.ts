@@ -1,4 +1,4 @@
-/** Tests that `npm start` reports failures. The `conform` stage of CI covers a passing run. */
+/** Tests that `npm start` reports failures. start/branches.slow.test.ts covers a passing run. */
 import { basename } from 'node:path'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
