@@ -28,9 +28,17 @@ export interface FailureFormat {
 const MAX_TEXT_LINES = 3
 const MAX_CONJUNCT_VALUES = 5
 
-/** Sorts mismatches by the length of their counterexamples, and keeps the order of equal ones. */
+const isOnDisk = ({ field }: ConformMismatch): boolean => field?.path.startsWith('disk') === true
+
+/**
+ * Sorts mismatches by the length of their counterexamples, but puts those on disk last. The expected
+ * disk comes from the core's `diskOf`, so a bug in that function makes correct rules look wrong.
+ */
 export const shortestFirst = (found: readonly SourcedMismatch[]): readonly SourcedMismatch[] =>
-  found.toSorted((a, b) => depthOf(a.mismatch) - depthOf(b.mismatch))
+  found.toSorted(
+    ({ mismatch: a }, { mismatch: b }) =>
+      Number(isOnDisk(a)) - Number(isOnDisk(b)) || depthOf(a) - depthOf(b),
+  )
 
 /** Wraps text to the right of a label, and shortens long text unless the format is verbose. */
 const labeled = (label: string, text: string, { verbose }: FailureFormat): readonly string[] => {
@@ -117,6 +125,13 @@ const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureForm
   return [...heading, ...showSteps(mismatch, height), ...details]
 }
 
+/** Names the actions with a mismatch if there are several, because they may share a faulty helper. */
+const showFailingActions = (found: readonly SourcedMismatch[]): readonly string[] => {
+  const names = new Set(found.flatMap(({ mismatch }) => mismatch.action?.action ?? []))
+  const text = `Several rules differ, and may share a faulty helper: ${[...names].join(', ')}`
+  return names.size > 1 ? [abbreviate(text, SCREEN_WIDTH)] : []
+}
+
 /**
  * Formats the shortest counterexample and counts all other failures, or formats every failure if
  * the format is verbose. Returns no lines if nothing failed.
@@ -138,6 +153,7 @@ export const showFailures = (
   const hidden = longer.length + others.length
   return [
     ...fitToScreen(showMismatch(shortest, format)),
+    ...showFailingActions(sorted),
     ...(hidden === 0 ? [] : [`Run with --verbose to see ${plural(hidden, 'more failure')}.`]),
   ]
 }

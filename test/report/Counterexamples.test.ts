@@ -41,6 +41,18 @@ test('the shortest counterexample is shown once, and the other failures are coun
   ])
 })
 
+test('a wrong state is shown before a wrong disk, and both rules are named', (t) => {
+  const onDisk: ConformMismatch = {
+    what: 'the disks differ',
+    steps: [],
+    action: { action: 'ApplyEntry', i: 's1' },
+    field: { path: 'disk[s1].lastApplied', spec: '1', core: '0' },
+  }
+  const lines = showFailures([{ source: 'model Shortest', mismatch: onDisk }, ...found], [], brief)
+  t.is(lines[0], 'Mismatch: the states differ')
+  t.is(lines.at(-2), 'Several rules differ, and may share a faulty helper: Timeout, ApplyEntry')
+})
+
 test('a verbose report shows every failure', (t) => {
   t.regex(
     showFailures(found, ['a wrong count'], { ...brief, verbose: true }).join('\n'),
