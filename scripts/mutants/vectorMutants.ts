@@ -3,8 +3,8 @@
  * wrong condition in the specification. `conform` compares every transition and does not need them,
  * but the vectors are a small sample that must be chosen to catch them.
  */
-import { ApplyEntry } from '../../src/raft/Commitment.ts'
-import { HandleInstallSnapshotRequest, InstallSnapshot } from '../../src/raft/Compaction.ts'
+import { AdvanceCommitIndex, ApplyEntry } from '../../src/raft/Commitment.ts'
+import { HandleInstallSnapshotRequest } from '../../src/raft/Compaction.ts'
 import { isVoter } from '../../src/raft/Configuration.ts'
 import { resetElectionTimer } from '../../src/raft/Effect.ts'
 import { HandleRequestVoteRequest, RequestVote, Timeout } from '../../src/raft/LeaderElection.ts'
@@ -15,6 +15,7 @@ import { RequestPreVote } from '../../src/raft/PreVote.ts'
 import type { Rule, Step } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
+import { durableIndex } from '../../src/raft/Storage.ts'
 import { defineMutant } from './Define.ts'
 import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
@@ -29,6 +30,7 @@ import {
   withoutPersist,
   withRole,
 } from './Patch.ts'
+import { snapshotVectorMutants } from './snapshotVectorMutants.ts'
 
 /**
  * Returns rules in which `logAfter` computes the follower's log after it accepts a request with
@@ -111,6 +113,7 @@ const timerMutants: readonly Mutant[] = [
 
 export const vectorMutants: readonly Mutant[] = [
   ...timerMutants,
+  ...snapshotVectorMutants,
   defineMutant({
     name: 'SameLengthNotPersisted',
     section: '5.3',
@@ -121,26 +124,6 @@ export const vectorMutants: readonly Mutant[] = [
         step.server.log.length === log.length
           ? { ...step, effects: withoutPersist(step.effects) }
           : step,
-      ),
-    },
-  }),
-  defineMutant({
-    name: 'VoterForgetsSnapshotTerm',
-    catalogNumber: 4,
-    section: '7',
-    options: { Compaction: true },
-    describe: 'a voter with a fully compacted log uses 0 as its last term',
-    replaces: {
-      HandleRequestVoteRequest: mapArgument(
-        HandleRequestVoteRequest,
-        ({ m }, { log, snapshot }) => ({
-          m:
-            m.type === 'RequestVoteRequest' &&
-            m.lastLogTerm > 0 &&
-            log.length === snapshot.lastIncludedIndex
-              ? { ...m, lastLogTerm: snapshot.lastIncludedTerm + 1 }
-              : m,
-        }),
       ),
     },
   }),
@@ -181,17 +164,6 @@ export const vectorMutants: readonly Mutant[] = [
     replaces: {
       AppendEntries: mapStep(AppendEntries, (step) =>
         mapMessages(step, (m) => ({ ...m, readRound: 0 })),
-      ),
-    },
-  }),
-  defineMutant({
-    name: 'SnapshotOfThePresentTerm',
-    section: '7',
-    options: { Compaction: true },
-    describe: 'a leader sends its current term as the snapshot’s lastIncludedTerm',
-    replaces: {
-      InstallSnapshot: mapStep(InstallSnapshot, (step) =>
-        mapMessages(step, (m) => ({ ...m, lastIncludedTerm: m.term })),
       ),
     },
   }),
@@ -256,34 +228,6 @@ export const vectorMutants: readonly Mutant[] = [
     ),
   }),
   defineMutant({
-    name: 'CandidateInstallsSnapshot',
-    section: '7',
-    options: { Compaction: true },
-    describe: 'a candidate that installs the leader’s snapshot stays a candidate',
-    replaces: {
-      HandleInstallSnapshotRequest: mapStep(HandleInstallSnapshotRequest, (step, before) =>
-        before.role._tag === 'Candidate' && step.server.snapshot !== before.snapshot
-          ? withRole(step, before.role)
-          : step,
-      ),
-    },
-  }),
-  defineMutant({
-    name: 'HintSkipsSnapshot',
-    section: '7',
-    options: { Compaction: true, ConflictHint: true },
-    describe: 'a conflict hint overlooks that the snapshot’s last entry has the conflicting term',
-    replaces: {
-      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, { snapshot }) =>
-        mapMessages(step, (m) =>
-          m.type === 'AppendEntriesResponse' && m.conflictTerm > 0
-            ? { ...m, conflictIndex: Math.max(m.conflictIndex, snapshot.lastIncludedIndex + 1) }
-            : m,
-        ),
-      ),
-    },
-  }),
-  defineMutant({
     name: 'OlderRequestExecuted',
     section: 'D 6.3',
     options: { ClientSessions: true },
@@ -294,6 +238,37 @@ export const vectorMutants: readonly Mutant[] = [
         if (apply?.reply?._tag !== 'Superseded' || !isSessionRequest(apply.entry)) return step
         const machine = { ...step.server.machine, state: apply.entry.value }
         return { ...step, server: { ...step.server, machine } }
+      }),
+    },
+  }),
+  // The next two bugs need a disk that stalls for two terms, and the second needs the five servers of
+  // Figure 8. Random walks do not get there, so the inputs of their vectors were chosen by hand.
+  defineMutant({
+    name: 'LeaderCountsReplacedEntry',
+    section: 'D 10.2',
+    options: { AsynchronousStorage: true },
+    describe: 'a leader counts itself for an entry whose index holds an older entry on its disk',
+    replaces: {
+      AdvanceCommitIndex: withAlteredState(
+        AdvanceCommitIndex,
+        (s) => ({
+          ...s,
+          stored: s.stored.slice(0, 1).map(({ length }) => truncate(s.log, length)),
+        }),
+        ({ stored }) => ({ stored }),
+      ),
+    },
+  }),
+  defineMutant({
+    name: 'PendingDeletionOverlooked',
+    section: 'D 10.2',
+    options: { AsynchronousStorage: true },
+    describe: 'a follower acknowledges an entry on its disk that a write in progress will delete',
+    replaces: {
+      HandleAppendEntriesRequest: mapAccepted((step, { stored }, { prevLogIndex, entries }) => {
+        const onDisk = durableIndex({ ...step.server, stored: stored.slice(0, 1) })
+        const matchIndex = Math.min(prevLogIndex + entries.length, onDisk)
+        return mapMessages(step, (m) => ({ ...m, matchIndex }))
       }),
     },
   }),

@@ -24,9 +24,15 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
     'ChunksOutOfOrder',
     'ChunksOfTwoSnapshots',
     'ChunkCommits',
+    'SnapshotOffsetNeverDecreases',
   ],
   learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint'],
-  '`SlowStateMachine`': ['CoversWhatIsCommitted', 'SnapshotComparedWithLastApplied'],
+  '`SlowStateMachine`': [
+    'CoversWhatIsCommitted',
+    'SnapshotComparedWithLastApplied',
+    'SnapshotTermAtCommitIndex',
+    'SnapshotConfigurationAtCommitIndex',
+  ],
 }
 
 /** The mutants that behave correctly except in a joint configuration. */

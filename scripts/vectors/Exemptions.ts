@@ -98,7 +98,7 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
     /^RepetitionAnsweredAnew$/,
     /^SupersededReportedAsExecuted$/,
   ],
-  'The bug shows in clusters of four or more servers, and vectors with options have at most three.':
+  'The bug shows in clusters of four or more servers, and the search uses at most three with options.':
     [/^OneResponseConfirmsRead$/],
 }
 

@@ -49,6 +49,7 @@ const variations: readonly Options[] = [
   ['LeaderNoOp'],
   ['LeaderNoOp', 'Compaction'],
   ['Compaction', SLOW_APPLY],
+  ['JointConsensus', 'Compaction', SLOW_APPLY],
   ['ReadIndex', SLOW_APPLY],
   [...LEASE_OPTIONS, SLOW_APPLY],
   ['Compaction', 'ConflictHint'],
@@ -121,7 +122,7 @@ const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/CaughtUp/, 'CatchUp'],
   [/TermStart/, 'ProgressReset'],
   [
-    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|SnapshotComparedWith|StandsBeforeApp|CommittedForgotten|LogAfterSnapshot.*too high/,
+    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|SnapshotComparedWith|^Snapshot\w+AtCommitIndex|StandsBeforeApp|CommittedForgotten|LogAfterSnapshot.*too high/,
     SLOW_APPLY,
   ],
 ]
