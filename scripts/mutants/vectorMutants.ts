@@ -3,10 +3,12 @@
  * wrong condition in the specification. `conform` compares every transition and does not need them,
  * but the vectors are a small sample that must be chosen to catch them.
  */
+import { none } from 'fp-ts/lib/Option.js'
 import { AdvanceCommitIndex, ApplyEntry } from '../../src/raft/Commitment.ts'
 import { HandleInstallSnapshotRequest } from '../../src/raft/Compaction.ts'
 import { isVoter } from '../../src/raft/Configuration.ts'
 import { resetElectionTimer } from '../../src/raft/Effect.ts'
+import { ChangeConfiguration } from '../../src/raft/JointConsensus.ts'
 import { HandleRequestVoteRequest, RequestVote, Timeout } from '../../src/raft/LeaderElection.ts'
 import { truncate, type Entry, isSessionRequest, toEntries } from '../../src/raft/Log.ts'
 import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
@@ -241,8 +243,32 @@ export const vectorMutants: readonly Mutant[] = [
       }),
     },
   }),
-  // The next two bugs need a disk that stalls for two terms, and the second needs the five servers of
-  // Figure 8. Random walks do not get there, so the inputs of their vectors were chosen by hand.
+  defineMutant({
+    name: 'ReplacementTakenForNoChange',
+    section: '6',
+    options: { JointConsensus: true },
+    describe:
+      'a leader ignores a membership change that keeps the first voter and the number of voters',
+    replaces: {
+      ChangeConfiguration: (constants, s, { newVoters }) => {
+        const { voters } = configurationOf(constants, s)
+        const looksSame = voters.length === newVoters.length && voters[0] === newVoters[0]
+        return looksSame ? none : ChangeConfiguration(constants, s, { newVoters })
+      },
+    },
+  }),
+  defineMutant({
+    name: 'AsksOnlyOldVoters',
+    section: '6',
+    options: { JointConsensus: true },
+    describe: 'a candidate in a joint configuration requests votes only from the old voters',
+    replaces: {
+      RequestVote: (constants, s, { j }) =>
+        configurationOf(constants, s).voters.includes(j) ? RequestVote(constants, s, { j }) : none,
+    },
+  }),
+  // The next two bugs need a disk that stalls for two terms. Random walks do not get there, so the
+  // inputs of their vectors were chosen by hand.
   defineMutant({
     name: 'LeaderCountsReplacedEntry',
     section: 'D 10.2',

@@ -36,7 +36,7 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** The mutants that behave correctly except in a joint configuration. */
-const JOINT_ONLY = ['UnionElects', 'UnionCommits']
+const JOINT_ONLY = ['UnionElects', 'UnionCommits', 'AsksOnlyOldVoters']
 
 /** Returns a key that is equal for two sets that differ at most in their kind of membership change. */
 const keyOf = (set: OptionSet): string =>

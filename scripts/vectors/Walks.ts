@@ -51,8 +51,8 @@ const inputsOf = (
     instancesOf(action, {
       servers,
       commands: [`${(10 + log.length).toString(36)}${currentTerm}`],
-      voterSets: [['s1'], ['s1', 's2'], ['s2', 's3'], ['s1', 's2', 's3']].filter((set) =>
-        set.every((one) => servers.includes(one)),
+      voterSets: [['s1'], ['s1', 's2'], ['s1', 's3'], ['s2', 's3'], ['s1', 's2', 's3']].filter(
+        (set) => set.every((one) => servers.includes(one)),
       ),
       clientIds: [1, 2],
       sequenceNums: [1, 2],

@@ -18,7 +18,7 @@ export interface CoreFault {
 }
 
 /** Matches a stack frame in the core. Its line number is useless, because the code is compiled. */
-const CORE_FRAME = /at (?:\w+\.)?(\w+) .*\/src\/raft\/(?!Invariant\.)(\w+)\.[jt]s:/
+const CORE_FRAME = /at (?:\w+\.)?(\w+) .*\/src\/raft\/(?!Invariant\.|Actions\.)(\w+)\.[jt]s:/
 
 /** Describes an exception from the core. */
 export const faultOfThrown = (thrown: unknown): CoreFault => {

@@ -129,7 +129,7 @@ const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureForm
 const showFailingActions = (found: readonly SourcedMismatch[]): readonly string[] => {
   const names = new Set(found.flatMap(({ mismatch }) => mismatch.action?.action ?? []))
   const text = `Several rules differ, and may share a faulty helper: ${[...names].join(', ')}`
-  return names.size > 1 ? [abbreviate(text, SCREEN_WIDTH)] : []
+  return names.size > 1 ? fitToScreen(wrapText(text, SCREEN_WIDTH), 2) : []
 }
 
 /**
