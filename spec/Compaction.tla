@@ -69,11 +69,14 @@ LogAfterSnapshot(m, i) ==
 \* lost, duplicated or reordered.
 \*
 \* A snapshot that ends at or before commitIndex is acknowledged but not installed,
-\* because the recipient already has everything that it covers.
+\* because the recipient already has everything that it covers. With AsynchronousStorage,
+\* it is acknowledged only once those entries are durable, or else a crash could lose
+\* entries that the leader would never send again.
 HandleInstallSnapshotRequest(m) ==
   LET i        == m.dest
       current  == m.term = currentTerm[i]
       isNew    == m.lastIncludedIndex > commitIndex[i]
+      present  == ~isNew /\ IsDurable(i, m.lastIncludedIndex)
       received == ReceivedChunks(m, i)
       fits     == current /\ isNew /\ m.offset = Len(received)
       data     == received \o m.data
@@ -108,7 +111,7 @@ HandleInstallSnapshotRequest(m) ==
             lastIncludedIndex |-> m.lastIncludedIndex,
             offset            |-> IF ~current \/ ~isNew \/ complete THEN 0
                                   ELSE Len(IF fits THEN data ELSE received),
-            done              |-> current /\ (complete \/ ~isNew)],
+            done              |-> current /\ (complete \/ present)],
            m)
   /\ UNCHANGED <<currentTerm, votedFor>>
 

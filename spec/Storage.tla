@@ -42,6 +42,9 @@ DurableUpTo(i, entries) ==
 \* The highest index through which the current log of server i is durable.
 DurableIndex(i) == DurableUpTo(i, log[i])
 
+\* TRUE if the entries through the given index, which server i has, would survive a crash.
+IsDurable(i, index) == AsynchronousStorage => index <= DurableIndex(i)
+
 \* The matchIndex that follower i reports after it accepts entries through index lastNew.
 \* With AsynchronousStorage, it is capped at the durable index of the updated log.
 Acknowledged(i, lastNew) ==

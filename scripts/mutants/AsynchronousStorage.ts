@@ -1,6 +1,7 @@
 /** Mutants of asynchronous log writes (dissertation §10.2.1). */
 import { CompleteWrite } from '../../src/raft/AsynchronousStorage.ts'
 import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
+import { HandleInstallSnapshotRequest } from '../../src/raft/Compaction.ts'
 import { termAt } from '../../src/raft/Log.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { Message } from '../../src/raft/Message.ts'
@@ -11,7 +12,7 @@ import type { Server } from '../../src/raft/Server.ts'
 import { durableUpTo } from '../../src/raft/Storage.ts'
 import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withAlteredState, mapMessages } from './Patch.ts'
+import { mapStep, withAlteredState, mapMessages, withOptions } from './Patch.ts'
 
 const section = 'D 10.2'
 const options = { AsynchronousStorage: true }
@@ -118,6 +119,18 @@ export const storageMutants: readonly Mutant[] = [
     describe: 'a server restarts with entries that were never written to disk',
     replaces: {
       Restart: mapStep(Restart, (step, { log }) => ({ ...step, server: { ...step.server, log } })),
+    },
+  }),
+  defineMutant({
+    name: 'SnapshotAcknowledgedBeforeDurable',
+    catalogNumber: 28,
+    section,
+    options: { ...options, Compaction: true },
+    describe: 'a follower acknowledges a snapshot of committed entries that it is still writing',
+    replaces: {
+      HandleInstallSnapshotRequest: withOptions(HandleInstallSnapshotRequest, {
+        AsynchronousStorage: false,
+      }),
     },
   }),
 ]

@@ -45,6 +45,10 @@ export const durableUpTo = ({ stored }: Server, log: Log): Index =>
 /** Returns the highest index through which the server's current log is durable. */
 export const durableIndex = (s: Server): Index => durableUpTo(s, s.log)
 
+/** Returns true if the entries through `index`, which the server has, would survive a crash. */
+export const isDurable = ({ options }: Constants, s: Server, index: Index): boolean =>
+  !options.AsynchronousStorage || index <= durableIndex(s)
+
 /**
  * Returns the matchIndex that a follower reports after it accepts entries through index `lastNew`.
  * With AsynchronousStorage, the result is capped at the follower's durable index.

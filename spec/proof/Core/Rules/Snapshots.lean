@@ -1,3 +1,4 @@
+import Core.Rules.Commitment
 import Core.Rules.Compaction
 import Core.Rules.Terms
 import Core.StateMachine
@@ -186,6 +187,12 @@ private theorem Context.restoresSnapshot {server} (C : Context w m.dest v c)
     rfl
 end
 
+private theorem Facts.isDurable_ts {index : Nat} (F : Facts v) (w c) :
+    Core.isDurable constants (v.ts i) index = decide (IsDurable (stateAt w i v c) i index) := by
+  by_cases async : AsynchronousStorage <;>
+    simp [Core.isDurable, IsDurable, DurableIndex, durableUpTo_spec, F.durableIndex_ts, async,
+      -Int.natCast_add]
+
 theorem Context.handleInstallSnapshotRequest (C : Context w m.dest v c) (received : c.Has m) :
     Implements w m.dest v c (Core.HandleInstallSnapshotRequest constants (v.ts m.dest) ⟨m.ts⟩) := by
   by_cases type : m.type = "InstallSnapshotRequest"
@@ -203,6 +210,7 @@ theorem Context.handleInstallSnapshotRequest (C : Context w m.dest v c) (receive
   case last => exact C.restoresSnapshot received type term role ahead offset done (by simp)
   case' behind =>
     rw [← Nat.not_lt] at behind
+    rw [C.facts.isDurable_ts w (c.add m)]
     refine C.keepsSnapshot received type v.incoming 0 ?_ rfl
   case' misplaced => refine C.keepsSnapshot received type v.incoming _ ?_ rfl
   case' more =>
