@@ -23,6 +23,7 @@ import {
   run,
   threeServers,
 } from './Fixtures.ts'
+import { snapshotOnSlowDisk } from './snapshotOnSlowDisk.ts'
 
 const asyncStorage = threeServers({ AsynchronousStorage: true })
 
@@ -177,4 +178,9 @@ test('a Write effect becomes a pending write even on a disk without Asynchronous
     [1],
   )
   t.deepEqual(initialServer(threeServers(), 's1').stored, [])
+})
+
+test('a follower that receives a snapshot of an unwritten entry catches up, even after a crash', (t) => {
+  for (const write of ['lost', 'completes'] as const)
+    t.like(snapshotOnSlowDisk(write).leader, { commitIndex: 2, role: { matchIndex: { b: 2 } } })
 })

@@ -20,6 +20,7 @@ import {
   takeSnapshot,
   type SearchMove,
 } from './Moves.ts'
+import { coversUnwrittenCommits } from '../principles/Handlers.ts'
 import { underLease } from './HeartbeatLeases.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
@@ -175,6 +176,27 @@ const handleAppendEntries = (search: LineSearch, node: SearchNode, m: FunctionVa
 }
 
 /**
+ * Handles an InstallSnapshot request. The specification acknowledges a snapshot of committed entries only
+ * once they are durable, but the principle `Respond` allows it earlier. Unless the line shows durableIndex,
+ * the two look the same, so the writes stay pending. Completing them would turn a later crash that loses
+ * them into a false alarm.
+ */
+const handleInstallSnapshot = (search: LineSearch, node: SearchNode, m: FunctionValue) => {
+  const name = 'HandleInstallSnapshotRequest'
+  const usual = receive(search, node, name, m)
+  const { line, context } = search
+  if (line.state?.durableIndex !== undefined || !coversUnwrittenCommits(node.view, m)) return usual
+  const { stored } = node.view
+  const written = context.assign(node, {
+    stored: context.vocabulary.interner.sequence([stored.last]),
+  })
+  const early = receive({ ...search, tolerates: 'nothing' }, written, name, m)
+    .map((after) => context.assign(after, { stored }))
+    .filter(({ sent, state }) => context.run('Respond', sent.slice(-1), state) !== undefined)
+  return [...usual, ...early]
+}
+
+/**
  * Returns the nodes reached by taking the action `name`, with parameters inferred from the line.
  * For an action that handles a message, `m` is that message.
  */
@@ -196,6 +218,8 @@ export const takeNamedAction = (
       return underLease(search, node, name, (leased) => attempt(search, leased, name))
     case 'HandleAppendEntriesRequest':
       return m === undefined ? [] : handleAppendEntries(search, node, m)
+    case 'HandleInstallSnapshotRequest':
+      return m === undefined ? [] : handleInstallSnapshot(search, node, m)
     case 'ClientRequest':
       return clientRequest(search, node)
     case 'SessionRequest':

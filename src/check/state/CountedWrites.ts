@@ -5,6 +5,7 @@
  */
 import type { State } from '../../tla/Tla.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { field } from '../observed/Records.ts'
 import { durableIndex, peerIndex } from '../observed/ServerView.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
@@ -13,7 +14,7 @@ import { type CheckerState, statesOf } from './CheckerState.ts'
 
 /** Records the matchIndex that a leader certainly has for the sender of a line's message. */
 export const recordCounted = (
-  { vocabulary, terms }: CheckContext,
+  { vocabulary, terms, sent }: CheckContext,
   { server, message: { source = server, matchIndex } = {} }: TraceLine,
   nodes: readonly SearchNode[],
 ): void => {
@@ -21,6 +22,9 @@ export const recordCounted = (
   if (!first || source === server || matchIndex !== undefined || !nodes.every(isLeader)) return
   const j = vocabulary.server(source)
   const counted = Math.min(...nodes.map(({ view }) => peerIndex(view.matchIndex, j)))
+  if (counted <= (terms.get(j, first.view.currentTerm)?.counted ?? 0)) return
+  // A follower may acknowledge a snapshot of committed entries while it is still writing them.
+  if (sent.snapshotsTo(j).some((m) => field(m, 'lastIncludedIndex') === counted)) return
   terms.recordCounted(j, first.view.currentTerm, counted)
 }
 
