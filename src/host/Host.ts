@@ -16,6 +16,8 @@ export { defaultTuning } from './HostSettings.ts'
 export type { FlowControl, HostSettings, Moment, RangeMs, Tuning } from './HostSettings.ts'
 export type { HostStep } from './HostStep.ts'
 export type { IoEffect } from './Outbox.ts'
+export { noTracedReads, traceReads } from './TracedReads.ts'
+export type { TracedReads } from './TracedReads.ts'
 export { findImplausibility, findLostEntries } from './Plausibility.ts'
 export type {
   HostReply,

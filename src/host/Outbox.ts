@@ -9,7 +9,10 @@ import { type HostStep, leaderRequestIn } from './HostStep.ts'
 
 /** A disk or network operation for the caller of the host to perform. */
 export type IoEffect =
-  /** Write the changes atomically, and wait until they are durable before going on (Figure 2). */
+  /**
+   * Write the changes atomically, after every earlier Write, and wait until they are durable before going
+   * on (Figure 2). See docs/reference/storage-contract.md.
+   */
   | { readonly _tag: 'Persist'; readonly changes: readonly DiskChange[] }
   /** The step has now happened. If the server is traced, log the step before going on. */
   | { readonly _tag: 'Record'; readonly step: HostStep }

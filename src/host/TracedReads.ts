@@ -16,6 +16,7 @@ export interface TracedReads<Id> {
   readonly marks: { readonly begun?: readonly string[]; readonly served?: readonly string[] }
 }
 
+/** The reads of a host that has just started. */
 export const noTracedReads: TracedReads<never> = {
   pending: [],
   received: 0,
@@ -26,7 +27,8 @@ export const noTracedReads: TracedReads<never> = {
 const nameOf = ({ number }: { readonly number: number }): string => `r${number}`
 
 /**
- * Returns the reads after the host has handled `input` and returned `effects`.
+ * Returns the reads after the host has handled `input` and returned `effects`. To trace reads, call this
+ * function after every `advance`, and pass the result's `marks` to `stepLines`.
  *
  * The arrival of a read is not a step, so the read begins in the server's next step. That is at the
  * latest the step that starts its read round, or that serves it under a lease. A read that is rejected

@@ -54,9 +54,8 @@ const logAfter = (log: Log, change: DiskChange): Log => {
 }
 
 /**
- * Returns the disk after one atomic change. A host can therefore append each change to a file, and
- * rebuild the disk by replaying the file with this function. Record a Write effect as `{ log:
- * change }`.
+ * Returns the disk after one change from a rule, which never has both a snapshot and a log change.
+ * The public function of this name, in Replay.ts, takes any change and checks it.
  *
  * A snapshot also raises commitIndex and lastApplied to its last index, because it covers only
  * entries that were committed and applied.

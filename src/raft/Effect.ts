@@ -10,9 +10,8 @@ import type { Snapshot } from './Server.ts'
  */
 export type Effect =
   /**
-   * Write the change to stable storage atomically, before performing any later effect (Figure 2).
-   * The Persist effects of one step may be combined into a single write. For storage that cannot
-   * write several parts atomically, each rule says whether its change can be split.
+   * Write the change to stable storage atomically, after all earlier writes and before performing
+   * any later effect (Figure 2). See docs/reference/storage-contract.md.
    */
   | { readonly _tag: 'Persist'; readonly change: DiskChange }
   /**
@@ -27,9 +26,9 @@ export type Effect =
   /** Restart the lease timer (dissertation §6.4.1). Deliver LeaseTimeout when it expires. */
   | { readonly _tag: 'ResetLeaseTimer' }
   /**
-   * Serve reads from the current state machine, which has applied at least the entries through
-   * `index` (dissertation §6.4). The effect covers the reads waiting for `round` or, under a lease,
-   * the read that just arrived.
+   * Serve reads from the state machine that this step returned, which has applied at least the entries
+   * through `index` (dissertation §6.4). The effect covers the reads waiting for `round` or, under a
+   * lease, the read that just arrived.
    */
   | { readonly _tag: 'AnswerRead'; readonly round: number; readonly index: Index }
   /**

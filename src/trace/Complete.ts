@@ -1,5 +1,5 @@
 /**
- * The traces of the simulator and the Node runtime. They add everything else that the safety monitor can
+ * The traces of the simulator and Recording.ts. They add everything else that the safety monitor can
  * use to the lines of Observe.ts: digests, reads, configurations and recovered snapshots.
  */
 import { sameConfiguration } from '../raft/Configuration.ts'
@@ -66,14 +66,14 @@ const initialValues = (constants: Constants, server: Server): ObservedState => (
 export const completeStepLines = (
   constants: Constants,
   step: LoggedStep,
-  reads: ReadMarks,
+  reads: ReadMarks | undefined,
 ): readonly TraceLine[] => {
   const { before, after } = step
   const configuration = configurationOf(constants, after)
   const reconfigures = !sameConfiguration(configurationOf(constants, before), configuration)
   const isFirst = before.currentTerm === 0
   const showsMachine =
-    before.lastApplied !== after.lastApplied || reads.served !== undefined || isFirst
+    before.lastApplied !== after.lastApplied || reads?.served !== undefined || isFirst
   const completed = (line: TraceLine): TraceLine => ({
     ...line,
     ...((reconfigures || showsMachine) && {
@@ -85,8 +85,8 @@ export const completeStepLines = (
       },
     }),
     ...(showsMachine && digestsOf(constants, step)),
-    ...(isFirst && constants.options.ReadIndex && { reads: { served: [] } }),
-    ...((reads.begun ?? reads.served) && { reads }),
+    ...(isFirst && constants.options.ReadIndex && reads && { reads: { served: [] } }),
+    ...(reads && (reads.begun ?? reads.served) && { reads }),
   })
   const lines = stepLines(constants, step)
   return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))

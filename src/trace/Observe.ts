@@ -191,7 +191,7 @@ export interface LoggedStep {
   readonly before: Server
   readonly after: Server
   readonly effects: readonly Effect[]
-  /** The actions that the step took. Must not be empty. */
+  /** The actions that the step took. */
   readonly labels: readonly Label[]
 }
 

@@ -1,7 +1,66 @@
 /**
  * The `raft-conformance/record` entry point, which lets a host of the Raft core record a trace for
- * `check`. Write each returned object as one line of JSON: the header first, and then the lines for
- * each restart and for each step that took at least one action.
+ * `check`. The Node runtime uses the same functions. Write each returned object as one line of JSON: the
+ * header first, and then the lines for every start and every step.
  */
-export { headerWith, lineOf, restartLine, stepLines } from './Observe.ts'
+import type { Constants } from '../raft/Constants.ts'
+import type { Server } from '../raft/Server.ts'
+import { durableIndex } from '../raft/Storage.ts'
+import { completeRestartLine, completeStepLines, declarationsOf } from './Complete.ts'
+import { type LoggedStep, headerWith as partialHeader } from './Observe.ts'
+import type { ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+import { inTwoChunks } from './SnapshotChunks.ts'
+
 export type { LoggedStep } from './Observe.ts'
+
+/**
+ * Returns the header of a trace, which declares that no step and no change is left out. If servers join
+ * the cluster, pass `{ ...constants, servers }` with the ids of all servers in the trace.
+ *
+ * @param fields further fields of the header. The default `order` is `per-server`, which holds for one
+ *   file per server as well as for a shared file.
+ */
+export const headerWith = (
+  constants: Constants,
+  fields: Pick<TraceHeader, 'implementation' | 'seed' | 'order'> = {},
+): TraceHeader => ({
+  ...partialHeader(constants, fields),
+  initialVoters: constants.initialVoters,
+  ...declarationsOf(constants, fields.order ?? 'per-server'),
+})
+
+/**
+ * Returns the line for a server that has just started from its disk, with the state that it recovered.
+ *
+ * @param before the state before the crash, or null if it is unknown or this is the first start
+ */
+export const restartLine = (
+  constants: Constants,
+  before: Server | null,
+  after: Server,
+): TraceLine => completeRestartLine(constants, before, after)
+
+/**
+ * Returns the lines for a step, with digests of the state machine. A step has one line, or one per event
+ * of a Batch, or none if it took no action.
+ *
+ * @param reads the ids of the reads that begin and are served in this step, such as the `marks` that the
+ *   host's `traceReads` returns. Without them, `check` reports that reads are not logged.
+ */
+export const stepLines = (
+  constants: Constants,
+  step: LoggedStep,
+  reads?: ReadMarks,
+): readonly TraceLine[] => {
+  if (step.labels.length === 0) return []
+  const { role, stored, commitIndex } = step.before
+  const lines = completeStepLines(constants, step, reads).map(inTwoChunks)
+  if (role._tag !== 'Leader' || stored.length < 2) return lines
+  // A leader with writes in progress logs commitIndex and durableIndex even if they are unchanged,
+  // because `check` would otherwise consider every commit that those writes could enable.
+  let durable = durableIndex(step.before)
+  return lines.map((line) => {
+    durable = line.state?.durableIndex ?? durable
+    return { ...line, state: { commitIndex, ...line.state, durableIndex: durable } }
+  })
+}

@@ -359,7 +359,7 @@ test('a full trace ends with a warning, and the server can still restart', (t) =
   const directory = newDirectory()
   const warnings: string[] = []
   const open = (server: Server) =>
-    openTrace(directory, constants, server, (text) => warnings.push(text), false, 5000)
+    openTrace(directory, constants, server, (text) => warnings.push(text), 5000)
   const read = () => fs.readFileSync(join(directory, 's1.ndjson'), 'utf8')
   const tracer = open(campaign.before)
   for (let k = 0; k < 100; k++) tracer.record(campaign)

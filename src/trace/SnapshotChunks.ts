@@ -3,8 +3,8 @@
  * first request of a transfer stands for the first chunk, and the request that completes it for the
  * second. The trace therefore shows when a snapshot is installed, but not the offsets in between.
  */
-import type { ObservedMessage } from '../trace/Observed.ts'
-import type { TraceLine } from '../trace/RaftTrace.ts'
+import type { ObservedMessage } from './Observed.ts'
+import type { TraceLine } from './RaftTrace.ts'
 
 const isRequest = (m: ObservedMessage): boolean =>
   'type' in m && m.type === 'InstallSnapshotRequest'
