@@ -74,9 +74,9 @@ export const replayChange = (disk: Disk, change: DiskChange): E.Either<string, D
   const applyFields =
     (check: Check, fields: readonly (keyof DiskChange)[]) =>
     (before: Disk): E.Either<string, Disk> => {
-      if (fields.every((field) => change[field] === undefined)) return E.right(before)
       const problem = check(before, change)
       if (problem !== undefined) return E.left(problem)
+      if (fields.every((field) => change[field] === undefined)) return E.right(before)
       const part = Object.fromEntries(fields.map((field) => [field, change[field]]))
       return E.right(applyUnchecked(before, part))
     }
