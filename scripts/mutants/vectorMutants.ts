@@ -267,8 +267,6 @@ export const vectorMutants: readonly Mutant[] = [
         configurationOf(constants, s).voters.includes(j) ? RequestVote(constants, s, { j }) : none,
     },
   }),
-  // The next two bugs need a disk that stalls for two terms. Random walks do not get there, so the
-  // inputs of their vectors were chosen by hand.
   defineMutant({
     name: 'LeaderCountsReplacedEntry',
     section: 'D 10.2',

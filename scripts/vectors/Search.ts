@@ -18,6 +18,7 @@ import {
 } from './Step.ts'
 import { minimizeRun, candidateCases } from './Walks.ts'
 import { openChoiceIn } from './OpenChoices.ts'
+import { scriptedCases } from './scriptedCases.ts'
 import { describeStep, sectionOf } from './Descriptions.ts'
 
 /** A selected test case. The vector's remaining fields are computed from the specification. */
@@ -263,6 +264,13 @@ export const search = (
       const testCases = candidateCases(setting, round, walks)
       for (const [testCase, step] of withSteps(testCases)) examine(testCase, step, targets)
     }
+    if (round > 1) continue
+    for (const [testCase, step] of withSteps(scriptedCases()))
+      examine(
+        testCase,
+        step,
+        [...uncovered].filter((goal) => shouldSearchIn(testCase.setting, goal)),
+      )
   }
   for (const [pair, testCase] of forPairs) if (!pairs.has(pair)) add(testCase, `Tests ${pair}.`)
   return chosen
