@@ -43,6 +43,8 @@ const UNFOLDED = [
   'TracksLeaderContact',
   'tracksLeaderContact',
   'IsNoOp',
+  'IsDurable',
+  'isDurable',
   'OnStableStorage',
 ]
 
