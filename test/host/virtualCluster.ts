@@ -20,7 +20,7 @@ import {
   type RejectionReason,
   startHost,
 } from '../../src/host/Host.ts'
-import { emptyDisk } from '../../src/raft/Disk.ts'
+import { afterCrash, diskOf, emptyDisk } from '../../src/raft/Disk.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { ServerId } from '../../src/raft/Scalars.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
@@ -49,7 +49,9 @@ export const virtualCluster = (
   )
   const network: Message[] = []
   /** The server of each write in progress. */
-  const writes: ServerId[] = []
+  let writes: ServerId[] = []
+  /** The servers whose asynchronous writes do not complete. */
+  const stalled = new Set<ServerId>()
   const results = new Map<string, HostResult>()
   /** The servers that neither send nor receive messages. */
   const isolated = new Set<ServerId>()
@@ -87,8 +89,10 @@ export const virtualCluster = (
   const settle = (): void => {
     for (let k = 0; k < MAX_ROUNDS; k++) {
       SERVERS.forEach(tick)
-      if (network.length + writes.length === 0) return
-      for (const id of writes.splice(0)) input(id, { _tag: 'WriteCompleted' })
+      const completed = writes.filter((id) => !stalled.has(id))
+      if (network.length + completed.length === 0) return
+      writes = writes.filter((id) => stalled.has(id))
+      for (const id of completed) input(id, { _tag: 'WriteCompleted' })
       for (const m of network.splice(0))
         if (!isolated.has(m.source) && !isolated.has(m.dest)) deliver(m)
     }
@@ -106,11 +110,18 @@ export const virtualCluster = (
     const submissions = Object.entries(requests).map(([key, request]) => ({ id: key, request }))
     return input(id, { _tag: 'Submit', submissions })
   }
+  /** Restarts a server, which loses its writes in progress. */
+  const restart = (id: ServerId): void => {
+    const disk = afterCrash(diskOf(constants, host(id).server))
+    hosts.set(id, startHost(settings, id, disk, moment(id)))
+    writes = writes.filter((other) => other !== id)
+  }
   return {
     clock,
     network,
     results,
     isolated,
+    stalled,
     history,
     settings,
     onStep,
@@ -121,6 +132,7 @@ export const virtualCluster = (
     settle,
     runUntil,
     submit,
+    restart,
     server: (id: ServerId) => host(id).server,
     leaderAt: (id: ServerId) => O.toNullable(leaderOf(settings, host(id))),
     configurationAt: (id: ServerId) => configurationOf(constants, host(id).server),
