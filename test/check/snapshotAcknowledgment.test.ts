@@ -21,10 +21,18 @@ const withoutDurableIndex: Style = (lines) =>
 const withoutWrites: Style = (lines) =>
   withoutDurableIndex(lines).filter((line) => namesOf(line).join() !== 'CompleteWrite')
 
+const withoutDone: Style = (lines) =>
+  lines.map((line) => {
+    if (line.message?.type !== 'InstallSnapshotResponse') return line
+    const { done: _, ...message } = line.message
+    return { ...line, message }
+  })
+
 const styles: Readonly<Record<string, Style>> = {
   'with every field': (lines) => lines,
   'without durableIndex': withoutDurableIndex,
   'without sends': withoutSends,
+  'without sends or the outcome of a snapshot': (lines) => withoutSends(withoutDone(lines)),
   'without writes': withoutWrites,
   'without sends or writes': (lines) => withoutSends(withoutWrites(lines)),
 }

@@ -177,15 +177,17 @@ const handleAppendEntries = (search: LineSearch, node: SearchNode, m: FunctionVa
 
 /**
  * Handles an InstallSnapshot request. The specification acknowledges a snapshot of committed entries only
- * once they are durable, but the principle `Respond` allows it earlier. Unless the line shows durableIndex,
- * the two look the same, so the writes stay pending. Completing them would turn a later crash that loses
- * them into a false alarm.
+ * once they are durable, but the principle `Respond` allows it earlier. Unless the line shows both
+ * durableIndex and the response, an early acknowledgment is possible, and it leaves the writes pending.
+ * Completing them would turn a later crash that loses them into a false alarm.
  */
 const handleInstallSnapshot = (search: LineSearch, node: SearchNode, m: FunctionValue) => {
   const name = 'HandleInstallSnapshotRequest'
   const usual = receive(search, node, name, m)
   const { line, context } = search
-  if (line.state?.durableIndex !== undefined || !coversUnwrittenCommits(node.view, m)) return usual
+  const isShown =
+    line.state?.durableIndex !== undefined && line.sent?.some((one) => 'done' in one) === true
+  if (isShown || !coversUnwrittenCommits(node.view, m)) return usual
   const { stored } = node.view
   const written = context.assign(node, {
     stored: context.vocabulary.interner.sequence([stored.last]),
