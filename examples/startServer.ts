@@ -6,7 +6,10 @@ import { advance, nextTickMs, noTracedReads, startHost, traceReads } from 'raft-
 import type { HostInput, HostReply, HostSettings, Moment, TracedReads } from 'raft-conformance/host'
 import { restartLine, stepLines } from 'raft-conformance/record'
 
-/** A server's I/O. A file operation is durable when it returns. If one throws, discard the server. */
+/**
+ * A server's I/O, which must not call back into the server. A file operation is durable when it
+ * returns. If one throws, discard the server.
+ */
 export interface ServerIo {
   /** Returns a file's contents, or an empty string if it does not exist. */
   readonly read: (file: string) => string
@@ -15,7 +18,10 @@ export interface ServerIo {
   readonly rename: (from: string, to: string) => void
   readonly send: (message: Message) => void
   readonly reply: (reply: HostReply<string>) => void
-  /** Adds a line to a trace that begins with the result of `headerWith`. */
+  /**
+   * Adds a line to a trace that begins with the result of `headerWith`. This suits a simulation: a real
+   * process can be killed after a write and before its line (docs/reference/storage-contract.md#traces).
+   */
   readonly record: (line: object) => void
   readonly now: () => Moment
 }
