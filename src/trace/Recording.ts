@@ -32,7 +32,7 @@ export const headerWith = (
 /**
  * Returns the line for a server that has just started from its disk, with the state that it recovered.
  *
- * @param before the state before the crash, or null if it is unknown or this is the first start
+ * @param before the state after the last recorded step, or null if it is unknown or this is the first start
  */
 export const restartLine = (
   constants: Constants,
