@@ -5,7 +5,6 @@
  */
 import type { State } from '../../tla/Tla.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { field } from '../observed/Records.ts'
 import { durableIndex, peerIndex } from '../observed/ServerView.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
@@ -22,10 +21,21 @@ export const recordCounted = (
   if (!first || source === server || matchIndex !== undefined || !nodes.every(isLeader)) return
   const j = vocabulary.server(source)
   const counted = Math.min(...nodes.map(({ view }) => peerIndex(view.matchIndex, j)))
-  if (counted <= (terms.get(j, first.view.currentTerm)?.counted ?? 0)) return
-  // A follower may acknowledge a snapshot of committed entries while it is still writing them.
-  if (sent.snapshotsTo(j).some((m) => field(m, 'lastIncludedIndex') === counted)) return
-  terms.recordCounted(j, first.view.currentTerm, counted)
+  const term = first.view.currentTerm
+  const { counted: known = 0, commitIndex = 0 } = terms.get(j, term) ?? {}
+  if (counted <= known) return
+  // A follower may acknowledge a snapshot of entries that it knows to be committed but is still writing.
+  const response = {
+    type: 'InstallSnapshotResponse',
+    source,
+    dest: server,
+    term,
+    lastIncludedIndex: counted,
+    offset: 0,
+    done: true,
+  } as const
+  if (counted <= commitIndex && sent.has(vocabulary.withDefaults(response))) return
+  terms.recordCounted(j, term, counted)
 }
 
 /** Completes the writes that a leader has counted, if the line shows what is durable or restarts its server. */
