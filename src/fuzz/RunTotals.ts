@@ -69,29 +69,19 @@ const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGrou
   }
 }
 
-/** Adds a run to the totals. */
-export const addRun = (
+/** Adds the steps and checks of a run to the totals, without counting the run itself. */
+export const addCoverage = (
   totals: RunTotals,
-  { header, lines, hasRecovered, resets = [], results }: RunResult,
+  { header, resets = [], results }: RunResult,
 ): void => {
-  totals.runs++
-  totals.events += lines.length
-  if (hasRecovered) totals.recovered++
-  add(totals.sizes, String(header.servers.length))
-  for (const option of header.options ?? []) add(totals.options, option)
   for (const { action, outcome } of resets) {
     add(totals.resets, outcome)
     if (outcome === 'extra') add(totals.extraResets, action)
   }
   if (results?.conformance === undefined) return
   const { safety, conformance } = results
-  const { coverage, stop, deviations } = conformance
+  const { coverage, deviations } = conformance
   totals.situations = sumSituations([totals.situations, safety.situations])
-  if (safety.safety !== 'inconclusive') totals.monitored++
-  if (stop !== undefined) {
-    totals.stopped++
-    totals.stopReason ??= stop.reason
-  }
   for (const name of coverage.actionsNeverTaken) add(totals.actions, name, 0)
   for (const [name, n] of Object.entries(coverage.actions)) add(totals.actions, name, n)
   for (const [name, n] of Object.entries(coverage.fields)) add(totals.fields, name, n)
@@ -99,6 +89,23 @@ export const addRun = (
   for (const { rule } of safety.violations)
     if (header.waive?.includes(rule) === true) add(totals.waived, rule)
   addDeviations(totals, deviations)
+}
+
+/** Adds a run to the totals. */
+export const addRun = (totals: RunTotals, run: RunResult): void => {
+  const { header, lines, hasRecovered, results } = run
+  totals.runs++
+  totals.events += lines.length
+  if (hasRecovered) totals.recovered++
+  add(totals.sizes, String(header.servers.length))
+  for (const option of header.options ?? []) add(totals.options, option)
+  addCoverage(totals, run)
+  if (results?.conformance === undefined) return
+  if (results.safety.safety !== 'inconclusive') totals.monitored++
+  const { stop } = results.conformance
+  if (stop === undefined) return
+  totals.stopped++
+  totals.stopReason ??= stop.reason
 }
 
 /** Counts a step in which a gallery test checked a situation. */

@@ -6,6 +6,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { FuzzResults } from './Campaign.ts'
+import { findUntestedWrites } from './crashes/Coverage.ts'
 import {
   type FuzzStage,
   includesStage,
@@ -97,5 +98,5 @@ export const findStageUncertainty = (results: FuzzResults): string | undefined =
     return `the search is too short to complete a stage; use at least ${STAGE_RUNS} runs`
   return includesStage(stage, 'compaction') && digests.length < 2
     ? 'the "digest" never changed, so the contents of snapshots are untested; compute it from every executed command'
-    : undefined
+    : findUntestedWrites(results)
 }

@@ -1,4 +1,4 @@
-/** Runs the bug gallery through an adapter, and keeps the trace of each test that fails. */
+/** Runs the bug gallery through an adapter, and keeps the traces of its tests. */
 import * as E from 'fp-ts/lib/Either.js'
 import { createChecker } from '../../check/Checker.ts'
 import { type CheckPolicy, isWaived } from '../../check/Verdict.ts'
@@ -38,6 +38,8 @@ export interface FailedGalleryTest {
 export interface GalleryResults {
   readonly bugs: readonly GalleryFinding[]
   readonly failed: readonly FailedGalleryTest[]
+  /** The last run of each test that passed. */
+  readonly passed: readonly RunResult[]
 }
 
 interface Recording {
@@ -110,15 +112,17 @@ export const runGallery = async (
   const recording: Recording = { header: headerOf({ servers: [], options: [] }), hangs: 0 }
   const bugs: GalleryFinding[] = []
   const failed: FailedGalleryTest[] = []
+  const passed: RunResult[] = []
   for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
     const { header, transcript, failure, protocolError } = recording
     if (protocolError !== undefined) return E.left(protocolError)
     bugs.push(bug)
-    if (bug.verdict === 'affected' || failure !== undefined)
-      failed.push({ bug, run: uncheckedRun(header, transcript?.lines ?? [], failure) })
+    const run = uncheckedRun(header, transcript?.lines ?? [], failure)
+    if (bug.verdict === 'affected' || failure !== undefined) failed.push({ bug, run })
+    else if (bug.verdict === 'not affected') passed.push(run)
     if (failure !== undefined && stopsAtCrash) break
   }
-  return E.right({ bugs, failed })
+  return E.right({ bugs, failed, passed })
 }
 
 /**

@@ -84,7 +84,7 @@ for (const [title, kind, response, message] of [
 for (const [flags, message] of [
   [['--accept', 'AppendEntries.nextIndex'], /--accept has the unknown name/],
   [['--waive', 'ElectionSafety'], /--waive names ElectionSafety, a safety property/],
-  [['--only', 'walks'], /Expected any of gallery, search/],
+  [['--only', 'walks'], /Expected any of gallery, crashes, search/],
 ] as const)
   test(`${flags.join(' ')} is rejected before the first request`, async (t) => {
     const { code, stderr } = await fuzzOn(() => t.fail('expected no request'), flags)

@@ -9,12 +9,16 @@ BUGS = [
     "BatchTakesTail",  # The batch size follows the name, as in BatchTakesTail8.
     "DenialResetsTimer",
     "HeartbeatKeepsTimer",
+    "InstallClearsLogOnDisk",
     "InstallKeepsConfiguration",
     "KeysSortedAsText",
     "NonVoterDoesNotVote",
+    "RecoveryKeepsConflict",
+    "RecoveryTrimsOnlyInMemory",
     "RemovedLeaderCountsItself",
     "SameLengthNotPersisted",
     "SnapshotTakesLatestConfiguration",
+    "SnapshotTermNotSaved",
     "TimerAsInTheLesson",  # A leader that steps down does not restart its election timer.
     "VoterForgetsSnapshotTerm",
 ]
@@ -65,13 +69,27 @@ class Disk:
         self.entries.update(enumerate(entries, first))
         self.wrote()
 
-    def snapshot(self, snap, log):
-        self.snap, self.entries = snap, dict(enumerate(log, snap["index"] + 1))
+    def snapshot(self, snap):
+        self.snap = snap
         self.wrote()
+        self.entries = self.after_snapshot()
+        self.wrote()
+
+    def after_snapshot(self, keeps_conflict=False):
+        """Returns the entries that continue the snapshot."""
+        last = self.entries.get(self.snap["index"], self.snap)
+        if last["term"] != self.snap["term"] and not keeps_conflict:
+            return {}
+        return {k: entry for k, entry in self.entries.items() if k > self.snap["index"]}
+
+    def recover(self):
+        """Deletes the entries that a crash between the two writes of a snapshot has left behind."""
+        if BUG != "RecoveryTrimsOnlyInMemory":
+            self.entries = self.after_snapshot(keeps_conflict=BUG == "RecoveryKeepsConflict")
 
     def log(self):
         order = str if BUG == "KeysSortedAsText" else int
-        return [self.entries[k] for k in sorted(self.entries, key=order)]
+        return [self.entries[k] for k in sorted(self.after_snapshot(), key=order)]
 
 
 class Raft:
@@ -89,6 +107,7 @@ class Raft:
     def restarted(self):
         if not PERSISTS:
             self.disk.erase()
+        self.disk.recover()
         return Raft(self.me, self.disk, self.out)
 
     @property
@@ -230,13 +249,14 @@ class Raft:
         voters = self.voters if BUG == "SnapshotTakesLatestConfiguration" else self.voters_at(k)
         snap = dict(index=k, term=self.term_at(k), voters=voters, machine=self.machine)
         self.snap, self.log = snap, self.log[k - self.base :]
-        self.disk.snapshot(self.snap, self.log)
+        self.disk.snapshot(self.snap)
 
     def receive(self, m):
         if m["term"] > self.term:
             self.term, self.vote = m["term"], None
             self.follow()
-            self.disk.meta(self.term, None)
+            if BUG != "SnapshotTermNotSaved" or m["type"] != "InstallSnapshotRequest":
+                self.disk.meta(self.term, None)
         handle = {
             "RequestVoteRequest": self.on_vote_request,
             "RequestVoteResponse": self.on_vote_response,
@@ -325,7 +345,9 @@ class Raft:
             self.machine = m["note"]
             self.snap = dict(index=k, term=term, voters=voters, machine=self.machine)
             self.commit = self.applied = k
-            self.disk.snapshot(self.snap, self.log)
+            self.disk.snapshot(self.snap)
+            if BUG == "InstallClearsLogOnDisk":
+                self.disk.truncate(k)
         self.send("InstallSnapshotResponse", j, lastIncludedIndex=k, done=current)
 
     def on_snapshot_response(self, m, j, current):

@@ -34,7 +34,13 @@ const RAFTS: Readonly<
   compaction: {
     minimal: 'STAGE=3',
     lacking: ['STAGE=2', 'STAGE=3 REFUSE=TakeSnapshot'],
-    bugs: ['VoterForgetsSnapshotTerm'],
+    bugs: [
+      'InstallClearsLogOnDisk',
+      'RecoveryKeepsConflict',
+      'RecoveryTrimsOnlyInMemory',
+      'SnapshotTermNotSaved',
+      'VoterForgetsSnapshotTerm',
+    ],
   },
   membership: {
     minimal: 'STAGE=4',
