@@ -216,7 +216,7 @@ const javascript = {
   rules: {
     'no-undef': 'off',
     'no-restricted-syntax': ['error', LITERAL_SPREAD],
-    'no-unused-vars': 'error',
+    'no-unused-vars': ['error', { argsIgnorePattern: '^_' }],
     'no-var': 'error',
     'prefer-const': 'error',
     eqeqeq: 'error',

@@ -10,6 +10,7 @@ import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'
 import { basicRaft } from './generate/Basic.ts'
 import { scenarios } from './generate/scenarios.ts'
+import { skeleton } from './generate/skeleton.ts'
 import { updatePages } from './pages.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 import { vectorFiles } from './vectors/Files.ts'
@@ -40,6 +41,7 @@ export const generated = {
   examples: { directory: 'traces/examples', pattern: /./, texts: examples },
   basic: { directory: 'docs/basic', pattern: /./, texts: basicRaft },
   pictures: { directory: 'docs/pictures', pattern: /./, texts: pictures },
+  skeleton: { directory: 'integrations/adapters/javascript', pattern: /./, texts: skeleton },
 } satisfies Readonly<Record<string, GeneratedFiles>>
 
 /** Returns the sorted relative paths of the existing files of one kind. */

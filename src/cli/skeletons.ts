@@ -35,6 +35,7 @@ export const skeletons = {
     start: 'java -ea -cp raft-adapter/classes Adapter',
     note: 'If your Raft has dependencies, add them to the class path of both commands.',
   },
+  javascript: { files: ['adapter.mjs'], start: 'node raft-adapter/adapter.mjs' },
   python: { files: ['adapter.py'], start: 'python3 raft-adapter/adapter.py' },
   rust: {
     files: ['src/main.rs', 'Cargo.toml'],

@@ -7,10 +7,29 @@ import { SKELETON_DIRECTORY, skeletons, type Skeleton } from '../../src/cli/skel
 
 type Language = keyof typeof skeletons
 
+const nodeStub = {
+  'FILLED_IN = false': 'FILLED_IN = true',
+  "stub('timeout')":
+    "{ console.log('log'); _host.startTimer('election'); if (_host.mayWrite()) _host.send({ dest: 's2' }) }",
+  "stub('restart')": '{}',
+  "stub('state')": '({ currentTerm: _host.term })',
+  "stub('clientRequest')": `
+      {
+      if (_command === 'send') _host.send({})
+      if (_command === 'write') _host.mayWrite()
+      if (_command === 'timer') _host.startTimer('election')
+      if (_command === 'typo') _host.startTimer('typo')
+      if (_command === 'state') _host.term = 1
+      return false }`,
+  "stub('commands')": "['x']",
+  "stub('takeSnapshot')": "{ throw new Error('bug in Raft') }",
+  "stub('addServer')": "_server === 's2'",
+}
+
 /**
  * The replacements that fill in a skeleton with a stub. On a timeout, the stub logs, starts its election
  * timer, writes and sends a message. It accepts AddServer, throws on TakeSnapshot, and leaves the
- * heartbeat unfilled.
+ * heartbeat unfilled. It rejects each command, after the effect that the command names.
  */
 const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   c: {
@@ -20,67 +39,94 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'adapter_stub("server_timeout")':
       'puts("log"); start_timer(1, ELECTION_TIMER); if (adapter_may_write()) adapter_send("TimeoutNowRequest", 1, 2, 3)',
     'adapter_stub("server_restart")': '',
-    'adapter_stub("server_state")': '',
+    'adapter_stub("server_state")': 'if (s->id) rjson_add_int(state, "currentTerm", 1)',
+    'adapter_stub("server_client_request")': `
+      if (strcmp(command, "send") == 0) adapter_send("", 1, 2, 3);
+      if (strcmp(command, "write") == 0) adapter_may_write();
+      if (strcmp(command, "timer") == 0) start_timer(1, ELECTION_TIMER);
+      if (strcmp(command, "typo") == 0) start_timer(0, ELECTION_TIMER);
+      if (strcmp(command, "state") == 0) s->id = 1;
+      return false`,
     'adapter_stub("server_commands")': 'rjson_add_string(commands, NULL, "x")',
     'adapter_stub("server_take_snapshot")': 'printf("bug in Raft"); abort()',
     'adapter_stub("server_add_server")': 'return id == 2',
   },
   go: {
     'filledIn = false': 'filledIn = true',
-    'server struct{}': 'server struct{ *host }',
-    'stub("newServer")': 'return &server{h}',
+    'server struct{}': 'server struct{ *host; changed bool }',
+    'stub("newServer")': 'return &server{host: h}',
     'stub("timeout")':
       'fmt.Println("log"); s.StartTimer("election"); if s.MayWrite() { s.Send(object{"dest": "s2"}) }',
     'stub("restart")': '',
-    'stub("state")': '',
+    'stub("state")': 'if s.changed { return object{"currentTerm": 1} }',
+    'stub("clientRequest")': `
+      if command == "send" { s.Send(nil) }
+      if command == "write" { s.MayWrite() }
+      if command == "timer" { s.StartTimer("election") }
+      if command == "typo" { s.StartTimer("typo") }
+      if command == "state" { s.changed = true }
+      return false`,
     'stub("commands")': 'return []string{"x"}',
     'stub("takeSnapshot")': 'panic("bug in Raft")',
     'stub("addServer")': 'return id == "s2"',
   },
   java: {
     'FILLED_IN = false': 'FILLED_IN = true',
-    'throw stub("Server");': 'this.host = host; } Host host; {',
+    'throw stub("Server");': 'this.host = host; } Host host; boolean changed; {',
     'throw stub("timeout")':
       'System.out.println("log"); host.startTimer("election"); if (host.mayWrite()) host.send(Map.of("dest", "s2"))',
     'throw stub("restart")': '',
-    'throw stub("state")': 'return Map.of()',
+    'throw stub("state")': 'return changed ? Map.of("currentTerm", 1) : Map.of()',
+    'throw stub("clientRequest")': `
+      if (command.equals("send")) host.send(Map.of());
+      if (command.equals("write")) host.mayWrite();
+      if (command.equals("timer")) host.startTimer("election");
+      if (command.equals("typo")) host.startTimer("typo");
+      if (command.equals("state")) changed = true;
+      return false`,
     'throw stub("commands")': 'return List.of("x")',
     'stub("takeSnapshot")': 'new Exception("bug in Raft")',
     'throw stub("addServer")': 'return id.equals("s2")',
   },
   python: {
     'FILLED_IN = False': 'FILLED_IN = True',
-    'stub("__init__")': 'self.host = host',
+    'stub("__init__")': 'self.host, self.variables = host, {}',
     'stub("timeout")':
       'print("log"); self.host.start_timer("election"); self.host.may_write() and self.host.send({"dest": "s2"})',
     'stub("restart")': 'pass',
-    'stub("state")': '{}',
+    'stub("state")': 'self.variables',
+    'return stub("client_request")': `
+        if command == "send": self.host.send({})
+        if command == "write": self.host.may_write()
+        if command == "timer": self.host.start_timer("election")
+        if command == "typo": self.host.start_timer("typo")
+        if command == "state": self.variables["currentTerm"] = 1
+        return False`,
     'stub("commands")': '["x"]',
     'return stub("take_snapshot")': 'raise Exception("bug in Raft")',
     'stub("add_server")': 'server_id == "s2"',
   },
   rust: {
     'bool = false': 'bool = true',
-    'struct Server {}': 'struct Server(Host);',
-    'stub("new")': 'Server(_host)',
+    'struct Server {}': 'struct Server(Host, Value);',
+    'stub("new")': 'Server(_host, json!({}))',
     'stub("timeout")':
       'self.0.start_timer("election"); if self.0.may_write() { self.0.send(json!({"dest": "s2"})) }',
     'stub("restart")': '',
-    'stub("state")': 'json!({})',
+    'stub("state")': 'self.1.clone()',
+    'stub("client_request")': `
+      if _command == "send" { self.0.send(json!({})); }
+      if _command == "write" { self.0.may_write(); }
+      if _command == "timer" { self.0.start_timer("election"); }
+      if _command == "typo" { self.0.start_timer("typo"); }
+      if _command == "state" { self.1 = json!({"currentTerm": 1}); }
+      false`,
     'stub("commands")': 'vec!["x".into()]',
     'stub("take_snapshot")': 'panic!("bug in Raft")',
     'stub("add_server")': '_id == "s2"',
   },
-  typescript: {
-    'FILLED_IN = false': 'FILLED_IN = true',
-    "stub('timeout')":
-      "{ console.log('log'); _host.startTimer('election'); if (_host.mayWrite()) _host.send({ dest: 's2' }) }",
-    "stub('restart')": '{}',
-    "stub('state')": '({})',
-    "stub('commands')": "['x']",
-    "stub('takeSnapshot')": "{ throw new Error('bug in Raft') }",
-    "stub('addServer')": "_server === 's2'",
-  },
+  javascript: nodeStub,
+  typescript: nodeStub,
 }
 
 /** Copies a skeleton into `directory`, and returns its description. */
@@ -103,6 +149,14 @@ const init = (...options: readonly string[]) => ({ init: { servers: ['s1', 's2']
 const event = (action: string, fields: object = {}) => ({
   event: { server: 's1', action, ...fields },
 })
+
+const MISUSES = {
+  send: /ClientRequest returned false, but the server sent a message/,
+  write: /but the server wrote to storage/,
+  timer: /but the server started a timer/,
+  state: /but the server changed its state/,
+  typo: /typo is not a timer|a timer has an unknown server ID/,
+}
 
 const READY = {
   ready: true,
@@ -201,5 +255,12 @@ for (const language of Object.keys(skeletons) as Language[])
         const unfinished = await send(init(), event('AppendEntries'))
         t.regex(unfinished.stdout, /\n"?STUB"?\n$/)
         t.regex(unfinished.output, /fill in (server_)?heartbeat in raft-adapter/)
+
+        for (const [v, expected] of Object.entries(MISUSES)) {
+          const { status, stdout } = await send(init(), event('ClientRequest', { args: { v } }))
+          t.is(status, 2)
+          t.regex(stdout, /\n"?MISUSE: .+\."?\n$/)
+          t.regex(stdout, expected)
+        }
       }),
   )

@@ -12,6 +12,8 @@ static const char OPTIONS[] = "";
 static const char DOES[] =
     "UpdateTerm BecomeLeader AdvanceCommitIndex ApplyEntry RequestVote AppendEntries "
     "InstallSnapshot AppendNewConfiguration StepDown";
+// The requests that a server may reject, and the actions that it may postpone.
+static const char MAY_DECLINE[] = "AddLearner RemoveLearner";
 
 enum timer { ELECTION_TIMER, HEARTBEAT_TIMER, TIMER_COUNT };
 
@@ -148,14 +150,27 @@ static bool server_change_configuration(struct server *s, const rjson *voters) {
 static struct server *servers[ADAPTER_MAX_SERVERS + 1]; // Indexed by ID
 static bool is_pending[ADAPTER_MAX_SERVERS + 1][TIMER_COUNT];
 static bool election_timer_reset;
+static const char *timer_effect; // The last change to a timer in this step, in words
+
+static void check_timer(int id) {
+  if (id < 1 || id > adapter_server_count())
+    adapter_misuse("a timer has an unknown server ID. Use 1 to adapter_server_count().");
+}
 
 void start_timer(int id, enum timer timer) {
+  check_timer(id);
+  timer_effect = "started a timer";
   is_pending[id][timer] = true;
   if (timer == ELECTION_TIMER)
     election_timer_reset = true;
 }
 
-void stop_timer(int id, enum timer timer) { is_pending[id][timer] = false; }
+void stop_timer(int id, enum timer timer) {
+  check_timer(id);
+  if (is_pending[id][timer])
+    timer_effect = "stopped a timer";
+  is_pending[id][timer] = false;
+}
 
 // Returns the first requested option that is not in OPTIONS, or NULL.
 static const char *missing_option(const rjson *cluster) {
@@ -194,7 +209,7 @@ static void start(const rjson *cluster, rjson *response) {
     rjson_add_bool(response, "ready", true);
     rjson_add_words(response, "does", DOES);
     rjson_add_words(response, "options", OPTIONS);
-    rjson_add_words(response, "mayDecline", "AddLearner RemoveLearner");
+    rjson_add_words(response, "mayDecline", MAY_DECLINE);
     rjson_add_words(response, "can", "crash");
   }
 }
@@ -251,22 +266,55 @@ static void report_state_machine(int id, rjson *response) {
   rjson_free(machine);
 }
 
+// Returns a server's state as JSON, which the caller must free.
+static char *print_state(int id) {
+  rjson *state = rjson_new();
+  server_state(servers[id], state);
+  rtext text = {NULL, 0, 0};
+  rjson_print(&text, state);
+  rjson_free(state);
+  return text.data;
+}
+
+// Fills in the response to an input that was not accepted. That response would hide any effect.
+static void decline(int id, const rjson *event, const char *before, rjson *response) {
+  bool is_message = rjson_get(event, "message") != NULL;
+  const char *effect = adapter_last_effect() != NULL ? adapter_last_effect() : timer_effect;
+  char *after = print_state(id);
+  if (effect == NULL && strcmp(before, after) != 0)
+    effect = "changed its state";
+  free(after);
+  if (effect != NULL) {
+    char text[200];
+    snprintf(text, sizeof text,
+             "%.40s returned false, but the server %.40s. "
+             "Return false only for an input that has no effect.",
+             is_message ? "server_receive" : rjson_string(event, "action"), effect);
+    adapter_misuse(text);
+  }
+  if (is_message)
+    rjson_add_string(response, "lost", "the server dropped the message");
+  else
+    rjson_add_string(response, "refused", "the server rejected the request");
+}
+
 // Runs one event, and fills in the response.
 static void step(const rjson *event, rjson *response) {
   int id = adapter_id(rjson_string(event, "server"));
   bool is_restart = rjson_is(event, "action", "Restart");
   bool crashes = rjson_get(event, "crash") != NULL;
+  char *before = print_state(id);
+  timer_effect = NULL;
   election_timer_reset = false;
   adapter_crash_after(crashes ? rjson_int(event, "crash") : -1);
   bool is_accepted = is_restart || give(id, event);
   adapter_crash_after(-1);
   if (!is_accepted) {
-    if (rjson_get(event, "message") != NULL)
-      rjson_add_string(response, "lost", "the server dropped the message");
-    else
-      rjson_add_string(response, "refused", "the server rejected the request");
+    decline(id, event, before, response);
+    free(before);
     return;
   }
+  free(before);
   if (is_restart || crashes) {
     memset(is_pending[id], 0, sizeof is_pending[id]);
     server_restart(servers[id]);

@@ -224,7 +224,8 @@ static struct cluster current;
 static rjson *sent; // The messages of the current step
 static rjson *unsent; // The messages after the crash point, which their sender still fills in
 static long long effects_left = -1; // The number of writes and sends until a crash, if not negative
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards these three and the copies
+static const char *last_effect;
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards these four and the copies
 static int responses = STDOUT_FILENO;
 
 int adapter_server_count(void) { return (int)rjson_count(current.init, "servers"); }
@@ -255,23 +256,31 @@ void adapter_crash_after(long long count) {
 }
 
 // Counts a write or a send, and returns false if it comes after the crash. The caller holds `lock`.
-static bool take_effect(void) {
+static bool take_effect(const char *effect) {
+  last_effect = effect;
   bool is_up = effects_left != 0;
   if (effects_left > 0)
     effects_left--;
   return is_up;
 }
 
+const char *adapter_last_effect(void) {
+  pthread_mutex_lock(&lock);
+  const char *effect = last_effect;
+  pthread_mutex_unlock(&lock);
+  return effect;
+}
+
 bool adapter_may_write(void) {
   pthread_mutex_lock(&lock);
-  bool is_up = take_effect();
+  bool is_up = take_effect("wrote to storage");
   pthread_mutex_unlock(&lock);
   return is_up;
 }
 
 rjson *adapter_send(const char *type, long long source, long long dest, long long term) {
   pthread_mutex_lock(&lock);
-  rjson *message = rjson_add_object(take_effect() ? sent : unsent, NULL);
+  rjson *message = rjson_add_object(take_effect("sent a message") ? sent : unsent, NULL);
   pthread_mutex_unlock(&lock);
   rjson_add_string(message, "type", type);
   rjson_add_string(message, "source", adapter_name(source));
@@ -337,6 +346,15 @@ void adapter_stub(const char *name) {
   _exit(2);
 }
 
+void adapter_misuse(const char *message) {
+  rtext line = {NULL, 0, 0};
+  rtext_put(&line, "MISUSE: ");
+  rtext_put(&line, message);
+  rtext_put(&line, "\n");
+  rtext_drain(&line, responses, "standard output");
+  _exit(2);
+}
+
 // Replaces the cluster. The old one's names and copies last until `stop` has destroyed its servers.
 static void replace_cluster(adapter_handler *start, void (*stop)(void), const rjson *init,
                             rjson *response) {
@@ -377,6 +395,7 @@ static bool serve(const rjson *request, adapter_handler *start, adapter_handler 
   pthread_mutex_lock(&lock);
   if (rjson_get(response, "state") != NULL)
     rjson_add_all(rjson_add_array(response, "sent"), sent);
+  last_effect = NULL;
   rjson_free(sent);
   rjson_free(unsent);
   sent = rjson_new();

@@ -63,6 +63,8 @@ void *adapter_copy(const void *data, size_t size);
 bool adapter_may_write(void);
 // Discards all writes and sends after the next `count`. A negative count removes the limit.
 void adapter_crash_after(long long count);
+// Returns the last write or send for the current request, in words, or NULL if there was none.
+const char *adapter_last_effect(void);
 
 // The main loop
 
@@ -79,6 +81,8 @@ int adapter_serve(adapter_handler *start, adapter_handler *step, void (*stop)(vo
 
 // Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
 void adapter_stub(const char *name);
+// Exits after telling `fuzz` that the adapter broke a rule of the skeleton.
+void adapter_misuse(const char *message);
 
 #ifdef __cplusplus
 }

@@ -18,7 +18,7 @@ public class Adapter {
   static final List<String> DOES = List.of(
       "UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
       "AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown");
-  /** The requests that a server may always reject. */
+  /** The requests that a server may reject, and the actions that it may postpone. */
   static final List<String> MAY_DECLINE = List.of("AddLearner", "RemoveLearner");
 
   /** One of your servers, and the storage that survives its restarts. */
@@ -124,12 +124,15 @@ public class Adapter {
     private boolean electionTimerReset;
     /** The number of writes and sends until the server crashes. */
     private int effectsLeft = Integer.MAX_VALUE;
+    /** The server's last use of this host in this step, in words. */
+    private volatile String lastEffect;
 
     /**
      * Reports a message instead of delivering it. For example: {@code Map.of("type",
      * "RequestVoteResponse", "source", "s1", "dest", "s2", "term", 1, "voteGranted", true)}
      */
     synchronized void send(Map<String, ?> message) {
+      lastEffect = "sent a message";
       if (effectsLeft-- > 0) sent.add(message);
     }
 
@@ -139,6 +142,7 @@ public class Adapter {
      * so it must read its storage only when it restarts.
      */
     synchronized boolean mayWrite() {
+      lastEffect = "wrote to storage";
       return effectsLeft-- > 0;
     }
 
@@ -147,17 +151,27 @@ public class Adapter {
      * must start it again.
      */
     synchronized void startTimer(String name) {
+      checkTimer(name);
+      lastEffect = "started a timer";
       timers.add(name);
       electionTimerReset |= name.equals("election");
     }
 
     /** Cancels a timer, if it is pending. */
     synchronized void stopTimer(String name) {
-      timers.remove(name);
+      checkTimer(name);
+      if (timers.remove(name)) lastEffect = "stopped a timer";
+    }
+
+    private static void checkTimer(String name) {
+      if (!name.equals("election") && !name.equals("heartbeat"))
+        misuse(name + " is not a timer. Use election or heartbeat.");
     }
 
     private synchronized void beginStep(Json event) {
-      sent.clear();
+      if (!sent.isEmpty())
+        misuse("a server sent a message outside its step. Finish all work before returning.");
+      lastEffect = null;
       electionTimerReset = false;
       effectsLeft = event.has("crash") ? event.get("crash").integer() : Integer.MAX_VALUE;
     }
@@ -168,7 +182,9 @@ public class Adapter {
     }
 
     private synchronized Map<String, ?> report() {
-      return Map.of("sent", sent, "timers", timers, "electionTimerReset", electionTimerReset);
+      var messages = List.copyOf(sent);
+      sent.clear();
+      return Map.of("sent", messages, "timers", timers, "electionTimerReset", electionTimerReset);
     }
   }
 
@@ -218,17 +234,29 @@ public class Adapter {
     };
   }
 
+  /** Returns the response to an input that was not accepted. That response would hide any effect. */
+  static Map<String, ?> decline(Host host, Json event, boolean hasChanged) {
+    if (host.lastEffect != null || hasChanged) {
+      var name = event.has("message") ? "receive" : event.get("action").string();
+      var effect = Objects.requireNonNullElse(host.lastEffect, "changed its state");
+      misuse(name + " returned false, but the server " + effect
+          + ". Return false only for an input that has no effect.");
+    }
+    return event.has("message")
+        ? Map.of("lost", "the server dropped the message")
+        : Map.of("refused", "the server rejected the request");
+  }
+
   /** Runs one event, and returns the response. */
   static Map<String, ?> step(Json event) throws Exception {
     var id = event.get("server").string();
     var server = servers.get(id);
     var host = hosts.get(id);
+    var before = Json.format(server.state());
     host.beginStep(event);
     var isRestart = event.get("action").string().equals("Restart");
     if (!isRestart && !give(server, host, event))
-      return event.has("message")
-          ? Map.of("lost", "the server dropped the message")
-          : Map.of("refused", "the server rejected the request");
+      return decline(host, event, !Json.format(server.state()).equals(before));
     if (isRestart || event.has("crash")) {
       host.reboot();
       server.restart();
@@ -247,6 +275,12 @@ public class Adapter {
     responses.println("STUB");
     System.exit(2);
     return new AssertionError("unreachable");
+  }
+
+  /** Exits after telling {@code fuzz} that the adapter broke a rule of this file. */
+  static void misuse(String message) {
+    responses.println("MISUSE: " + message);
+    Runtime.getRuntime().halt(2);
   }
 
   public static void main(String[] args) throws Exception {

@@ -25,7 +25,7 @@ DOES = [
     "UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
     "AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown",
 ]
-# The requests that a server may always reject.
+# The requests that a server may reject, and the actions that it may postpone.
 MAY_DECLINE = ["AddLearner", "RemoveLearner"]
 
 
@@ -114,12 +114,13 @@ class Host:
     def __init__(self):
         self.sent, self.timers, self.election_timer_reset = [], set(), False
         self.effects_left = math.inf  # The number of writes and sends until the server crashes.
+        self.last_effect = None  # The server's last use of this host in this step, in words.
 
     def send(self, message):
         """Reports a message instead of delivering it. For example: {"type": "RequestVoteResponse",
         "source": "s1", "dest": "s2", "term": 1, "voteGranted": True}
         """
-        if self._take_effect():
+        if self._take_effect("sent a message"):
             self.sent.append(message)
 
     def may_write(self):
@@ -127,22 +128,33 @@ class Host:
         atomic write, and skip the write if it returns False. The server still runs to the end of
         the step, so it must read its storage only when it restarts.
         """
-        return self._take_effect()
+        return self._take_effect("wrote to storage")
 
     def start_timer(self, name):
         """Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its
         handler must start it again.
         """
+        check_timer(name)
+        self.last_effect = "started a timer"
         self.timers.add(name)
         self.election_timer_reset |= name == "election"
 
     def stop_timer(self, name):
         """Cancels a timer, if it is pending."""
-        self.timers.discard(name)
+        check_timer(name)
+        if name in self.timers:
+            self.last_effect = "stopped a timer"
+            self.timers.remove(name)
 
-    def _take_effect(self):
+    def _take_effect(self, effect):
+        self.last_effect = effect
         self.effects_left -= 1
         return self.effects_left >= 0
+
+
+def check_timer(name):
+    if name not in ("election", "heartbeat"):
+        misuse(f"{name} is not a timer. Use election or heartbeat.")
 
 
 servers = {}  # Each server and its host, by ID.
@@ -188,23 +200,39 @@ def give(server, host, event):
     return False if action in MAY_DECLINE else stub(f"a case for {action}")
 
 
+def decline(host, event, has_changed):
+    """Returns the response to an input that was not accepted. That response would hide any effect."""
+    if host.last_effect or has_changed:
+        name = "receive" if "message" in event else event["action"]
+        effect = host.last_effect or "changed its state"
+        misuse(
+            f"{name} returned false, but the server {effect}. "
+            "Return false only for an input that has no effect."
+        )
+    if "message" in event:
+        return {"lost": "the server dropped the message"}
+    return {"refused": "the server rejected the request"}
+
+
 def step(event):
     """Runs one event, and returns the response."""
     server, host = servers[event["server"]]
-    host.sent, host.election_timer_reset = [], False
+    if host.sent:
+        misuse("a server sent a message outside its step. Finish all work before returning.")
+    before = json.dumps(server.state())
+    host.last_effect, host.election_timer_reset = None, False
     host.effects_left = event.get("crash", math.inf)
     is_restart = event["action"] == "Restart"
     if not is_restart and give(server, host, event) is False:
-        if "message" in event:
-            return {"lost": "the server dropped the message"}
-        return {"refused": "the server rejected the request"}
+        return decline(host, event, json.dumps(server.state()) != before)
     if is_restart or "crash" in event:
         host.timers, host.effects_left = set(), math.inf
         server.restart()
     commands = server.commands()
+    sent, host.sent = host.sent, []
     return {
         "state": server.state(),
-        "sent": host.sent,
+        "sent": sent,
         "timers": sorted(host.timers),
         "electionTimerReset": host.election_timer_reset,
         "digest": json.dumps(commands),
@@ -216,6 +244,12 @@ def stub(name):
     """Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft."""
     print(f"fill in {name} in raft-adapter/adapter.py", flush=True)
     print("STUB", file=responses, flush=True)
+    os._exit(2)
+
+
+def misuse(message):
+    """Exits after telling `fuzz` that the adapter broke a rule of this file."""
+    print(f"MISUSE: {message}", file=responses, flush=True)
     os._exit(2)
 
 

@@ -25,13 +25,13 @@ const DOES = [
   'AppendNewConfiguration',
   'StepDown',
 ]
-/** The requests that a server may always reject. */
+/** The requests that a server may reject, and the actions that it may postpone. */
 const MAY_DECLINE = ['AddLearner', 'RemoveLearner']
 
 /**
  * Creates a follower with empty storage, and starts its election timer. `cluster.servers` lists the
  * IDs of all servers, and `cluster.initialVoters`, if present, those of the first configuration.
- * See Host below.
+ * See createHost below.
  */
 const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
   // STUB: Create the server, and the storage that survives its restarts.
@@ -92,28 +92,57 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
 
 // The rest of this file implements the protocol. Only further options need changes here.
 
+const servers = new Map<string, { server: Server; timers: Set<Timer> }>()
+const sent: Message[] = []
+let electionTimerReset = false
+/** The number of writes and sends until the server crashes. */
+let effectsLeft = Infinity
+/** The server's last use of its host in this step, in words. */
+let lastEffect: string | undefined
+
+const takeEffect = (effect: string): boolean => {
+  lastEffect = effect
+  return effectsLeft-- > 0
+}
+
+const checkTimer = (name: string): void => {
+  if (name !== 'election' && name !== 'heartbeat')
+    misuse(`${name} is not a timer. Use election or heartbeat.`)
+}
+
 /**
  * A server's network, disk and clock. Your Raft must use it for every send, durable write and
  * timer.
  */
-interface Host {
+const createHost = (timers: Set<Timer>) => ({
   /** Reports a message instead of delivering it. */
-  send: (message: Message) => void
+  send: (message: Message) => {
+    if (takeEffect('sent a message')) sent.push(message)
+  },
   /**
    * Returns false if the server has crashed earlier in this step. Call it once before each atomic
    * write, and skip the write if it returns false. The server still runs to the end of the step, so
    * it must read its storage only when it restarts.
    */
-  mayWrite: () => boolean
+  mayWrite: () => takeEffect('wrote to storage'),
   /**
    * Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its handler
    * must start it again.
    */
-  startTimer: (name: Timer) => void
+  startTimer: (name: Timer) => {
+    checkTimer(name)
+    lastEffect = 'started a timer'
+    timers.add(name)
+    electionTimerReset ||= name === 'election'
+  },
   /** Cancels a timer, if it is pending. */
-  stopTimer: (name: Timer) => void
-}
+  stopTimer: (name: Timer) => {
+    checkTimer(name)
+    if (timers.delete(name)) lastEffect = 'stopped a timer'
+  },
+})
 
+type Host = ReturnType<typeof createHost>
 type Timer = 'election' | 'heartbeat'
 
 /** Only `false` means that the server did not accept an input. */
@@ -174,24 +203,6 @@ type Message = { source: string; dest: string; term: number; note?: unknown } & 
 type Args = { v: string; j: string; newVoters: string[] }
 type Input = { server: string; action: string; args: Args; message?: Message; crash?: number }
 
-const servers = new Map<string, { server: Server; timers: Set<Timer> }>()
-let sent: Message[] = []
-let electionTimerReset = false
-/** The number of writes and sends until the server crashes. */
-let effectsLeft = Infinity
-
-const createHost = (timers: Set<Timer>): Host => ({
-  send: (message) => {
-    if (effectsLeft-- > 0) sent.push(message)
-  },
-  mayWrite: () => effectsLeft-- > 0,
-  startTimer: (name) => {
-    timers.add(name)
-    electionTimerReset ||= name === 'election'
-  },
-  stopTimer: (name) => void timers.delete(name),
-})
-
 /** Replaces all servers with new ones, and returns the response to init or reset. */
 const start = (cluster: Cluster): object => {
   if (!FILLED_IN)
@@ -236,21 +247,35 @@ const give = async (server: Server, timers: Set<Timer>, input: Input): Promise<A
   }
 }
 
+/** Returns the response to an input that was not accepted. That response would hide any effect. */
+const decline = ({ action, message }: Input, hasChanged: boolean): object => {
+  const effect = lastEffect ?? (hasChanged ? 'changed its state' : undefined)
+  const name = message ? 'receive' : action
+  if (effect !== undefined)
+    misuse(
+      `${name} returned false, but the server ${effect}. ` +
+        'Return false only for an input that has no effect.',
+    )
+  return message
+    ? { lost: 'the server dropped the message' }
+    : { refused: 'the server rejected the request' }
+}
+
 /** Runs one event, and returns the response. */
 const step = async (input: Input): Promise<object> => {
   const found = servers.get(input.server)
   if (found === undefined) throw new Error(`unknown server ${input.server}`)
   const { server, timers } = found
-  sent = []
+  if (sent.length > 0)
+    misuse('a server sent a message outside its step. Finish all work before returning.')
+  const before = JSON.stringify(server.state())
+  lastEffect = undefined
   electionTimerReset = false
   effectsLeft = input.crash ?? Infinity
   const isRestart = input.action === 'Restart'
   const accepted = isRestart || (await give(server, timers, input))
   effectsLeft = Infinity
-  if (accepted === false)
-    return input.message
-      ? { lost: 'the server dropped the message' }
-      : { refused: 'the server rejected the request' }
+  if (accepted === false) return decline(input, JSON.stringify(server.state()) !== before)
   if (isRestart || input.crash !== undefined) {
     timers.clear()
     await server.restart()
@@ -258,7 +283,7 @@ const step = async (input: Input): Promise<object> => {
   const commands = server.commands()
   return {
     state: server.state(),
-    sent,
+    sent: sent.splice(0),
     timers: [...timers],
     electionTimerReset,
     digest: JSON.stringify(commands),
@@ -270,6 +295,12 @@ const step = async (input: Input): Promise<object> => {
 const stub = (name: string): never => {
   writeSync(process.stderr.fd, `fill in ${name} in raft-adapter/adapter.ts\n`)
   writeSync(process.stdout.fd, 'STUB\n')
+  process.exit(2)
+}
+
+/** Exits after telling `fuzz` that the adapter broke a rule of this file. */
+const misuse = (message: string): never => {
+  writeSync(process.stdout.fd, `MISUSE: ${message}\n`)
   process.exit(2)
 }
 

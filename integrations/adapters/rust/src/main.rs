@@ -7,7 +7,7 @@
 use serde_json::{json, Value};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::{backtrace::Backtrace, error::Error, io, panic, process};
+use std::{backtrace::Backtrace, error::Error, io, mem, panic, process};
 
 const FILLED_IN: bool = false;
 /// The options that your Raft uses, such as "LeaderNoOp", "Compaction" or "SingleServerChanges".
@@ -24,7 +24,7 @@ const DOES: &[&str] = &[
     "AppendNewConfiguration",
     "StepDown",
 ];
-/// The requests that a server may always reject.
+/// The requests that a server may reject, and the actions that it may postpone.
 const MAY_DECLINE: &[&str] = &["AddLearner", "RemoveLearner"];
 
 /// One of your servers, and the storage that survives its restarts.
@@ -120,13 +120,15 @@ struct Effects {
     election_timer_reset: bool,
     /// The number of writes and sends until the server crashes, if it crashes in this step.
     left: Option<i64>,
+    /// The server's last use of its host in this step, in words.
+    last: Option<&'static str>,
 }
 
 impl Host {
     /// Reports a message instead of delivering it. For example: `json!({"type":
     /// "RequestVoteResponse", "source": "s1", "dest": "s2", "term": 1, "voteGranted": true})`
     pub fn send(&self, message: Value) {
-        if self.take_effect() {
+        if self.take_effect("sent a message") {
             self.effects().sent.push(message);
         }
     }
@@ -135,30 +137,45 @@ impl Host {
     /// atomic write, and skip the write if it returns false. The server still runs to the end of
     /// the step, so it must read its storage only when it restarts.
     pub fn may_write(&self) -> bool {
-        self.take_effect()
+        self.take_effect("wrote to storage")
     }
 
     /// Starts or resets the "election" or "heartbeat" timer. A timer fires only once, so its
     /// handler must start it again.
     pub fn start_timer(&self, name: &'static str) {
+        check_timer(name);
         let mut effects = self.effects();
+        effects.last = Some("started a timer");
         effects.timers.insert(name);
         effects.election_timer_reset |= name == "election";
     }
 
     /// Cancels a timer, if it is pending.
     pub fn stop_timer(&self, name: &str) {
-        self.effects().timers.remove(name);
+        check_timer(name);
+        let mut effects = self.effects();
+        if effects.timers.remove(name) {
+            effects.last = Some("stopped a timer");
+        }
     }
 
-    fn take_effect(&self) -> bool {
+    fn take_effect(&self, effect: &'static str) -> bool {
         let mut effects = self.effects();
+        effects.last = Some(effect);
         effects.left = effects.left.map(|left| left - 1);
         effects.left.unwrap_or(0) >= 0
     }
 
     fn effects(&self) -> MutexGuard<'_, Effects> {
         self.0.lock().expect("a panic ends the process")
+    }
+}
+
+fn check_timer(name: &str) {
+    if name != "election" && name != "heartbeat" {
+        misuse(&format!(
+            "{name} is not a timer. Use election or heartbeat."
+        ));
     }
 }
 
@@ -215,18 +232,52 @@ fn give(server: &mut Server, host: &Host, event: &Value) -> bool {
     }
 }
 
+/// Compares the variables that contain no set, whose order could differ between calls.
+fn has_changed(before: &Value, after: &Value) -> bool {
+    let names = [
+        "role",
+        "currentTerm",
+        "votedFor",
+        "commitIndex",
+        "lastApplied",
+        "nextIndex",
+        "matchIndex",
+    ];
+    names.iter().any(|name| before[name] != after[name])
+}
+
+/// Returns the response to an input that was not accepted. That response would hide any effect.
+fn decline(host: &Host, event: &Value, has_changed: bool) -> Value {
+    let (name, response) = match event.get("message") {
+        Some(_) => ("receive", json!({"lost": "the server dropped the message"})),
+        None => (
+            string(&event["action"]),
+            json!({"refused": "the server rejected the request"}),
+        ),
+    };
+    let change = has_changed.then_some("changed its state");
+    if let Some(effect) = host.effects().last.or(change) {
+        misuse(&format!(
+            "{name} returned false, but the server {effect}. \
+             Return false only for an input that has no effect."
+        ));
+    }
+    response
+}
+
 /// Runs one event, and returns the response.
 fn step(servers: &mut Servers, event: &Value) -> Value {
     let (server, host) = servers.get_mut(string(&event["server"])).expect("a server");
     let (is_restart, crash) = (event["action"] == "Restart", event["crash"].as_i64());
-    host.effects().sent.clear();
+    if !host.effects().sent.is_empty() {
+        misuse("a server sent a message outside its step. Finish all work before returning.");
+    }
+    let before = server.state();
+    host.effects().last = None;
     host.effects().election_timer_reset = false;
     host.effects().left = crash;
     if !is_restart && !give(server, host, event) {
-        return match event.get("message") {
-            Some(_) => json!({"lost": "the server dropped the message"}),
-            None => json!({"refused": "the server rejected the request"}),
-        };
+        return decline(host, event, has_changed(&before, &server.state()));
     }
     if is_restart || crash.is_some() {
         host.effects().timers.clear();
@@ -234,10 +285,11 @@ fn step(servers: &mut Servers, event: &Value) -> Value {
         server.restart();
     }
     let (state, commands) = (server.state(), server.commands());
+    let sent = mem::take(&mut host.effects().sent);
     let effects = host.effects();
     json!({
         "state": state,
-        "sent": effects.sent,
+        "sent": sent,
         "timers": effects.timers,
         "electionTimerReset": effects.election_timer_reset,
         "digest": format!("{commands:?}"),
@@ -249,6 +301,12 @@ fn step(servers: &mut Servers, event: &Value) -> Value {
 fn stub(name: &str) -> ! {
     eprintln!("fill in {name} in raft-adapter/src/main.rs");
     println!("STUB");
+    process::exit(2)
+}
+
+/// Exits after telling `fuzz` that the adapter broke a rule of this file.
+fn misuse(message: &str) -> ! {
+    println!("MISUSE: {message}");
     process::exit(2)
 }
 
