@@ -72,7 +72,7 @@ const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGrou
 /** Adds the steps and checks of a run to the totals, without counting the run itself. */
 export const addCoverage = (
   totals: RunTotals,
-  { header, resets = [], results }: RunResult,
+  { header, resets = [], results, tolerated }: RunResult,
 ): void => {
   for (const { action, outcome } of resets) {
     add(totals.resets, outcome)
@@ -87,8 +87,11 @@ export const addCoverage = (
   for (const [name, n] of Object.entries(coverage.fields)) add(totals.fields, name, n)
   for (const [rule, { held }] of Object.entries(safety.rules)) add(totals.rules, rule, held)
   for (const { rule } of safety.violations)
-    if (header.waive?.includes(rule) === true) add(totals.waived, rule)
-  addDeviations(totals, deviations)
+    if (header.waive?.includes(rule) === true && !tolerated.includes(rule)) add(totals.waived, rule)
+  const passing = deviations.filter(
+    ({ kind, accepted, name }) => kind === 'benign' || (accepted && !tolerated.includes(name)),
+  )
+  addDeviations(totals, passing)
 }
 
 /** Adds a run to the totals. */

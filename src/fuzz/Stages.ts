@@ -5,6 +5,7 @@
 import type { ActionName } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import { SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
+import type { Situation } from '../safety/situations/Situations.ts'
 import type { AdapterInput } from '../trace/Adapter.ts'
 
 export const STAGES = ['elections', 'replication', 'crashes', 'compaction', 'membership'] as const
@@ -63,6 +64,47 @@ export const isInStage = (
   if (crash !== undefined && !includesStage(stage, 'crashes')) return false
   return !stagesAfter(stage).some((later) => ADDED_ACTIONS[later]?.includes(action))
 }
+
+/** The actions that occur only as a result of each stage's inputs. */
+const RESULTING_ACTIONS: typeof ADDED_ACTIONS = {
+  replication: [
+    'CompleteWrite',
+    'ServeRead',
+    'TimeoutNow',
+    'HandleTimeoutNowRequest',
+    'AbortTransfer',
+  ],
+  compaction: ['HandleInstallSnapshotRequest', 'HandleInstallSnapshotResponse'],
+  membership: ['AppendNewConfiguration', 'StepDown'],
+}
+
+/** Returns false if the action or option belongs to a later stage. */
+export const isNameInStage = (stage: FuzzStage | undefined, name: string): boolean =>
+  stage === undefined ||
+  stagesAfter(stage)
+    .flatMap((later) =>
+      [ADDED_ACTIONS[later], RESULTING_ACTIONS[later], STAGE_OPTIONS[later]].flat(),
+    )
+    .every((each) => each !== name)
+
+const ELECTION_SITUATIONS: readonly Situation[] = [
+  'second-candidate',
+  'candidate-loses',
+  'duplicate-vote',
+  'stale-vote',
+  'stale-leader',
+  'higher-term-response',
+]
+
+/** Returns false if the situation needs an input of a later stage. */
+export const isSituationInStage = (stage: FuzzStage | undefined, name: Situation): boolean => {
+  if (name.endsWith('-snapshot')) return includesStage(stage, 'compaction')
+  if (/^(restart|crash)-/.test(name)) return includesStage(stage, 'crashes')
+  return includesStage(stage, 'replication') || ELECTION_SITUATIONS.includes(name)
+}
+
+/** The reason why a gallery test ends before an input that `isInStage` excludes. */
+export const NEEDS_LATER_STAGE = 'the test needs an event of a later stage'
 
 /** The safety rules that a run with empty logs can violate. */
 const ELECTION_RULES: readonly SafetyRule[] = [

@@ -2,14 +2,6 @@
 import { type FuzzStage, stagesAfter } from '../fuzz/Stages.ts'
 import { labeled } from './Reach.ts'
 
-const SUBJECTS: Readonly<Record<FuzzStage, string>> = {
-  elections: 'terms, votes and heartbeats',
-  replication: 'commands, commits and the comparison of logs in a vote',
-  crashes: 'restarts and the order of writes and sends',
-  compaction: 'taking and installing snapshots',
-  membership: 'adding and removing servers',
-}
-
 export const showIncompleteStage = (
   stage: FuzzStage,
   missing: readonly string[],
@@ -19,12 +11,9 @@ export const showIncompleteStage = (
 ]
 
 export const showCompleteStage = (stage: FuzzStage): readonly string[] => {
-  const later = stagesAfter(stage)
-  const [next] = later
+  const [next] = stagesAfter(stage)
   return [
-    `The ${stage} stage is complete. Not tested:`,
-    ...later.flatMap((each) => labeled(each, SUBJECTS[each])),
-    ...labeled('real time', 'the lengths of timeouts and their randomization'),
+    `The ${stage} stage is complete. The lengths of timeouts and their randomization are not tested.`,
     next === undefined
       ? 'Next: run fuzz without --stage, for a longer search with all of your options.'
       : `Next: --stage ${next}`,

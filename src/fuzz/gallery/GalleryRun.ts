@@ -27,7 +27,7 @@ import {
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
 import { sameObserved } from '../sameObserved.ts'
-import { type FuzzStage, isInStage } from '../Stages.ts'
+import { type FuzzStage, isInStage, NEEDS_LATER_STAGE } from '../Stages.ts'
 
 /** A test that observed its bug's symptom, or in which the process crashed or hung. */
 export interface FailedGalleryTest {
@@ -81,7 +81,7 @@ const recordingSubject = (
       return ready
     },
     ask: async (input) => {
-      if (!isInStage(stage, input)) abortRun('the test needs an event of a later stage')
+      if (!isInStage(stage, input)) abortRun(NEEDS_LATER_STAGE)
       const { transcript } = recording
       const response = await client.send(input)
       if (E.isLeft(response)) transcript?.lines.push(lineOf(input, transcript.view.network))

@@ -2,7 +2,7 @@ import test from 'ava'
 import { headerOf } from '../../../src/fuzz/Transcript.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
 import { coreAdapter } from '../../fuzz/coreAdapter.ts'
-import { fuzzOn } from './fuzzOn.ts'
+import { basic, fuzzOn, type Responder, traceOf } from './fuzzOn.ts'
 
 test('the report of a stuck cluster says which servers were down and which links were cut', async (t) => {
   const core = coreAdapter({ grain: 'step' })
@@ -24,4 +24,55 @@ test('the report of a stuck cluster says which servers were down and which links
     ) ?? []
   // Each phase with a leader begins with a command.
   t.regex(stdout, new RegExp(`\\n +${line} .* ClientRequest final-1-2`))
+})
+
+const electionIn = (size: number) =>
+  traceOf({ servers: serverIds(size) }, { server: 's1', action: 'Timeout' })
+
+test('the report of a stuck cluster names the messages that the adapter dropped', async (t) => {
+  const core = basic()
+  const dropping: Responder = (line) =>
+    line.includes('HandleAppendEntriesRequest') ? '{"lost":"dropped"}' : core(line)
+  const { stdout } = await fuzzOn(dropping, ['run.ndjson'], electionIn(2))
+  t.regex(stdout, /stuck[^]*\d+ messages as "lost" during the recovery \(AppendEntriesRequest\)/)
+})
+
+/** Returns an adapter for one server, which commits only when its heartbeat timer fires. */
+const committingLate = (mayDecline: readonly string[]): Responder => {
+  const does = ['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex', 'ApplyEntry', 'AppendEntries']
+  let log: object[] = []
+  let commitIndex = 0
+  return (line) => {
+    const { event } = JSON.parse(line) as { event?: { action: string; args: { v: string } } }
+    if (event === undefined) {
+      log = []
+      commitIndex = 0
+      return JSON.stringify({ ready: true, does, mayDecline })
+    }
+    if (event.action === 'ClientRequest') log.push({ term: 1, value: event.args.v })
+    if (event.action === 'AppendEntries') commitIndex = log.length
+    const state = { role: 'Leader', currentTerm: 1, log, commitIndex, lastApplied: commitIndex }
+    return JSON.stringify({ state, sent: [], timers: ['heartbeat'] })
+  }
+}
+
+test('a lone leader that commits on its heartbeat passes once it follows the advice', async (t) => {
+  const first = await fuzzOn(committingLate([]), ['run.ndjson'], electionIn(1))
+  t.regex(first.stdout, /AdvanceCommitIndex only later by design, add the action to "mayDecline"/)
+  const { code, stdout } = await fuzzOn(
+    committingLate(['AdvanceCommitIndex']),
+    ['run.ndjson'],
+    electionIn(1),
+  )
+  t.is(code, 0, stdout)
+  t.regex(stdout, /1 of 1 run ended with a commit/)
+})
+
+test('a report with several findings has one replay command, and calls none of them accepted', async (t) => {
+  const late = committingLate([])
+  const faulty: Responder = (line) => late(line).replace('"role"', '"votedFor":null,$&')
+  const { stdout } = await fuzzOn(faulty, ['run.ndjson', '--verbose'], electionIn(1))
+  t.regex(stdout, /: \d+ findings/)
+  t.is(stdout.match(/Replay it/g)?.length, 1)
+  t.notRegex(stdout, /^ +(accepted|waived)/im)
 })
