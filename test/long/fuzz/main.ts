@@ -86,6 +86,8 @@ const SUBJECTS: Readonly<Record<string, (seeds: number) => readonly Subject[]>> 
 const measure = async ({ name, spawn, seed = 1 }: Subject, runs: number): Promise<FuzzOutput> => {
   const { io, stdout, stderr } = specIo({}, { spawnAdapter: spawn, now: () => performance.now() })
   const flags = ['--adapter', name, '--runs', String(runs), '--seed', String(seed), '--json']
+  // Only the search depends on the seed.
+  if (seed > 1) flags.push('--only', 'search')
   if ((await run(['fuzz', '--fail-fast', ...flags], io)) === 2) printLine(stderr().trimEnd())
   const output = JSON.parse(stdout()) as FuzzOutput
   const {
