@@ -28,7 +28,7 @@ export const describeUnreportedWrites = ({ crashes }: FuzzResults): string | und
   const kind = KINDS.find((each) => crashes?.kinds[each] === 'unreported')
   return (
     kind &&
-    `a step (${kind}) survived a crash, but the server reported no write, so the order of writes is untested; call mayWrite before each write, or count each write toward "crash"`
+    `the server stored a change (${kind}) but reported no write, so the order of writes is untested; call mayWrite before each write, or count each write toward "crash"`
   )
 }
 
@@ -40,6 +40,6 @@ export const findUntestedWrites = (results: FuzzResults): string | undefined => 
     return 'the order of writes is untested; support the "crash" field of an event, and list "crash" in "can"'
   return (
     describeUnreportedWrites(results) ??
-    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; support clusters of three to five servers, and report the whole log and the snapshot in "state"`
+    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; report the whole log and the snapshot in "state", keep at most ten entries behind a snapshot, and do not declare an ordered network`
   )
 }

@@ -15,19 +15,27 @@ import { sameObserved } from '../sameObserved.ts'
 import type { Inputs, ScheduleView } from '../Schedule.ts'
 import type { SupportedClusters } from '../search/Plans.ts'
 import { clusterOf } from '../Transcript.ts'
+import { uninterruptedKinds } from './Coverage.ts'
 import { exercise } from './exercise.ts'
 import { repairPlans } from './Repairs.ts'
-import { type WritingStep, writingSteps } from './WritingSteps.ts'
+import {
+  commitsInsteadOfInstalling,
+  WRITE_KINDS,
+  type WriteKind,
+  type WritingStep,
+  writingSteps,
+} from './WritingSteps.ts'
 
 /** More writes and sends than a step on the short logs of these runs needs. */
-const MAX_CRASH_POINT = 24
+const MAX_CRASH_POINT = 100
 
 /**
  * The number of further crash points to try after a step appears to be complete. A write need not show in
  * the recovered state: once a snapshot is saved, recovery may finish the step by itself, while the next
  * write still empties the log.
  */
-const LOOKAHEAD = 2
+const SNAPSHOT_LOOKAHEAD = 2
+const LOOKAHEAD = 1
 
 interface Enumeration {
   readonly campaign: Campaign
@@ -117,7 +125,7 @@ const crashAfter = async (
 
 /**
  * Crashes the server after each write and send of a step, until the `whole` step survives. Returns the
- * first crash point at which it did, or undefined if a run ended before its crash.
+ * first crash point at which it did, or undefined if the enumeration did not get that far.
  */
 const crashWithin = async (
   enumeration: Enumeration,
@@ -126,8 +134,8 @@ const crashWithin = async (
 ): Promise<number | undefined> => {
   const outcomes: Survival[] = []
   const isWhole = (outcome: Survival | undefined): boolean => sameObserved(outcome, whole)
-  // A server sends after its writes, so a step that has sent everything is unlikely to have two more.
-  const lookahead = whole.sends === 0 ? LOOKAHEAD : 1
+  const isSnapshot = step.kinds.some((kind) => WRITE_KINDS[kind] === 'compaction')
+  const lookahead = isSnapshot ? SNAPSHOT_LOOKAHEAD : LOOKAHEAD
   for (let crash = 1; crash <= MAX_CRASH_POINT; crash++) {
     const previous = outcomes.at(-1)
     await repeat(enumeration, step, crash, function* (view, { state, sent }) {
@@ -141,7 +149,7 @@ const crashWithin = async (
     if (outcomes.length < crash) return undefined
     if (crash > lookahead && outcomes.slice(-1 - lookahead).every(isWhole)) return crash - lookahead
   }
-  return MAX_CRASH_POINT
+  return undefined
 }
 
 /** Tests one step without a crash and at each crash point. Returns false if it could not be repeated. */
@@ -156,7 +164,10 @@ const testStep = async (enumeration: Enumeration, step: WritingStep): Promise<bo
   const effects = await crashWithin(enumeration, step, whole)
   if (effects === undefined) return true
   // If the sends alone account for every crash point, the adapter has not counted the step's write.
-  const outcome = effects > whole.sends ? 'interrupted' : 'unreported'
+  const isCounted = effects > whole.sends || commitsInsteadOfInstalling(step.line)
+  // A step without sends cannot show that, so it counts only if the other steps have reported theirs.
+  if (whole.sends === 0 && Object.values(tally.kinds).includes('unreported')) return true
+  const outcome = isCounted ? 'interrupted' : 'unreported'
   for (const kind of step.kinds) if (tally.kinds[kind] !== 'unreported') tally.kinds[kind] = outcome
   return true
 }
@@ -188,6 +199,9 @@ const testSteps = async (
   }
 }
 
+/** A leader that keeps some entries behind its snapshot sends the snapshot only to a follower that lags more. */
+const LAGS = [1, 4, 12]
+
 /**
  * Tests the crash points of the steps in `earlierRuns` and in a set of log repairs. Without the `crash`
  * capability, a server only restarts between steps. Returns a `Left` if the adapter breaks the protocol.
@@ -199,14 +213,15 @@ export const testCrashPoints = async (
 ): AdapterResult<void> => {
   const tally = (campaign.results.crashes = { runs: 0, events: 0, kinds: {} })
   const enumeration: Enumeration = { campaign, tally }
-  const runs = [...earlierRuns]
-  for (const plan of repairPlans(supported, campaign.settings.stage)) {
-    const run = await execute(enumeration, 'the repair of a log', plan)
-    if (run !== undefined) runs.push(run)
+  const steps = earlierRuns.flatMap(({ header, lines }) => writingSteps(header, lines))
+  const isFound = (kind: WriteKind): boolean => steps.some(({ kinds }) => kinds.includes(kind))
+  for (const lag of LAGS) {
+    for (const plan of repairPlans(supported, campaign.settings.stage, lag)) {
+      const run = await execute(enumeration, 'the repair of a log', plan)
+      if (run !== undefined) steps.push(...writingSteps(run.header, run.lines))
+    }
+    if (!isFound('take-snapshot') || uninterruptedKinds(campaign.results).every(isFound)) break
   }
-  await testSteps(
-    enumeration,
-    runs.flatMap(({ header, lines }) => writingSteps(header, lines)),
-  )
+  await testSteps(enumeration, steps)
   return enumeration.protocolError ? E.left(enumeration.protocolError) : E.right(undefined)
 }

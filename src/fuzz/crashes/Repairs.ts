@@ -4,6 +4,7 @@
  */
 import type { ServerId } from '../../raft/Scalars.ts'
 import { serverIds } from '../../sim/Config.ts'
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
 import type { RunPlan } from '../AdapterRun.ts'
 import { sendHeartbeats } from '../Recovery.ts'
 import { type Inputs, reportedState, type ScheduleView } from '../Schedule.ts'
@@ -31,6 +32,8 @@ interface Repair {
   readonly by: 'entries' | 'snapshot'
   /** True if the follower has a snapshot of its own, hears of the leader early, and the members change. */
   readonly hasHistory: boolean
+  /** The number of commands in the leader's snapshot that the follower has not acknowledged. */
+  readonly lag: number
 }
 
 const hasLastEntry = (log: Repair['log']): boolean => log === 'matching' || log === 'applied'
@@ -49,7 +52,7 @@ function* toggleVoter(view: ScheduleView, server: ServerId, j: ServerId): Inputs
 }
 
 /** Has the future follower lead the first term. It ends the term with any entries that are to conflict. */
-function* playFirstTerm(view: ScheduleView, { log, hasHistory }: Repair): Inputs {
+function* playFirstTerm(view: ScheduleView, { log, hasHistory, lag }: Repair): Inputs {
   if (!hasHistory && log !== 'conflicting') return
   const group =
     view.statusOf(FOLLOWER).configuration.voters.length > 3 ? FIRST_TERM : [FOLLOWER, LEADER]
@@ -58,27 +61,52 @@ function* playFirstTerm(view: ScheduleView, { log, hasHistory }: Repair): Inputs
     yield* propose(view, FOLLOWER)
     yield* commitOn(view, FOLLOWER, group)
     yield* offer(view, { server: FOLLOWER, action: 'TakeSnapshot' })
+    // A crash loses this entry if the follower discards its log before it saves the leader's snapshot.
+    yield* propose(view, FOLLOWER)
+    yield* commitOn(view, FOLLOWER, group)
   }
   if (log !== 'conflicting') return
   if (hasHistory) yield* toggleVoter(view, FOLLOWER, 's3')
   // The conflicting entries must reach beyond the leader's snapshot.
-  for (let k = 0; k < 4; k++) yield* propose(view, FOLLOWER)
+  yield* propose(view, FOLLOWER, lag + 3)
+}
+
+const toFollower = ({ network }: ScheduleView) =>
+  network.inFlight().filter(({ message }) => message.dest === FOLLOWER)
+
+/**
+ * Loses the entries that are in flight to the follower, which then rejects two requests of a pipelining
+ * leader. The first rejection makes the leader send the entries again. Returns the second one, which can
+ * move nextIndex back behind them even on a link that keeps its order.
+ */
+function* provokeRejections(view: ScheduleView): Inputs<readonly AdapterEnvelope[]> {
+  const { network } = view
+  toFollower(view).forEach(network.remove)
+  yield* sendHeartbeats(view, LEADER)
+  yield* sendHeartbeats(view, LEADER)
+  for (const request of toFollower(view)) yield* deliver(view, request)
+  const [first, ...later] = network
+    .inFlight()
+    .filter(({ message }) => message.source === FOLLOWER && message.success === false)
+  if (first !== undefined) yield* deliver(view, first)
+  yield* sendHeartbeats(view, LEADER)
+  return later
 }
 
 /**
  * Delays a leader's entries until the leader has sent a snapshot instead. The follower then has the
  * snapshot's last entry and a later one.
  */
-function* overtakeEntries(view: ScheduleView, { log, hasHistory }: Repair): Inputs {
+function* overtakeEntries(view: ScheduleView, { log, hasHistory, lag }: Repair): Inputs {
   const { network } = view
-  yield* propose(view, LEADER)
+  yield* propose(view, LEADER, lag)
   yield* sendHeartbeats(view, LEADER)
   const [, covered] = view.statusOf(LEADER).end
   if (hasHistory) yield* toggleVoter(view, LEADER, 's4')
   yield* propose(view, LEADER)
   yield* sendHeartbeats(view, LEADER)
-  const toFollower = () => network.inFlight().filter(({ message }) => message.dest === FOLLOWER)
-  const delayed = toFollower().filter(({ message }) => (message.entries?.length ?? 0) > 0)
+  const laterRejections = network.isOrdered ? yield* provokeRejections(view) : []
+  const delayed = toFollower(view).filter(({ message }) => (message.entries?.length ?? 0) > 0)
   yield* replicateUntil(
     view,
     LEADER,
@@ -87,12 +115,13 @@ function* overtakeEntries(view: ScheduleView, { log, hasHistory }: Repair): Inpu
   )
   yield* offer(view, { server: LEADER, action: 'TakeSnapshot' })
   const snapshots = () =>
-    toFollower().filter(({ message }) => message.type === 'InstallSnapshotRequest')
+    toFollower(view).filter(({ message }) => message.type === 'InstallSnapshotRequest')
   if (!network.isOrdered) dropMessages(view)
+  for (const rejection of laterRejections) yield* deliver(view, rejection)
   yield* sendHeartbeats(view, LEADER)
   yield* replicateUntil(view, LEADER, [LEADER, FOLLOWER], () => snapshots().length > 0)
   for (const envelope of delayed)
-    if (!network.isOrdered || toFollower().includes(envelope)) yield* deliver(view, envelope)
+    if (!network.isOrdered || toFollower(view).includes(envelope)) yield* deliver(view, envelope)
   const chunks = snapshots()
   if (log === 'applied' && !network.isOrdered) {
     chunks.forEach(network.remove)
@@ -107,7 +136,7 @@ function* overtakeEntries(view: ScheduleView, { log, hasHistory }: Repair): Inpu
 }
 
 function* play(view: ScheduleView, repair: Repair): Inputs<number> {
-  const { log, by, hasHistory } = repair
+  const { log, by, hasHistory, lag } = repair
   yield* playFirstTerm(view, repair)
   const voters = view.servers.filter(
     (id) => MAJORITY.includes(id) || (hasHistory && id === FOLLOWER),
@@ -120,7 +149,7 @@ function* play(view: ScheduleView, repair: Repair): Inputs<number> {
     }
     yield* overtakeEntries(view, repair)
   } else {
-    yield* propose(view, LEADER)
+    yield* propose(view, LEADER, lag)
     yield* commitOn(view, LEADER, MAJORITY)
     if (hasHistory) yield* toggleVoter(view, LEADER, 's4')
     yield* commitOn(view, LEADER, MAJORITY)
@@ -142,13 +171,14 @@ function* play(view: ScheduleView, repair: Repair): Inputs<number> {
 const REPAIRS = (['short', 'matching', 'applied', 'conflicting'] as const).flatMap((log) =>
   (['entries', 'snapshot'] as const)
     .filter((by) => by === 'snapshot' || !hasLastEntry(log))
-    .flatMap((by) => [false, true].map((hasHistory): Repair => ({ log, by, hasHistory }))),
+    .flatMap((by) => [false, true].map((hasHistory) => ({ log, by, hasHistory }))),
 )
 
 /** Returns the plans for the repairs that an adapter and a stage allow. */
 export const repairPlans = (
   { sizes, features, required }: SupportedClusters,
   stage: FuzzStage | undefined,
+  lag: number,
 ): readonly RunPlan[] => {
   const optionOf = (each: FuzzStage) => {
     const wanted = includesStage(stage, each) ? (STAGE_OPTIONS[each] ?? []) : []
@@ -156,7 +186,7 @@ export const repairPlans = (
   }
   const [compaction, membership] = [optionOf('compaction'), optionOf('membership')]
   const options = [...new Set([...required, ...compaction, ...membership])]
-  const clusterFor = ({ log, by, hasHistory }: Repair) => {
+  const clusterFor = ({ log, by, hasHistory }: Omit<Repair, 'lag'>) => {
     const withSpare = sizes.find((size) => size > 3)
     if (hasHistory && membership.length > 0 && withSpare !== undefined) {
       // If s4 joined after the snapshot's last entry, that entry could not commit without the later ones.
@@ -170,7 +200,7 @@ export const repairPlans = (
   }
   return REPAIRS.filter(({ by }) => by === 'entries' || compaction.length > 0).map((repair) => ({
     cluster: clusterFor(repair),
-    schedule: (view) => play(view, repair),
+    schedule: (view) => play(view, { ...repair, lag }),
     mode: 'schedule',
     stage,
   }))

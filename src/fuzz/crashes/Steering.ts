@@ -70,7 +70,11 @@ export function* elect(view: ScheduleView, server: ServerId, group: readonly Ser
         { server: id, action: 'Restart' },
       )
     if (view.statusOf(id).heardFromLeader)
-      yield* offer(view, { server: id, action: 'LeaderContactLapsed' })
+      yield* offer(
+        view,
+        { server: id, action: 'LeaderContactLapsed' },
+        { server: id, action: 'Restart' },
+      )
   }
   for (let k = 0; k < MAX_ELECTIONS && !isLeader(view, server); k++) {
     dropMessages(view)
@@ -79,9 +83,11 @@ export function* elect(view: ScheduleView, server: ServerId, group: readonly Ser
   }
 }
 
-/** Gives a leader a command that is unique within the run. */
-export const propose = (view: ScheduleView, server: ServerId): Inputs =>
-  offer(view, { server, action: 'ClientRequest', args: { v: `c${view.nextLine()}` } })
+/** Gives a leader commands that are unique within the run. */
+export function* propose(view: ScheduleView, server: ServerId, count = 1): Inputs {
+  for (let k = 0; k < count; k++)
+    yield* offer(view, { server, action: 'ClientRequest', args: { v: `c${view.nextLine()}` } })
+}
 
 /** Lets a leader replicate to a group until `isDone` holds. Returns false if it never does. */
 export function* replicateUntil(

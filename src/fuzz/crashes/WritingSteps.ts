@@ -14,6 +14,7 @@ export const WRITE_KINDS = {
   append: 'crashes',
   truncation: 'crashes',
   'take-snapshot': 'compaction',
+  /** Also over a log that ends before the snapshot. */
   'install-over-empty-log': 'compaction',
   'install-over-matching-log': 'compaction',
   'install-over-conflicting-log': 'compaction',
@@ -46,16 +47,23 @@ const conflictsAt = (index: Index, ...states: readonly ObservedState[]): boolean
   return new Set(terms).size > 1
 }
 
+/** Returns true if a server commits its own entries instead of installing a snapshot of them, as etcd does. */
+export const commitsInsteadOfInstalling = ({ message, state = {} }: TraceLine): boolean =>
+  message?.type === 'InstallSnapshotRequest' &&
+  state.commitIndex === message.lastIncludedIndex &&
+  snapshotIndex(state) < (message.lastIncludedIndex ?? 0)
+
 const logWriteOf = (
   before: ObservedState,
   after: ObservedState,
-  { message }: TraceLine,
+  line: TraceLine,
 ): WriteKind | undefined => {
+  if (commitsInsteadOfInstalling(line) && before.commitIndex !== after.commitIndex)
+    return 'install-over-matching-log'
   const hasShrunk = lastIndex(after) < lastIndex(before)
   const covered = snapshotIndex(after)
   if (covered > snapshotIndex(before)) {
-    if (message?.type !== 'InstallSnapshotRequest') return 'take-snapshot'
-    // To the installation, a log that ends before the snapshot is no different from an empty one.
+    if (line.message?.type !== 'InstallSnapshotRequest') return 'take-snapshot'
     if (lastIndex(before) < covered) return 'install-over-empty-log'
     const conflicts =
       termAt(before, covered) === undefined ? hasShrunk : conflictsAt(covered, before, after)
@@ -119,6 +127,7 @@ const circumstancesOf = (
     hadSnapshot: snapshotIndex(before) > 0,
     ...(covered > snapshotIndex(before)
       ? {
+          hadCommittedEntries: (before.commitIndex ?? 0) > snapshotIndex(before),
           hadLaterEntries: lastIndex(before) > covered,
           keepsConfiguration: after.log?.some((entry) => entry.configuration),
           peerNeedsSnapshot: cluster.some((state) => lastIndex(state) < covered),

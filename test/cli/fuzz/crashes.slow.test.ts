@@ -26,6 +26,7 @@ test('a correct Raft is interrupted in every kind of step', async (t) => {
 
 for (const [bug, rule, source] of [
   ['InstallClearsLogOnDisk', 'AcknowledgedEntriesKept', /install-over-matching-log/],
+  ['InstallDeletesLogFirst', 'AcknowledgedEntriesKept', /^crash point .*install-over/],
   ['RecoveryKeepsConflict', 'LogMatching', /^crash point .*install-over-conflicting-log/],
   ['RecoveryTrimsOnlyInMemory', 'AcknowledgedEntriesKept', /^crash point .*conflicting-log/],
   ['SnapshotTermNotSaved', 'TermMonotonicity', /install-over-.*new-term/],
@@ -56,6 +57,13 @@ for (const options of OPTION_SETS)
     const { code, stdout } = await fuzzOn(basic({ options }), CRASHES)
     t.is(code, 0, stdout)
   })
+
+test('a pipelining leader on an ordered network is interrupted in every kind of step', async (t) => {
+  const core = basic({ options: ['ConflictHint', 'Pipelining', 'Compaction'] })
+  const ordered: Responder = (line) => core(line).replace('"ready":true', '$&,"network":"ordered"')
+  const { code, stdout } = await fuzzOn(ordered, CRASHES)
+  t.is(code, 0, stdout)
+})
 
 /** Returns an adapter whose crash points count only sends, so that every write survives. */
 const hidingWrites =

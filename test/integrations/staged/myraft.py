@@ -10,6 +10,7 @@ BUGS = [
     "DenialResetsTimer",
     "HeartbeatKeepsTimer",
     "InstallClearsLogOnDisk",
+    "InstallDeletesLogFirst",
     "InstallKeepsConfiguration",
     "KeysSortedAsText",
     "NonVoterDoesNotVote",
@@ -341,6 +342,8 @@ class Raft:
             voters = self.snap["voters"]
             if "configuration" in m and BUG != "InstallKeepsConfiguration":
                 voters = m["configuration"]["voters"]
+            if BUG == "InstallDeletesLogFirst" and not self.holds(k, term):
+                self.disk.truncate(0)
             self.log = self.log[k - self.base :] if self.holds(k, term) else []
             self.machine = m["note"]
             self.snap = dict(index=k, term=term, voters=voters, machine=self.machine)

@@ -36,6 +36,7 @@ const RAFTS: Readonly<
     lacking: ['STAGE=2', 'STAGE=3 REFUSE=TakeSnapshot'],
     bugs: [
       'InstallClearsLogOnDisk',
+      'InstallDeletesLogFirst',
       'RecoveryKeepsConflict',
       'RecoveryTrimsOnlyInMemory',
       'SnapshotTermNotSaved',
