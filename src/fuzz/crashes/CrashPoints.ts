@@ -4,8 +4,10 @@
  * installation of a snapshot over a conflicting log.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { observedLastIndex } from '../../check/observed/Observation.ts'
 import type { StepResponse } from '../../trace/Adapter.ts'
 import { isObject } from '../../trace/Codec.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
 import type { RunPlan, RunResult } from '../AdapterRun.ts'
 import { type Campaign, type CrashTally, exhaustPlan } from '../Campaign.ts'
 import type { AdapterFailure, AdapterResult } from '../Client.ts'
@@ -94,11 +96,16 @@ const repeat = async (
   return progress.isMade ? run : execute(enumeration, source, { ...plan, mode: 'recovery' })
 }
 
-/** The part of a step that survives a crash. */
-interface Survival {
-  readonly state: StepResponse['state']
-  readonly sends: number
-}
+/**
+ * Returns the part of a step that has survived a crash. It leaves out `logTail`, which may show only the
+ * entries that changed since the previous response.
+ */
+const survivalOf = (state: ObservedState = {}, sent: readonly unknown[] = []) => ({
+  state: { ...state, logTail: undefined, lastLogIndex: observedLastIndex(state) },
+  sends: sent.length,
+})
+
+type Survival = ReturnType<typeof survivalOf>
 
 /**
  * Restarts the server just after a step. Returns what survives, or undefined if the step could not be
@@ -120,7 +127,7 @@ const crashAfter = async (
   const [line, restart] = run.lines.slice(at)
   const repeated = writingSteps(run.header, run.lines).find((each) => each.line === line)
   if (!sameObserved(repeated?.cases, step.cases) || restart?.action !== 'Restart') return undefined
-  return { state: restart.state ?? {}, sends: line?.sent?.length ?? 0 }
+  return survivalOf(restart.state, line?.sent)
 }
 
 /**
@@ -139,7 +146,8 @@ const crashWithin = async (
   for (let crash = 1; crash <= MAX_CRASH_POINT; crash++) {
     const previous = outcomes.at(-1)
     await repeat(enumeration, step, crash, function* (view, { state, sent }) {
-      const outcome = (outcomes[crash - 1] = { state, sends: sent.length })
+      const outcome = survivalOf(state, sent)
+      outcomes[crash - 1] = outcome
       // After a send, the disk is the same as at the previous point.
       const hasWritten =
         outcome.sends === (previous?.sends ?? 0) &&
