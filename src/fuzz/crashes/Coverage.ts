@@ -34,12 +34,14 @@ export const describeUnreportedWrites = ({ crashes }: FuzzResults): string | und
 
 /** Returns the reason that the order of some writes is untested, or undefined if there is none. */
 export const findUntestedWrites = (results: FuzzResults): string | undefined => {
-  const kinds = uninterruptedKinds(results)
+  const kinds = uninterruptedKinds(results).filter(
+    (kind) => results.crashes?.kinds[kind] !== 'absent',
+  )
   if (kinds.length === 0) return undefined
   if (results.ready?.can?.includes('crash') !== true)
     return 'the order of writes is untested; support the "crash" field of an event, and list "crash" in "can"'
   return (
     describeUnreportedWrites(results) ??
-    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; report the whole log and the snapshot in "state", keep at most ten entries behind a snapshot, and do not declare an ordered network`
+    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; report the whole log and the snapshot in "state", and keep at most ten entries behind a snapshot`
   )
 }

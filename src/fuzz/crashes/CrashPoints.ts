@@ -11,6 +11,7 @@ import type { ObservedState } from '../../trace/Observed.ts'
 import type { RunPlan, RunResult } from '../AdapterRun.ts'
 import { type Campaign, type CrashTally, exhaustPlan } from '../Campaign.ts'
 import type { AdapterFailure, AdapterResult } from '../Client.ts'
+import { MAX_HANGS } from '../gallery/GalleryRun.ts'
 import { recordedSchedule } from '../RecordedSchedule.ts'
 import { addCoverage } from '../RunTotals.ts'
 import { sameObserved } from '../sameObserved.ts'
@@ -42,6 +43,9 @@ const LOOKAHEAD = 1
 interface Enumeration {
   readonly campaign: Campaign
   readonly tally: CrashTally
+  /** The kinds of the interrupted steps that cannot show whether the adapter counts their writes. */
+  readonly unconfirmed: WriteKind[]
+  hangs: number
   protocolError?: AdapterFailure
 }
 
@@ -53,12 +57,14 @@ const execute = async (
 ): Promise<RunResult | undefined> => {
   const { campaign, tally } = enumeration
   if (campaign.isOver() || enumeration.protocolError !== undefined) return undefined
+  if (enumeration.hangs >= MAX_HANGS) return undefined
   campaign.settings.onProgress(`testing ${source}`)
   const outcome = await exhaustPlan(campaign, plan, async (failed) => {
     await campaign.report(await campaign.shrink(source, failed))
   })
   if (E.isLeft(outcome)) enumeration.protocolError = outcome.left
   if (E.isLeft(outcome) || 'refused' in outcome.right) return undefined
+  if (outcome.right.failure?.kind === 'hang') enumeration.hangs++
   addCoverage(campaign.results.totals, outcome.right)
   tally.runs++
   tally.events += outcome.right.lines.length
@@ -171,11 +177,12 @@ const testStep = async (enumeration: Enumeration, step: WritingStep): Promise<bo
   if (campaign.results.ready?.can?.includes('crash') !== true) return true
   const effects = await crashWithin(enumeration, step, whole)
   if (effects === undefined) return true
+  if (whole.sends === 0 || commitsInsteadOfInstalling(step.line)) {
+    enumeration.unconfirmed.push(...step.kinds)
+    return true
+  }
   // If the sends alone account for every crash point, the adapter has not counted the step's write.
-  const isCounted = effects > whole.sends || commitsInsteadOfInstalling(step.line)
-  // A step without sends cannot show that, so it counts only if the other steps have reported theirs.
-  if (whole.sends === 0 && Object.values(tally.kinds).includes('unreported')) return true
-  const outcome = isCounted ? 'interrupted' : 'unreported'
+  const outcome = effects > whole.sends ? 'interrupted' : 'unreported'
   for (const kind of step.kinds) if (tally.kinds[kind] !== 'unreported') tally.kinds[kind] = outcome
   return true
 }
@@ -219,8 +226,9 @@ export const testCrashPoints = async (
   supported: SupportedClusters,
   earlierRuns: readonly RunResult[],
 ): AdapterResult<void> => {
-  const tally = (campaign.results.crashes = { runs: 0, events: 0, kinds: {} })
-  const enumeration: Enumeration = { campaign, tally }
+  const tally: CrashTally = { runs: 0, events: 0, kinds: {} }
+  campaign.results.crashes = tally
+  const enumeration: Enumeration = { campaign, tally, unconfirmed: [], hangs: 0 }
   const steps = earlierRuns.flatMap(({ header, lines }) => writingSteps(header, lines))
   const isFound = (kind: WriteKind): boolean => steps.some(({ kinds }) => kinds.includes(kind))
   for (const lag of LAGS) {
@@ -231,5 +239,10 @@ export const testCrashPoints = async (
     if (!isFound('take-snapshot') || uninterruptedKinds(campaign.results).every(isFound)) break
   }
   await testSteps(enumeration, steps)
+  if (!Object.values(tally.kinds).includes('unreported'))
+    for (const kind of enumeration.unconfirmed) tally.kinds[kind] = 'interrupted'
+  // A leader that keeps more entries behind its snapshot than it has in flight never causes this step.
+  if (isFound('install-over-conflicting-log') && !isFound('install-over-matching-log'))
+    tally.kinds['install-over-matching-log'] = 'absent'
   return enumeration.protocolError ? E.left(enumeration.protocolError) : E.right(undefined)
 }

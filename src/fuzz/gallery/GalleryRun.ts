@@ -51,7 +51,7 @@ interface Recording {
 }
 
 /** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
-const MAX_HANGS = 3
+export const MAX_HANGS = 3
 
 /** Returns a subject that records its most recent run. A failure of the process aborts that run. */
 const recordingSubject = (

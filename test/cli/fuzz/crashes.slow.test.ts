@@ -21,7 +21,10 @@ const fuzzStaged = (settings: string, ...flags: readonly string[]) =>
 test('a correct Raft is interrupted in every kind of step', async (t) => {
   const { code, stdout } = await fuzzStaged('')
   t.is(code, 0, stdout)
-  t.regex(stdout, /interrupted +new-term, [^]*install-over-conflicting-log,\s+configuration\n/)
+  t.regex(
+    stdout,
+    /interrupted +new-term, [^]*install-over-matching-log,\s+install-over-conflicting-log,\s+configuration\n/,
+  )
 })
 
 for (const [bug, rule, source] of [
@@ -56,6 +59,7 @@ for (const options of OPTION_SETS)
   test(`the core is interrupted in every kind of step with ${options.join(', ')}`, async (t) => {
     const { code, stdout } = await fuzzOn(basic({ options }), CRASHES)
     t.is(code, 0, stdout)
+    t.notRegex(stdout, /crashes in/)
   })
 
 test('a pipelining leader on an ordered network is interrupted in every kind of step', async (t) => {
@@ -63,6 +67,7 @@ test('a pipelining leader on an ordered network is interrupted in every kind of 
   const ordered: Responder = (line) => core(line).replace('"ready":true', '$&,"network":"ordered"')
   const { code, stdout } = await fuzzOn(ordered, CRASHES)
   t.is(code, 0, stdout)
+  t.notRegex(stdout, /crashes in/)
 })
 
 /** Returns an adapter whose crash points count only sends, so that every write survives. */
@@ -77,7 +82,7 @@ const hidingWrites =
   }
 
 test('an adapter that never reports a write is told that its order of writes is untested', async (t) => {
-  const { code, stdout } = await fuzzOn(hidingWrites(basic()), CRASHES)
+  const { code, stdout } = await fuzzOn(hidingWrites(basic({ options: ['Compaction'] })), CRASHES)
   t.is(code, 3)
   t.regex(stdout, /reported no write, so the order of writes is untested; call mayWrite/)
   t.notRegex(stdout, /^ +interrupted/m)
