@@ -43,10 +43,11 @@ const abbreviate = (entry: Entry): Entry =>
     : entry
 
 const statusOf = async (node: StoreNode) => {
-  const { id, role, term, leader, commitIndex, configuration, server } = await node.status()
+  const { id, role, term, leader, commitIndex, lastApplied, configuration, server } =
+    await node.status()
   const lastIndex = server.log.length
   const lastEntries = toEntries(server.log).slice(-8).map(abbreviate)
-  return { id, role, term, leader, commitIndex, lastIndex, configuration, lastEntries }
+  return { id, role, term, leader, commitIndex, lastApplied, lastIndex, configuration, lastEntries }
 }
 
 /** The body of `GET /status`: one server's local view of the cluster, which may be stale. */

@@ -61,6 +61,7 @@ test('a leader executes concurrent commands in order, and reports its status', a
     term: 1,
     leader: 's1',
     commitIndex: 4,
+    lastApplied: 4,
     state: 6,
     lastLogIndex: 4,
     lastLogTerm: 1,

@@ -52,7 +52,7 @@ const rollingRestart = async (cluster: StoreCluster): Promise<string> => {
     await cluster.kill([name])
     await cluster.start([name])
     const hasCaughtUp = async (): Promise<boolean> =>
-      (new Map(await fetchStatuses(cluster)).get(name)?.commitIndex ?? 0) >= commitIndex
+      (new Map(await fetchStatuses(cluster)).get(name)?.lastApplied ?? 0) >= commitIndex
     const { voters, newVoters } = configuration
     if ((newVoters.length > 0 ? newVoters : voters).includes(cluster.idOf(name)))
       await waitFor(`${name} to catch up`, hasCaughtUp)
