@@ -63,7 +63,7 @@ export const isLogFull = ({ maxLogBytes }: HostSettings, { appliedBytes }: LogSi
 export const isDiskBehind = ({ maxUnsyncedWrites }: HostSettings, { stored }: Server): boolean =>
   stored.length > maxUnsyncedWrites
 
-const isFromClient = (entry: Entry): boolean =>
+export const isFromClient = (entry: Entry): boolean =>
   isRegistration(entry) || ('value' in entry && entry.value !== null)
 
 /**

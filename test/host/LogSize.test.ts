@@ -105,12 +105,12 @@ test('a leader and a follower wait for their disks once maxUnsyncedWrites are in
 test('a leader that waits for a hung disk steps down', (t) => {
   const c = withStalledDisks()
   propose(c, 'abc')
-  for (; c.clock.nowMs < 2000; c.clock.nowMs += 30)
+  for (; c.clock.nowMs < 5500; c.clock.nowMs += 30)
     sentIn(c.tick('s1'))
       .filter(({ type }) => type === 'AppendEntriesRequest')
       .flatMap((m) => sentIn(c.deliver(m)))
       .forEach(c.deliver)
-  t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [150 + 5 * 300])
+  t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [5160])
   t.deepEqual(c.results.get('c'), rejection('NotLeader', null))
 })
 

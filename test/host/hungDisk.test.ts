@@ -1,4 +1,4 @@
-/** A server whose disk completes no write for 1,500 ms counts as failed. */
+/** A server whose disk completes no write for 5,000 ms counts as failed. */
 import test from 'ava'
 import { RUNTIME_OPTIONS } from '../../src/node/RuntimeSettings.ts'
 import { changeTo, done, put, rejection, withLeader } from './virtualCluster.ts'
@@ -14,21 +14,21 @@ const withStalled = (...ids: readonly string[]) => {
 
 test('a follower does not count toward a live quorum while its disk hangs', (t) => {
   const c = withStalled('s2')
-  c.runUntil(1650)
+  c.runUntil(5150)
   c.submit('s1', { early: changeTo(['s1', 's2']) })
-  c.runUntil(2100)
+  c.runUntil(5600)
   t.deepEqual(c.results.get('early'), rejection('NoLiveQuorum', 's1'))
   t.is(c.leaderAt('s2'), 's1')
   c.stalled.clear()
   c.submit('s1', { late: changeTo(['s1', 's2']) })
-  c.runUntil(2400)
+  c.runUntil(5900)
   t.deepEqual(c.results.get('late'), done)
 })
 
 test('a leader steps down if a single write hangs', (t) => {
   const c = withStalled('s1')
-  c.runUntil(1650)
-  t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [1650])
+  c.runUntil(5160)
+  t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [5160])
 })
 
 test('slow disks keep their leader, although writes are always pending', (t) => {
@@ -36,7 +36,7 @@ test('slow disks keep their leader, although writes are always pending', (t) => 
   const c = withStalled(...ids)
   for (const round of [1, 2, 3]) {
     c.submit('s1', { [round]: put('x') })
-    c.runUntil(c.clock.nowMs + 1400)
+    c.runUntil(c.clock.nowMs + 4900)
     for (const id of ids) c.input(id, { _tag: 'WriteCompleted' })
   }
   c.settle()

@@ -75,3 +75,23 @@ for (const applyMs of [8, 100]) {
     },
   )
 }
+
+test.serial('a follower that stays behind takes no commands until it has caught up', async (t) => {
+  const { start, receive } = createCluster(t)
+  const follower = await start('s1')
+  const entries = Array.from({ length: 200 }, () => ({ term: 1, value: '100' }))
+  const request = { term: 1, entries, leaderCommit: 200 }
+  const next = { ...request, prevLogIndex: 200, prevLogTerm: 1 }
+  const offerAt = async (applied: number): Promise<number> => {
+    while ((await follower.status()).lastApplied < applied) {
+      receive(appendRequest({ ...next, entries: [] }))
+      await follower.read()
+    }
+    receive(appendRequest(next))
+    await follower.read()
+    return (await follower.status()).lastLogIndex
+  }
+  receive(appendRequest(request))
+  t.is(await offerAt(50), 200)
+  t.is(await offerAt(200), 400)
+})

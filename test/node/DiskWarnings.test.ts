@@ -31,7 +31,7 @@ for (const field of ['currentTerm', 'log'])
       warn: (warning) => warnings.push(warning),
     })
     t.teardown(node.stop)
-    t.regex(await eventually(() => warnings[0]), /^memory has completed no write for 100 ms/)
+    t.regex(await eventually(() => warnings[0]), /^memory has completed no write for 5000 ms/)
     t.is(await eventually(() => warnings[1]), 'memory is responding again')
   })
 
