@@ -118,6 +118,9 @@ export type Inputs<Result = void> = Generator<AdapterInput, Result, undefined>
 /** Chooses the inputs of a run. Ends with the number of planned inputs that it had to skip or alter. */
 export type Schedule = (view: ScheduleView) => Inputs<number>
 
+export const isLeader = (view: ScheduleView, server: ServerId): boolean =>
+  view.statusOf(server).role === 'Leader'
+
 /** Returns a positive number if the log of `a` is more up-to-date than the log of `b` (§5.4.1). */
 export const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId): number =>
   statusOf(a).end[0] - statusOf(b).end[0] || statusOf(a).end[1] - statusOf(b).end[1]

@@ -42,6 +42,6 @@ export const findUntestedWrites = (results: FuzzResults): string | undefined => 
     return 'the order of writes is untested; support the "crash" field of an event, and list "crash" in "can"'
   return (
     describeUnreportedWrites(results) ??
-    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; report the whole log and the snapshot in "state", and keep at most ten entries behind a snapshot`
+    `no run could crash a server in these kinds of step: ${kinds.join(', ')}; report the whole log and the snapshot in "state", and retain at most ten of the entries that a snapshot covers`
   )
 }

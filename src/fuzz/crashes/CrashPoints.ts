@@ -214,7 +214,10 @@ const testSteps = async (
   }
 }
 
-/** A leader that keeps some entries behind its snapshot sends the snapshot only to a follower that lags more. */
+/**
+ * The numbers of entries by which the follower lags, in the order to try them. A leader that retains
+ * compacted entries sends its snapshot only if the follower needs an even older entry.
+ */
 const LAGS = [1, 4, 12]
 
 /**
@@ -241,7 +244,8 @@ export const testCrashPoints = async (
   await testSteps(enumeration, steps)
   if (!Object.values(tally.kinds).includes('unreported'))
     for (const kind of enumeration.unconfirmed) tally.kinds[kind] = 'interrupted'
-  // A leader that keeps more entries behind its snapshot than it has in flight never causes this step.
+  // A follower's log can match a snapshot only through unacknowledged entries. If the leader retains all
+  // of those after compaction, it resends them instead of the snapshot, so this step never occurs.
   if (isFound('install-over-conflicting-log') && !isFound('install-over-matching-log'))
     tally.kinds['install-over-matching-log'] = 'absent'
   return enumeration.protocolError ? E.left(enumeration.protocolError) : E.right(undefined)

@@ -76,8 +76,8 @@ const toFollower = ({ network }: ScheduleView) =>
 
 /**
  * Loses the entries that are in flight to the follower, which then rejects two requests of a pipelining
- * leader. The first rejection makes the leader send the entries again. Returns the second one, which can
- * move nextIndex back behind them even on a link that keeps its order.
+ * leader. The first rejection makes the leader send the entries again. Returns the second one. If it
+ * arrives after compaction, the leader lowers nextIndex and sends a snapshot, even on an ordered link.
  */
 function* provokeRejections(view: ScheduleView): Inputs<readonly AdapterEnvelope[]> {
   const { network } = view

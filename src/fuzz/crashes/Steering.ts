@@ -10,6 +10,7 @@ import {
   electionAction,
   handlerOf,
   type Inputs,
+  isLeader,
   mayRequest,
   reportedState,
   type ScheduleView,
@@ -21,9 +22,6 @@ const MAX_ELECTIONS = 3
 const MAX_HEARTBEATS = 12
 /** Ends an exchange in which the servers never stop sending. */
 const MAX_DELIVERIES = 40
-
-export const isLeader = (view: ScheduleView, server: ServerId): boolean =>
-  view.statusOf(server).role === 'Leader'
 
 /** Gives the first of the inputs that is enabled, and has the server finish its step. */
 export function* offer(view: ScheduleView, ...choices: readonly AdapterInput[]): Inputs {

@@ -6,8 +6,14 @@ import { isVoter, membersOf } from '../../raft/Configuration.ts'
 import { isQuorum } from '../../raft/Quorum.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import { finishStep } from '../Recovery.ts'
-import { compareLogs, type Inputs, isRequestable, type ScheduleView } from '../Schedule.ts'
-import { commitOn, dropMessages, elect, isLeader, offer, propose } from './Steering.ts'
+import {
+  compareLogs,
+  type Inputs,
+  isLeader,
+  isRequestable,
+  type ScheduleView,
+} from '../Schedule.ts'
+import { commitOn, dropMessages, elect, offer, propose } from './Steering.ts'
 
 /** Returns the servers by their logs, best first. A leader comes before the servers with the same log. */
 const bestFirst = (view: ScheduleView): readonly ServerId[] =>
