@@ -8,12 +8,14 @@
  * mistaken for one, because the record may have been acknowledged. The header therefore has its own
  * checksum, so that a corrupt length cannot make a complete record look torn. Records are numbered from
  * 1, which reveals a record that is missing, repeated or out of order. PAYLOAD-CRC covers all payloads so
- * far, which reveals a record from another server's journal or from before the last snapshot.
+ * far, which reveals a record from another server's journal or from before the last checkpoint.
  */
 import { constants } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
+
+export const FORMAT = 'raft-journal 3'
 
 const FIELD_BYTES = 9
 const HEADER_BYTES = 4 * FIELD_BYTES
@@ -35,13 +37,17 @@ export interface LastRecord {
 
 export const noRecord: LastRecord = { number: 0, crc: 0 }
 
-/** Returns the line for the record that follows `previous`, and that record's number and checksum. */
+/** Returns the line for the record that follows `previous`, its size, and its number and checksum. */
 export const encodeRecord = (previous: LastRecord, payload: unknown) => {
   const json = JSON.stringify(payload)
   const length = Buffer.byteLength(json)
   if (length > constants.MAX_STRING_LENGTH) throw new Error('a record is too long to be read back')
   const last = { number: previous.number + 1, crc: crc32(json, previous.crc) }
-  return { line: `${headerOf(last.number, length, last.crc)}${json}\n`, last }
+  return {
+    line: `${headerOf(last.number, length, last.crc)}${json}\n`,
+    bytes: HEADER_BYTES + length + 1,
+    last,
+  }
 }
 
 /** A file's contents, which can be larger than a Buffer. */

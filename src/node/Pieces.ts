@@ -5,15 +5,23 @@
  */
 import * as t from 'io-ts'
 
-/** The keys that lead to an array or object, and the members to add to it. */
-type Piece = readonly [path: readonly string[], members: object]
+/** The keys that lead to an array or object, the members to add to it, and their estimated size. */
+interface Piece {
+  readonly path: readonly string[]
+  readonly members: object
+  readonly size: number
+}
+
 type Container = Record<string, unknown>
 
 /** The size at which a piece ends, in estimated characters of JSON. A string is never divided. */
 const PIECE_SIZE = 1 << 20
 const SIZE_PER_VALUE = 8
 
-const pieceCodec = t.tuple([t.array(t.string), t.union([t.UnknownArray, t.UnknownRecord])])
+const pieceCodec = t.type({
+  path: t.array(t.string),
+  members: t.union([t.UnknownArray, t.UnknownRecord]),
+})
 
 /** Returns true for an array or a plain object, which JSON stores member by member. */
 export const isContainer = (value: unknown): value is Container =>
@@ -21,60 +29,59 @@ export const isContainer = (value: unknown): value is Container =>
   value !== null &&
   (Array.isArray(value) || (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype)
 
-/** How to divide a large container. */
-interface Division {
-  /** The keys of an object, or undefined for an array. */
-  readonly keys: readonly string[] | undefined
-  /** The position after the last member of each piece. */
-  readonly ends: readonly number[]
-}
+/** The containers that need pieces of their own: an object with its keys, or an array with undefined. */
+type LargeContainers = Map<unknown, readonly string[] | undefined>
 
-/** Estimates the size of a value, and adds each large container in it to `divisions`. */
-const measure = (value: unknown, divisions: Map<unknown, Division>): number => {
+/** Estimates the size of a value. Stops at the size of a piece, and then adds the container to `large`. */
+const measure = (value: unknown, large: LargeContainers): number => {
   if (!isContainer(value)) return SIZE_PER_VALUE + (typeof value === 'string' ? value.length : 0)
   const keys = Array.isArray(value) ? undefined : Object.keys(value)
   const count = keys?.length ?? Number(value['length'])
-  const ends: number[] = []
   let size = SIZE_PER_VALUE
-  for (let k = 0; k < count; k++) {
+  for (let k = 0; k < count && size < PIECE_SIZE; k++) {
     const key = keys?.[k]
-    size += (key?.length ?? 0) + measure(key === undefined ? value[k] : value[key], divisions)
-    if (size < PIECE_SIZE) continue
-    ends.push(k + 1)
-    size = 0
+    size += (key?.length ?? 0) + measure(key === undefined ? value[k] : value[key], large)
   }
-  if (ends.length === 0) return size
-  divisions.set(value, { keys, ends: size === 0 ? ends : [...ends, count] })
-  return PIECE_SIZE
+  if (size >= PIECE_SIZE) large.set(value, keys)
+  return size
 }
 
-/** Returns a function for each piece, which builds it. The first piece belongs to the list itself. */
-export const piecesOf = (list: readonly unknown[]): readonly (() => Piece)[] => {
-  const divisions = new Map<unknown, Division>([[list, { keys: undefined, ends: [list.length] }]])
-  measure(list, divisions)
-  const divide = (value: unknown, path: readonly string[]): readonly (() => Piece)[] => {
-    if (!isContainer(value)) return []
-    const { keys = [], ends = [] } = divisions.get(value) ?? {}
-    return ends.flatMap((end, k) => {
-      // A large member ends its piece, so only the last member can need pieces of its own.
-      const [start = 0, lastKey = String(end - 1)] = [ends[k - 1], keys[end - 1]]
-      const last = value[lastKey]
-      const empty = Array.isArray(last) ? [] : {}
-      const hollow = (member: unknown) => (member === last && divisions.has(last) ? empty : member)
-      const members = (): object =>
-        Array.isArray(value)
-          ? value.slice(start, end).map(hollow)
-          : Object.fromEntries(keys.slice(start, end).map((key) => [key, hollow(value[key])]))
-      return [(): Piece => [path, members()], ...divide(last, [...path, lastKey])]
-    })
+function* divide(
+  value: unknown,
+  path: readonly string[],
+  large: LargeContainers,
+): Generator<Piece> {
+  if (!isContainer(value)) return
+  const keys = large.get(value)
+  const count = keys?.length ?? Number(value['length'])
+  let entries: (readonly [string | number, unknown])[] = []
+  let size = 0
+  for (let k = 0; k < count; k++) {
+    const key = keys?.[k] ?? k
+    const member = value[key]
+    const memberSize =
+      isContainer(member) && large.has(member) ? PIECE_SIZE : measure(member, large)
+    const isDivided = memberSize >= PIECE_SIZE && isContainer(member)
+    const empty = Array.isArray(member) ? [] : {}
+    entries.push([key, isDivided ? empty : member])
+    size += (keys?.[k]?.length ?? 0) + (isDivided ? SIZE_PER_VALUE : memberSize)
+    if (!isDivided && size < PIECE_SIZE && k < count - 1) continue
+    const members =
+      keys === undefined ? entries.map(([, each]) => each) : Object.fromEntries(entries)
+    yield { path, members, size }
+    entries = []
+    size = 0
+    if (isDivided) yield* divide(member, [...path, String(key)], large)
   }
-  return divide(list, [])
 }
+
+/** Yields the pieces of a list. Each one is built on demand, so the caller can let I/O run between them. */
+export const piecesOf = (list: readonly unknown[]): Iterable<Piece> => divide(list, [], new Map())
 
 /** Adds a parsed piece to the list that is being rebuilt. Returns false if it is not a piece of that list. */
 export const addPiece = (list: unknown[], piece: unknown): boolean => {
   if (!pieceCodec.is(piece)) return false
-  const [path, members] = piece
+  const { path, members } = piece
   const target = path.reduce<unknown>(
     (parent, key) => (isContainer(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined),
     list,

@@ -7,15 +7,8 @@ import fs from 'node:fs'
 import { dirname } from 'node:path'
 import * as t from 'io-ts'
 import { type Configuration, stable } from '../raft/Configuration.ts'
-import {
-  damageError,
-  lockJournal,
-  readJournal,
-  releaseLock,
-  storedIdentity,
-  syncPath,
-  writeJournal,
-} from './Journal.ts'
+import { damageError, lockJournal, readJournal, releaseLock, storedIdentity } from './Journal.ts'
+import { syncPath, writeJournal } from './JournalWriter.ts'
 import type { ServerIdentity } from './Storage.ts'
 
 /** The result of a recovery. */

@@ -7,11 +7,11 @@ import { setTimeout } from 'node:timers/promises'
 import type { ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import type {
-  DiskChange,
   Message,
   NodeResult,
   ServerIdentity,
   StableStorage,
+  StoredChange,
   Transport,
   TransportListener,
 } from '../../src/node/Node.ts'
@@ -52,7 +52,7 @@ const throughJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value
 
 /** Returns a storage that keeps its changes in `stored`, and can be used for several starts. */
 export const memoryStorage = (identity: ServerIdentity, stored: unknown[] = []): StableStorage => {
-  const write = (keep: number, changes: readonly DiskChange[]): Promise<void> => {
+  const write = (keep: number, changes: readonly StoredChange[]): Promise<void> => {
     stored.splice(keep, Infinity, ...changes.map(throughJson))
     return Promise.resolve()
   }

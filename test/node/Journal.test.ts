@@ -251,7 +251,7 @@ test('a journal of another version is refused, and is not called corrupt', async
   const { directory, path } = await filledJournal(t)
   fs.writeFileSync(path, encodeRecord(noRecord, { format: 'raft-journal 9' }).line)
   t.throws(() => openJournal(directory), {
-    message: /:1: .*"raft-journal 9", but this version reads only "raft-journal 2". Start the/,
+    message: /:1: .*"raft-journal 9", but this version reads only "raft-journal 3". Start the/,
   })
 })
 
@@ -278,14 +278,16 @@ slowTest('a large state and large sessions are stored in small records, all or n
     t.is(await open(directory, Buffer.from(lines.slice(0, count).join(''))), count + 1)
 })
 
-test('a replacement writes at most one record per turn of the event loop', async (t) => {
+test('a replacement writes at most one large record per turn of the event loop', async (t) => {
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
   const writes = mock.method(fs, 'appendFileSync').mock
   const replaced = journal.replace(LARGE)
   for (let turns = 1; turns <= 5; turns++) {
     await new Promise(setImmediate)
-    t.true(writes.callCount() <= turns)
+    t.true(
+      writes.calls.filter((call) => call.arguments[1].length > text.length).length <= turns + 1,
+    )
   }
   await Promise.all([replaced, journal.close()])
   t.true(writes.callCount() > 5)
@@ -311,24 +313,27 @@ test('a replacement waits for a running sync, and closes the old file before the
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
   const calls: string[] = []
-  const { closeSync, renameSync } = fs
+  const { closeSync, rename } = fs
   const slowSync = (fd: number, done: (error: null) => void): void => {
     mock.method(fs, 'closeSync', (closed: number) => {
       if (closed === fd) calls.push('close')
       closeSync(closed)
     })
-    // The sync of the old file ends only after the new file is complete.
-    mock.method(fs, 'fdatasyncSync', () =>
-      setImmediate(() => {
-        calls.push('synced')
-        done(null)
-      }),
-    )
+    // The sync of the old file ends only after both syncs of the new file.
+    let remaining = 2
+    mock.method(fs, 'fdatasync', (_fd: number, synced: (error: null) => void) => {
+      synced(null)
+      if (--remaining === 0)
+        setImmediate(() => {
+          calls.push('synced')
+          done(null)
+        })
+    })
   }
   mock.method(fs, 'fdatasync', slowSync, { times: 1 })
-  mock.method(fs, 'renameSync', (from: string, to: string) => {
+  mock.method(fs, 'rename', (from: string, to: string, done: fs.NoParamCallback) => {
     calls.push('rename')
-    renameSync(from, to)
+    rename(from, to, done)
   })
   const appended = journal.append([{ currentTerm: 4 }])
   await new Promise(setImmediate)
@@ -336,19 +341,23 @@ test('a replacement waits for a running sync, and closes the old file before the
   t.deepEqual(calls.slice(0, 3), ['synced', 'close', 'rename'])
 })
 
-test('a write fails if it shares its sync with a replacement that could not be renamed', async (t) => {
+test('an append fails if it waited for a replacement that could not be renamed', async (t) => {
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
-  mock.method(fs, 'renameSync', fail)
-  const writes = [journal.append([{ currentTerm: 4 }]), journal.replace([{ currentTerm: 4 }])]
-  await Promise.all(writes.map((write) => t.throwsAsync(write, { is: failure })))
+  let appended = Promise.resolve()
+  mock.method(fs, 'rename', () => {
+    appended = journal.append([{ currentTerm: 5 }])
+    fail()
+  })
+  await t.throwsAsync(journal.replace([{ currentTerm: 4 }]), { is: failure })
+  await t.throwsAsync(appended, { is: failure })
   await journal.close()
 })
 
 for (const [name, write, replacement] of [
   ['appendFileSync', 'append', fail],
   ['fdatasync', 'append', (_fd: number, done: (error: Error) => void) => done(failure)],
-  ['renameSync', 'replace', fail],
+  ['rename', 'replace', fail],
 ] as const)
   test(`after an error in ${name}, a journal writes nothing more`, async (t) => {
     const { directory, path } = await filledJournal(t)

@@ -15,7 +15,7 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
+import { eventually, memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
 
 type State = string | number | readonly State[]
 const state: io.Type<State> = io.recursion('State', () =>
@@ -38,7 +38,7 @@ const machine: StateMachine<State, string, null> = {
 const smallStorage = (initialVoters: readonly string[]): StableStorage => {
   const storage = memoryStorage({ cluster: 'c', id: 's1', initialVoters })
   const replace: StableStorage['replace'] = (changes) =>
-    changes[0]?.snapshot?.machine.state === 'huge'
+    changes.some((change) => 'snapshot' in change && change.snapshot.machine.state === 'huge')
       ? Promise.resolve(E.left(new Error('ENOSPC')))
       : storage.replace(changes)
   return { ...storage, replace }
@@ -50,43 +50,39 @@ for (const [command, warning] of [
   ['indivisible', /cannot split/],
   ['huge', /ENOSPC/],
 ] as const)
-  test.serial(
-    `a state that is ${command} postpones the snapshot, and the trace stays valid`,
-    async (t) => {
-      const [storage, trace] = [smallStorage(['s1']), scratchDirectory(t)]
-      const warnings: string[] = []
-      const warn = (text: string) => warnings.push(text)
-      const settings = {
-        id: 's1',
-        machine,
-        storage,
-        trace,
-        warn,
-        electionTimeoutMs: 10,
-        snapshotEvery: 2,
-      }
-      const start = () => startNode({ ...settings, transport: memoryNetwork().transport('s1') })
-      const first = await start()
-      await onLeader([first], (node) => node.read())
-      await first.propose(command)
-      await first.read()
-      t.regex(warnings.join(), warning)
-      t.is((await first.status()).server.snapshot.lastIncludedIndex, 0)
-      await first.stop()
-      const second = await start()
-      t.is(
-        JSON.stringify(await onLeader([second], (node) => node.read())),
-        JSON.stringify(STATES[command] ?? command),
-      )
-      for (const next of ['a', 'b']) await second.propose(next)
-      await second.read()
-      t.is((await second.status()).server.snapshot.machine.state, 'b')
-      await second.stop()
-      const { openFile, isFile, listDirectory } = nodeIo()
-      const cli = memoryIo({}, { openFile, isFile, listDirectory })
-      t.is(await main(['check', '--strict', trace], cli.io), 0, cli.stdout() + cli.stderr())
-    },
-  )
+  test.serial(`a state that is ${command} is not written, and the trace stays valid`, async (t) => {
+    const [storage, trace] = [smallStorage(['s1']), scratchDirectory(t)]
+    const warnings: string[] = []
+    const warn = (text: string) => warnings.push(text)
+    const settings = {
+      id: 's1',
+      machine,
+      storage,
+      trace,
+      warn,
+      electionTimeoutMs: 10,
+      snapshotEvery: 2,
+    }
+    const start = () => startNode({ ...settings, transport: memoryNetwork().transport('s1') })
+    const first = await start()
+    await onLeader([first], (node) => node.read())
+    await first.propose(command)
+    await eventually(() => warnings.length > 0)
+    t.regex(warnings.join(), warning)
+    t.notRegex(JSON.stringify(storage.recover()), /"snapshot"/)
+    await first.stop()
+    const second = await start()
+    t.is(
+      JSON.stringify(await onLeader([second], (node) => node.read())),
+      JSON.stringify(STATES[command] ?? command),
+    )
+    for (const next of ['a', 'b']) await second.propose(next)
+    await eventually(() => /"state":"[ab]"/.test(JSON.stringify(storage.recover())))
+    await second.stop()
+    const { openFile, isFile, listDirectory } = nodeIo()
+    const cli = memoryIo({}, { openFile, isFile, listDirectory })
+    t.is(await main(['check', '--strict', trace], cli.io), 0, cli.stdout() + cli.stderr())
+  })
 
 test('a read that would have begun in an abandoned step begins in the next one', (t) => {
   const [directory, constants] = [scratchDirectory(t), constantsOf(['s1'])]
@@ -127,28 +123,43 @@ test("a follower that cannot store the leader's snapshot stops without acknowled
   t.deepEqual(sent, [])
 })
 
-test.serial(
-  'a log that fills up while snapshots fail accepts commands again once one succeeds',
-  async (t) => {
-    const disk = memoryStorage({ cluster: 'c', id: 's1', initialVoters: ['s1'] })
-    let hasSpace = false
-    const replace: StableStorage['replace'] = (changes) =>
-      hasSpace ? disk.replace(changes) : Promise.resolve(E.left(new Error('ENOSPC')))
-    const node = await startNode({
-      id: 's1',
-      machine,
-      storage: { ...disk, replace },
-      transport: memoryNetwork().transport('s1'),
-      warn: () => undefined,
-      electionTimeoutMs: 10,
-      maxLogBytes: 1000,
-    })
-    t.teardown(node.stop)
-    await onLeader([node], () => node.propose('x'.repeat(1000)))
-    for (const result of await Promise.all([node.propose('x'), node.propose('y')]))
-      t.like(result, { left: { _tag: 'Rejected', reason: 'LogFull' } })
-    hasSpace = true
-    await onLeader([node], () => node.propose('z'))
-    t.deepEqual(await node.read(), E.right('z'))
-  },
-)
+for (const fault of ['fail', 'hang'] as const)
+  test.serial(
+    `the storage is bounded while snapshots ${fault}, and commands resume afterward`,
+    async (t) => {
+      const disk = memoryStorage({ cluster: 'c', id: 's1', initialVoters: ['s1'] })
+      let isHealthy = false
+      const replace: StableStorage['replace'] = async (changes) => {
+        if (isHealthy) return disk.replace(changes)
+        if (fault === 'hang') await eventually(() => isHealthy)
+        return E.left(new Error('ENOSPC'))
+      }
+      const node = await startNode({
+        id: 's1',
+        machine: {
+          ...machine,
+          apply: (_, command) => ({ state: command.charAt(0), response: null }),
+        },
+        storage: { ...disk, replace },
+        transport: memoryNetwork().transport('s1'),
+        warn: () => undefined,
+        electionTimeoutMs: 10,
+        maxLogBytes: 1000,
+        trace: '',
+      })
+      t.teardown(node.stop)
+      await onLeader([node], node.read)
+      const command = 'x'.repeat(250_000)
+      let accepted = 0
+      while (accepted < 200 && E.isRight(await node.propose(command))) {
+        accepted++
+        await node.read()
+      }
+      t.is(accepted, 136) // These make up 32 MiB of compacted entries, and a full log.
+      t.like(await node.propose('y'), { left: { _tag: 'Rejected', reason: 'LogFull' } })
+      isHealthy = true
+      await onLeader([node], () => node.propose('z'))
+      t.deepEqual(await node.read(), E.right('z'))
+      t.true(JSON.stringify(disk.recover()).length < 2 * command.length)
+    },
+  )

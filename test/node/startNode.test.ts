@@ -264,10 +264,10 @@ test('a codec may not convert a state, and a state that JSON changes causes a wa
     await node.propose(command)
     await node.read()
   }
-  t.regex(warnings.join(), /changes when it is stored as JSON/)
+  t.regex(await eventually(() => warnings[0]), /changes when it is stored as JSON/)
   await node.propose(0)
-  await node.read()
-  t.regex(warnings.join(), /could not take a snapshot.*snapshot.machine.state should be number/)
+  await eventually(() => warnings[1])
+  t.regex(warnings.join(), /could not write a snapshot.*snapshot.machine.state should be number/)
 })
 
 test('a membership change uses the lists as they were at the call', async (t) => {

@@ -62,7 +62,7 @@ test.serial(
   async (t) => {
     const { journal, recoverAfterPowerFailure } = onFaultyDisk(t)
     await journal.replace([{ currentTerm: 1 }])
-    fs.fsyncSync = () => undefined
+    Object.assign(fs, { fsync: (_file: number, done: fs.NoParamCallback) => done(null) })
     await journal.replace([{ currentTerm: 2 }])
     await journal.close()
     t.deepEqual(await recoverAfterPowerFailure(), [{ currentTerm: 1 }])

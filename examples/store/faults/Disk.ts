@@ -67,13 +67,22 @@ export const wrapDisk = (directory: string): ((fault: DiskFault) => void) => {
     real.fdatasyncSync(file)
     markSynced(fs.fstatSync(file))
   }
-  fs.fsyncSync = (file) => {
-    real.fsyncSync(file)
+  const markNameSynced = (file: number): void => {
     if (paths.get(file) !== directory) return
     fs.rmSync(`${durableJournal}.new`, { force: true })
     fs.linkSync(journal, `${durableJournal}.new`)
     fs.renameSync(`${durableJournal}.new`, durableJournal)
   }
+  fs.fsyncSync = (file) => {
+    real.fsyncSync(file)
+    markNameSynced(file)
+  }
+  const fsync = (file: number, done: fs.NoParamCallback): void =>
+    real.fsync(file, (error) => {
+      if (fault === 'stall') return
+      if (error === null) markNameSynced(file)
+      done(error)
+    })
   const fdatasync = (file: number, done: fs.NoParamCallback): void => {
     const before = fs.fstatSync(file)
     const end: fs.NoParamCallback = (error) => {
@@ -83,7 +92,7 @@ export const wrapDisk = (directory: string): ((fault: DiskFault) => void) => {
     }
     setTimeout(() => real.fdatasync(file, end), MAX_SYNC_DELAY_MS * Math.random())
   }
-  Object.assign(fs, { fdatasync })
+  Object.assign(fs, { fsync, fdatasync })
   return (next) => {
     fault = next
   }

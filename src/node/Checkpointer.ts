@@ -1,0 +1,128 @@
+/**
+ * Stores a server's changes, and writes its snapshots in the background (§7, ADR 35).
+ *
+ * The stored entries already determine a snapshot that the server takes itself, so a marker with its index
+ * makes it durable. From time to time, a checkpoint replaces those entries and markers with the state. The
+ * state is immutable, so the server keeps applying commands while an earlier version is being written.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { diskTimeoutMs } from '../host/HostState.ts'
+import type { Log } from '../raft/Log.ts'
+import { checkpointOf } from '../raft/Replay.ts'
+import type { Server } from '../raft/Server.ts'
+import { watchWrites } from './DiskWarnings.ts'
+import { addChange, isCheckpointDue, isStorageFull, type RestartCost } from './RestartCost.ts'
+import { checkSnapshot, type SnapshotContext, splitSnapshot } from './SnapshotCheck.ts'
+import type { StableStorage, StoredChange } from './Storage.ts'
+
+/** Resolves to a Left if nothing was stored but the storage is intact. Rejects if the storage has failed. */
+type Attempt = Promise<E.Either<Error, void>>
+
+export interface Checkpointer extends SnapshotContext {
+  readonly storage: StableStorage
+  readonly cost: RestartCost
+  /** Returns the given write, and warns if it hangs. */
+  readonly watchWrite: <A>(write: Promise<A>) => Promise<A>
+  /** The checkpoint that is being written in the background. */
+  running: Promise<void> | null
+  /** While a checkpoint is being checked, its changes and all that have been appended since. */
+  pendingChanges: StoredChange[] | null
+  isStopped: boolean
+}
+
+export const createCheckpointer = (
+  given: Pick<Checkpointer, 'settings' | 'storage' | 'codec' | 'warn'>,
+  cost: RestartCost,
+): Checkpointer => ({
+  ...given,
+  cost,
+  watchWrite: watchWrites(given.storage.name, diskTimeoutMs(given.settings), given.warn),
+  running: null,
+  pendingChanges: null,
+  isStopped: false,
+})
+
+/** Appends changes, given the log before them. Resolves once they are durable. */
+export const storeChanges = (
+  checkpointer: Checkpointer,
+  changes: readonly StoredChange[],
+  log: Log,
+): Promise<void> => {
+  for (const change of changes) addChange(checkpointer.cost, change, log)
+  checkpointer.pendingChanges?.push(...changes)
+  return checkpointer.watchWrite(checkpointer.storage.append(changes))
+}
+
+/** Checks the server's snapshot, and then replaces the stored changes by calling `replace`. */
+const writeCheckpoint = async (
+  checkpointer: Checkpointer,
+  server: Server,
+  replace: StableStorage['replace'],
+): Attempt => {
+  const { settings, cost } = checkpointer
+  const removedBytes = cost.obsoleteBytes
+  cost.replayMs = 0
+  cost.hasNewSnapshot = false
+  const changes = [...checkpointOf(settings.constants, server)]
+  checkpointer.pendingChanges = changes
+  const size =
+    server.snapshot.lastIncludedIndex === 0
+      ? 0
+      : await checkSnapshot(checkpointer, server.snapshot).catch(E.toError)
+  checkpointer.pendingChanges = null
+  if (size instanceof Error) return E.left(size)
+  if (checkpointer.isStopped) return E.left(new Error('the server has stopped'))
+  const stored = await replace(changes)
+  if (E.isRight(stored)) {
+    cost.stateBytes = size
+    cost.obsoleteBytes -= removedBytes
+  }
+  return stored
+}
+
+/**
+ * Starts a checkpoint in the background if one is due. Call this function between steps, when all of the
+ * server's changes have been appended. The promise rejects if the storage fails.
+ */
+export const startCheckpoint = (
+  checkpointer: Checkpointer,
+  server: Server,
+): Promise<void> | undefined => {
+  const { storage, cost, warn } = checkpointer
+  if (checkpointer.running !== null || !isCheckpointDue(cost)) return undefined
+  const attempt = writeCheckpoint(checkpointer, server, (changes) => storage.replace(changes))
+  checkpointer.running = attempt.then((stored) => {
+    checkpointer.running = null
+    if (E.isLeft(stored) && !checkpointer.isStopped)
+      warn(
+        `could not write a snapshot, so ${storage.name} will grow until a retry succeeds: ${stored.left.message}`,
+      )
+  })
+  return checkpointer.running
+}
+
+/** Stores a snapshot together with its state. The server must take no step until the promise settles. */
+export const storeFullSnapshot = async (checkpointer: Checkpointer, server: Server): Attempt => {
+  const { storage, watchWrite, running } = checkpointer
+  if (running !== null) await watchWrite(running)
+  return writeCheckpoint(checkpointer, server, (changes) => watchWrite(storage.replace(changes)))
+}
+
+/** Stores a snapshot that the server has just taken, given the log before it. */
+export const storeOwnSnapshot = async (
+  checkpointer: Checkpointer,
+  server: Server,
+  log: Log,
+): Attempt => {
+  const { settings, cost, running } = checkpointer
+  // Markers never fail, so the storage would otherwise grow without a bound while checkpoints fail or lag.
+  // Without them, the log fills up and the server refuses commands.
+  if (isStorageFull(cost, settings.maxLogBytes))
+    return running === null
+      ? storeFullSnapshot(checkpointer, server)
+      : E.left(new Error('an earlier snapshot is still being written'))
+  const split = E.tryCatch(() => splitSnapshot(checkpointer, server.snapshot), E.toError)
+  if (E.isLeft(split)) return split
+  await storeChanges(checkpointer, [{ snapshotAt: server.snapshot.lastIncludedIndex }], log)
+  return E.right(undefined)
+}

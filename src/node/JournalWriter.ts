@@ -1,0 +1,280 @@
+/**
+ * Appends records to the journal, and replaces its file while the appends continue.
+ *
+ * After an I/O error, the journal accepts no further writes. The file's contents are then unknown, and
+ * retrying an fsync can report success without writing the data.
+ */
+import fs from 'node:fs'
+import { dirname } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { encodeRecord, FORMAT, type LastRecord, noRecord } from './JournalFormat.ts'
+import { piecesOf } from './Pieces.ts'
+import type { ServerIdentity, StableStorage } from './Storage.ts'
+
+export const IS_WINDOWS = process.platform === 'win32'
+
+/** The bytes of a new file after which the event loop gets to run. */
+const BYTES_PER_TURN = 256 * 1024
+/** The unsynced size at which a new file is synced. One large sync at the end would delay the log's syncs. */
+const MAX_UNSYNCED_BYTES = 4 * 1024 * 1024
+
+const fullDiskCodec = t.type({ code: t.keyof({ ENOSPC: null, EDQUOT: null }) })
+
+/** Opens a path for syncing. Windows needs write access, which other systems do not grant for a directory. */
+const openForSync = (path: string): number => fs.openSync(path, IS_WINDOWS ? 'r+' : 'r')
+
+/** Syncs a file or a directory. The latter makes the creation or renaming of its files durable. */
+export const syncPath = (path: string): void => {
+  const fd = openForSync(path)
+  try {
+    fs.fsyncSync(fd)
+  } finally {
+    fs.closeSync(fd)
+  }
+}
+
+/** A file that is open for appending records. */
+interface RecordFile {
+  fd: number
+  last: LastRecord
+  /** The size of the complete records in bytes. */
+  length: number
+}
+
+const appendRecord = (file: RecordFile, payload: unknown): void => {
+  const { line, bytes, last } = encodeRecord(file.last, payload)
+  fs.appendFileSync(file.fd, line)
+  file.last = last
+  file.length += bytes
+}
+
+/** Yields the records with which a journal begins. Each holds one piece of the changes. */
+function* baseOf(identity: ServerIdentity, changes: readonly unknown[]): Generator<object> {
+  const header = { format: FORMAT, identity }
+  let previous: object | undefined
+  for (const { path, members } of piecesOf(changes)) {
+    if (previous !== undefined) yield previous
+    previous = { ...(previous === undefined && header), path, members }
+  }
+  const last = previous ?? { ...header, path: [], members: [] }
+  yield { ...last, endsBase: true }
+}
+
+export const temporaryOf = (path: string): string => `${path}.new`
+
+const openTemporary = (path: string): RecordFile => {
+  fs.rmSync(temporaryOf(path), { force: true })
+  return { fd: fs.openSync(temporaryOf(path), 'a'), last: noRecord, length: 0 }
+}
+
+/** Atomically creates or replaces a journal that is not open. */
+export const writeJournal = (
+  path: string,
+  identity: ServerIdentity,
+  changes: readonly unknown[],
+): void => {
+  const file = openTemporary(path)
+  try {
+    for (const record of baseOf(identity, changes)) appendRecord(file, record)
+    fs.fdatasyncSync(file.fd)
+    fs.renameSync(temporaryOf(path), path)
+    syncPath(dirname(path))
+  } finally {
+    fs.closeSync(file.fd)
+  }
+}
+
+/** A new file that will take the journal's place. */
+interface Replacement {
+  readonly file: RecordFile
+  /** The records that the old file has received since the replacement began, and that the new one lacks. */
+  readonly tail: unknown[]
+  /** Set if the new file was emptied to make room for the log. */
+  error: Error | null
+}
+
+/** A journal that is open for writing. */
+interface OpenJournal extends RecordFile {
+  readonly path: string
+  readonly identity: ServerIdentity
+  /** Resolves once all requested writes have been made or have failed. They may not be durable yet. */
+  lastWrite: Promise<unknown>
+  /** The latest sync that was requested. It rejects if any earlier sync failed. */
+  lastSync: Promise<void>
+  /** True if `lastSync` has not started, so that it will cover a write made now. */
+  isSyncQueued: boolean
+  /** Resolves once no sync is using `fd`. Unlike `lastSync`, it never waits for a write. */
+  runningSync: Promise<unknown>
+  /** Set if `fd` is a new file that failed to take the journal's name, so that syncing it is futile. */
+  installError?: Error
+  /** The first error from a write or a sync. */
+  error: Error | null
+  replacement: Replacement | null
+}
+
+const fdatasync = (fd: number): Promise<void> => promisify(fs.fdatasync)(fd)
+
+/** Resolves once all earlier writes are durable. Writes made during a sync share the next one. */
+const sync = (journal: OpenJournal): Promise<void> => {
+  if (journal.isSyncQueued) return journal.lastSync
+  journal.isSyncQueued = true
+  journal.lastSync = journal.lastSync.then(async () => {
+    await journal.lastWrite // Writes that were requested together share a sync.
+    journal.isSyncQueued = false
+    if (journal.installError !== undefined) throw journal.installError
+    const synced = fdatasync(journal.fd)
+    journal.runningSync = synced.catch((cause: unknown) => (journal.error ??= E.toError(cause)))
+    return synced
+  })
+  return journal.lastSync
+}
+
+/** Runs a function that writes to the journal, after all earlier ones, and then syncs. */
+const write = async <A>(journal: OpenJournal, perform: () => A | Promise<A>): Promise<A> => {
+  const written = journal.lastWrite.then(() =>
+    journal.error === null ? perform() : Promise.reject(journal.error),
+  )
+  journal.lastWrite = written.catch((cause: unknown) => (journal.error ??= E.toError(cause)))
+  const result = await written
+  await sync(journal)
+  return result
+}
+
+/**
+ * Appends a record to the current file. If the disk is full during a replacement, the replacement gives up
+ * its space. Otherwise, a snapshot that does not fit would stop a server whose log does.
+ */
+const appendOrMakeRoom = (journal: OpenJournal, record: unknown): void => {
+  try {
+    appendRecord(journal, record)
+  } catch (cause) {
+    if (journal.replacement === null || !fullDiskCodec.is(cause)) throw cause
+    journal.replacement.error = E.toError(cause)
+    fs.truncateSync(temporaryOf(journal.path))
+    fs.truncateSync(journal.path, journal.length)
+    appendRecord(journal, record)
+  }
+}
+
+/** Writes records to the new file and syncs it, without blocking the event loop for long. */
+const copy = async (replacement: Replacement, records: Iterable<unknown>): Promise<void> => {
+  const { file } = replacement
+  let [pausedAt, syncedAt] = [file.length, file.length]
+  for (const record of records) {
+    appendRecord(file, record)
+    if (file.length - pausedAt < BYTES_PER_TURN) continue
+    pausedAt = file.length
+    if (file.length - syncedAt < MAX_UNSYNCED_BYTES) await setImmediate()
+    else {
+      syncedAt = file.length
+      await fdatasync(file.fd)
+    }
+    if (replacement.error !== null) throw replacement.error
+  }
+  await fdatasync(file.fd)
+}
+
+const discardReplacement = (journal: OpenJournal): void => {
+  const { replacement, path } = journal
+  if (replacement === null) return
+  journal.replacement = null
+  fs.closeSync(replacement.file.fd)
+  fs.rmSync(temporaryOf(path), { force: true })
+}
+
+/** Like `copy`, but on failure deletes the new file, whose space the log may need, and returns a Left. */
+const copyOrDiscard = async (
+  journal: OpenJournal,
+  replacement: Replacement,
+  records: Iterable<unknown>,
+): Promise<E.Either<Error, void>> => {
+  const error = await copy(replacement, records).then(() => replacement.error, E.toError)
+  if (error === null) return E.right(undefined)
+  discardReplacement(journal)
+  return E.left(error)
+}
+
+/** Makes a complete and durable file the journal. */
+const switchTo = async (journal: OpenJournal, file: RecordFile): Promise<void> => {
+  await journal.runningSync
+  const { path, fd: oldFd } = journal
+  Object.assign(journal, file, { replacement: null })
+  try {
+    fs.closeSync(oldFd) // Windows cannot replace a file that is open.
+    await promisify(fs.rename)(temporaryOf(path), path)
+    const directory = openForSync(dirname(path))
+    await promisify(fs.fsync)(directory).finally(() => fs.closeSync(directory))
+  } catch (cause) {
+    throw (journal.installError = E.toError(cause))
+  }
+}
+
+/** Yields the base, and then the records that have been appended by the time that it is written. */
+function* withTail(base: Iterable<unknown>, { tail }: Replacement): Generator {
+  yield* base
+  yield* tail.splice(0)
+}
+
+/**
+ * Writes the new file while the old one takes appends. Appends wait only at the end, while the last of them
+ * are copied and the file is renamed. Until then, a crash leaves the old file, which is complete.
+ */
+const replace = async (
+  journal: OpenJournal,
+  changes: readonly unknown[],
+): Promise<E.Either<Error, void>> => {
+  if (journal.error !== null) throw journal.error
+  const opened = E.tryCatch(() => openTemporary(journal.path), E.toError)
+  if (E.isLeft(opened)) return opened
+  const replacement: Replacement = { file: opened.right, tail: [], error: null }
+  journal.replacement = replacement
+  const records = withTail(baseOf(journal.identity, changes), replacement)
+  const copied = await copyOrDiscard(journal, replacement, records)
+  if (E.isLeft(copied)) return copied
+  // Any later append is queued after the switch and goes to the new file, so it must not be copied too.
+  const rest = replacement.tail.splice(0)
+  return write(journal, async () => {
+    const completed = await copyOrDiscard(journal, replacement, rest)
+    if (E.isRight(completed)) await switchTo(journal, replacement.file)
+    return completed
+  })
+}
+
+/** Returns the functions that write to a journal, given its file. Closing waits for all earlier calls. */
+export const openWriter = (
+  path: string,
+  identity: ServerIdentity,
+  file: RecordFile,
+): Pick<StableStorage, 'append' | 'replace' | 'close'> => {
+  const done = Promise.resolve()
+  const idle = { lastWrite: done, lastSync: done, runningSync: done, isSyncQueued: false }
+  const journal: OpenJournal = { path, identity, ...file, ...idle, error: null, replacement: null }
+  let replacing: Promise<E.Either<Error, void>> | undefined
+  let isClosed = false
+  const refuse = (reason: string) => Promise.reject(new Error(`${path} is ${reason}`))
+  return {
+    append: (record) => {
+      if (isClosed) return refuse('closed')
+      journal.replacement?.tail.push(record)
+      return write(journal, () => appendOrMakeRoom(journal, record))
+    },
+    replace: (changes) => {
+      if (isClosed) return refuse('closed')
+      if (replacing !== undefined) return refuse('already being replaced')
+      replacing = replace(journal, changes).finally(() => {
+        replacing = undefined
+        discardReplacement(journal) // The new file is left over if a failed append prevented the switch.
+      })
+      return replacing
+    },
+    close: async () => {
+      isClosed = true
+      await Promise.allSettled([replacing, journal.lastWrite])
+      await Promise.allSettled([journal.lastSync])
+      fs.closeSync(journal.fd)
+    },
+  }
+}

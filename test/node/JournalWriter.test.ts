@@ -1,0 +1,114 @@
+/** Appends during a replacement, with a power failure or a full disk at each of its operations. */
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { mock } from 'node:test'
+import ava, { type ExecutionContext } from 'ava'
+import deepEqual from 'deep-eql'
+import * as E from 'fp-ts/lib/Either.js'
+import { createJournal, openJournal, readJournal } from '../../src/node/Journal.ts'
+import { scratchDirectory } from './Helpers.ts'
+
+/** The tests run one at a time, because they replace functions of `fs`. */
+const test = ava.serial
+ava.afterEach.always(() => mock.restoreAll())
+
+const real = { ...fs }
+const entry = { term: 1, value: 'x'.repeat(600_000) }
+const BASE = [{ log: { keep: 0, append: [entry, entry, entry] } }]
+
+const terms = (count: number) => Array.from({ length: count }, (_, k) => ({ currentTerm: k + 1 }))
+
+const newJournal = (t: ExecutionContext) => {
+  const directory = scratchDirectory(t)
+  createJournal(directory, { cluster: 'c', id: 's1', initialVoters: ['s1'] })
+  const journal = openJournal(directory)
+  const counts = { appended: 0, acknowledged: 0 }
+  /** Replaces the journal's contents, and appends a term in every turn of the event loop meanwhile. */
+  const replaceUnderLoad = async () => {
+    const appends: Promise<unknown>[] = []
+    const append = (): void => {
+      const currentTerm = ++counts.appended
+      appends.push(
+        journal.append([{ currentTerm }]).then(() => (counts.acknowledged = currentTerm)),
+      )
+      next = setImmediate(append)
+    }
+    let next = setImmediate(append)
+    const result = await journal.replace(BASE).finally(() => clearImmediate(next))
+    await Promise.all([...appends, journal.close()])
+    return result
+  }
+  return { directory, path: join(directory, 'journal'), counts, replaceUnderLoad }
+}
+
+/** Makes each asynchronous operation take one turn, and reports each completed one. */
+const onOperations = (report: (name: string, before?: fs.Stats) => void): void => {
+  for (const name of ['fdatasync', 'fsync'] as const)
+    mock.method(fs, name, (fd: number, done: fs.NoParamCallback) => {
+      const before = fs.fstatSync(fd)
+      setImmediate(() => {
+        report(name, before)
+        done(null)
+      })
+    })
+  mock.method(fs, 'rename', (from: string, to: string, done: fs.NoParamCallback) => {
+    real.renameSync(from, to)
+    report('rename')
+    setImmediate(done, null)
+  })
+}
+
+test('a power failure at any point leaves each acknowledged append, once and in order', async (t) => {
+  const { directory, path, counts, replaceUnderLoad } = newJournal(t)
+  const [oldPath, image] = [join(directory, 'old'), join(directory, 'image')]
+  fs.linkSync(path, oldPath)
+  const syncedBytes = new Map([[fs.statSync(path).ino, fs.statSync(path).size]])
+  let survivors = [oldPath]
+  const checkSurvivors = (): void => {
+    for (const file of survivors) {
+      fs.copyFileSync(file, image)
+      fs.truncateSync(image, syncedBytes.get(fs.statSync(file).ino))
+      const { changes } = readJournal(image)
+      const base = file === path ? BASE : []
+      const count = Math.max(counts.acknowledged, changes.length - base.length)
+      t.true(deepEqual(changes, [...base, ...terms(count)]))
+    }
+  }
+  onOperations((name, before) => {
+    if (name === 'rename') {
+      t.true(counts.acknowledged > 0, 'appends complete during the replacement')
+      survivors = [oldPath, path]
+    }
+    checkSurvivors()
+    if (name === 'fsync') survivors = [path]
+    else if (before !== undefined) syncedBytes.set(before.ino, before.size)
+  })
+  t.deepEqual(await replaceUnderLoad(), E.right(undefined))
+  t.deepEqual(survivors, [path])
+  checkSurvivors()
+})
+
+test('a disk that fills up at any write costs only the replacement', async (t) => {
+  const full = Object.assign(new Error('no space'), { code: 'ENOSPC' })
+  const victims = new Set<string>()
+  for (let allowed = 0; ; allowed++) {
+    const { directory, path, counts, replaceUnderLoad } = newJournal(t)
+    onOperations(() => undefined)
+    let remaining = allowed
+    mock.method(fs, 'appendFileSync', (fd: number, line: string) => {
+      const temporary = fs.statSync(`${path}.new`, { throwIfNoEntry: false })
+      if (temporary === undefined || temporary.size === 0 || remaining-- > 0)
+        return real.appendFileSync(fd, line)
+      victims.add(fs.fstatSync(fd).ino === temporary.ino ? 'replacement' : 'append')
+      real.appendFileSync(fd, line.slice(0, 20))
+      throw full
+    })
+    const result = await replaceUnderLoad()
+    mock.restoreAll()
+    if (remaining >= 0) break
+    t.deepEqual(result, E.left(full))
+    t.deepEqual(readJournal(path).changes, terms(counts.appended))
+    t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
+  }
+  t.deepEqual(victims, new Set(['replacement', 'append']))
+})
