@@ -76,13 +76,13 @@ for (const applyMs of [8, 100]) {
   )
 }
 
-test.serial('a follower that stays behind takes no commands until it has caught up', async (t) => {
+test.serial('a follower that stays behind accepts fewer commands than it applies', async (t) => {
   const { start, receive } = createCluster(t)
   const follower = await start('s1')
   const entries = Array.from({ length: 200 }, () => ({ term: 1, value: '100' }))
   const request = { term: 1, entries, leaderCommit: 200 }
-  const next = { ...request, prevLogIndex: 200, prevLogTerm: 1 }
-  const offerAt = async (applied: number): Promise<number> => {
+  const offerAt = async (applied: number, prevLogIndex: number): Promise<number> => {
+    const next = { ...request, prevLogIndex, prevLogTerm: 1 }
     while ((await follower.status()).lastApplied < applied) {
       receive(appendRequest({ ...next, entries: [] }))
       await follower.read()
@@ -92,6 +92,7 @@ test.serial('a follower that stays behind takes no commands until it has caught 
     return (await follower.status()).lastLogIndex
   }
   receive(appendRequest(request))
-  t.is(await offerAt(50), 200)
-  t.is(await offerAt(200), 400)
+  t.is(await offerAt(50, 200), 400)
+  t.is(await offerAt(100, 400), 400)
+  t.is(await offerAt(200, 400), 600)
 })
