@@ -1,6 +1,6 @@
 /**
- * Links and disks of limited capacity. A message waits for the earlier ones on its link, and a Persist
- * blocks its server until the disk has synced, as it does in the Node runtime.
+ * Links, disks and processors of limited capacity. A message waits for the earlier ones on its link, and a
+ * Persist blocks its server until the disk has synced, as it does in the Node runtime.
  */
 import { entryBytes } from '../host/LogSize.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
@@ -9,8 +9,21 @@ import type { ServerId } from '../raft/Scalars.ts'
 import { type LinkSettings, newLink, type VirtualLink } from './Link.ts'
 import { US_PER_MS } from './Rng.ts'
 
-/** One server's disk and outgoing links. To inject a fault, change `syncMs` or replace a link. */
+/** The processor time that a server's work takes. All other work is instant. */
+export interface ProcessorCosts {
+  /** The time to apply one entry. */
+  readonly applyMs: number
+  /** The time to write one snapshot. */
+  readonly snapshotMs: number
+  /** The time per turn that a server spends writing its own snapshot. With Infinity, it blocks. */
+  readonly snapshotSliceMs: number
+}
+
+export const noCosts: ProcessorCosts = { applyMs: 0, snapshotMs: 0, snapshotSliceMs: 5 }
+
+/** One server's processor, disk and outgoing links. To inject a fault, change a field or replace a link. */
 export interface Devices {
+  costs: ProcessorCosts
   readonly linkTo: Map<ServerId, VirtualLink>
   /** The duration of each sync that has not been scheduled yet. */
   syncMs: number
@@ -19,13 +32,14 @@ export interface Devices {
 
 export type Hardware = ReadonlyMap<ServerId, Devices>
 
-/** Returns idle hardware in which all links are alike, and so are all disks. */
+/** Returns idle hardware in which all links are alike, and so are all disks. Work costs no time. */
 export const newHardware = (
   servers: readonly ServerId[],
   link: LinkSettings,
   syncMs: number,
 ): Hardware => {
   const newDevices = (): Devices => ({
+    costs: noCosts,
     linkTo: new Map(servers.map((dest) => [dest, newLink(link)])),
     syncMs,
     lastSync: { startUs: -1, endUs: 0 },

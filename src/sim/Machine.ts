@@ -3,6 +3,7 @@
  * a simulated disk and network, and can crash between any two of them.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
+import { startApplying } from '../host/Applying.ts'
 import type { Moment } from '../host/HostSettings.ts'
 import {
   advance,
@@ -23,7 +24,8 @@ import type { TraceLine } from '../trace/RaftTrace.ts'
 import { handleResult } from './Administration.ts'
 import { sendReply } from './Clients.ts'
 import { effectsBeforeCrash, crashPointsIn } from './Crash.ts'
-import { sync, transmit } from './Hardware.ts'
+import { devicesOf, sync, transmit } from './Hardware.ts'
+import { compute, mustEndTurn } from './Processor.ts'
 import { US_PER_MS } from './Rng.ts'
 import { countStep } from './Stats.ts'
 import type { SimulatedRequest, SimulatedServer, SimulatedWorld, UnfinishedInput } from './World.ts'
@@ -66,7 +68,7 @@ const send = (world: SimulatedWorld, message: Message, diskUs: number): void => 
 const scheduleWrite = (
   world: SimulatedWorld,
   node: SimulatedServer,
-  _tag: 'Written' | 'Persisted',
+  _tag: 'Written' | 'Unblocked',
 ): void => {
   const { id, incarnation } = node
   const { config, hardware, rng, nowUs } = world
@@ -114,7 +116,7 @@ const perform = (
 
 /** Schedules the host's next tick, unless an earlier one is already scheduled. */
 const scheduleTick = (world: SimulatedWorld, node: SimulatedServer): void => {
-  const dueMs = nextTickMs(world.settings, node.host)
+  const dueMs = mustEndTurn(node) ? -Infinity : nextTickMs(world.settings, node.host)
   const nearestUs = Math.round(dueMs * US_PER_MS)
   const dueUs = Math.max(world.nowUs, nearestUs / US_PER_MS < dueMs ? nearestUs + 1 : nearestUs)
   if (dueUs >= node.tickAtUs) return
@@ -125,7 +127,7 @@ const scheduleTick = (world: SimulatedWorld, node: SimulatedServer): void => {
 /** Crashes a running server, and schedules its restart. */
 export const crash = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.up = false
-  node.persisting = null
+  node.blocked = null
   node.inbox = []
   node.incarnation += 1
   world.stats.crashes += 1
@@ -155,6 +157,18 @@ const finish = (
   return taken
 }
 
+/** Performs an input's effects, or first blocks the server until their Persist is durable. */
+const syncAndFinish = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  unfinished: UnfinishedInput,
+): void => {
+  if (unfinished.outcome.effects[0]?._tag === 'Persist') {
+    node.blocked = { ...unfinished, on: 'Disk' }
+    scheduleWrite(world, node, 'Unblocked')
+  } else finish(world, node, unfinished)
+}
+
 /**
  * Passes an input to a server's host and performs the effects. Returns the resulting steps. There are
  * none if the server is down, or if it crashes before its first effect.
@@ -165,23 +179,30 @@ export const deliver = (
   input: HostInput<SimulatedRequest>,
 ): readonly SimulatedStep[] => {
   if (!node.up) return []
-  if (node.persisting !== null) {
+  if (node.blocked !== null) {
     if (input._tag !== 'Tick') node.inbox.push(input)
     return []
   }
-  const outcome = advance(world.settings, node.host, input, momentOf(world))
-  if (world.hardware === null || outcome.effects[0]?._tag !== 'Persist')
-    return finish(world, node, { input, outcome })
-  node.persisting = { input, outcome }
-  scheduleWrite(world, node, 'Persisted')
+  const { settings, hardware, queue, nowUs } = world
+  const { id, incarnation, host } = node
+  const moment = momentOf(world)
+  if (hardware === null)
+    return finish(world, node, { input, outcome: advance(settings, host, input, moment) })
+  const { costs } = devicesOf(hardware, id)
+  const { outcome, durationMs } = compute(settings, costs, node, input, moment)
+  if (durationMs > 0) {
+    node.blocked = { input, outcome, on: 'Processor' }
+    queue.add(nowUs + Math.round(durationMs * US_PER_MS), { _tag: 'Unblocked', id, incarnation })
+  } else syncAndFinish(world, node, { input, outcome })
   return []
 }
 
-/** Unblocks a server whose Persist is durable. It handles the waiting inputs before its next tick. */
-export const completePersist = (world: SimulatedWorld, node: SimulatedServer): void => {
-  const unfinished = node.persisting ?? invariantViolated(`${node.id} has no Persist in progress`)
-  node.persisting = null
-  finish(world, node, unfinished)
+/** Continues the input that has blocked a server. The waiting inputs come before the next tick. */
+export const unblock = (world: SimulatedWorld, node: SimulatedServer): void => {
+  const blocked = node.blocked ?? invariantViolated(`${node.id} is not blocked`)
+  node.blocked = null
+  if (blocked.on === 'Processor') syncAndFinish(world, node, blocked)
+  else finish(world, node, blocked)
   for (const input of node.inbox.splice(0)) deliver(world, node, input)
 }
 
@@ -189,6 +210,8 @@ export const completePersist = (world: SimulatedWorld, node: SimulatedServer): v
 export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.host = startHost(world.settings, node.id, node.disk, momentOf(world))
   node.reads = noTracedReads
+  node.applying = startApplying(world.settings)
+  node.backgroundMs = 0
   node.up = true
   node.tickAtUs = Infinity
   scheduleTick(world, node)

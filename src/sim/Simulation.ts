@@ -17,14 +17,7 @@ import type { ClientRequest } from './ClientState.ts'
 import { handleClientEvent, startClients, stopClients } from './Clients.ts'
 import { type SimulationConfig, constantsOf } from './Config.ts'
 import type { ClientOperation } from './History.ts'
-import {
-  boot,
-  completePersist,
-  deliver,
-  isUnreachable,
-  restart,
-  type SimulatedStep,
-} from './Machine.ts'
+import { boot, deliver, isUnreachable, restart, type SimulatedStep, unblock } from './Machine.ts'
 import { US_PER_MS } from './Rng.ts'
 import type { SimulationStats } from './Stats.ts'
 import {
@@ -121,9 +114,9 @@ const dispatch = (world: SimulatedWorld, event: SimulationEvent): Steps => {
       const node = nodeOf(world, event.id)
       return node.incarnation === event.incarnation ? completeWrite(world, node) : []
     }
-    case 'Persisted': {
+    case 'Unblocked': {
       const node = nodeOf(world, event.id)
-      if (node.incarnation === event.incarnation) completePersist(world, node)
+      if (node.incarnation === event.incarnation) unblock(world, node)
       return []
     }
     case 'Pause':

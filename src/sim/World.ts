@@ -1,4 +1,5 @@
 /** The mutable state of one simulation: servers, clients, pending events, and the virtual clock. */
+import { type Applying, startApplying } from '../host/Applying.ts'
 import type { HostSettings } from '../host/HostSettings.ts'
 import {
   type Host,
@@ -46,8 +47,8 @@ export type SimulationEvent =
   /** The administrator tries a request again. */
   | { readonly _tag: 'Retry'; readonly request: HostRequest }
   | { readonly _tag: 'Tick' | 'Restart'; readonly id: ServerId }
-  /** A Write or a Persist has completed. Ignored if the server crashed after starting it. */
-  | { readonly _tag: 'Written' | 'Persisted'; readonly id: ServerId; readonly incarnation: number }
+  /** A Write or a blocking operation has completed. Ignored if the server crashed after starting it. */
+  | { readonly _tag: 'Written' | 'Unblocked'; readonly id: ServerId; readonly incarnation: number }
   | { readonly _tag: 'Heal' }
   /** The time that was passed to `runFor` is over. */
   | { readonly _tag: 'Pause' }
@@ -64,8 +65,11 @@ export interface SimulatedServer {
   host: Host<SimulatedRequest>
   reads: TracedReads<SimulatedRequest>
   disk: Disk
-  /** The input whose Persist blocks the server. It is always null in a world without `hardware`. */
-  persisting: UnfinishedInput | null
+  applying: Applying
+  /** The processor time that the server still needs to write its own snapshot. */
+  backgroundMs: number
+  /** The input that blocks the server. It is always null in a world without `hardware`. */
+  blocked: (UnfinishedInput & { readonly on: 'Processor' | 'Disk' }) | null
   /** The inputs that arrived while the server was blocked. */
   inbox: HostInput<SimulatedRequest>[]
   up: boolean
@@ -91,7 +95,7 @@ export interface SimulatedWorld {
   /** Replace it between calls of `runFor` to change the rates of faults. */
   config: SimulationConfig
   /**
-   * The links and disks, or null if their capacity is unlimited. A run on hardware has no trace, because
+   * The servers' devices, or null if their capacity is unlimited. A run on hardware has no trace, because
    * a blocked server's writes become durable without a step that could be logged. Use `runFor` for it.
    */
   readonly hardware: Hardware | null
@@ -128,7 +132,9 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
     host,
     reads: noTracedReads,
     disk,
-    persisting: null,
+    applying: startApplying(settings),
+    backgroundMs: 0,
+    blocked: null,
     inbox: [],
     up: false,
     incarnation: 0,

@@ -95,4 +95,32 @@ export const hostMutants: readonly SourceMutant[] = [
     replacement: 'pending',
     test: contract,
   },
+  {
+    name: 'ApplyingUnbounded',
+    file: 'host/Applying',
+    passage: 'spentMs < maxSpentMs',
+    replacement: 'true',
+    test: ['sim/Processor', '200 clients cause no election *'],
+  },
+  {
+    name: 'ReplayingFollowerDropsCommands',
+    file: 'host/Applying',
+    passage: 'accepted > ACCEPTED_PER_APPLIED * applied',
+    replacement: 'true',
+    test: ['sim/Processor', 'followers acknowledge commands while they replay *'],
+  },
+  {
+    name: 'ThrottledFollowerKeepsBacklog',
+    file: 'host/Applying',
+    passage: 'ACCEPTED_PER_APPLIED * applied',
+    replacement: 'applied',
+    test: ['sim/Processor', 'followers that are slower than their leader *'],
+  },
+  {
+    name: 'ThrottledFollowerStaysSilent',
+    file: 'host/Applying',
+    passage: '!s.role.heardFromLeader',
+    replacement: 'false',
+    test: ['sim/Processor', 'a throttled follower stays in the quorum *'],
+  },
 ]

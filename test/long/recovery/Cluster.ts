@@ -1,6 +1,7 @@
 /**
  * A simulated cluster with the Node runtime's options and tuning, and the faults that it can suffer.
- * Each seed picks the number of voters and the speed of the links and disks.
+ * Each seed picks the number of voters and the speed of the links and disks. Every fourth seed also
+ * picks the speed of each processor.
  */
 import assert from 'node:assert/strict'
 import type { Tuning } from '../../../src/host/Host.ts'
@@ -8,7 +9,7 @@ import { RUNTIME_OPTIONS, runtimeTuning } from '../../../src/node/RuntimeSetting
 import type { ServerId } from '../../../src/raft/Scalars.ts'
 import { optionsNamed } from '../../../src/raft/Server.ts'
 import { constantsOf, defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
-import { devicesOf, newHardware } from '../../../src/sim/Hardware.ts'
+import { devicesOf, newHardware, noCosts } from '../../../src/sim/Hardware.ts'
 import { chunkedKeyValueStore } from '../../../src/sim/KeyValueStore.ts'
 import { type LinkSettings, newLink } from '../../../src/sim/Link.ts'
 import { crash } from '../../../src/sim/Machine.ts'
@@ -77,6 +78,13 @@ export const newCluster = (seed: number, observers: Pick<SimulatedWorld, 'record
   const constants = { ...constantsOf(healthy), machine: chunkedKeyValueStore(1) }
   const { servers } = constants
   const hardware = newHardware(servers, link, syncMs)
+  if (seed % 4 === 0)
+    for (const devices of hardware.values())
+      devices.costs = {
+        ...noCosts,
+        applyMs: pick(rng, 0, 1, 8, 20),
+        snapshotMs: pick(rng, 20, 1500),
+      }
   const world = newWorld(healthy, {
     ...observers,
     hardware,

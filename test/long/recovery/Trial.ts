@@ -45,7 +45,7 @@ export interface SimulatedRecovery {
 /** Describes an unmet requirement, or returns undefined if it is met. */
 type Requirement = (leader: Server) => string | undefined
 
-const isRunning = ({ up, persisting }: SimulatedServer): boolean => up && persisting === null
+const isRunning = ({ up, blocked }: SimulatedServer): boolean => up && blocked?.on !== 'Disk'
 
 /** Runs until there is one running leader and all requirements hold at once. Returns that leader. */
 const eventually = (
