@@ -6,12 +6,19 @@
  * state is immutable, so the server keeps applying commands while an earlier version is being written.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { identity } from 'fp-ts/lib/function.js'
 import { diskTimeoutMs } from '../host/HostState.ts'
 import type { Log } from '../raft/Log.ts'
 import { checkpointOf } from '../raft/Replay.ts'
 import type { Server } from '../raft/Server.ts'
 import { watchWrites } from './DiskWarnings.ts'
-import { addChange, isCheckpointDue, isStorageFull, type RestartCost } from './RestartCost.ts'
+import {
+  addChange,
+  demandCheckpoint,
+  isCheckpointDue,
+  isStorageFull,
+  type RestartCost,
+} from './RestartCost.ts'
 import { checkSnapshot, type SnapshotContext, splitSnapshot } from './SnapshotCheck.ts'
 import type { StableStorage, StoredChange } from './Storage.ts'
 
@@ -24,23 +31,33 @@ export interface Checkpointer extends SnapshotContext {
   /** Returns the given write, and warns if it hangs. */
   readonly watchWrite: <A>(write: Promise<A>) => Promise<A>
   /** The checkpoint that is being written in the background. */
-  running: Promise<void> | null
+  running: Attempt | null
   /** While a checkpoint is being checked, its changes and all that have been appended since. */
   pendingChanges: StoredChange[] | null
+  /** True if the last checkpoint failed its check, so that only a later state can be written. */
+  isStateInvalid: boolean
+  /** True while a newer snapshot waits for the running checkpoint to end. */
+  isSuperseded: boolean
   isStopped: boolean
 }
 
 export const createCheckpointer = (
   given: Pick<Checkpointer, 'settings' | 'storage' | 'codec' | 'warn'>,
   cost: RestartCost,
-): Checkpointer => ({
-  ...given,
-  cost,
-  watchWrite: watchWrites(given.storage.name, diskTimeoutMs(given.settings), given.warn),
-  running: null,
-  pendingChanges: null,
-  isStopped: false,
-})
+): Checkpointer => {
+  const checkpointer: Checkpointer = {
+    ...given,
+    cost,
+    watchWrite: watchWrites(given.storage.name, diskTimeoutMs(given.settings), given.warn),
+    running: null,
+    pendingChanges: null,
+    isStateInvalid: false,
+    isSuperseded: false,
+    isStopped: false,
+    isCanceled: () => checkpointer.isSuperseded || checkpointer.isStopped,
+  }
+  return checkpointer
+}
 
 /** Appends changes, given the log before them. Resolves once they are durable. */
 export const storeChanges = (
@@ -53,13 +70,13 @@ export const storeChanges = (
   return checkpointer.watchWrite(checkpointer.storage.append(changes))
 }
 
-/** Checks the server's snapshot, and then replaces the stored changes by calling `replace`. */
+/** Checks the server's snapshot, and then replaces the stored changes. `watch` gets that write. */
 const writeCheckpoint = async (
   checkpointer: Checkpointer,
   server: Server,
-  replace: StableStorage['replace'],
+  watch: (write: Attempt) => Attempt = identity,
 ): Attempt => {
-  const { settings, cost } = checkpointer
+  const { settings, storage, cost, isCanceled } = checkpointer
   const removedBytes = cost.obsoleteBytes
   cost.replayMs = 0
   cost.hasNewSnapshot = false
@@ -70,9 +87,10 @@ const writeCheckpoint = async (
       ? 0
       : await checkSnapshot(checkpointer, server.snapshot).catch(E.toError)
   checkpointer.pendingChanges = null
+  if (isCanceled()) return E.left(new Error('the checkpoint was canceled'))
+  checkpointer.isStateInvalid = size instanceof Error
   if (size instanceof Error) return E.left(size)
-  if (checkpointer.isStopped) return E.left(new Error('the server has stopped'))
-  const stored = await replace(changes)
+  const stored = await watch(storage.replace(changes, isCanceled))
   if (E.isRight(stored)) {
     cost.stateBytes = size
     cost.obsoleteBytes -= removedBytes
@@ -82,30 +100,32 @@ const writeCheckpoint = async (
 
 /**
  * Starts a checkpoint in the background if one is due. Call this function between steps, when all of the
- * server's changes have been appended. The promise rejects if the storage fails.
+ * server's changes have been appended.
  */
 export const startCheckpoint = (
   checkpointer: Checkpointer,
   server: Server,
-): Promise<void> | undefined => {
+): Attempt | undefined => {
   const { storage, cost, warn } = checkpointer
   if (checkpointer.running !== null || !isCheckpointDue(cost)) return undefined
-  const attempt = writeCheckpoint(checkpointer, server, (changes) => storage.replace(changes))
-  checkpointer.running = attempt.then((stored) => {
+  checkpointer.running = writeCheckpoint(checkpointer, server).then((stored) => {
     checkpointer.running = null
-    if (E.isLeft(stored) && !checkpointer.isStopped)
+    if (E.isLeft(stored) && !checkpointer.isCanceled())
       warn(
         `could not write a snapshot, so ${storage.name} will grow until a retry succeeds: ${stored.left.message}`,
       )
+    return stored
   })
   return checkpointer.running
 }
 
 /** Stores a snapshot together with its state. The server must take no step until the promise settles. */
 export const storeFullSnapshot = async (checkpointer: Checkpointer, server: Server): Attempt => {
-  const { storage, watchWrite, running } = checkpointer
+  const { watchWrite, running } = checkpointer
+  checkpointer.isSuperseded = true
   if (running !== null) await watchWrite(running)
-  return writeCheckpoint(checkpointer, server, (changes) => watchWrite(storage.replace(changes)))
+  checkpointer.isSuperseded = false
+  return writeCheckpoint(checkpointer, server, watchWrite)
 }
 
 /** Stores a snapshot that the server has just taken, given the log before it. */
@@ -114,13 +134,15 @@ export const storeOwnSnapshot = async (
   server: Server,
   log: Log,
 ): Attempt => {
-  const { settings, cost, running } = checkpointer
-  // Markers never fail, so the storage would otherwise grow without a bound while checkpoints fail or lag.
-  // Without them, the log fills up and the server refuses commands.
-  if (isStorageFull(cost, settings.maxLogBytes))
-    return running === null
-      ? storeFullSnapshot(checkpointer, server)
-      : E.left(new Error('an earlier snapshot is still being written'))
+  const { settings, storage, cost, running, isStateInvalid } = checkpointer
+  // With more markers, the storage would grow without a bound while checkpoints fail or lag. Without them,
+  // the log fills up and the server refuses commands.
+  if (isStorageFull(cost, settings.maxLogBytes)) {
+    // A retry in the background would check the same invalid state forever, even if a command has fixed it.
+    if (isStateInvalid) return storeFullSnapshot(checkpointer, server)
+    if (running === null) demandCheckpoint(cost)
+    return E.left(new Error(`an earlier snapshot has not been written to ${storage.name} yet`))
+  }
   const split = E.tryCatch(() => splitSnapshot(checkpointer, server.snapshot), E.toError)
   if (E.isLeft(split)) return split
   await storeChanges(checkpointer, [{ snapshotAt: server.snapshot.lastIncludedIndex }], log)

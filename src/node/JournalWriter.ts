@@ -92,6 +92,7 @@ interface Replacement {
   readonly file: RecordFile
   /** The records that the old file has received since the replacement began, and that the new one lacks. */
   readonly tail: unknown[]
+  readonly isCanceled: () => boolean
   /** Set if the new file was emptied to make room for the log. */
   error: Error | null
 }
@@ -173,6 +174,7 @@ const copy = async (replacement: Replacement, records: Iterable<unknown>): Promi
       await fdatasync(file.fd)
     }
     if (replacement.error !== null) throw replacement.error
+    if (replacement.isCanceled()) throw new Error('the replacement was canceled')
   }
   await fdatasync(file.fd)
 }
@@ -212,10 +214,17 @@ const switchTo = async (journal: OpenJournal, file: RecordFile): Promise<void> =
   }
 }
 
-/** Yields the base, and then the records that have been appended by the time that it is written. */
+/**
+ * Yields the base, and then the records that have been appended meanwhile. Copying those takes time too, so
+ * it repeats for as long as it gains on the appends.
+ */
 function* withTail(base: Iterable<unknown>, { tail }: Replacement): Generator {
   yield* base
-  yield* tail.splice(0)
+  let previous = Infinity
+  while (tail.length < previous) {
+    previous = tail.length
+    yield* tail.splice(0)
+  }
 }
 
 /**
@@ -225,11 +234,12 @@ function* withTail(base: Iterable<unknown>, { tail }: Replacement): Generator {
 const replace = async (
   journal: OpenJournal,
   changes: readonly unknown[],
+  isCanceled: () => boolean,
 ): Promise<E.Either<Error, void>> => {
   if (journal.error !== null) throw journal.error
   const opened = E.tryCatch(() => openTemporary(journal.path), E.toError)
   if (E.isLeft(opened)) return opened
-  const replacement: Replacement = { file: opened.right, tail: [], error: null }
+  const replacement: Replacement = { file: opened.right, tail: [], isCanceled, error: null }
   journal.replacement = replacement
   const records = withTail(baseOf(journal.identity, changes), replacement)
   const copied = await copyOrDiscard(journal, replacement, records)
@@ -261,10 +271,10 @@ export const openWriter = (
       journal.replacement?.tail.push(record)
       return write(journal, () => appendOrMakeRoom(journal, record))
     },
-    replace: (changes) => {
+    replace: (changes, isCanceled = () => false) => {
       if (isClosed) return refuse('closed')
       if (replacing !== undefined) return refuse('already being replaced')
-      replacing = replace(journal, changes).finally(() => {
+      replacing = replace(journal, changes, isCanceled).finally(() => {
         replacing = undefined
         discardReplacement(journal) // The new file is left over if a failed append prevented the switch.
       })

@@ -35,6 +35,7 @@ type LargeContainers = Map<unknown, readonly string[] | undefined>
 /** Estimates the size of a value. Stops at the size of a piece, and then adds the container to `large`. */
 const measure = (value: unknown, large: LargeContainers): number => {
   if (!isContainer(value)) return SIZE_PER_VALUE + (typeof value === 'string' ? value.length : 0)
+  if (large.has(value)) return PIECE_SIZE
   const keys = Array.isArray(value) ? undefined : Object.keys(value)
   const count = keys?.length ?? Number(value['length'])
   let size = SIZE_PER_VALUE
@@ -59,8 +60,7 @@ function* divide(
   for (let k = 0; k < count; k++) {
     const key = keys?.[k] ?? k
     const member = value[key]
-    const memberSize =
-      isContainer(member) && large.has(member) ? PIECE_SIZE : measure(member, large)
+    const memberSize = measure(member, large)
     const isDivided = memberSize >= PIECE_SIZE && isContainer(member)
     const empty = Array.isArray(member) ? [] : {}
     entries.push([key, isDivided ? empty : member])

@@ -1,6 +1,6 @@
 /**
  * Detects an `apply` that modifies its argument. Such a function also changes the latest snapshot, which
- * shares the state, so a server that installs that snapshot applies some commands twice.
+ * shares the state, so a server that installs that snapshot or restarts from it applies some commands twice.
  *
  * Comparing the whole state at every command would be too slow, so the check takes samples. It has a
  * budget of values to compare, which covers the first commands after a start, and grows by one per command.

@@ -60,6 +60,12 @@ export const isCheckpointDue = (cost: RestartCost): boolean => {
   )
 }
 
+/** Makes a checkpoint due at once. */
+export const demandCheckpoint = (cost: RestartCost): void => {
+  cost.replayMs = Infinity
+  cost.hasNewSnapshot = true
+}
+
 /** Returns true if the storage must not collect any more compacted entries. */
 export const isStorageFull = (cost: RestartCost, maxLogBytes: number): boolean =>
   cost.obsoleteBytes >= 2 * Math.max(cost.stateBytes, maxLogBytes, SPARE_BYTES)

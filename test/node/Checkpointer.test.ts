@@ -144,6 +144,19 @@ test('a server restarts from a state that its codec accepts only chunk by chunk'
   )
 })
 
+test('a server refuses a stored state whose invalid part is missing from its chunks', async (t) => {
+  const storage = memoryStorage(identity)
+  const { node } = await start(t, storage)
+  await node.propose(2)
+  await eventually(() => JSON.stringify(storage.recover()).includes('"xx"'))
+  await node.stop()
+  const upgraded: Rows = {
+    ...withCheck(rows, (state) => !state.includes('xx')),
+    chunks: { split: () => [['x']], merge: (chunks) => chunks.flat() },
+  }
+  await t.throwsAsync(start(t, storage, upgraded), { message: /change 1 is invalid/ })
+})
+
 const twoEntries = {
   currentTerm: 1,
   log: {
@@ -154,6 +167,42 @@ const twoEntries = {
     ],
   },
 }
+
+test("the leader's snapshot cancels a checkpoint", async (t) => {
+  const storage = memoryStorage({ ...identity, initialVoters: ['s1', 's2'] }, [
+    twoEntries,
+    { snapshotAt: 2 },
+  ])
+  const untilCanceled: StableStorage['replace'] = (_, isCanceled) =>
+    eventually(() => isCanceled?.()).then(() => E.left(new Error('canceled')))
+  const replace = mock.fn(storage.replace, untilCanceled, { times: 1 })
+  const { transport, receive, sent } = memoryNetwork()
+  const node = await startNode({
+    id: 's1',
+    machine: rows,
+    storage: { ...storage, replace },
+    transport: transport('s1'),
+    electionTimeoutMs: 3_600_000,
+    trace: '',
+    warn: t.fail,
+  })
+  t.teardown(node.stop)
+  await eventually(() => replace.mock.callCount() === 1)
+  receive({
+    type: 'InstallSnapshotRequest',
+    source: 's2',
+    dest: 's1',
+    term: 1,
+    lastIncludedIndex: 9,
+    lastIncludedTerm: 1,
+    configuration: stable(['s1', 's2']),
+    offset: 0,
+    done: true,
+    data: [{ sessions: [] }, { state: ['new'] }],
+  })
+  t.like(await eventually(() => sent[0]), { done: true })
+  t.like(storage.recover()[0], { snapshot: { machine: { state: ['new'] } } })
+})
 
 for (const [marker, message] of [
   [{ snapshotAt: 1 }, /change 3 has a snapshot at index 1, expected 2 to 2/],

@@ -24,7 +24,7 @@ const newJournal = (t: ExecutionContext) => {
   const journal = openJournal(directory)
   const counts = { appended: 0, acknowledged: 0 }
   /** Replaces the journal's contents, and appends a term in every turn of the event loop meanwhile. */
-  const replaceUnderLoad = async () => {
+  const replaceUnderLoad = async (isCanceled?: () => boolean) => {
     const appends: Promise<unknown>[] = []
     const append = (): void => {
       const currentTerm = ++counts.appended
@@ -34,7 +34,7 @@ const newJournal = (t: ExecutionContext) => {
       next = setImmediate(append)
     }
     let next = setImmediate(append)
-    const result = await journal.replace(BASE).finally(() => clearImmediate(next))
+    const result = await journal.replace(BASE, isCanceled).finally(() => clearImmediate(next))
     await Promise.all([...appends, journal.close()])
     return result
   }
@@ -111,4 +111,11 @@ test('a disk that fills up at any write costs only the replacement', async (t) =
     t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
   }
   t.deepEqual(victims, new Set(['replacement', 'append']))
+})
+
+test('a canceled replacement leaves the old file in use', async (t) => {
+  const { directory, path, counts, replaceUnderLoad } = newJournal(t)
+  t.like(await replaceUnderLoad(() => true), { left: { message: 'the replacement was canceled' } })
+  t.deepEqual(readJournal(path).changes, terms(counts.appended))
+  t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
 })

@@ -123,12 +123,14 @@ test("a follower that cannot store the leader's snapshot stops without acknowled
   t.deepEqual(sent, [])
 })
 
-for (const fault of ['fail', 'hang'] as const)
+for (const fault of ['fail', 'hang', 'are invalid'] as const)
   test.serial(
     `the storage is bounded while snapshots ${fault}, and commands resume afterward`,
     async (t) => {
       const disk = memoryStorage({ cluster: 'c', id: 's1', initialVoters: ['s1'] })
       let isHealthy = false
+      const isState = (value: unknown): value is State =>
+        state.is(value) && (value !== 'x' || isHealthy || fault !== 'are invalid')
       const replace: StableStorage['replace'] = async (changes) => {
         if (isHealthy) return disk.replace(changes)
         if (fault === 'hang') await eventually(() => isHealthy)
@@ -138,6 +140,10 @@ for (const fault of ['fail', 'hang'] as const)
         id: 's1',
         machine: {
           ...machine,
+          codecs: {
+            ...machine.codecs,
+            state: new io.Type<State>('State', isState, io.failure, io.identity),
+          },
           apply: (_, command) => ({ state: command.charAt(0), response: null }),
         },
         storage: { ...disk, replace },
@@ -160,6 +166,6 @@ for (const fault of ['fail', 'hang'] as const)
       isHealthy = true
       await onLeader([node], () => node.propose('z'))
       t.deepEqual(await node.read(), E.right('z'))
-      t.true(JSON.stringify(disk.recover()).length < 2 * command.length)
+      t.true(JSON.stringify(disk.recover()).length < 3 * command.length)
     },
   )
