@@ -32,7 +32,8 @@ export interface StateMachine<S extends Json, C extends Json, R extends Json> {
   readonly apply: (state: S, command: C) => NoInfer<{ readonly state: S; readonly response: R }>
   /**
    * Splits a large state into partial states that each fit in a message, and merges them again (§7).
-   * By default, a snapshot has the whole state in one chunk.
+   * Each one must match `codecs.state`, and merging them must give exactly the original. By default, a
+   * snapshot has the whole state in one chunk, and a server rejects a snapshot that has more.
    */
   readonly chunks?: {
     readonly split: (state: S) => readonly NoInfer<S>[]

@@ -20,6 +20,7 @@ const startFollower = async (t: ExecutionContext, storage: StableStorage) => {
     machine: {
       codecs: { state: io.string, command: io.string, response: io.null },
       initial: '',
+      chunks: { split: (state) => [state], merge: (parts) => parts.join('') },
       apply: (state) => ({ state, response: null }),
     },
     storage,

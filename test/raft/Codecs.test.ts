@@ -217,3 +217,19 @@ testProp(
   },
   { numRuns: 300 },
 )
+
+test('a server without chunks rejects a snapshot that it would have to merge', (t) => {
+  const chunked = messageCodec({
+    ...counter,
+    chunks: { split: (n) => [n, 0], merge: ([n = 0]) => n },
+  })
+  const request = sent.find(({ type }) => type === 'InstallSnapshotRequest')
+  for (const part of [
+    { offset: 1, data: [{ state: 1 }], done: false },
+    { offset: 2, data: [{ state: 0 }], done: true },
+    { offset: 0, data: [{ sessions: [] }, { state: 1 }, { state: 0 }], done: true },
+  ]) {
+    t.true(chunked.is({ ...request, ...part }))
+    t.regex(JSON.stringify(messages.decode({ ...request, ...part })), /does not define chunks/)
+  }
+})
