@@ -16,7 +16,7 @@ export const watchWrites = (name: string, timeoutMs: number, warn: (warning: str
   const onTimeout = (): void => {
     isHung = true
     warn(
-      `${name} has completed no write for ${timeoutMs} ms, so this server counts as failed. Check its disk and the size of its snapshots.`,
+      `${name} has completed no write for ${timeoutMs} ms, so this server counts as failed. Check its disk, unless it is installing a large snapshot.`,
     )
   }
   const restartTimer = (): void => {

@@ -71,7 +71,7 @@ export const recoverDisk = (
     if (E.isLeft(decoded))
       throw new Error(
         `${storage.name}: change ${k + 1} is invalid: ${decoded.left}. ` +
-          'Start the server with the state machine that wrote the data.',
+          'Start the server with the state machine that wrote the data, or with codecs that accept it.',
       )
     const change = decoded.right
     const startMs = performance.now()
