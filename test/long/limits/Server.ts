@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { type NodeResult, startNode } from '../../../src/node/Node.ts'
 import type { StateMachine } from '../../../src/raft/TypedMachine.ts'
+import { serveParent } from '../ServerProcess.ts'
 
 export type LimitsRequest =
   | {
@@ -64,8 +65,4 @@ const perform = async (request: LimitsRequest): NodeResult<unknown> => {
   }
 }
 
-process.on('disconnect', () => process.exit())
-process.on('message', ([call, request]: [number, LimitsRequest]) => {
-  void perform(request).then((result) => process.send?.([call, result]))
-})
-process.send?.('listening')
+serveParent(perform)

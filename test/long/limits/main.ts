@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { reservePorts } from '../../../examples/store/cluster/Cluster.ts'
 import {
@@ -19,8 +20,8 @@ import {
 } from '../../../scripts/running/CommandLine.ts'
 import { createJournal } from '../../../src/node/Node.ts'
 import { flood } from '../../node/Sockets.ts'
+import { type ServerProcess, startServerProcess } from '../ServerProcess.ts'
 import type { LimitsRequest } from './Server.ts'
-import { type ServerProcess, startServerProcess } from './ServerProcess.ts'
 
 const PHASE_TIMEOUT_MS = 600_000
 const MAX_BACKOFF_MS = 4000
@@ -30,7 +31,15 @@ const fail = (problem: string): never => {
   return process.exit(1)
 }
 
-const createClient = (servers: ReadonlyMap<string, ServerProcess>) => {
+/** Starts a server with a small heap and few file descriptors. Needs a POSIX shell. */
+const startServer = (id: string, directory: string): Promise<ServerProcess<LimitsRequest>> => {
+  const script = fileURLToPath(new URL('Server.js', import.meta.url))
+  const command = [process.execPath, '--max-old-space-size=512', script, id, directory]
+  const args = ['-c', 'ulimit -n 256 && exec "$@"', 'sh', ...command]
+  return startServerProcess('sh', args, (cause) => fail(`${id} exited with ${cause}`))
+}
+
+const createClient = (servers: ReadonlyMap<string, ServerProcess<LimitsRequest>>) => {
   const acknowledged: number[] = []
   let leader = ''
   let nextWrite = 0
@@ -96,11 +105,11 @@ export const main = async (args: readonly string[]): Promise<number> => {
   const firstPort = await reservePorts()
   const idOf = (k: number): string => `s${k}@127.0.0.1:${firstPort + k}`
   const initialVoters = [1, 2, 3].map(idOf)
-  const servers = new Map<string, ServerProcess>()
+  const servers = new Map<string, ServerProcess<LimitsRequest>>()
   const client = createClient(servers)
 
   const start = async (id: string): Promise<void> => {
-    servers.set(id, await startServerProcess(id, join(root, id), fail))
+    servers.set(id, await startServer(id, join(root, id)))
   }
   const create = (id: string): Promise<void> => {
     createJournal(join(root, id), { cluster: 'limits', id, initialVoters })
