@@ -14,6 +14,7 @@ on:
           - npm run verify -- faults --seconds 3600 --rate 15 --seed "$SEED"
           - npm run verify -- faults --bugs
           - npm run verify -- limits
+          - npm run verify -- kills
           - npm run verify -- fuzz planted
           - npm run verify -- fuzz correct
           - npm run verify -- stages
