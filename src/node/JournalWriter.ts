@@ -116,7 +116,8 @@ interface OpenJournal extends RecordFile {
   replacement: Replacement | null
 }
 
-const fdatasync = (fd: number): Promise<void> => promisify(fs.fdatasync)(fd)
+const fdatasync = (fd: number): Promise<void> =>
+  new Promise((done, fail) => fs.fdatasync(fd, (error) => (error === null ? done() : fail(error))))
 
 /** Resolves once all earlier writes are durable. Writes made during a sync share the next one. */
 const sync = (journal: OpenJournal): Promise<void> => {
