@@ -293,12 +293,14 @@ const openAfter = async (
  *
  * @param chunks the UTF-8 input, split at arbitrary points
  * @param maxLineLength the maximum line length in UTF-16 code units
+ * @param readLines splits the input into the lines to decode
  */
 export const openTrace = async (
   chunks: AsyncIterable<Uint8Array>,
   maxLineLength = MAX_LINE_LENGTH,
+  readLines = linesOf,
 ): Promise<E.Either<TraceProblem, OpenTrace>> => {
-  const texts = linesOf(chunks, maxLineLength)
+  const texts = readLines(chunks, maxLineLength)
   const close = async (): Promise<void> => void (await texts.return())
   const first = await texts.next()
   const opened = await openAfter(first.value ?? empty, texts)

@@ -1,12 +1,11 @@
 /**
  * Support for multi-Raft traces, in which each line names its Raft group in a `group` field. Each
- * group is checked as a separate run. Lines from other groups are replaced by blank lines, so that
- * reported line numbers match the original file.
+ * group is checked as a separate run. Its lines keep the numbers that they have in the file.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
-import { linesOf } from '../../trace/Lines.ts'
+import { linesOf, type Lines, type NumberedText } from '../../trace/Lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import type { NamedRun } from './Grouping.ts'
 import { mapFiles, type RunFile } from './PerServerRun.ts'
@@ -15,18 +14,6 @@ import type { InputProblem, TraceSource } from './TraceSources.ts'
 /** The number of Raft groups is limited because the files are reread for every group. */
 const MAX_GROUPS = 1_000
 const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
-
-/** Yields the lines that end in each chunk, including blank ones, and then the rest of the text. */
-async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<readonly string[]> {
-  const decoder = new TextDecoder()
-  let rest = ''
-  for await (const chunk of bytes) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n')
-    rest = lines.pop() ?? ''
-    if (lines.length > 0) yield lines
-  }
-  yield [rest + decoder.decode()]
-}
 
 /**
  * Returns a line's Raft group, or undefined if it has none. Invalid JSON also returns undefined,
@@ -65,23 +52,22 @@ const groupsIn = async (
 }
 
 async function* filterGroup(
-  bytes: AsyncIterable<Uint8Array>,
+  batches: AsyncIterable<Lines<NumberedText>>,
   wanted: string,
-): AsyncIterable<Uint8Array> {
-  const encoder = new TextEncoder()
-  let separator = ''
-  for await (const lines of linesIn(bytes)) {
-    const kept = lines.map((line) => ((groupIn(line) ?? wanted) === wanted ? line : ''))
-    yield encoder.encode(separator + kept.join('\n'))
-    separator = '\n'
+): AsyncGenerator<Lines<NumberedText>, void> {
+  for await (const batch of batches) {
+    if (E.isLeft(batch)) yield batch
+    else {
+      const lines = batch.right.lines.filter(({ text }) => (groupIn(text) ?? wanted) === wanted)
+      yield E.right({ ...batch.right, lines })
+    }
   }
 }
 
-/** Returns a source in which the lines of every Raft group other than `group` are blank. */
-export const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource => ({
-  file,
-  open: async () =>
-    E.map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await open()),
+/** Returns a source without the lines of any Raft group other than `group`. */
+export const sourceForGroup = (source: TraceSource, group: string): TraceSource => ({
+  ...source,
+  readLines: (chunks, maxLength) => filterGroup(linesOf(chunks, maxLength), group),
 })
 
 /** Returns one run per Raft group, or the run itself if its lines name no groups. */

@@ -1,9 +1,9 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { Lines, TraceProblem } from '../../trace/Lines.ts'
+import type { Lines, linesOf, TraceProblem } from '../../trace/Lines.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
-import { openTrace } from '../../trace/Read.ts'
+import { MAX_LINE_LENGTH, openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }
@@ -20,6 +20,8 @@ export interface TraceSource {
   readonly open: () => Opened
   /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
   readonly peek?: () => Opened
+  /** Replaces `linesOf` if only some of the file's lines belong to the trace. */
+  readonly readLines?: typeof linesOf
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
   readonly decoded?: OpenTrace | undefined
 }
@@ -73,13 +75,14 @@ export const pipeSource = async (
 export const openSource = async ({
   file,
   open,
+  readLines,
   decoded,
 }: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
   if (decoded !== undefined) return E.right(decoded)
   const bytes = await open()
   if (E.isLeft(bytes)) return bytes
   return pipe(
-    await openTrace(bytes.right),
+    await openTrace(bytes.right, MAX_LINE_LENGTH, readLines),
     E.mapLeft((problem) => ({ file, ...problem })),
   )
 }
@@ -111,7 +114,7 @@ export const decodeSources = async (
   for (const source of sources) {
     const bytes = await readIfShort(source, remaining)
     if (bytes === undefined) continue
-    const trace = await openTrace(replay(bytes.chunks))
+    const trace = await openTrace(replay(bytes.chunks), MAX_LINE_LENGTH, source.readLines)
     if (E.isLeft(trace)) continue
     const batches: Lines<NumberedLine>[] = []
     for await (const batch of trace.right.batches) batches.push(batch)
@@ -122,8 +125,10 @@ export const decodeSources = async (
 }
 
 /** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
-export const forScanning = (source: TraceSource): TraceSource =>
-  source.peek === undefined ? source : { file: source.file, open: source.peek }
+export const forScanning = ({ peek, ...source }: TraceSource): TraceSource => ({
+  ...source,
+  open: peek ?? source.open,
+})
 
 const PREVIEW_CHUNK_BYTES = 1 << 12
 

@@ -1,5 +1,7 @@
 /** Tests multi-Raft traces, in which each Raft group is checked as a separate run. */
+import { Readable } from 'node:stream'
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
 import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
 
@@ -37,4 +39,20 @@ test('a line without a group is rejected if other lines have one', async (t) => 
     stderr,
     /^run\.ndjson:3: group does not match the earlier lines; set "group" on every line or on none/,
   )
+})
+
+test('invalid UTF-8 is reported even if it precedes the first group of its file', async (t) => {
+  const files = {
+    s1: `${header}\n${timeout('a', 's1', 1)}\n`,
+    s2: `${header}\n{"server":"s2","group":"a","note":"\u00ff"}\n`,
+    s3: `${header}\n`,
+  }
+  const { io, stderr } = specIo(files, {
+    openFile: (path) => {
+      const bytes = Buffer.from(files[path as keyof typeof files], 'latin1')
+      return Promise.resolve(E.right(Readable.from([bytes])))
+    },
+  })
+  t.is(await main(['check', 's1', 's2', 's3', '--one-run'], io), 2)
+  t.regex(stderr(), /^s2:2: invalid UTF-8/)
 })
