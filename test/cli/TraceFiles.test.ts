@@ -9,8 +9,13 @@ import { memoryIo } from './memoryIo.ts'
 
 test('a directory stands for each trace under it exactly once', (t) =>
   withTemporaryDirectory(async (root) => {
-    const traces = ['suite/a/b/s1.ndjson', 'suite/run2/s1.ndjson', 'suite/run10/s1.ndjson']
-    const stray = ['suite/notes.txt', 'suite/run2/._s1.ndjson', 'outside.ndjson']
+    const traces = ['suite/a/b/s1.ndjson', 'suite/run2/s1.ndjson', 'suite/run10/s1.jsonl']
+    const stray = [
+      'suite/notes.txt',
+      'suite/run2/._s1.ndjson',
+      'suite/.tmp/s1.ndjson',
+      'outside.ndjson',
+    ]
     for (const file of [...traces, ...stray, 'other/s1.ndjson']) {
       mkdirSync(dirname(join(root, file)), { recursive: true })
       writeFileSync(join(root, file), '')
@@ -19,16 +24,30 @@ test('a directory stands for each trace under it exactly once', (t) =>
     const links = {
       'suite/latest': 'suite/run10',
       'suite/up': '.',
-      'suite/dangling': 'missing',
       'suite/linked': 'other',
       'other/back': 'suite',
     }
     for (const [link, target] of Object.entries(links))
       symlinkSync(join(root, target), join(root, link), 'junction')
+    const memory = memoryIo()
+    const io = { ...nodeIo(), stderr: memory.io.stderr }
     t.deepEqual(
-      await expandDirectories(nodeIo(), [`${root}/suite/`]),
+      await expandDirectories(io, [`${root}/suite/`]),
       E.right([...traces, 'suite/linked/s1.ndjson'].map((file) => `${root}/${file}`)),
     )
+    t.deepEqual(memory.stderr().replaceAll(`${root}/`, '').trimEnd().split('\n'), [
+      'suite/.tmp: ignored because of its name; to check it, pass it as an argument',
+      'suite/up: ignored because it links to a directory that contains it',
+      'suite/run2/._s1.ndjson: ignored because of its name; to check it, pass it as an argument',
+      'suite/: ignored 1 file without the extension .ndjson or .jsonl',
+    ])
+  }))
+
+test('an entry that cannot be examined is a problem', (t) =>
+  withTemporaryDirectory(async (root) => {
+    writeFileSync(join(root, 'run.ndjson'), '')
+    symlinkSync(join(root, 'missing'), join(root, 'dangling'), 'junction')
+    t.like(await expandDirectories(nodeIo(), [root]), { left: { file: `${root}/dangling` } })
   }))
 
 test('a directory without traces is a problem', async (t) => {

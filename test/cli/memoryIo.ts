@@ -68,8 +68,9 @@ export const memoryIo = (
       )
     },
     isFile: (path) => Promise.resolve(files.has(path)),
-    isDirectory: async (path) => isRight(await io.listDirectory(path)),
+    isDirectory: async (path) => right(isRight(await io.listDirectory(path))),
     realPath: (path) => Promise.resolve(posix.resolve('/', path)),
+    clearOutput: (path) => Promise.resolve(right(void files.delete(path))),
     writeText: (path, text) => Promise.resolve(right(void files.set(path, text))),
     appendText: (path, text) =>
       Promise.resolve(right(void files.set(path, `${files.get(path) ?? ''}${text}`))),
@@ -78,6 +79,7 @@ export const memoryIo = (
       for (const [path, text] of texts) files.set(path, text)
       return Promise.resolve(right(undefined))
     },
+    trapSignals: () => ({ pause: () => undefined, release: () => Promise.resolve() }),
     watch: () => {
       throw new Error('memoryIo does not implement watch; pass it as an override')
     },

@@ -352,7 +352,7 @@ test('a server needs a file only if another server has heard from it', async (t)
 test('a directory without traces is invalid input', async (t) => {
   const { code, output } = await check(newDirectory())
   t.is(code, 2)
-  t.regex(output, /the directory has no \.ndjson files/)
+  t.regex(output, /the directory has no \.ndjson or \.jsonl files/)
 })
 
 test('a full trace ends with a warning, and the server can still restart', (t) => {

@@ -134,6 +134,7 @@ export const openRun = async (
 export const readInBatches = async (
   file: FileReader,
   consume: (line: NumberedLine) => void,
+  pause?: () => Promise<void> | undefined,
 ): Promise<void> => {
   while (await file.fill()) {
     const batch: NumberedLine[] = []
@@ -142,7 +143,11 @@ export const readInBatches = async (
       if (line === undefined) return
       batch.push(line)
     }
-    for (const line of batch) consume(line)
+    for (const line of batch) {
+      consume(line)
+      const paused = pause?.()
+      if (paused !== undefined) await paused
+    }
   }
 }
 

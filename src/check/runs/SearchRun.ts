@@ -34,6 +34,8 @@ export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 
   readonly explain?: number
   /** The number of the last line to search. */
   readonly upTo?: number
+  /** Is called between lines. If it returns a promise, the search waits, so that the event loop can run. */
+  readonly pause?: () => Promise<void> | undefined
 }
 
 export interface SearchDetails {
@@ -87,7 +89,7 @@ export const createRunSearch = (
   options: RunSearchOptions,
   isViolationAt: (at: LineLocation) => boolean,
 ): RunSearch => {
-  const { collect = [], explain, upTo = Infinity } = options
+  const { collect = [], explain, upTo = Infinity, pause } = options
   const checker = createChecker(spec, header, limitsOf(options))
   const tally = createTally(header, options.strict)
   const history = collect.includes('recent')
@@ -122,13 +124,17 @@ export const createRunSearch = (
     showsViolation ||= violates
     if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
   }
+  const withPauses = (log: ServerLog): ServerLog => ({
+    ...log,
+    next: () => pause?.()?.then(log.next) ?? log.next(),
+  })
   return {
     tally,
     add: (line) => {
       if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(line))
     },
     merge: (logs, waitForMore) =>
-      checkLogs(checker, logs, {
+      checkLogs(checker, logs.map(withPauses), {
         onLine,
         accept: header.accept ?? [],
         strict: options.strict === true,

@@ -47,6 +47,15 @@ export interface RunOptions extends RunSearchOptions, CheckPolicy {
   readonly waitForMore?: () => Promise<boolean>
   /** Is called after each line with the number of lines that the safety monitor has read. */
   readonly onProgress?: (events: number) => void
+  /** Is called at most once, if a long run violates a rule that is not waived. The check continues. */
+  readonly onViolation?: (violation: EarlyViolation) => void
+}
+
+/** A violation in a run whose check has not finished. */
+export interface EarlyViolation {
+  readonly run: string
+  readonly rule: string
+  readonly at: TraceLocation | undefined
 }
 
 export interface CheckedRun extends Partial<SearchDetails> {
@@ -202,9 +211,14 @@ const consumeLines = async (
   const [only, another] = logs
   if (search !== undefined && another !== undefined) await search.merge(logs, waitForMore)
   else if (search !== undefined && mayReadAhead(options))
-    for (const file of reader.files) await readInBatches(file, search.add)
+    for (const file of reader.files) await readInBatches(file, search.add, options.pause)
   else if (search !== undefined && only !== undefined)
-    do for (let line; (line = await only.next()) !== undefined;) search.add(line)
+    do
+      for (let line; (line = await only.next()) !== undefined;) {
+        search.add(line)
+        const paused = options.pause?.()
+        if (paused !== undefined) await paused
+      }
     while (await waitForMore())
   // The monitor reads every line, even if the search has stopped.
   do if (!isDecided()) await readInStep(reader, monitor.pick)
@@ -248,7 +262,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
 const findSetupProblem = (
-  { header, files }: RunFiles,
+  { name, header, files }: RunFiles,
   options: RunOptions,
 ): InputProblem | undefined => {
   const message =
@@ -256,6 +270,7 @@ const findSetupProblem = (
   if (message !== undefined) return { file: files[0].source.file, line: 1, message }
   return files.length > 1 && (options.explain ?? options.upTo) !== undefined
     ? {
+        file: name,
         message:
           'a line number requires a single trace file, but this run has one file per server; combine them into one file',
       }
@@ -299,6 +314,32 @@ const reviewFailure = async (
   return { ...details, conformance, undeclaredOption }
 }
 
+/** The number of lines after which the monitor is asked for violations again. */
+const VIOLATION_INTERVAL = 1000
+
+/** Returns options whose `onProgress` also passes the run's first violation to `onViolation`. */
+const withViolationReport = (
+  { name }: RunFiles,
+  options: RunOptions,
+  violation: () => SafetyResult['violations'][number] | undefined,
+): RunOptions => {
+  const { onProgress, onViolation } = options
+  if (onViolation === undefined) return options
+  let lines = 0
+  let isReported = false
+  return {
+    ...options,
+    onProgress: (events) => {
+      onProgress?.(events)
+      if (isReported || ++lines % VIOLATION_INTERVAL !== 0) return
+      const found = violation()
+      if (found === undefined) return
+      isReported = true
+      onViolation({ run: name, rule: found.rule, at: found.witness.at(-1) })
+    },
+  }
+}
+
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
 export const checkRun = async (
   given: RunFiles,
@@ -326,11 +367,11 @@ export const checkRun = async (
     options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
   const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
 
-  const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
+  const reporting = withViolationReport(run, options, violation)
+  const monitored = await runCheckers(run, reporting, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
   const { safety, progress, tornLines, skipped } = monitored.right
-  const [{ source }, another] = run.files
-  if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
+  if (safety.events === 0) return E.left({ file: run.name, ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
   const reviewed = searched && (await reviewFailure(run, searched, obstacle, policy.strict))

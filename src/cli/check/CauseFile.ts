@@ -15,20 +15,13 @@ import { headerText, lineText } from '../../trace/Write.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
-/** Returns a problem if there are several runs or `file` exists. Call it before checking starts. */
-export const validateCauseFile = async (
-  io: Io,
-  file: string,
-  runs: number,
-): Promise<Problem | undefined> => {
-  if (runs > 1)
-    return {
-      message: `--cause supports only one run, but ${runs} were given; check each run separately`,
-    }
-  return (await io.isFile(file))
-    ? { file, message: 'the file already exists; remove it or choose another name' }
+/** Returns a problem if there are several runs. Call it before checking starts. */
+export const validateCauseRuns = (runs: number): Problem | undefined =>
+  runs > 1
+    ? {
+        message: `--cause supports only one run, but ${runs} were given; check each run separately`,
+      }
     : undefined
-}
 
 /** Returns the header for one file. The order of a merge says nothing about the real order of steps. */
 const singleFileHeader = ({ run, header }: CheckedRun): TraceHeader => {

@@ -7,20 +7,15 @@ import type { Verdict } from '../../check/Verdict.ts'
 import { checkedRunToJson, showLineExplanation } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
 import { suiteReport } from '../../report/Suite.ts'
+import { outcomeOf, showPlace } from '../../report/TraceOutcome.ts'
 import { EXIT_FAILED, EXIT_INCONCLUSIVE, EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { findSharedOutput } from '../SharedOutput.ts'
 import { acceptOption, requireOption, waiveOption } from '../raftOptions.ts'
 import { integer, outputPath, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import { runsArgument } from '../TraceFiles.ts'
 import { checkEach, type CheckFilesOptions } from './checkEach.ts'
-import {
-  htmlOption,
-  junitOption,
-  type ReportOptions,
-  validateReportFiles,
-  writeReports,
-} from './CheckReports.ts'
+import { htmlOption, junitOption, type ReportOptions, writeReports } from './CheckReports.ts'
+import { prepareOutputs } from './prepareOutputs.ts'
 
 type CheckOptions = CheckFilesOptions & ReportOptions
 
@@ -37,12 +32,8 @@ export const runCheck = async (
   options: CheckOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const outputs = (['cause', 'junit', 'html'] as const).map(
-    (name) => [`--${name}`, options[name]] as const,
-  )
-  const conflict =
-    (await findSharedOutput(io, outputs, files)) ?? (await validateReportFiles(io, options))
-  if (conflict !== undefined) return reportProblem(io, options, conflict)
+  const problem = await prepareOutputs(io, files, options)
+  if (problem !== undefined) return reportProblem(io, options, problem)
   const collect = [
     ...(options.html === undefined ? [] : (['recent'] as const)),
     ...(options.cause === undefined ? [] : (['prefix'] as const)),
@@ -50,6 +41,12 @@ export const runCheck = async (
   return checkEach(files, { ...options, collect }, io, {
     exit: ({ verdict }) => VERDICT_CODES[verdict],
     show: ({ run, explanation }) => (explanation ? showLineExplanation(run.name, explanation) : []),
+    showFailure: (run) => {
+      const outcome = outcomeOf(run)
+      return `${showPlace(outcome)}: ${outcome.headline}`
+    },
+    showViolation: ({ run, rule, at }) =>
+      `${at === undefined ? run : `${at.file}:${at.line}`}: safety: violates ${rule} (still checking)`,
     toJson: checkedRunToJson,
     summarize: (results) => {
       const runs = results.flatMap(({ outcome }) => (E.isRight(outcome) ? [outcome.right] : []))

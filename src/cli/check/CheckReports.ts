@@ -18,33 +18,6 @@ export interface ReportOptions {
   readonly verbose?: boolean
 }
 
-const isEmptyOrMarkup = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
-  let start = ''
-  for await (const chunk of chunks) {
-    start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
-    if (start.length >= '<testsuite'.length) break
-  }
-  return /^($|<\?xml|<!doctype|<html|<testsuite)/i.test(start)
-}
-
-/**
- * Returns a problem if a report would replace a file that is neither XML nor HTML. Otherwise, a
- * command such as `check --junit *.log` would overwrite the first trace.
- */
-export const validateReportFiles = async (
-  io: Io,
-  { junit, html }: ReportOptions,
-): Promise<Problem | undefined> => {
-  for (const file of [junit, html]) {
-    if (file === undefined || !(await io.isFile(file))) continue
-    const opened = await io.openFile(file)
-    if (E.isLeft(opened)) return opened.left
-    if (/\.(ndjson|jsonl?)$/.test(file) || !(await isEmptyOrMarkup(opened.right)))
-      return { file, message: 'the file exists and is not a report; give the report another name' }
-  }
-  return undefined
-}
-
 export const junitOption = (): Option =>
   new Option('--junit <file>', 'write a JUnit XML report with one test case per trace').argParser(
     outputPath,

@@ -4,7 +4,12 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { type CheckedRun, checkRun, type RunOptions } from '../../check/runs/checkRun.ts'
+import {
+  type CheckedRun,
+  checkRun,
+  type EarlyViolation,
+  type RunOptions,
+} from '../../check/runs/checkRun.ts'
 import type { PendingRun } from '../../check/runs/checkRuns.ts'
 import { sourceForGroup } from '../../check/runs/Groups.ts'
 import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
@@ -45,6 +50,14 @@ interface WorkerResult {
   readonly checked: E.Either<Problem, Omit<ReportedRun, 'run' | 'recent'>>
 }
 
+type WorkerMessage = WorkerResult | { readonly violation: EarlyViolation }
+
+/** Receives findings as soon as any thread has them, which may not be in the order of the runs. */
+export interface RunListener {
+  readonly onResult: (index: number, checked: Checked) => void
+  readonly onViolation: (violation: EarlyViolation) => void
+}
+
 const claim = (owners: Int32Array, index: number, id: number): boolean =>
   Atomics.compareExchange(owners, index, UNCLAIMED, id) === UNCLAIMED
 
@@ -58,15 +71,18 @@ const timed = async (io: Io, check: PendingRun['check']): Promise<Checked> => {
 export const checkInWorker = async (
   io: Io,
   { id, runs, options, owners }: WorkerTask,
-  post: (result: WorkerResult) => void,
+  post: (message: WorkerMessage) => void,
 ): Promise<void> => {
+  const onViolation = (violation: EarlyViolation): void => {
+    post({ violation })
+  }
   for (const [index, posted] of runs.entries()) {
     if (posted === undefined || !claim(owners, index, id)) continue
     const run = mapFiles(posted, (file) => {
       const source = { file, open: () => io.openFile(file) }
       return posted.group === undefined ? source : sourceForGroup(source, posted.group)
     })
-    const checked = await timed(io, () => checkRun(run, options))
+    const checked = await timed(io, () => checkRun(run, { ...options, onViolation }))
     post({
       index,
       checked: E.map(({ run: _run, recent: _recent, ...rest }: ReportedRun) => rest)(checked),
@@ -143,6 +159,7 @@ export const createRunPool = async (
   io: Io,
   pending: readonly PendingRun[],
   options: RunOptions,
+  listener?: RunListener,
 ): Promise<RunPool> => {
   const runs = await Promise.all(pending.map((run) => toPosted(io, run)))
   const owners = new Int32Array(new SharedArrayBuffer(runs.length * Int32Array.BYTES_PER_ELEMENT))
@@ -154,12 +171,17 @@ export const createRunPool = async (
   let grownAt = startedAt
   let wake = (): void => undefined
 
-  const onMessage = (message: unknown): void => {
-    const { index, checked } = message as WorkerResult
+  const onResult = ({ index, checked }: WorkerResult): void => {
     const run = pending[index]?.run as RunFiles
     const result = E.isLeft(checked) ? checked : E.right({ ...checked.right, run })
     results.set(index, Promise.resolve(result))
+    listener?.onResult(index, result)
     wake()
+  }
+  const onMessage = (posted: unknown): void => {
+    const message = posted as WorkerMessage
+    if ('violation' in message) listener?.onViolation(message.violation)
+    else onResult(message)
   }
   const grow = (): void => {
     if (workers.length >= Math.min(io.maxWorkers, runs.length - 1)) return
@@ -180,7 +202,8 @@ export const createRunPool = async (
     const result = timed(io, (pending[index] as PendingRun).check).then(dropUnusedSteps)
     results.set(index, result)
     // Do not throw yet, because the results of earlier runs must be reported first.
-    await Promise.allSettled([result])
+    const [settled] = await Promise.allSettled([result])
+    if (settled.status === 'fulfilled') listener?.onResult(index, settled.value)
     // Let the event loop deliver the workers' results.
     if (running.size > 0) await setImmediate()
   }

@@ -1,18 +1,19 @@
 /** Checks the runs that are named on the command line, for `check` and `progress`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { checkRuns, type CheckRunsOptions } from '../../check/runs/checkRuns.ts'
+import type { EarlyViolation } from '../../check/runs/checkRun.ts'
+import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import type { ReportedRun } from '../../report/Check.ts'
-import { plural } from '../../report/Format.ts'
-import { EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
+import { count, plural } from '../../report/Format.ts'
+import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { type Problem, showProblem } from '../Problem.ts'
 import { statusLine } from '../statusLine.ts'
 import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../TraceFiles.ts'
-import { validateCauseFile, writeCauseFile } from './CauseFile.ts'
+import { validateCauseRuns, writeCauseFile } from './CauseFile.ts'
 import { follow } from './follow.ts'
-import { createRunPool } from './ParallelRuns.ts'
+import { createRunPool, type RunListener, type RunPool } from './ParallelRuns.ts'
 
 export type CheckFilesOptions = CheckRunsOptions &
   CommonOptions & { readonly cause?: string; readonly follow?: boolean }
@@ -37,6 +38,9 @@ interface Summary {
 interface Presenter {
   readonly exit: (run: ReportedRun) => ExitCode
   readonly show: (run: ReportedRun) => readonly string[]
+  /** Returns the line to print as soon as a run has failed. */
+  readonly showFailure: (run: ReportedRun) => string
+  readonly showViolation?: (violation: EarlyViolation) => string
   readonly toJson: (run: ReportedRun) => unknown
   readonly summarize?: (results: readonly RunOutcome[]) => Summary
 }
@@ -69,7 +73,95 @@ const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptio
   if (E.isLeft(expanded)) return expanded
   const files = expanded.right
   const sources = await Promise.all(files.map((file) => sourceOf(io, file)))
-  return checkRuns(sources, options)
+  // Small files are read synchronously, so grouping a large suite would otherwise delay a signal.
+  const pausing = sources.map((source) => ({
+    ...source,
+    open: () => options.pause?.()?.then(source.open) ?? source.open(),
+  }))
+  return checkRuns(pausing, options)
+}
+
+const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) =>
+  E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
+
+/** Creates the output that precedes the report, and that replaces it if a signal stops the check. */
+const createLiveOutput = (io: Io, options: CheckFilesOptions, presenter: Presenter) => {
+  const { exit, showFailure, showViolation } = presenter
+  const status = statusLine(io)
+  const finished: RunOutcome[] = []
+  let runs: readonly PendingRun[] = []
+  const print = (lines: readonly string[]): void => {
+    status.clear()
+    io.stderr(lines)
+  }
+  const listener: RunListener = {
+    onResult: (index, outcome) => {
+      finished.push({ file: (runs[index] as PendingRun).name, outcome })
+      const isReportNext = runs.length === 1 && options.cause === undefined
+      if (E.isLeft(outcome)) print(showProblem(outcome.left))
+      else if (!isReportNext && exit(outcome.right) === EXIT_FAILED)
+        print([showFailure(outcome.right)])
+    },
+    onViolation: (violation) => {
+      if (showViolation !== undefined) print([showViolation(violation)])
+    },
+  }
+  const setRuns = (found: readonly PendingRun[]): void => {
+    runs = found
+  }
+  const reportSignal = async (signal: string): Promise<void> => {
+    const message =
+      runs.length === 0
+        ? `stopped by ${signal} before any run was checked`
+        : `stopped by ${signal} after checking ${count(finished.length)} of ${plural(runs.length, 'run')}`
+    print([message])
+    if (!options.json) return
+    const documents = finished.map((result) => documentOf(presenter, result))
+    await printJson(io, [...documents, { verdict: 'inconclusive', signal, message }])
+  }
+  return { status, listener, setRuns, reportSignal }
+}
+
+/** Checks the runs and prints their own output. Returns a problem if the check cannot start. */
+const checkAll = async (
+  paths: readonly string[],
+  options: CheckFilesOptions,
+  io: Io,
+  presenter: Presenter,
+): Promise<E.Either<Problem, readonly RunOutcome[]>> => {
+  const { status, listener, setRuns, reportSignal } = createLiveOutput(io, options, presenter)
+  // A signal is the normal end of --follow, which then checks the remaining lines.
+  const trap = options.follow ? undefined : io.trapSignals(reportSignal)
+  let pool: RunPool | undefined
+  const onProgress = (events: number) => {
+    status.update(() => `${plural(events, 'event')} read`)
+    pool?.grow()
+  }
+  try {
+    const { onViolation } = listener
+    const runs = await (trap === undefined
+      ? follow(io, paths, options)
+      : runsIn(io, paths, { ...options, onProgress, onViolation, pause: trap.pause }))
+    if (E.isLeft(runs)) return runs
+    const invalid = options.cause && validateCauseRuns(runs.right.length)
+    if (invalid) return E.left(invalid)
+    setRuns(runs.right)
+    pool = await createRunPool(io, runs.right, options, listener)
+    const results: RunOutcome[] = []
+    for (const [index, run] of runs.right.entries()) {
+      const checked = await pool.resultOf(index).finally(status.clear)
+      // Minimization never pauses, so a trapped signal could not stop it.
+      if (options.cause !== undefined) await trap?.release()
+      const outcome = await finishRun(io, run.name, checked, options)
+      results.push({ file: run.name, outcome })
+      if (E.isLeft(outcome) && E.isRight(checked)) io.stderr(showProblem(outcome.left))
+      if (E.isRight(outcome) && !options.json) await io.stdout(presenter.show(outcome.right))
+    }
+    return E.right(results)
+  } finally {
+    await pool?.close()
+    await trap?.release()
+  }
 }
 
 /**
@@ -80,37 +172,18 @@ export const checkEach = async (
   paths: readonly string[],
   options: CheckFilesOptions,
   io: Io,
-  { exit, show, toJson, summarize }: Presenter,
+  presenter: Presenter,
 ): Promise<ExitCode> => {
-  const status = statusLine(io)
-  const onProgress = (events: number) => {
-    status.update(() => `${plural(events, 'event')} read`)
-    pool.grow()
-  }
-  const runs = await (options.follow
-    ? follow(io, paths, options)
-    : runsIn(io, paths, { ...options, onProgress }))
-  if (E.isLeft(runs)) return reportProblem(io, options, runs.left)
-  const invalid = options.cause && (await validateCauseFile(io, options.cause, runs.right.length))
-  if (invalid) return reportProblem(io, options, invalid)
-
-  const results: RunOutcome[] = []
-  const pool = await createRunPool(io, runs.right, options)
-  try {
-    for (const [index, run] of runs.right.entries()) {
-      const checked = await pool.resultOf(index).finally(status.clear)
-      const outcome = await finishRun(io, run.name, checked, options)
-      results.push({ file: run.name, outcome })
-      if (E.isLeft(outcome)) io.stderr(showProblem(outcome.left))
-      else if (!options.json) await io.stdout(show(outcome.right))
-    }
-  } finally {
-    await pool.close()
-  }
-  const documentOf = ({ file, outcome }: RunOutcome) =>
-    E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
+  const { exit, summarize } = presenter
+  const checked = await checkAll(paths, options, io, presenter)
+  if (E.isLeft(checked)) return reportProblem(io, options, checked.left)
+  const results = checked.right
   const summary = summarize?.(results)
-  if (options.json) await printJson(io, [...results.map(documentOf), ...(summary?.json ?? [])])
+  if (options.json)
+    await printJson(io, [
+      ...results.map((result) => documentOf(presenter, result)),
+      ...(summary?.json ?? []),
+    ])
   else if (summary !== undefined) await io.stdout(summary.text)
   const problems = (await summary?.write()) ?? []
   for (const problem of problems) io.stderr(showProblem(problem))

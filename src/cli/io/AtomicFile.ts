@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs'
-import { lstat, open, realpath, rename, rm } from 'node:fs/promises'
+import { lstat, open, realpath, rename, rm, truncate } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -132,6 +132,25 @@ export const createText = async (
         ? await openSpecial(path)
         : await openAtomic(await destination(path, kind === 'file'))
     return E.right(sinkOf(name, file))
+  } catch (error) {
+    return E.left(problemOfSystemError(name, error))
+  }
+}
+
+/**
+ * Checks that `createText` can write a path, and removes the file that is there. The target of a
+ * symbolic link is emptied instead, so that the link stays valid.
+ */
+export const clearOutput = async (name: string, path: string): Promise<E.Either<Problem, void>> => {
+  const kind = await kindOf(path)
+  // Opening and closing a named pipe would end its reader's input.
+  if (kind === 'special') return E.right(undefined)
+  const sink = await createText(name, path)
+  if (E.isLeft(sink)) return sink
+  try {
+    await sink.right.discard()
+    if (kind === 'file') await ((await lstat(path)).isSymbolicLink() ? truncate(path) : rm(path))
+    return E.right(undefined)
   } catch (error) {
     return E.left(problemOfSystemError(name, error))
   }

@@ -15,9 +15,12 @@ export type Io = {
   /** Opens a file for reading in chunks, for files that may not fit in memory. */
   readonly openFile: (path: string) => Promise<Either<Problem, AsyncIterable<Uint8Array>>>
   readonly isFile: (path: string) => Promise<boolean>
-  readonly isDirectory: (path: string) => Promise<boolean>
+  /** Returns false if nothing has this path, and a problem for a dangling link or a denied access. */
+  readonly isDirectory: (path: string) => Promise<Either<Problem, boolean>>
   /** Returns the absolute path without symbolic links. The file does not have to exist. */
   readonly realPath: (path: string) => Promise<string>
+  /** Removes the old contents of an output path. Returns a problem if it cannot be written. */
+  readonly clearOutput: (path: string) => Promise<Either<Problem, void>>
   /** Writes a file atomically, so that readers never see partial contents. */
   readonly writeText: (path: string, text: string) => Promise<Either<Problem, void>>
   /** Opens a file for incremental writing. Like `writeText`, it replaces the file atomically. */
@@ -53,6 +56,8 @@ export type Io = {
    * process and is reported by `Watch.pause` instead.
    */
   readonly watch: () => Watch
+  /** Makes SIGINT and SIGTERM wait for `report` before they terminate the process. */
+  readonly trapSignals: (report: (signal: string) => Promise<void>) => SignalTrap
 
   /**
    * Starts an adapter by running `command` in a shell.
@@ -88,6 +93,17 @@ export type WorkerThread = {
   /** Resolves to the exit code after the last message, even if the thread has failed. */
   readonly exited: Promise<number>
   readonly terminate: () => Promise<unknown>
+}
+
+/** After a signal, the promises of a trap never resolve, so that the interrupted work cannot go on. */
+export type SignalTrap = {
+  /**
+   * Returns a promise to await if it is time to look for signals. A long computation must call it
+   * often, because only the event loop delivers signals.
+   */
+  readonly pause: () => Promise<void> | undefined
+  /** Lets signals terminate the process immediately again. */
+  readonly release: () => Promise<void>
 }
 
 export type Watch = {

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs'
+import { lstatSync, readFileSync, statSync } from 'node:fs'
 import { appendFile, open, readFile, readdir, realpath, stat } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { basename, dirname, resolve } from 'node:path'
@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { createText } from './AtomicFile.ts'
+import { clearOutput, createText } from './AtomicFile.ts'
 import { spawnAdapter } from './AdapterProcess.ts'
 import { runCopy } from './CopyProcess.ts'
 import { heapUse } from './heapUse.ts'
@@ -17,6 +17,7 @@ import { EXIT_INVALID_INPUT } from '../ExitCode.ts'
 import { createFiles } from './NewFiles.ts'
 import { showProblem, type Problem } from '../Problem.ts'
 import { problemOfSystemError } from './SystemError.ts'
+import { trapSignals } from './trapSignals.ts'
 import { watch } from './watch.ts'
 import { maxWorkers, workerStarter } from './WorkerThread.ts'
 import { notUtf8, decodeUtf8 } from '../../trace/Lines.ts'
@@ -63,11 +64,8 @@ const isFile = async (path: string): Promise<boolean> => {
   }
 }
 
-const isDirectory = (path: string): Promise<boolean> =>
-  stat(path).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  )
+const isDirectory = async (path: string): Promise<boolean> =>
+  lstatSync(path, { throwIfNoEntry: false }) !== undefined && (await stat(path)).isDirectory()
 
 const realPath = (path: string): Promise<string> =>
   realpath(path)
@@ -117,9 +115,10 @@ const fileOperations = (cwd: string) => {
         E.map((names) => names.toSorted()),
       ),
     isFile: (path: string) => isFile(at(path)),
-    isDirectory: (path: string) => isDirectory(at(path)),
+    isDirectory: (path: string) => attempt(path, () => isDirectory(at(path))),
     realPath: (path: string) => realPath(at(path)),
     appendText: (path: string, text: string) => attempt(path, () => appendFile(at(path), text)),
+    clearOutput: (path: string) => clearOutput(path, at(path)),
     createText: (path: string) => createText(path, at(path)),
     createFiles: (texts: ReadonlyMap<string, string>) => createFiles(cwd, texts),
     writeText: async (path: string, text: string) => {
@@ -142,6 +141,7 @@ export const nodeIo = (): Io => {
     startWorker: workerStarter(new URL('../worker.js', import.meta.url)),
     maxWorkers: maxWorkers(),
     watch,
+    trapSignals,
     stdout: (lines) => writeAndWait(sanitizeLines(lines)),
     stderr: (lines) => void process.stderr.write(sanitizeLines(lines)),
     control: (text) => void process.stderr.write(text),

@@ -63,6 +63,7 @@ const runProgress = (
   return checkEach(files, options, io, {
     exit: flow(withEffectiveLeader, exitCodeOf),
     show: flow(withEffectiveLeader, showRun),
+    showFailure: ({ run }) => `${run.name}: the cluster has no leader or is stuck`,
     toJson: flow(withEffectiveLeader, ({ run, verdict, leadership, progress, conformance }) => ({
       file: run.name,
       verdict,

@@ -77,7 +77,9 @@ const runWith = async (args: readonly string[], start?: Io['startWorker']) => {
     },
   )
   const code = await main(args, io)
-  const texts = [stdout(), stderr(), ...files.values()].map((text) =>
+  // Failures are printed in the order in which the threads find them.
+  const failures = stderr().split('\n').toSorted().join('\n')
+  const texts = [stdout(), failures, ...files.values()].map((text) =>
     text.replace(/"seconds": [\d.]+|time="[\d.]+"|[\d,]+ lines\/s/g, ''),
   )
   return { output: { code, texts }, posted, workerExit: await exited }

@@ -89,7 +89,7 @@ test('a file, standard input, checkTrace and the site give the same results', as
       [await main(['check', '-'], pipe.io), pipe.stdout(), pipe.stderr()],
       [code, stdout, stderr],
     )
-    const report = stdout + stderr
+    const report = VERDICTS[code] === 'unusable' ? stdout + stderr : stdout
     const { verdict, explanation } = await checkTrace({ '-': text })
     t.deepEqual([verdict, explanation], [VERDICTS[code], report])
     const runs = await checkOnSite([{ name: '-', text }])

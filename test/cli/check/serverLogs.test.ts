@@ -328,7 +328,7 @@ test(
   'files without events',
   rejects,
   { 's1.ndjson': file([]), 's2.ndjson': file([]) },
-  'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
+  's1.ndjson + s2.ndjson: the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
   '--one-run',
 )
 test(

@@ -201,7 +201,7 @@ test('a misspelled name gets a suggestion', async (t) => {
 
 test('a pipe in a directory is rejected', async (t) => {
   const { io, stderr } = specIo({})
-  const isDirectory = (path: string) => Promise.resolve(path === 'runs')
+  const isDirectory = (path: string) => Promise.resolve(E.right(path === 'runs'))
   const listDirectory = () => Promise.resolve(E.right(['a.ndjson']))
   t.is(await main(['check', 'runs'], { ...io, isDirectory, listDirectory }), 2)
   t.regex(stderr(), /runs\/a\.ndjson: expected a regular file/)

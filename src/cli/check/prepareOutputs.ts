@@ -1,0 +1,63 @@
+/** Validates the output paths of `check`, and removes old reports, before any trace is read. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+import { findSharedOutput } from '../SharedOutput.ts'
+import { findTraces } from '../TraceFiles.ts'
+
+const OUTPUT_OPTIONS = ['cause', 'junit', 'html'] as const
+
+const isEmptyOrMarkup = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
+  let start = ''
+  for await (const chunk of chunks) {
+    start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
+    if (start.length >= '<testsuite'.length) break
+  }
+  return /^($|<\?xml|<!doctype|<html|<testsuite)/i.test(start)
+}
+
+/**
+ * Returns a problem if an option would replace a file other than an old report. Otherwise, a command
+ * such as `check --junit *.log` would overwrite the first trace.
+ */
+const findProtectedFile = async (
+  io: Io,
+  option: string,
+  file: string,
+): Promise<Problem | undefined> => {
+  if (!(await io.isFile(file))) return undefined
+  if (option === '--cause')
+    return { file, message: 'the file already exists; remove it or choose another name' }
+  const opened = await io.openFile(file)
+  if (E.isLeft(opened)) return opened.left
+  return !(await isEmptyOrMarkup(opened.right)) || /\.(ndjson|jsonl?)$/.test(file)
+    ? { file, message: 'the file exists and is not a report; give the report another name' }
+    : undefined
+}
+
+/**
+ * Returns the first problem with an output path. Removes the old report at every valid path, even if
+ * another path is invalid, so that a CI job cannot publish the results of an earlier check.
+ */
+export const prepareOutputs = async (
+  io: Io,
+  paths: readonly string[],
+  options: Partial<Record<(typeof OUTPUT_OPTIONS)[number], string>>,
+): Promise<Problem | undefined> => {
+  const outputs = OUTPUT_OPTIONS.flatMap((name) => {
+    const file = options[name]
+    return file === undefined ? [] : [[`--${name}`, file] as const]
+  })
+  if (outputs.length === 0) return undefined
+  const found = await Promise.all(paths.map((path) => findTraces(io, path)))
+  const inputs = found.flatMap((traces) => (E.isRight(traces) ? traces.right.files : []))
+  let first = await findSharedOutput(io, outputs)
+  for (const [option, file] of outputs) {
+    const problem =
+      (await findSharedOutput(io, [[option, file]], inputs)) ??
+      (await findProtectedFile(io, option, file))
+    const cleared = problem === undefined ? await io.clearOutput(file) : E.left(problem)
+    if (E.isLeft(cleared)) first ??= cleared.left
+  }
+  return first
+}
