@@ -189,15 +189,17 @@ const countHiddenEntries = (
   untouched: number,
 ): void => {
   const { leaderTerm, lengthBefore, restarts, inputUnknown, line } = step
+  // A Restart can recover entries from a step whose line was lost, and which thus logged no change.
+  const mayRecover = restarts && inputUnknown
   const keepsEntries =
-    leaderTerm !== undefined || rejects(step) || (logsChanges && logged.logTail && !inputUnknown)
+    leaderTerm !== undefined || rejects(step) || (logsChanges && logged.logTail && !mayRecover)
   const known = keepsEntries
     ? (lengthBefore ?? (leaderTerm === undefined ? 0 : Infinity))
     : untouched
   const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
   if (lastHidden <= Math.max(known, snapshotIndex) || endsInCrash(line)) return
   const gap = tail === undefined ? 'logTail' : 'predecessor'
-  count(findings, 'LogMatching', restarts && inputUnknown && logged.logTail ? 'recoveredLog' : gap)
+  count(findings, 'LogMatching', mayRecover && logged.logTail ? 'recoveredLog' : gap)
 }
 
 /**
