@@ -24,7 +24,15 @@ import {
   replayed,
 } from './History.ts'
 import { trueMessage } from './Messages.ts'
-import { type Extension, hasRole, type PartialStep, serversIn, take, viewAtStart } from './Step.ts'
+import {
+  after,
+  type Extension,
+  hasRole,
+  type PartialStep,
+  serversIn,
+  take,
+  viewAtStart,
+} from './Step.ts'
 
 /** Sets nextIndex[j]. Returns undefined unless it stays above matchIndex[j] and within the log. */
 export const setNextIndex = (step: PartialStep, j: Value, next: number) => {
@@ -259,10 +267,26 @@ const snapshotAt = (step: PartialStep, n: number) =>
     ? take(step, 'snapshot-taken-freely', 'SnapshotAt', step.server, n, replayed(step, n))
     : undefined
 
-export const adoptLoggedSnapshot: Extension = (step) =>
-  step.context.options.Compaction
-    ? snapshotAt(step, step.line.state?.snapshot?.lastIncludedIndex ?? 0)
-    : undefined
+/** Applies the entries through index `n`. Returns undefined unless they are committed. */
+const applyThrough = (start: PartialStep, n: number): PartialStep | undefined => {
+  if (n > start.view.commitIndex) return undefined
+  let step = start
+  while (step.view.lastApplied < n) {
+    const outcome = step.context.run('ApplyEntry', [step.server], step.state)
+    if (outcome === undefined) return undefined
+    step = after(step, outcome)
+  }
+  return step
+}
+
+/** Takes the logged snapshot. If the line omits lastApplied, first applies the snapshot's entries. */
+export const adoptLoggedSnapshot: Extension = (step) => {
+  if (!step.context.options.Compaction) return undefined
+  const { snapshot, lastApplied } = step.line.state ?? {}
+  const n = snapshot?.lastIncludedIndex ?? 0
+  const applied = lastApplied === undefined ? applyThrough(step, n) : step
+  return applied && snapshotAt(applied, n)
+}
 
 /** Installs the snapshot in `m` although the server has committed its entries, and keeps commitIndex. */
 export const installCommitted = (step: PartialStep, m: FunctionValue): PartialStep | undefined => {
