@@ -6,7 +6,12 @@ import { isQuorum, type VoterSets } from '../safety/Voters.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { repeated } from './Exchanges.ts'
 import type { LeaderTerm, RunTraits } from './LeaderTerm.ts'
-import { type ElectionStall, type Repetition, STALL_EXCHANGES } from './ProgressResult.ts'
+import {
+  type ElectionStall,
+  type Repetition,
+  STALL_EXCHANGES,
+  type UnusedQuorum,
+} from './ProgressResult.ts'
 import { ignoredTermOn, isLeaderRequest, receivedType } from './Received.ts'
 
 /** The phase of a server's own election, and its term if the trace shows it. */
@@ -35,6 +40,12 @@ export interface Participant {
   responders: Set<ServerId> | undefined
   /** Its latest elections in a row that failed although a quorum responded. */
   failed: Repetition | undefined
+  /** The other servers that have granted their votes in the current phase of its election. */
+  grants: readonly ServerId[]
+  /** That phase, and the line on which the grants became a quorum, if they have. */
+  won: (Candidacy & { readonly at: TraceLocation }) | undefined
+  /** The elections since the last contact with a leader that it won and then started over. */
+  unusedQuorum: UnusedQuorum | undefined
 }
 
 export const newParticipant = (): Participant => ({
@@ -48,6 +59,9 @@ export const newParticipant = (): Participant => ({
   candidacy: undefined,
   responders: undefined,
   failed: undefined,
+  grants: [],
+  won: undefined,
+  unusedQuorum: undefined,
 })
 
 const mayRespondToLeader = ({ type }: LoggedMessage): boolean =>
@@ -77,6 +91,8 @@ const recordContact = (self: Participant, term: Term): void => {
   self.candidacy = undefined
   self.responders = undefined
   self.failed = undefined
+  self.won = undefined
+  self.unusedQuorum = undefined
 }
 
 /** The term and the voters of the server after a line. */
@@ -112,6 +128,33 @@ const startsElection = (self: Participant, line: TraceLine, now: Candidacy): boo
   return sent.some(({ type, dest = '' }) => type === 'PreVoteRequest' && responders?.has(dest))
 }
 
+/** Records a response to a vote or pre-vote request. A grant counts only in its own term and phase. */
+const recordVote = (self: Participant, line: TraceLine, voters: VoterSets, at: TraceLocation) => {
+  const { candidacy } = self
+  const { source, term, voteGranted } = line.message ?? {}
+  if (source === undefined) return
+  self.responders?.add(source)
+  if (candidacy?.term === undefined || voteGranted !== true) return
+  const isPreVote = receivedType(line) === 'PreVoteResponse'
+  if (isPreVote !== candidacy.isPreVote || term !== candidacy.term + (isPreVote ? 1 : 0)) return
+  if (!self.grants.includes(source)) self.grants = [...self.grants, source]
+  if (isQuorum(voters, (id) => id === line.server || self.grants.includes(id)))
+    self.won ??= { ...candidacy, at }
+}
+
+/** Ends a pre-vote or a vote, because the server has begun `next`. */
+const endPhase = (self: Participant, server: ServerId, next: Candidacy): void => {
+  const { won, unusedQuorum } = self
+  self.grants = []
+  self.won = undefined
+  if (won === undefined) return
+  const { isPreVote, term, at } = won
+  const hasCampaigned = isPreVote && (!next.isPreVote || next.term !== term)
+  if (hasCampaigned) return
+  const before = unusedQuorum?.isPreVote === isPreVote ? unusedQuorum : undefined
+  self.unusedQuorum = { server, isPreVote, ...repeated(before, at) }
+}
+
 const recordElection = (
   self: Participant,
   line: TraceLine,
@@ -119,20 +162,20 @@ const recordElection = (
   at: TraceLocation,
 ) => {
   const type = receivedType(line)
-  const source = line.message?.source
   if (type === 'RequestVoteRequest' || type === 'PreVoteRequest') {
     self.elections += 1
     self.firstAsked ??= at
   }
   self.ignoredTerm = ignoredTermOn(line) ?? self.ignoredTerm
-  if (source !== undefined && (type === 'RequestVoteResponse' || type === 'PreVoteResponse'))
-    self.responders?.add(source)
+  if (type === 'RequestVoteResponse' || type === 'PreVoteResponse')
+    recordVote(self, line, voters, at)
   if (line.state?.role === 'Follower') self.candidacy = undefined
   const candidacy = candidacyOn(line)
   if (candidacy === undefined) return
   const starts = startsElection(self, line, candidacy)
-  if (starts || candidacy.term !== undefined || candidacy.isPreVote !== self.candidacy?.isPreVote)
-    self.candidacy = candidacy
+  const startsPhase = starts || candidacy.isPreVote !== self.candidacy?.isPreVote
+  if (startsPhase) endPhase(self, line.server, candidacy)
+  if (startsPhase || candidacy.term !== undefined) self.candidacy = candidacy
   if (!starts) return
   const { responders } = self
   const reachedQuorum = responders !== undefined && isQuorum(voters, (id) => responders.has(id))
@@ -180,6 +223,9 @@ const hasLost = (run: RunTraits, leader: LeaderTerm, id: ServerId, self: Partici
   return !(run.isOrdered && response?.file === since.file && response.line > since.line)
 }
 
+/** A correct server may occasionally time out or crash just after the deciding vote. */
+const MAX_USUAL_UNUSED_QUORUMS = 2
+
 /**
  * Returns the longest series of failed elections by one candidate, if a quorum has had no leader for
  * as many elections as a warning needs. An election that reaches no quorum ends a series, because
@@ -197,6 +243,10 @@ export const findElectionStall = (
         (leader === undefined || term > leader.term || hasLost(run, leader, id, participant)),
     ),
   )
+  const [unusedQuorum] = [...leaderless.values()]
+    .flatMap(({ participant }) => participant.unusedQuorum ?? [])
+    .filter(({ exchanges }) => exchanges > MAX_USUAL_UNUSED_QUORUMS)
+    .toSorted((a, b) => b.exchanges - a.exchanges)
   const stalls = [...leaderless]
     .flatMap(([candidate, { term, voters, participant }]): readonly ElectionStall[] => {
       const { failed, ignoredTerm = 0 } = participant
@@ -208,10 +258,15 @@ export const findElectionStall = (
           candidate,
           ...failed,
           ...(ignoredTerm > term && { ignoredTerm }),
+          ...(unusedQuorum && { unusedQuorum }),
         },
       ]
     })
     .toSorted((a, b) => b.exchanges - a.exchanges)
-  // A candidate that ignores a higher term is at fault, even if another one has lost more often.
-  return stalls.find(({ ignoredTerm }) => ignoredTerm !== undefined) ?? stalls[0]
+  // A candidate that ignores a quorum or a higher term is at fault, even if another one has lost more often.
+  return (
+    stalls.find(({ candidate }) => candidate === unusedQuorum?.server) ??
+    stalls.find(({ ignoredTerm }) => ignoredTerm !== undefined) ??
+    stalls[0]
+  )
 }

@@ -86,6 +86,12 @@ export interface ReadStall extends Stall {
   readonly unasked: readonly ServerId[]
 }
 
+/** The elections in which a server received votes or pre-votes from a quorum, and did not act on them. */
+export interface UnusedQuorum extends Repetition {
+  readonly server: ServerId
+  readonly isPreVote: boolean
+}
+
 /**
  * A quorum has no leader, and a candidate has lost `exchanges` elections although a quorum
  * responded. The locations are the candidate's lines.
@@ -95,6 +101,7 @@ export interface ElectionStall extends Repetition {
   readonly candidate: ServerId
   /** The term of a denial that the candidate received, if its own term is still lower. */
   readonly ignoredTerm?: Term
+  readonly unusedQuorum?: UnusedQuorum
 }
 
 export type ProgressWarning =

@@ -34,7 +34,9 @@ const MAX_LISTED = 3
 const sentenceFor = ({ name, divergence }: DeviationGroup): string => {
   if (isSafeDeviation(name)) return describe(name).summary
   const found = divergence?.unexplained.find((each) => each.name === name)
-  return divergence && found ? describeDeviation(divergence.server, found.reason) : name
+  return divergence && found
+    ? describeDeviation(divergence.server, found.reason, divergence.reasons)
+    : name
 }
 
 const showGroups = (

@@ -80,7 +80,8 @@ const requiresOption = (name: string): boolean => actions[name as ActionName].re
 const ruleOf = (reason: Reason): string | undefined => {
   if (reason._tag === 'NotEnabled') return ACTION_RULES[actionOf(reason.action)]
   if (reason._tag === 'SendsOther') return MESSAGE_RULES[reason.type]
-  if (reason._tag === 'NeverSent') return MESSAGE_RULES[typeOf(reason.message)]
+  if (reason._tag === 'NeverSent')
+    return reason.fitsSender ? undefined : MESSAGE_RULES[typeOf(reason.message)]
   if (reason._tag === 'SendsMore') return MESSAGE_RULES[typeOf(reason.observed[0] ?? {})]
   if (reason._tag !== 'OtherState' || reason.actions.some(requiresOption)) return undefined
   const rule = VARIABLE_RULES[reason.differences[0]?.field ?? '']
@@ -133,9 +134,10 @@ const describeReason = (reason: Reason): string =>
         ? `did not send the ${type} that ${action} sends`
         : `sent ${withArticle(type)} with ${describeFields(differences)}`,
     )
-    .with({ _tag: 'NeverSent' }, ({ message, differences = [] }) => {
+    .with({ _tag: 'NeverSent' }, ({ message, differences = [], fitsSender }) => {
       const received = `received ${withArticle(typeOf(message))}`
       const sender = message.source ?? 'any server'
+      if (fitsSender) return `${received} that no earlier line of ${sender} sent`
       return differences.length === 0
         ? `${received} that no earlier line of ${sender} can have sent`
         : `${received} from ${sender} with ${describeFields(differences)}`
@@ -162,6 +164,32 @@ const describeReason = (reason: Reason): string =>
     )
     .exhaustive()
 
-/** Describes an unexplained deviation in one sentence, with its observed and expected values. */
-export const describeDeviation = (server: string, reason: Reason): string =>
-  `${server} ${describeReason(reason)}.`
+/** Returns true if the deviation is that the server becomes or remains a leader. */
+export const leadsWrongly = (reason: Reason): boolean =>
+  reason._tag === 'NotEnabled'
+    ? actionOf(reason.action) === 'BecomeLeader'
+    : reason._tag === 'OtherState' && reason.differences[0]?.direction === 'Leader'
+
+/** Describes the votes of a new leader, if `IsMajority` is the reason that BecomeLeader is disabled. */
+const describeMinority = (attempts: readonly Reason[]): string | undefined => {
+  const disabled = attempts.filter((each) => each._tag === 'NotEnabled').find(leadsWrongly)
+  const [votes, voters] = ['servers', 'voters'].map((name) =>
+    disabled?.conjuncts[0]?.values.find(({ text }) => text === name)?.shown.replaceAll('"', ''),
+  )
+  if (votes === undefined || voters === undefined) return undefined
+  return `became leader with votes from ${votes}, which is not a majority of ${voters}`
+}
+
+/**
+ * Describes an unexplained deviation in one sentence, with its observed and expected values.
+ *
+ * @param attempts the reasons why the other attempts to match the line failed
+ */
+export const describeDeviation = (
+  server: string,
+  reason: Reason,
+  attempts: readonly Reason[] = [],
+): string => {
+  const minority = leadsWrongly(reason) ? describeMinority([reason, ...attempts]) : undefined
+  return `${server} ${minority ?? describeReason(reason)}.`
+}

@@ -1,10 +1,12 @@
 /** Formats the current leader, or why there is none, for the `progress` command. */
 import type { Leadership, VoteDenialReason, ElectionStatus } from '../progress/Leadership.ts'
+import type { ProgressResult } from '../progress/ProgressResult.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import { showVoters } from '../safety/Voters.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { count, plural } from './Format.ts'
+import { showUnusedQuorum } from './Progress.ts'
 
 const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
   Follower: 'a follower',
@@ -156,7 +158,10 @@ const showStatus = (status: ElectionStatus, leadership: Leadership): readonly st
     : [summary, ...showPartition(status, leadership)]
 }
 
-const headline = ({ leader, isLed, isMajorityDown, blockers, servers }: Leadership): string => {
+const headline = (
+  { leader, isLed, isMajorityDown, blockers, servers }: Leadership,
+  { warnings }: ProgressResult,
+): string => {
   if (leader !== undefined)
     return `${leader.server} is the leader in ${leader.term === undefined ? 'an unknown term' : `term ${count(leader.term)}`}`
   if (isLed === 'unknown') return 'the trace does not show whether there is a leader'
@@ -168,6 +173,8 @@ const headline = ({ leader, isLed, isMajorityDown, blockers, servers }: Leadersh
     servers.filter(({ couldWin }) => couldWin === answer).map(({ server }) => server)
   const hasNominalLeader = servers.some(({ isDown, role }) => !isDown && role === 'Leader')
   const noLeader = `there is no leader${hasNominalLeader ? ' with a quorum' : ''}`
+  const { unusedQuorum } = warnings.find((each) => each.kind === 'elections-fail') ?? {}
+  if (unusedQuorum !== undefined) return `${noLeader}; ${showUnusedQuorum(unusedQuorum)}`
   if (serversWhoseChanceIs('yes').length > 0)
     return `${noLeader}; ${serversWhoseChanceIs('yes').length === servers.length ? 'any server' : joinIds(serversWhoseChanceIs('yes'), 'or')} could win the next election`
   return serversWhoseChanceIs('unknown').length > 0
@@ -198,11 +205,12 @@ export const showLeadership = ({
   leadership,
   verdict,
   conformance,
+  progress,
 }: CheckedRun): readonly string[] => {
   if (leadership === undefined) return []
   const stop = conformance?.stop
   return [
-    `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : caveatOf(leadership)}${headline(leadership)}`,
+    `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : caveatOf(leadership)}${headline(leadership, progress)}`,
     ...leadership.servers.flatMap((status) => showStatus(status, leadership)),
     ...showUnloggedSends(leadership),
     ...(stop === undefined

@@ -5,7 +5,7 @@ import type { LoggingMistake } from '../check/runs/LoggingMistakes.ts'
 const PREFIX = 'This looks like a logging mistake:'
 
 /** Returns the evidence for a mistake, and then its correction. */
-export const showLoggingMistake = ({ kind, server }: LoggingMistake): readonly string[] =>
+export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): readonly string[] =>
   match(kind)
     .with('pre-vote-role', () => [
       `${PREFIX} ${server} starts a pre-vote, but its role is never "PreCandidate".`,
@@ -18,6 +18,18 @@ export const showLoggingMistake = ({ kind, server }: LoggingMistake): readonly s
     .with('starts-alone', () => [
       `${PREFIX} ${server} is not a voter, and elects itself before it has received any message.`,
       `If ${server} starts as a cluster of one by design, begin its trace when it joins, and declare its state at that point in the header's "initial".`,
+    ])
+    .with('pre-vote-current-term', () => [
+      `${PREFIX} the pre-vote request carries its sender's current term instead of the next one.`,
+      'If the implementation does that by design, add one to the logged term of each PreVoteRequest and of each response that grants it.',
+    ])
+    .with('last-term-after-snapshot', () => [
+      `A compacted log's last term is that of its snapshot, but ${server} logs another lastLogTerm.`,
+      'Use lastIncludedTerm if no entry follows the snapshot. A server that votes by a lower term can elect a leader that lacks committed entries.',
+    ])
+    .with('unlogged-send', () => [
+      `${PREFIX} ${server} could have sent this message.${closest ? ` The closest one is on line ${closest.line} of ${closest.file}.` : ''}`,
+      'Log every send, including heartbeats. Log nothing for a failed RPC.',
     ])
     .exhaustive()
 

@@ -10,6 +10,7 @@ import {
   type RequestOutline,
   type ResponseOutline,
   STALL_EXCHANGES,
+  type UnusedQuorum,
 } from '../progress/ProgressResult.ts'
 import { count, plural } from './Format.ts'
 import { showLocation } from './Safety.ts'
@@ -61,6 +62,12 @@ const followerDetailsOf = (warning: FollowerStall): readonly string[] => {
   ]
 }
 
+/** Returns a clause that says what a server failed to do with its quorum. */
+export const showUnusedQuorum = ({ server, isPreVote }: UnusedQuorum): string =>
+  isPreVote
+    ? `${server} received pre-votes from a quorum and did not become a candidate`
+    : `${server} received votes from a quorum and did not become leader`
+
 const detailsOf = (warning: ProgressWarning): readonly string[] => {
   switch (warning.kind) {
     case 'follower-stuck':
@@ -79,6 +86,10 @@ const detailsOf = (warning: ProgressWarning): readonly string[] => {
           : `The leader sent ${spanOf(warning, 'heartbeat')}, but nothing to ${warning.unasked.join(' or ')}. The servers that responded are not a quorum.`,
       ]
     case 'elections-fail':
+      if (warning.unusedQuorum !== undefined)
+        return [
+          `In ${spanOf(warning.unusedQuorum, 'election')}, ${showUnusedQuorum(warning.unusedQuorum)}.`,
+        ]
       return [
         `${warning.candidate} lost ${spanOf(warning, 'election')}, although a quorum responded.`,
         ...(warning.ignoredTerm === undefined

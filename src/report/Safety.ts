@@ -161,6 +161,17 @@ export const showOutOfOrder = (at: TraceLocation | undefined): readonly string[]
 type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy' | 'loggingMistake'> &
   Partial<Pick<CheckedRun, 'run'>>
 
+/** States a violation, with its consequence or the logging mistake that explains it. */
+const showFinding = (
+  { loggingMistake }: SafetyOfRun,
+  { message, kind }: SafetyViolation,
+): readonly string[] => {
+  if (loggingMistake === undefined) return [message, CONSEQUENCES[kind]]
+  const advice = showLoggingMistake(loggingMistake)
+  // The message would describe an entry that exists only in the wrong lastLogTerm.
+  return loggingMistake.kind === 'last-term-after-snapshot' ? advice : [message, ...advice]
+}
+
 /** Returns the safety section of a run's report, which lists `gaps` unless it has a finding. */
 export const safetySection = (
   checked: SafetyOfRun,
@@ -196,8 +207,7 @@ export const safetySection = (
     at: first.witness.at(-1),
     headline: `safety: violates ${first.rule}${waivers === '' ? '' : `, and ${waivers}`}`,
     body: [
-      first.message,
-      ...(loggingMistake ? showLoggingMistake(loggingMistake) : [CONSEQUENCES[first.kind]]),
+      ...showFinding(checked, first),
       ...showWitness(checked, first, verbose),
       ...showAssumptions(first),
       ...(first.rule === 'ElectionSafety' && !loggingMistake ? [PAIRED_TERMS_HINT] : []),

@@ -113,7 +113,8 @@ const findingsKey = (run: ReportedRun): string =>
       .filter((each) => failsRun(each, run.policy.strict))
       .map(({ acceptAs }) => acceptAs),
     run.policy.waive,
-    run.loggingMistake,
+    run.loggingMistake?.kind,
+    run.loggingMistake?.server,
   ])
 
 /** Returns the failed runs whose full report would add nothing to that of an earlier run. */

@@ -9,6 +9,7 @@ import {
 import type { State, Value } from '../../tla/Tla.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
@@ -17,6 +18,7 @@ import {
   observedLastIndex,
   stateDifferences,
 } from '../observed/Observation.ts'
+import { trueMessage } from '../principles/Messages.ts'
 import {
   type Divergence,
   type Reason,
@@ -24,14 +26,14 @@ import {
   reasonsFor,
   showView,
 } from '../reasons/Divergence.ts'
-import { createLineSearch, observable, rootNode } from '../search/CheckContext.ts'
+import { createLineSearch, observable, rootNode, stepFrom } from '../search/CheckContext.ts'
 import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { searchLine } from '../search/Search.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
-import { deviationNamesOf } from './DeviationNames.ts'
+import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { resynchronize } from './Resynchronize.ts'
 
@@ -106,7 +108,7 @@ export const divergenceAt = (
     showView(context.viewOf(initial[0] ?? [], context.vocabulary.server(server))),
   )
   const named = differences.flatMap((reason) =>
-    deviationNamesOf(reason).map((name) => ({ name, reason })),
+    deviationNamesOf(reason).map((name) => ({ name, reason: withCauseFirst(reason, name) })),
   )
   return {
     server,
@@ -128,6 +130,28 @@ const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchN
   const message = observed ? reconstructMessage(context, observed) : undefined
   if (message !== undefined && !context.sent.has(message)) context.sent.addDivergent(message)
 }
+
+/** Returns true if the sender of `m` logs its sends, and the principles would have let it send `m`. */
+const fitsSender = (checkerState: CheckerState, m: ObservedMessage): boolean => {
+  const { context } = checkerState
+  const { type, source, term } = m
+  if (source === undefined || term === undefined) return false
+  const search = createLineSearch(context, { server: source }, 0)
+  const record = context.terms.get(search.i, type === 'PreVoteRequest' ? term - 1 : term)
+  if (record === undefined || record.unloggedSender !== undefined) return false
+  return [...statesOf(checkerState, source), record.asFollower].some(
+    (state) => state && trueMessage(stepFrom(search, rootNode(search, state)), m),
+  )
+}
+
+/**
+ * Drops the comparison with another message if only the send is missing. An unlogged heartbeat, for
+ * example, differs from the previous request, but none of its fields is wrong.
+ */
+const blameMissingSend = (checkerState: CheckerState, reason: Reason): Reason =>
+  reason._tag === 'NeverSent' && fitsSender(checkerState, reason.message)
+    ? { _tag: 'NeverSent', message: reason.message, fitsSender: true }
+    : reason
 
 /** Returns true for a wrong role, which is reported first because it causes the wrong sends. */
 const hasOtherRole = (reason: Reason): boolean =>
@@ -241,7 +265,9 @@ export const compareWithClosest = (
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
-    all.filter((reason) => !isExcused(reason)),
+    all
+      .filter((reason) => !isExcused(reason))
+      .map((reason) => blameMissingSend(checkerState, reason)),
   )
   return { divergence, closest }
 }

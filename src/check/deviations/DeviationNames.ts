@@ -140,6 +140,15 @@ export const deviationNamesOf = (reason: Reason): readonly string[] => {
   }
 }
 
+/** Moves the differences that `name` stands for ahead of their consequences and of unrelated ones. */
+export const withCauseFirst = (reason: Reason, name: string): Reason => {
+  if (!('differences' in reason)) return reason
+  const isCause = (difference: FieldDifference): boolean =>
+    deviationNamesOf({ ...reason, differences: [difference] }).includes(name)
+  const differences = reason.differences.toSorted((a, b) => Number(isCause(b)) - Number(isCause(a)))
+  return { ...reason, differences }
+}
+
 const SUBJECTS: ReadonlySet<string> = new Set([...ACTIONS, ...messageTypes, 'Message', 'Server'])
 
 const CAUSES: ReadonlySet<string> = new Set([

@@ -41,6 +41,8 @@ export type Reason =
        * message of this type to this server.
        */
       readonly differences?: readonly FieldDifference[]
+      /** Replaces `differences` if the message fits its sender's state, and only the send is missing. */
+      readonly fitsSender?: true
     }
   | {
       readonly _tag: 'SendsOther'

@@ -2,17 +2,27 @@
  * Recognizes failures that a known logging mistake explains. The result changes only the advice in a
  * report, never its verdict.
  */
+import deepEqual from 'deep-eql'
 import type { TraceLocation } from '../../safety/Findings.ts'
+import type { SafetyRule } from '../../safety/Rules.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from '../ConformanceResult.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { receivedBy } from '../search/Received.ts'
 import { type CheckPolicy, isWaived } from '../Verdict.ts'
 import { locate, type RunFiles } from './PerServerRun.ts'
 import { scanLines, type TraceSource } from './TraceSources.ts'
 
+/** The mistakes that show on a line that a failure cites. */
+type MistakeOnLine = keyof typeof FITS
+
 export interface LoggingMistake {
-  readonly kind: 'pre-vote-role' | 'pre-vote-in-voted-for' | 'starts-alone'
+  readonly kind: MistakeOnLine | 'unlogged-send'
   readonly server: string
+  /** For `unlogged-send`, the line on which the server sends the most similar message, if any. */
+  readonly closest?: TraceLocation | undefined
 }
 
 /** A line that a failure cites. */
@@ -96,7 +106,49 @@ const startsAlone = async (cited: CitedLine): Promise<boolean> => {
   return false
 }
 
+/**
+ * Returns true if a line sends or receives a pre-vote request, and its sender always asks about its
+ * current term. A sender that raises its term for a pre-vote has a real bug.
+ */
+const preVotesInCurrentTerm = async (cited: CitedLine): Promise<boolean> => {
+  const messages = [receivedBy(cited.line), ...(cited.line.sent ?? [])]
+  const request = messages.find((m) => m?.type === 'PreVoteRequest')
+  if (request === undefined) return false
+  const sender = { ...cited, line: { server: request.source ?? cited.line.server } }
+  let fits = false
+  for await (const { line, number, termBefore } of linesOfServer(sender)) {
+    if (!asksForPreVotes(line)) continue
+    const requests = (line.sent ?? []).filter(({ type }) => type === 'PreVoteRequest')
+    const terms = [line.state?.currentTerm, ...requests.map(({ term }) => term)]
+    if (terms.some((term = termBefore) => term !== termBefore)) return false
+    if (number <= cited.number) fits = request.term === termBefore
+  }
+  return fits
+}
+
+/**
+ * Returns true if a log ends with its snapshot, but lastLogTerm is not the snapshot's term. If the
+ * snapshot is on an earlier line, only 0 counts, because another term may be that of an overwritten entry.
+ */
+const ignoresSnapshotTerm = async (cited: CitedLine): Promise<boolean> => {
+  const { server, state = {} } = cited.line
+  const { lastLogTerm } = state
+  if (lastLogTerm === undefined || (lastLogTerm > 0 && state.snapshot === undefined)) return false
+  let snapshot = cited.header.initial?.[server]?.snapshot
+  let lastIndex: number | undefined
+  for await (const { line, number } of linesOfServer(cited)) {
+    if (number > cited.number) break
+    snapshot = line.state?.snapshot ?? snapshot
+    lastIndex = observedLastIndex(line.state, snapshot?.lastIncludedIndex) ?? lastIndex
+  }
+  const { lastIncludedIndex = 0, lastIncludedTerm } = snapshot ?? {}
+  if (lastIncludedIndex === 0 || lastIncludedIndex !== lastIndex) return false
+  return lastIncludedTerm === undefined ? lastLogTerm === 0 : lastLogTerm !== lastIncludedTerm
+}
+
 const FITS = {
+  'last-term-after-snapshot': ignoresSnapshotTerm,
+  'pre-vote-current-term': preVotesInCurrentTerm,
   'starts-alone': startsAlone,
   'pre-vote-role': lacksPreCandidateRole,
   'pre-vote-in-voted-for': logsPreVoteAsVote,
@@ -106,7 +158,7 @@ const FITS = {
 const findAt = async (
   { header, files }: RunFiles,
   places: readonly TraceLocation[],
-  kinds: readonly LoggingMistake['kind'][],
+  kinds: readonly MistakeOnLine[],
 ): Promise<LoggingMistake | undefined> => {
   for (const { source } of files) {
     const wanted = places.filter(({ file }) => file === source.file).map(({ line }) => line)
@@ -121,6 +173,47 @@ const findAt = async (
   return undefined
 }
 
+/** Returns the last line that sends the message most similar to the one that is received at `at`. */
+const findClosestSend = async (
+  { files }: RunFiles,
+  received: ObservedMessage,
+  at: TraceLocation,
+): Promise<TraceLocation | undefined> => {
+  let closest: TraceLocation | undefined
+  let fewest = Infinity
+  for (const { source } of files)
+    for await (const { line, number } of scanLines(source)) {
+      if (source.file === at.file && number >= at.line) break
+      if (line.server !== received.source) continue
+      for (const sent of line.sent ?? []) {
+        if (sent.type !== received.type || sent.dest !== received.dest) continue
+        const differences = Object.entries(sent).filter(
+          ([field, value]) => !deepEqual(value, received[field as keyof ObservedMessage]),
+        )
+        if (differences.length > fewest) continue
+        fewest = differences.length
+        closest = { file: source.file, line: number }
+      }
+    }
+  return closest
+}
+
+/** The rules that identify a server's entries by its lastLogTerm. */
+const LOG_RULES: readonly SafetyRule[] = [
+  'StateMachineSafety',
+  'LeaderCompleteness',
+  'LogMatching',
+  'LeaderAppendOnly',
+  'AcknowledgedEntriesHeld',
+  'AcknowledgedEntriesKept',
+]
+
+/** Returns the mistakes that can look like a violation of `rule`. */
+const mistakesBehind = (rule: SafetyRule): readonly MistakeOnLine[] => {
+  if (rule === 'SingleVote' || rule === 'VoteRetention') return ['pre-vote-in-voted-for']
+  return LOG_RULES.includes(rule) ? ['starts-alone', 'last-term-after-snapshot'] : ['starts-alone']
+}
+
 /**
  * Returns the logging mistake that fits a run's most serious violation or, if it has no violation,
  * its first failing deviation. Rereads the files only if the run failed.
@@ -132,12 +225,25 @@ export const findLoggingMistake = async (
   policy: CheckPolicy,
 ): Promise<LoggingMistake | undefined> => {
   const violation = violations.find((each) => !isWaived(each, policy))
-  if (violation !== undefined) {
-    const isAboutVotes = ['SingleVote', 'VoteRetention'].includes(violation.rule)
-    return findAt(run, violation.witness, [isAboutVotes ? 'pre-vote-in-voted-for' : 'starts-alone'])
-  }
+  if (violation !== undefined) return findAt(run, violation.witness, mistakesBehind(violation.rule))
   const deviation = conformance?.deviations.find((each) => failsRun(each, policy.strict))
   if (deviation === undefined) return undefined
-  const places = [locate(run, deviation.first)]
-  return findAt(run, places, ['starts-alone', 'pre-vote-role', 'pre-vote-in-voted-for'])
+  const at = locate(run, deviation.first)
+  const { reason } =
+    deviation.divergence?.unexplained.find(({ name }) => name === deviation.name) ?? {}
+  if (reason?._tag === 'NeverSent' && reason.fitsSender && reason.message.source !== undefined) {
+    const closest = await findClosestSend(run, reason.message, at)
+    return { kind: 'unlogged-send', server: reason.message.source, closest }
+  }
+  return findAt(
+    run,
+    [at],
+    [
+      'starts-alone',
+      'pre-vote-role',
+      'pre-vote-in-voted-for',
+      'pre-vote-current-term',
+      'last-term-after-snapshot',
+    ],
+  )
 }

@@ -32,7 +32,8 @@ const details = (lines: readonly string[]): Markup =>
   )
 
 const showDeviation = (deviation: DeviationGroup, reason: Reason) => [
-  ...[describeDeviation(deviation.first.server, reason), ...showFigure2Rule(reason)].map(sentence),
+  sentence(describeDeviation(deviation.first.server, reason, deviation.divergence?.reasons)),
+  ...showFigure2Rule(reason).map(sentence),
   details([
     showAssessment(deviation),
     ...(deviation.divergence?.reasons ?? []).flatMap(showReason),

@@ -32,7 +32,7 @@ test('--cause writes a minimized trace that reproduces the deviation', async (t)
   const again = await check({ c: read('c') }, 'c')
   t.regex(
     again.stdout,
-    /^c:3: conformance: deviates .*\n {2}s1 took BecomeLeader, which is not enabled/,
+    /^c:3: conformance: deviates .*\n {2}s1 became leader with votes from \{s1\}/,
   )
 })
 
