@@ -28,7 +28,8 @@ export const SAFE_DEVIATIONS = {
   },
   'change-postponed': {
     principle: 0,
-    summary: 'A leader waits to add a voter that lacks entries (dissertation §4.2.1).',
+    summary:
+      'A leader waits to add a voter that lacks entries (dissertation §4.2.1), or rejects a membership change that comes too early.',
   },
   'transfer-aborted': {
     principle: 0,

@@ -117,6 +117,11 @@ const isUsualMoment = (
   return !isEarly && (changesLearners || !CatchUp)
 }
 
+/** Returns true if a change is in progress, or the leader has committed no entry from its own term. */
+const isTooEarlyForChange = ({ context, server, state, view }: PartialStep): boolean =>
+  context.evaluate('IsSettled', [server], state) !== true ||
+  termOfEntry(view, view.commitIndex) !== view.currentTerm
+
 /**
  * Returns the other ways to serve a request for a membership change.
  *
@@ -145,11 +150,11 @@ export const changeOtherwise = (
     ...(isEnabled || isUsualMoment(step, action) ? changes : []),
     ...(shown?.configuration === undefined ? [] : [current]),
   ].map((sets) => entryWith(step, sets))
+  const hasReasonToWait = isEnabled
+    ? action === 'AddServer' && peerIndex(view.matchIndex, argument) < lastIndex(view)
+    : action !== 'AppendNewConfiguration' && isTooEarlyForChange(step)
   const waits =
-    action === 'AddServer' &&
-    isEnabled &&
-    observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
-    peerIndex(view.matchIndex, argument) < lastIndex(view)
+    hasReasonToWait && observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view)
   return [
     ...append(step, shown?.value === null ? [noOp(step)] : usual),
     ...[(waits ? named(step, 'change-postponed') : undefined) ?? []].flat(),
