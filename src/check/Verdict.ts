@@ -52,7 +52,7 @@ const isRule = (name: string): name is SafetyRule => Object.hasOwn(SAFETY_RULES,
 
 /** Returns the situations that some run must reach if `require` has this rule or situation. */
 export const requiredSituations = (name: string): readonly Situation[] =>
-  isRule(name) ? (SITUATIONS_BY_RULE[name] ?? []) : SITUATIONS.filter((each) => each === name)
+  isRule(name) ? SITUATIONS_BY_RULE[name] : SITUATIONS.filter((each) => each === name)
 
 const WAIVABLE = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 'precaution')
 

@@ -113,8 +113,7 @@ export const addRun = (totals: RunTotals, run: RunResult): void => {
 
 /** Counts a step in which a gallery test checked a situation. */
 export const addSituation = (totals: RunTotals, situation: Situation): void => {
-  const count = totals.situations[situation]
-  totals.situations = { ...totals.situations, [situation]: { ...count, steps: count.steps + 1 } }
+  totals.situations = sumSituations([totals.situations, { [situation]: { steps: 1 } }])
 }
 
 /** Adds the totals of other runs to `totals`. */

@@ -98,6 +98,7 @@ const ELECTION_SITUATIONS: readonly Situation[] = [
 
 /** Returns false if the situation needs an input of a later stage. */
 export const isSituationInStage = (stage: FuzzStage | undefined, name: Situation): boolean => {
+  if (name.startsWith('change-')) return includesStage(stage, 'membership')
   if (name.endsWith('-snapshot')) return includesStage(stage, 'compaction')
   if (/^(restart|crash)-/.test(name)) return includesStage(stage, 'crashes')
   return includesStage(stage, 'replication') || ELECTION_SITUATIONS.includes(name)

@@ -34,8 +34,11 @@ export const wrapList = (items: readonly string[]): readonly string[] => {
 export const titledList = (title: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [`  ${title}`, ...wrapList(items).map((line) => `    ${line}`)]
 
+const applicable = (counts: SituationCounts): readonly Situation[] =>
+  SITUATIONS.filter((name) => !counts[name].unused)
+
 export const notReached = (counts: SituationCounts): readonly Situation[] =>
-  SITUATIONS.filter((name) => counts[name].steps === 0)
+  applicable(counts).filter((name) => counts[name].steps === 0)
 
 /** Formats the situations that were reached, each with its number of steps. */
 export const showReachedSituations = (counts: SituationCounts): readonly string[] => {
@@ -46,25 +49,14 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
   )
 }
 
-/** The situations that a short report prefers as its examples, in words. */
-const EXAMPLES: readonly (readonly [Situation, string])[] = [
-  ['longer-older-log', 'a candidate with a longer but older log'],
-  ['restart-after-vote', 'a restart just after a vote'],
-  ['reelected-leader', 'a reelected leader'],
-  ['stale-vote', 'a vote from an earlier term'],
-  ['delayed-append', 'a delayed AppendEntries request'],
-]
-
-/** Formats both sections on one line each, with counts and two examples. */
+/** Formats the number of situations that were reached, and the names of the others. */
 export const showShortReach = (counts: SituationCounts): readonly string[] => {
   const missed = notReached(counts)
-  const described = EXAMPLES.filter(([name]) => missed.includes(name)).map(([, words]) => words)
-  const examples = (described.length > 0 ? described : missed).slice(0, 2)
-  const others = missed.length - examples.length
-  const more = others > 0 ? `, and ${others} more` : ''
+  const total = applicable(counts).length
   return [
-    `Reached: ${SITUATIONS.length - missed.length} of the ${SITUATIONS.length} situations in which common bugs show (--verbose lists them)`,
-    ...(missed.length === 0 ? [] : [`Not reached: ${examples.join(', ')}${more}`]),
+    `Reached: ${total - missed.length} of the ${total} situations in which common bugs show`,
+    ...(missed.length === 0 ? [] : ['Not reached (--verbose shows how to reach them):']),
+    ...wrapList(missed).map((line) => `  ${line}`),
   ]
 }
 
@@ -104,6 +96,7 @@ const showHidden = (names: readonly Situation[]): string =>
   names.length > MAX_NAMES_PER_FIELD ? `${names.length} of these situations` : names.join(', ')
 
 const showLoggingRemedy = (missing: string): string => {
+  if (missing === 'order') return 'Log to one file, with "order":"real-time",'
   if (missing === 'lines') return 'Log every step, without "mayLoseLines",'
   return missing === 'message' ? 'Log received messages' : `Log ${missing}`
 }
@@ -123,9 +116,11 @@ export const showEtcdLimits = (
   counts: SituationCounts,
   names: readonly Situation[],
 ): readonly string[] => {
-  // The log has every received message, but no interrupted step. Its snapshots are read as appends.
+  // The log has every received message, but no interrupted step or rejected change.
+  // Its snapshots are read as appends.
   const isHidden = (name: Situation): boolean =>
     name === 'crash-during-step' ||
+    name.startsWith('change-') ||
     SNAPSHOT_FAMILY.members.includes(name) ||
     ![undefined, 'message'].includes(counts[name].missing)
   const hidden = names.filter(isHidden)
@@ -144,7 +139,7 @@ export const showReach = (
 ]
 
 /** Returns the counts for `--json`, with the fault for each situation that was not reached. */
-export const situationsToJson = (counts: SituationCounts, names = SITUATIONS) =>
+export const situationsToJson = (counts: SituationCounts, names = applicable(counts)) =>
   Object.fromEntries(
     names.map((name) => [
       name,

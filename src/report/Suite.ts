@@ -39,8 +39,6 @@ import { mostSeriousFirst } from './ReportSection.ts'
 import { showOutOfOrder } from './Safety.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
 
-/** A single run with fewer events gets a report that fits on one screen. */
-const SMALL_RUN_EVENTS = 1000
 const MAX_NOTES_PER_KIND = 3
 
 interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
@@ -191,13 +189,12 @@ const showFullReach = (
 }
 
 const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] => {
-  const { situations, events } = run.safety
+  const { situations } = run.safety
   const report = showCheckedRun(run, verbose)
   if (!verbose && run.verdict !== 'passed') return report
-  const isShort = !verbose && events < SMALL_RUN_EVENTS
   return [
     ...report,
-    ...(isShort ? showShortReach(situations) : showFullReach([run], situations, verbose)),
+    ...(verbose ? showFullReach([run], situations, verbose) : showShortReach(situations)),
   ]
 }
 

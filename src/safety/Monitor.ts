@@ -55,11 +55,12 @@ export interface SafetyMonitor {
 const concernsReads = (action: string): boolean =>
   action === 'BeginReadRound' || action === 'ServeRead' || action === 'ServeLeaseRead'
 
-/** Notes whether a step shows that servers serve reads, compact their logs or change the voters. */
+/** Notes whether a step shows that servers use reads, PreVote, compaction or membership changes. */
 const noteFeatures = (monitor: MonitorState, step: MonitoredStep): void => {
   const { logs } = monitor
   const { line, state, message, actions } = step
   monitor.servesReads ||= line.reads !== undefined || actions.some(concernsReads)
+  monitor.usesPreVote ||= state.role === 'PreCandidate' || message?.type === 'PreVoteRequest'
   monitor.mayCompact ||=
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
     message?.type === 'InstallSnapshotRequest' ||

@@ -250,6 +250,8 @@ export interface MonitorState {
   mayCompact: boolean
   /** True once the header or a line shows that servers serve read-only queries. */
   servesReads: boolean
+  /** True once the header or a line shows that servers hold pre-votes. */
+  usesPreVote: boolean
   /** True once a read has been accepted as fresh by the argument of ReadIndex (see Reads.ts). */
   reliesOnRounds: boolean
   /** The first line after which a heartbeat response may not prove that its leader still leads. */
@@ -352,6 +354,7 @@ export const createMonitorState = (
     // A lost line could be the only one that shows a snapshot.
     mayCompact: options.includes('Compaction') || (mayLoseLines && header.options === undefined),
     servesReads: options.includes('ReadIndex'),
+    usesPreVote: options.includes('PreVote'),
     reliesOnRounds: false,
     initializing: false,
     findings,

@@ -55,6 +55,7 @@ export const clientBugs: readonly GalleryBug[] = [
     section: 'D 6.4',
     seenIn: 'etcd-io/etcd#7331, tikv/tikv#6340',
     symptom: 'a new leader uses a read index below the previous leader’s commitIndex',
+    situation: 'read-on-new-leader',
     optionSets,
     run: async (c) => {
       const index = await failOverAfterCommit(c)
@@ -69,6 +70,7 @@ export const clientBugs: readonly GalleryBug[] = [
     section: 'D 6.4',
     seenIn: 'etcd-io/etcd#20418',
     symptom: 'a response that was sent before a read started confirms the read',
+    situation: 'stale-confirmation',
     optionSets,
     run: async (c) => {
       const old = await readConfirmation(c)

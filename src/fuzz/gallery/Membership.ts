@@ -129,6 +129,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     section: 'D 4.1',
     seenIn: 'raft-dev mailing list (2015), atomix/copycat#23, hydro-project/hydro#3192',
     symptom: 'a leader changes the membership before it has committed an entry from its own term',
+    situation: 'change-on-new-leader',
     ...singleServer,
     servers: 4,
     voters: 3,
@@ -147,6 +148,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     section: 'D 4.1',
     seenIn: 'textbook',
     symptom: 'a leader accepts a second membership change before the first is committed',
+    situation: 'change-during-change',
     ...singleServer,
     run: async (c) => {
       await replicateChange(c, 'RemoveServer', 's3')

@@ -5,7 +5,7 @@ import type { MonitorState } from '../MonitorState.ts'
 import type { VoterSets } from '../Voters.ts'
 import type { Situation } from './Situations.ts'
 
-type FieldName = 'sent' | `${'state' | 'message'}.${string}`
+type FieldName = 'sent' | 'args' | 'reads' | 'order' | `${'state' | 'message'}.${string}`
 
 /** The value of a condition, or the unlogged field that would decide it. */
 export type LoggedTruth = boolean | FieldName

@@ -37,12 +37,37 @@ const hadEntry = (
 const isCurrent = ({ term }: MonitoredStep, m: LoggedMessage): LoggedTruth =>
   m.term === undefined ? 'message.term' : equal(term, m.term, 'state.currentTerm')
 
-const recognizeVoteRequest: RequestRecognizer = ({ monitor, logOwner, count }, step, m) => {
+/** Returns the term of the server's last entry before the step, if it is known. */
+const lastTermBefore = (
+  { monitor, logOwner }: RecognizerContext,
+  { lengthBefore }: MonitoredStep,
+) =>
+  logOwner === undefined || lengthBefore === undefined
+    ? undefined
+    : termAt(monitor.logs, logOwner, lengthBefore)
+
+const recognizePreVoteRequest: RequestRecognizer = (context, step, m) => {
+  const { before, lengthBefore } = step
+  const lastTerm = lastTermBefore(context, step)
+  context.count(
+    'outdated-pre-vote',
+    shown(m.term, 'message.term'),
+    shown(m.lastLogIndex, 'message.lastLogIndex'),
+    shown(m.lastLogTerm, 'message.lastLogTerm'),
+    less(before.currentTerm, m.term, 'state.currentTerm'),
+    // A server that may still hear from a leader denies the request without comparing logs.
+    before.role === 'Candidate' || equal(before.role, 'PreCandidate', 'state.role'),
+    knownEqual(m.lastLogTerm, lastTerm)
+      ? less(m.lastLogIndex, lengthBefore, 'state.lastLogIndex')
+      : less(m.lastLogTerm, lastTerm, 'state.lastLogTerm'),
+    step.showsSent || 'sent',
+  )
+}
+
+const recognizeVoteRequest: RequestRecognizer = (context, step, m) => {
+  const { count } = context
   const { before, state, server, lengthBefore: length } = step
-  const lastTerm =
-    logOwner === undefined || length === undefined
-      ? undefined
-      : termAt(monitor.logs, logOwner, length)
+  const lastTerm = lastTermBefore(context, step)
   const isDecided = all(
     isCurrent(step, m),
     // Some implementations deny every vote in a term whose leader they know.
@@ -194,5 +219,6 @@ export const recognizeRequest = (context: RecognizerContext, step: MonitoredStep
   if (m.type === 'AppendEntriesRequest' && !isRoutine(context, step, m))
     recognizeAppendRequest(context, step, m)
   else if (m.type === 'RequestVoteRequest') recognizeVoteRequest(context, step, m)
+  else if (m.type === 'PreVoteRequest') recognizePreVoteRequest(context, step, m)
   else if (m.type === 'InstallSnapshotRequest') recognizeSnapshot(context, step, m)
 }

@@ -9,12 +9,22 @@ import {
   type MonitoredStep,
 } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
+import { appliesLate } from '../Quorums.ts'
 import { knownEqual } from '../Unknown.ts'
+import { recognizeChangeRequest } from './ChangeRequests.ts'
+import { createReadRecognizer } from './ReadRequests.ts'
 import { all, type Recognizer, type RecognizerContext } from './Recognizer.ts'
 import { recognizeRequest } from './Requests.ts'
 import { createCandidateRecognizer, createLeaderRecognizer } from './Responses.ts'
 import { createRestartRecognizer } from './Restarts.ts'
-import { type Situation, type SituationCounts, SITUATIONS, sumSituations } from './Situations.ts'
+import {
+  type Situation,
+  SITUATION_FEATURES,
+  type SituationCounts,
+  type SituationFeature,
+  SITUATIONS,
+  sumSituations,
+} from './Situations.ts'
 
 export interface SituationCounter {
   /** Reads a step. Call it after the step's log is tracked, and before its commit is recorded. */
@@ -51,6 +61,7 @@ const createServerRecognizer = (
   }
   const asCandidate = createCandidateRecognizer(context)
   const asLeader = createLeaderRecognizer(context)
+  const atRead = createReadRecognizer(context)
   const atRestart = createRestartRecognizer(context)
   return (step) => {
     context.logOwner ??= step.ownerBefore
@@ -61,6 +72,10 @@ const createServerRecognizer = (
     recognizeRequest(context, completed)
     asCandidate(completed)
     asLeader(completed)
+    if (step.line.interrupted !== true) {
+      if (monitor.servesReads) atRead(step)
+      if (monitor.logs.votersMayChange) recognizeChangeRequest(context, step)
+    }
     context.logOwner = logOwnerAfter(step, context.logOwner)
   }
 }
@@ -72,7 +87,23 @@ const missingInRun = (
 ): string | undefined => {
   if (header.mayLoseLines === true) return 'lines'
   const showsMessages = logged.message || complete.has('received')
-  return showsMessages || /^(restart|crash)-/.test(name) ? undefined : 'message'
+  return showsMessages || /^(restart|crash|read|change)-/.test(name) ? undefined : 'message'
+}
+
+/** Returns false if the situation needs a feature that the run does not use. */
+const appliesToRun = (monitor: MonitorState, name: Situation): boolean => {
+  const { options = [] } = monitor.header
+  const { votersMayChange } = monitor.logs
+  const isAlwaysJoint =
+    options.includes('JointConsensus') && !options.includes('SingleServerChanges')
+  const uses: Record<SituationFeature, boolean> = {
+    reads: monitor.servesReads,
+    membership: votersMayChange,
+    singleChangesOnAppend: votersMayChange && !isAlwaysJoint && !appliesLate(monitor),
+    preVote: monitor.usesPreVote,
+  }
+  const feature = SITUATION_FEATURES[name]
+  return feature === undefined || uses[feature]
 }
 
 export const createSituationCounter = (monitor: MonitorState): SituationCounter => {
@@ -100,6 +131,7 @@ export const createSituationCounter = (monitor: MonitorState): SituationCounter 
       // If lines can be lost, the state before a step is unknown.
       if (monitor.header.mayLoseLines !== true) recognizers.get(step.server)?.(step)
     },
-    result: () => sumSituations(SITUATIONS.map(countOf)),
+    result: () =>
+      sumSituations(SITUATIONS.filter((name) => appliesToRun(monitor, name)).map(countOf)),
   }
 }

@@ -36,20 +36,62 @@ export const SITUATION_FAULTS = {
   'stale-snapshot': 'delay or duplicate a snapshot until its follower has committed more',
   'matching-snapshot': 'delay a snapshot until its follower has stored later entries',
   'conflicting-snapshot': "give an isolated leader many commands, and compact its successor's log",
+  'read-on-new-leader': 'read from a new leader before it commits the entries that it inherited',
+  'read-on-deposed-leader': 'isolate a leader, commit on its successor, and read from the first',
+  'stale-confirmation':
+    "delay a leader's responses until its successor commits and it begins a read",
+  'change-during-change':
+    'request a change while another is uncommitted, and log the rejected action',
+  'change-on-new-leader':
+    'ask a new leader of four voters to remove one, and log the rejected action',
+  'outdated-pre-vote': 'stop the leader while a follower is behind, and time out both followers',
 } as const
 
 export type Situation = keyof typeof SITUATION_FAULTS
 
 export const SITUATIONS = Object.keys(SITUATION_FAULTS) as readonly Situation[]
 
-/** The situations that test each rule. Until they occur, even a server that ignores the rule passes. */
-export const SITUATIONS_BY_RULE: Readonly<Partial<Record<SafetyRule, readonly Situation[]>>> = {
+export type SituationFeature = 'reads' | 'membership' | 'singleChangesOnAppend' | 'preVote'
+
+/** The situations that reports show only if some run uses their feature. */
+export const SITUATION_FEATURES: Readonly<Partial<Record<Situation, SituationFeature>>> = {
+  'read-on-new-leader': 'reads',
+  'read-on-deposed-leader': 'reads',
+  'stale-confirmation': 'reads',
+  'change-during-change': 'membership',
+  'change-on-new-leader': 'singleChangesOnAppend',
+  'outdated-pre-vote': 'preVote',
+}
+
+/**
+ * The situations that test each rule. Until they occur, even a server that ignores the rule passes.
+ * A rule has none if a server can violate it without any fault, in the steps that exercise it.
+ */
+export const SITUATIONS_BY_RULE: Readonly<Record<SafetyRule, readonly Situation[]>> = {
+  StateMachineSafety: ['conflicting-suffix'],
+  LeaderCompleteness: ['shorter-log'],
+  ElectionSafety: ['second-candidate'],
+  LogMatching: ['mismatched-append'],
+  LeaderAppendOnly: [],
+  StateMachineDigest: [],
+  ReadFreshness: ['read-on-deposed-leader'],
   TermMonotonicity: ['restart-after-new-term'],
   SingleVote: ['second-candidate'],
   VoteRetention: ['restart-after-vote'],
   ElectionRestriction: ['shorter-log', 'longer-older-log'],
+  CandidateLogClaim: [],
+  ElectionQuorum: [],
+  AcknowledgedEntriesHeld: ['mismatched-append'],
+  AcknowledgedEntriesDurable: [],
   AcknowledgedEntriesKept: ['restart-after-append'],
+  CommitQuorum: [],
   CommitOwnTerm: ['old-term-on-majority'],
+  ApplyOrder: [],
+  ReadAfterOwnCommit: ['read-on-new-leader'],
+  QuorumOverlap: [],
+  OneChangeAtATime: ['change-during-change'],
+  ChangeAfterOwnCommit: ['change-on-new-leader'],
+  SnapshotConfiguration: [],
 }
 
 export interface SituationCount {
@@ -60,6 +102,8 @@ export interface SituationCount {
    * Present only if `steps` is 0.
    */
   readonly missing?: string
+  /** Present if no run uses the feature that the situation needs. */
+  readonly unused?: true
 }
 
 export type SituationCounts = Readonly<Record<Situation, SituationCount>>
@@ -77,7 +121,8 @@ const missingInAll = (counts: readonly SituationCount[]): string | undefined => 
 /** Adds up the counts of several runs. */
 export const sumSituations = (runs: readonly Partial<SituationCounts>[]): SituationCounts => {
   const sumOf = (name: Situation): SituationCount => {
-    const counts = runs.flatMap((run) => run[name] ?? [])
+    const counts = runs.flatMap((run) => run[name] ?? []).filter(({ unused }) => !unused)
+    if (counts.length === 0 && name in SITUATION_FEATURES) return { steps: 0, unused: true }
     const steps = counts.reduce((sum, count) => sum + count.steps, 0)
     const missing = missingInAll(counts)
     return steps > 0 || missing === undefined ? { steps } : { steps, missing }

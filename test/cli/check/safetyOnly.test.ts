@@ -83,7 +83,10 @@ test('--verbose gives the counts of each rule, and the first line that leaves it
 
 test('--require exits with 3 unless every named rule is fully checked', async (t) => {
   const requiring = (names: string, lines = TWO_TERMS) => check(traceOf(lines), '--require', names)
-  t.is((await requiring('ElectionSafety')).code, 0)
+  t.regex(
+    (await requiring('ElectionSafety')).stdout,
+    /in 2 events\n[^]*no run fully tested ElectionSafety\n/,
+  )
   const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
   t.is(code, 3)
   t.regex(stdout, /in 2 events, but 2 required rules were not fully checked\n/)

@@ -19,12 +19,12 @@ const RESTARTED = [
   { server: 's1', action: 'Restart', state: { currentTerm: 1, votedFor: 's1' } },
 ]
 
-test('a small pass counts the situations that it did not reach, and gives two examples', async (t) => {
+test('a single run only names the situations that it did not reach', async (t) => {
   const { code, stdout } = await checkText(calm)
   t.is(code, 0)
   t.regex(
     stdout,
-    /\nReached: \d+ of the 26 .*\nNot reached: .*older log, a restart just after a vote, and \d+ more\n$/,
+    /\nReached: \d+ of the 26 .*\nNot reached .*:\n {2}shorter-log,(\s+[a-z-]+,)+\s+conflicting-snapshot\n$/,
   )
   t.true(stdout.split('\n').length < 20)
 })
@@ -36,6 +36,46 @@ test('a required rule that no run put to the test is inconclusive', async (t) =>
     stdout,
     /no run fully tested ElectionRestriction, VoteRetention\n[^]* restart-after-vote +crash a voter.*\n$/,
   )
+})
+
+test('a calm run meets only the required rules that need no fault', async (t) => {
+  for (const [name, rule, code] of [
+    ['read-without-quorum', 'ElectionQuorum', 0],
+    ['read-without-quorum', 'ReadFreshness', 3],
+    ['read-without-quorum', 'ReadAfterOwnCommit', 3],
+    ['one-change', 'OneChangeAtATime', 3],
+    ['one-change', 'ChangeAfterOwnCommit', 3],
+    ['control-stale-read', 'ReadFreshness', 1],
+  ] as const) {
+    const trace = caseOf(`required-rule-never-tested/${name}`)
+    t.is((await checkText(trace, '--require', rule)).code, code, rule)
+  }
+})
+
+test('a leader that leaves a stale read unserved meets ReadFreshness', async (t) => {
+  const served = caseOf('required-rule-never-tested/control-stale-read')
+  const unserved = served.replace(',"served":["r1"]', '')
+  const lastCommit = '"s3":2},"lastApplied":2}'
+  const trace = unserved.replace(lastCommit, `${lastCommit},"reads":{"begun":["r"],"served":["r"]}`)
+  t.is((await checkText(trace, '--require=ReadFreshness')).code, 0)
+})
+
+test('a leader that rejects a second change meets OneChangeAtATime', async (t) => {
+  const rejected = {
+    server: 's1',
+    action: 'RemoveServer',
+    args: { j: 's2' },
+    state: { lastLogIndex: 2 },
+  }
+  const trace = `${caseOf('required-rule-never-tested/one-change')}${JSON.stringify(rejected)}\n`
+  t.is((await checkText(trace, '--require=OneChangeAtATime')).code, 0)
+})
+
+test('a suite lists the situations of the features that some run uses', async (t) => {
+  const b = caseOf('required-rule-never-tested/read-without-quorum')
+  const { stdout } = await checkFiles({ a: calm, b })
+  t.regex(stdout, /read-on-deposed-leader +isolate/)
+  t.notRegex(stdout, /change-during-change|outdated-pre-vote/)
 })
 
 test('a pass without matchIndex names that field and the situation that needs it', async (t) => {

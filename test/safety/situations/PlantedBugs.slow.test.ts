@@ -1,7 +1,11 @@
 /** Checks that a server with a common bug has failed by the first step that reaches its situation. */
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
-import { type Situation, SITUATIONS } from '../../../src/safety/situations/Situations.ts'
+import {
+  type Situation,
+  SITUATION_FEATURES,
+  SITUATIONS,
+} from '../../../src/safety/situations/Situations.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { traceOf } from '../../cli/check/RunCheck.ts'
 import { monitorLines } from '../HandWritten.ts'
@@ -44,8 +48,10 @@ test('the server passes without a planted bug', async (t) => {
     t.is(await verdictOn(plantedRun(headerFor().servers, seed)), 'passed')
 })
 
-// The server has no snapshots, and its steps are atomic. Situations.test.ts covers those situations.
-for (const bug of SITUATIONS.filter((name) => !/snapshot|crash/.test(name)))
+// The server has no options, and its steps are atomic. The quick tests cover those situations.
+for (const bug of SITUATIONS.filter(
+  (name) => !/snapshot|crash/.test(name) && !(name in SITUATION_FEATURES),
+))
   test(`a run that reaches ${bug} exposes its bug`, async (t) => {
     let runs = 0
     for (let seed = 1; runs < RUNS_PER_BUG && seed < 500; seed++) {

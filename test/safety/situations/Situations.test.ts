@@ -131,6 +131,56 @@ test("a snapshot's situation depends on where it ends in the follower's log", (t
   t.deepEqual(reachedAt(5, 2), [])
 })
 
+const reading = (line: TraceLine): TraceLine => ({ ...line, reads: { begun: ['r'] } })
+
+test('a read on a new leader counts only while an inherited entry is uncommitted', (t) => {
+  t.deepEqual(reachedBy(reading(leader('s1', 2, [1, 2]))), ['read-on-new-leader'])
+  t.deepEqual(reachedBy(reading(leader('s1', 2, [1, 2], { commitIndex: 1 }))), [])
+})
+
+test('a read on a deposed leader counts only if serving it would be a violation', (t) => {
+  const deposed = leader('s1', 1, [1], { commitIndex: 1 })
+  const elected = leader('s2', 2, [1, 2], { commitIndex: 1 })
+  const commit = leader('s2', 2, [1, 2], { commitIndex: 2 })
+  const read = reading(deposed)
+  const response: TraceLine = {
+    ...deposed,
+    message: { type: 'AppendEntriesResponse', source: 's3', term: 1, success: true },
+  }
+  const stepsIn = (...lines: readonly TraceLine[]) => {
+    const { situations } = monitorLines([deposed, elected, ...lines], { order: 'real-time' })
+    return [situations['read-on-deposed-leader'].steps, situations['stale-confirmation'].steps]
+  }
+  t.deepEqual(stepsIn(commit, read, response), [1, 1])
+  t.deepEqual(stepsIn(commit, response, read), [1, 0])
+  t.deepEqual(stepsIn(read, commit, response), [0, 0])
+  t.is(monitorLines([deposed, commit, read]).situations['read-on-deposed-leader'].missing, 'order')
+})
+
+test('a request for a change counts only if a single rule forbids it', (t) => {
+  const stepsIn = (line: TraceLine, j: string) => {
+    const { situations } = monitorLines([line, { ...line, action: 'RemoveServer', args: { j } }], {
+      servers: ['s1', 's2', 's3', 's4'],
+      options: ['SingleServerChanges'],
+    })
+    return [situations['change-during-change'].steps, situations['change-on-new-leader'].steps]
+  }
+  const log = [1, { term: 1, configuration: { voters: ['s1', 's2', 's3'] } }]
+  t.deepEqual(stepsIn(leader('s1', 1, log, { commitIndex: 1 }), 's3'), [1, 0])
+  t.deepEqual(stepsIn(leader('s1', 1, log, { commitIndex: 1 }), 's4'), [0, 0])
+  t.deepEqual(stepsIn(leader('s1', 2, log, { commitIndex: 1 }), 's3'), [0, 0])
+  t.deepEqual(stepsIn(leader('s1', 2, log, { commitIndex: 2 }), 's3'), [0, 0])
+  t.deepEqual(stepsIn(leader('s1', 2, [1], { commitIndex: 1 }), 's3'), [0, 1])
+})
+
+test('a pre-vote request counts only if its log alone denies it', (t) => {
+  const request = { ...outdated, type: 'PreVoteRequest' } as const
+  t.deepEqual(reachedBy(...receiving(candidate('s2', 2, [2]), request)), ['outdated-pre-vote'])
+  t.deepEqual(reachedBy(...receiving(candidate('s2', 2, [1]), request)), [])
+  t.deepEqual(reachedBy(...receiving(candidate('s2', 3, [2]), request)), [])
+  t.deepEqual(reachedBy(...receiving(follower('s2', 2, [2]), request)), [])
+})
+
 test('the reference defines every situation', (t) => {
   const page = readFileSync('docs/reference/situations.md', 'utf8')
   t.deepEqual(
