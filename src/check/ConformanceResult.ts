@@ -6,6 +6,7 @@ import { isAccepted, narrowName } from './deviations/Acceptance.ts'
 import { type CoverageReport, createCoverageTracker } from './observed/Coverage.ts'
 import type { Divergence } from './reasons/Divergence.ts'
 import type { SearchStop } from './reasons/InconclusiveReasons.ts'
+import { castsVote } from './principles/Deviations.ts'
 
 /** The lines that share one deviation. If only some of them are accepted, they form two groups. */
 export interface DeviationGroup {
@@ -128,8 +129,10 @@ export const createTally = (
       const { line, divergence, benign, suspicious } = checked
       if (isDueToFault(checked)) {
         partialSteps++
+        for (const name of benign.filter(castsVote)) count(checked, name, 'benign')
         return
       }
+      if (checked.isPartial) partialSteps++
       hasCheckedLine = true
       for (const { name } of divergence?.unexplained ?? [])
         count(checked, name, 'unexplained', divergence)

@@ -1,5 +1,13 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
-import { assuming, check, count, type RuleResult, recordGap, type Witness } from './Findings.ts'
+import {
+  assuming,
+  check,
+  count,
+  type Evidence,
+  type RuleResult,
+  recordGap,
+  type Witness,
+} from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
 import {
@@ -10,7 +18,13 @@ import {
   mayReceiveEntries,
   type MonitoredStep,
 } from './MonitoredStep.ts'
-import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
+import {
+  type LogPrefix,
+  type MissingEntries,
+  type MonitorState,
+  type ServerFacts,
+  termFacts,
+} from './MonitorState.ts'
 import { allStepsRead } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
 import { logGapOf, snapshotOf } from './ServerLog.ts'
@@ -108,6 +122,29 @@ export const contains = (
   return {
     holds: (least >= index && server.logLength !== undefined) || logGapOf(server),
     witness: [],
+  }
+}
+
+/**
+ * Checks that a later leader may have replaced the missing entries in a lost step. A server may write a
+ * request's entries before its term, and crash in between.
+ */
+const checkLoss = ({ findings, logs, terms }: MonitorState, missing: MissingEntries): void => {
+  const { acknowledged, kept, savedTerm, evidence } = missing
+  const mayBeReplaced = [...terms].some(
+    ([term, { leader }]) =>
+      leader !== undefined &&
+      term > savedTerm &&
+      commonPrefix(logs, acknowledged.term, term).least <= kept,
+  )
+  check(findings, 'AcknowledgedEntriesKept', mayBeReplaced && 'ancestry', () => evidence)
+}
+
+/** Checks the losses that `checkAcknowledgments` postponed, after the last line. */
+export const checkPostponedLosses = (monitor: MonitorState): void => {
+  for (const missing of monitor.missingEntries) {
+    monitor.findings.at = missing.at
+    checkLoss(monitor, missing)
   }
 }
 
@@ -217,11 +254,20 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
   const { acknowledged } = server
   if (acknowledged === undefined || endsInCrash(step.line)) return
   const { holds, witness } = contains(monitor, server, acknowledged)
-  check(monitor.findings, 'AcknowledgedEntriesKept', holds, () => [
+  const evidence = (): Evidence => [
     `${server.id} no longer has entry ${acknowledged.index}, although it acknowledged that entry and no later leader has replaced it.`,
     acknowledged.at,
     ...witness,
     at,
-  ])
+  ]
   if (holds === false) server.acknowledged = undefined
+  if (holds !== false || !step.restarts || monitor.header.logMayLoseTail !== true) {
+    check(monitor.findings, 'AcknowledgedEntriesKept', holds, evidence)
+    return
+  }
+  const { most } = commonPrefix(monitor.logs, server.logOwner, acknowledged.term)
+  const kept = Math.min(most, server.maxLogLength)
+  const missing = { acknowledged, kept, savedTerm: server.minTerm, at, evidence: evidence() }
+  if (monitor.order === 'per-server') monitor.missingEntries.push(missing)
+  else checkLoss(monitor, missing)
 }

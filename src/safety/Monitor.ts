@@ -13,7 +13,11 @@
  */
 import type { ObservedState } from '../trace/Observed.ts'
 import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import { checkAcknowledgments, checkCountedReplicas } from './Acknowledgments.ts'
+import {
+  checkAcknowledgments,
+  checkCountedReplicas,
+  checkPostponedLosses,
+} from './Acknowledgments.ts'
 import { checkCommitment } from './Commitment.ts'
 import { checkAllLeaders } from './LeaderCompleteness.ts'
 import { startsEmpty } from './Contradictions.ts'
@@ -195,6 +199,7 @@ const addLine = (
 const checkAfterLastLine = (monitor: MonitorState): void => {
   checkOpenClaims(monitor)
   checkCountedReplicas(monitor)
+  checkPostponedLosses(monitor)
   checkAllLeaders(monitor)
 }
 

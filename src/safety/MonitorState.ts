@@ -4,6 +4,7 @@ import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts
 import type { Omissions } from './Omissions.ts'
 import {
   createFindings,
+  type Evidence,
   type FactAssumption,
   type Findings,
   type TraceLocation,
@@ -237,6 +238,17 @@ export interface OpenClaim {
   readonly assumesFixedVoters: boolean
 }
 
+/** Acknowledged entries that a server no longer has after a restart that may follow lost steps. */
+export interface MissingEntries {
+  readonly acknowledged: LogPrefix
+  /** An upper bound on how many of the entries remain. */
+  readonly kept: number
+  /** A lower bound on the term that the server recovered. */
+  readonly savedTerm: number
+  readonly at: Witness
+  readonly evidence: Evidence
+}
+
 export interface MonitorState {
   readonly header: TraceHeader
   readonly complete: ReadonlySet<Completeness>
@@ -267,6 +279,8 @@ export interface MonitorState {
   latestCommitTerm: number
   /** The elections and commits whose quorum is checked again after the last line, by key. */
   readonly openClaims: Map<string, OpenClaim>
+  /** The losses that a leader whose lines are still unread may explain. */
+  readonly missingEntries: MissingEntries[]
   /** The longest prefix that any server has treated as committed. */
   committed?: CommittedEntries
   /** The longest prefix that a leader has committed itself. */
@@ -367,6 +381,7 @@ export const createMonitorState = (
     latestLeaderTerm: 0,
     latestCommitTerm: 0,
     openClaims: new Map(),
+    missingEntries: [],
     omissions: {
       currentTerm: { steps: 0 },
       votedFor: { steps: 0 },

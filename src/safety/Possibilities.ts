@@ -93,6 +93,9 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordStored(monitor, step, step)
   raise(server.may.committed, step, step.state.commitIndex ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
+  // A lost step may have written the entries of any leader so far, but not that leader's term.
+  if (step.restarts && monitor.header.logMayLoseTail === true)
+    server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, monitor.latestLeaderTerm)
   server.mayHaveUnseenCommit = mayRecoverUnseenCommit(step)
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)

@@ -274,3 +274,9 @@ export const describe = (name: SafeDeviation): DeviationDescription => SAFE_DEVI
 
 /** Returns true if a deviation is a known symptom of a bug, and false if it is benign. */
 export const isSuspicious = (name: SafeDeviation): boolean => describe(name).suggests !== undefined
+
+/** The deviation of a restart that recovers only a part of an asynchronous write. */
+export const PARTIAL_WRITE: SafeDeviation = 'log-repaired'
+
+/** Returns true if a benign deviation casts a vote, which a crash cannot explain. */
+export const castsVote = (name: SafeDeviation): boolean => name === 'voted-for-leader'

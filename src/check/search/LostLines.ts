@@ -1,20 +1,22 @@
 /**
  * Reconstructs steps whose lines were lost because the logger crashed along with its server
  * (`"logMayLoseTail": true`). At a Restart line, a breadth-first search adds unlogged steps until
- * the persistent state matches the line. A lost step cannot affect other servers, because a step's
- * messages are sent only after its line is written.
+ * the persistent state matches the line. The crash may have prevented some of the last step's writes. A
+ * lost step cannot affect other servers, because its messages are sent only after its line is written.
  */
 import { observedLastIndex } from '../observed/Observation.ts'
 import { at, type FunctionValue, sameState, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { PARTIAL_WRITE } from '../principles/Deviations.ts'
 import { isLeader } from './Moves.ts'
 import { type SearchNode, withDeviations } from './Path.ts'
 import { fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
-import type { CheckContext } from './CheckContext.ts'
+import { type CheckContext, createLineSearch, rootNode } from './CheckContext.ts'
+import { partialWrites } from './PartialWrites.ts'
 import { searchLine, type LineSearchResult, type LineSearchOptions } from './Search.ts'
-import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex, type ServerView, termOfEntry } from '../observed/ServerView.ts'
 import { hasHigherTerm } from './InternalActions.ts'
 
 /**
@@ -70,8 +72,9 @@ const canChangeLog = (view: ServerView, m: FunctionValue): boolean => {
 
 /**
  * Returns true if a message can affect the receiver's persistent state or role. With Compaction or
- * ConfigurationAppliedLate, commitIndex affects persistent state, so every message from the current
- * term counts. With membership changes, AppendEntries responses count because a leader must commit
+ * ConfigurationAppliedLate, or if the server recovers a higher commitIndex, commitIndex affects persistent
+ * state, so every message from the current term counts. A follower may record the sender of a heartbeat as its
+ * vote. With membership changes, AppendEntries responses count because a leader must commit
  * entries before it appends a new configuration. A response that acknowledges no uncommitted entry
  * can only end a catch-up round.
  */
@@ -79,6 +82,7 @@ const affectsRecovery = (
   { options }: CheckContext,
   view: ServerView,
   m: FunctionValue,
+  { commitIndex = 0, votedFor }: ObservedState = {},
 ): boolean => {
   if (hasHigherTerm(m, { view })) return true
   if (numberAt(m, 'term') < view.currentTerm) return false
@@ -86,7 +90,10 @@ const affectsRecovery = (
   const isStale = type === 'AppendEntriesResponse' && numberAt(m, 'matchIndex') <= view.commitIndex
   if (isStale && !options.CatchUp) return false
   if (options.Compaction || options.ConfigurationAppliedLate) return true
-  if (type === 'AppendEntriesRequest') return canChangeLog(view, m)
+  if (commitIndex > view.commitIndex) return true
+  const source = fieldOf(m, 'source')
+  const mayRecordVote = source !== view.votedFor && textOf(source) === votedFor
+  if (type === 'AppendEntriesRequest') return mayRecordVote || canChangeLog(view, m)
   return type !== 'AppendEntriesResponse' || options.JointConsensus || options.SingleServerChanges
 }
 
@@ -99,10 +106,12 @@ const expandLostStep = (
   { limit, tolerates }: Required<Pick<LineSearchOptions, 'limit' | 'tolerates'>>,
 ): LineSearchResult => {
   const view = context.viewOf(state, i)
-  const messages = context.sent.snapshotsTo(i).filter((m) => affectsRecovery(context, view, m))
+  const messages = context.sent
+    .snapshotsTo(i)
+    .filter((m) => affectsRecovery(context, view, m, restart.state))
   let left = limit
   context.sent.forEachTo(i, (m) => {
-    if (affectsRecovery(context, view, m)) messages.push(m)
+    if (affectsRecovery(context, view, m, restart.state)) messages.push(m)
     return --left > 0
   })
   const unlogged = { messages: messages.map((message) => ({ message })), commandSource: restart }
@@ -111,6 +120,82 @@ const expandLostStep = (
     [state],
     { server: restart.server },
     { limit: left, tolerates, unlogged },
+  )
+}
+
+/** Returns true if the disk has the logged term, vote, snapshot index and last index. */
+const fitsRecovered = (disk: ServerView, logged: ObservedState): boolean => {
+  const vote = textOf(disk.votedFor) ?? null
+  const { currentTerm = disk.currentTerm, votedFor = vote, snapshot } = logged
+  return (
+    currentTerm === disk.currentTerm &&
+    votedFor === vote &&
+    (snapshot?.lastIncludedIndex ?? lastIncluded(disk)) === lastIncluded(disk) &&
+    observedLastIndex(logged, lastIncluded(disk)) === lastIndex(disk)
+  )
+}
+
+/**
+ * Returns true if the disk has the vote of a step's new term, but not that term. A Timeout can always have
+ * been lost, so this unsafe order of writes would explain every forgotten vote.
+ */
+const hasVoteBeforeTerm = (before: ServerView, disk: ServerView, after: ServerView): boolean =>
+  disk.currentTerm < after.currentTerm && disk.votedFor !== before.votedFor
+
+/** Searches for paths that match a Restart line after only some of the writes of one of `steps`. */
+const searchPartialSteps = (
+  context: CheckContext,
+  steps: readonly SearchNode[],
+  restart: TraceLine,
+  options: LineSearchOptions,
+): LineSearchResult => {
+  const { server, state: logged = {} } = restart
+  const starts = new Map<State, SearchNode['deviations']>()
+  for (const step of steps) {
+    const before = context.viewOf(step.start, step.server)
+    for (const state of partialWrites(context, { server, sent: [] }, step, logged)) {
+      const disk = context.viewOf(state, step.server)
+      if (!fitsRecovered(disk, logged) || hasVoteBeforeTerm(before, disk, step.view)) continue
+      if ([...starts.keys()].some((known) => sameState(known, state))) continue
+      starts.set(state, step.deviations)
+    }
+  }
+  const found = searchLine(context, [...starts.keys()], restart, options)
+  const nodes = found.nodes.map((node) => withDeviations(node, starts.get(node.start) ?? []))
+  return { ...found, nodes, isPartial: true }
+}
+
+/**
+ * Searches for paths that match a Restart line after a part of an asynchronous write. No line needs to be
+ * lost for that, because the step that started the write has already ended.
+ */
+export const searchPendingWrites = (
+  context: CheckContext,
+  states: readonly State[],
+  restart: TraceLine,
+  options: LineSearchOptions,
+): LineSearchResult => {
+  const search = createLineSearch(context, restart, 0)
+  const writing = states
+    .map((state) => withDeviations(rootNode(search, state), [PARTIAL_WRITE]))
+    .filter(({ view }) => view.stored.length > 1)
+  return searchPartialSteps(context, writing, restart, options)
+}
+
+/**
+ * Returns true if a match has replaced the last entry, but the line shows only the length of the log. The
+ * search must then go on, because a truncation that the crash interrupted can leave the same length.
+ */
+const guessesReplacement = (
+  before: readonly ServerView[],
+  match: ServerView,
+  { lastLogTerm, logTail }: ObservedState,
+): boolean => {
+  const last = lastIndex(match)
+  if (lastLogTerm !== undefined || logTail?.entries.length !== 0 || match.log.length === 0)
+    return false
+  return before.every(
+    (view) => last <= lastIndex(view) && termOfEntry(view, last) !== termOfEntry(match, last),
   )
 }
 
@@ -129,11 +214,18 @@ export const searchLostLines = (
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}
   const reached = new Map<State, SearchNode['deviations']>(states.map((state) => [state, []]))
-  let found: LineSearchResult = searchLine(context, states, restart, { limit, tolerates })
-  let left = found.left
+  const direct = searchLine(context, states, restart, { limit, tolerates })
+  const views = states.map((state) => context.viewOf(state, i))
+  const nodes = [...direct.nodes]
+  const isDone = () => nodes.some(({ view }) => !guessesReplacement(views, view, logged))
+  const keep = (node: SearchNode): void => {
+    if (!nodes.some((known) => sameState(known.state, node.state))) nodes.push(node)
+  }
+  let { left } = direct
+  let hasWhole = nodes.length > 0
   // `reached` grows during the loop and acts as the queue of a breadth-first search.
   for (const [state, deviations] of reached) {
-    if (found.nodes.length > 0 || left <= 0) break
+    if (isDone() || left <= 0) break
     const step = expandLostStep(context, i, state, restart, { limit: left, tolerates })
     left = step.left
     const fresh = step.nodes
@@ -141,12 +233,22 @@ export const searchLostLines = (
       .filter(({ view }) => !isAhead(context, view, logged))
       .filter((node) => ![...reached.keys()].some((known) => sameState(known, node.state)))
     for (const node of fresh) reached.set(node.state, withDeviations(node, deviations).deviations)
-    if (fresh.length === 0) continue
     const starts = fresh.map((node) => node.state)
-    const tried = searchLine(context, starts, restart, { limit: left, tolerates })
-    left = tried.left
-    if (tried.nodes.length > 0) found = tried
+    const whole = searchLine(context, starts, restart, { limit: left, tolerates })
+    left = whole.left
+    hasWhole ||= whole.nodes.length > 0
+    for (const node of whole.nodes) keep(withDeviations(node, reached.get(node.start) ?? []))
+    if (isDone()) break
+    const steps = step.nodes.map((node) => withDeviations(node, deviations))
+    const partial = searchPartialSteps(context, steps, restart, { limit: left, tolerates })
+    left = partial.left
+    partial.nodes.forEach(keep)
   }
-  const nodes = found.nodes.map((node) => withDeviations(node, reached.get(node.start) ?? []))
-  return { ...found, nodes, left, limitReached: nodes.length === 0 && left <= 0 }
+  return {
+    ...direct,
+    nodes,
+    left,
+    isPartial: !hasWhole,
+    limitReached: nodes.length === 0 && left <= 0,
+  }
 }

@@ -310,6 +310,34 @@ const withFinalDeviations = (search: LineSearch, node: SearchNode, m: Message): 
     : deviate(node, endLine({ ...stepFrom(search, node, m), line: search.line }))
 
 /**
+ * Adds the nodes after the deviations that only the state after a crash shows, such as a vote for the leader.
+ * A restart resets the volatile variables, so they are no evidence of the step before it.
+ */
+const withRecoveredDeviations = (
+  search: LineSearch,
+  nodes: readonly SearchNode[],
+  m: Message,
+): readonly SearchNode[] => {
+  const { line, commandSource, tolerates } = search
+  if (tolerates === 'nothing' || commandSource === line) return nodes
+  const { currentTerm, votedFor, snapshot } = commandSource.state ?? {}
+  const state = {
+    ...(currentTerm !== undefined && { currentTerm }),
+    ...(votedFor !== undefined && { votedFor }),
+    ...(snapshot && { snapshot }),
+  }
+  const recovered: LineSearch = {
+    ...search,
+    line: { ...commandSource, state },
+    tolerates: 'benign',
+  }
+  return chain(nodes, (node) => {
+    const deviating = withFinalDeviations(recovered, node, m)
+    return deviating.state === node.state ? [node] : [node, deviating]
+  })
+}
+
+/**
  * Returns the end nodes of the paths from `start` that match the line and receive `m`, if given.
  *
  * @param all If true, tries every internal action rather than only those that the line requires.
@@ -331,7 +359,7 @@ export const matchingPaths = (
       ? chain(starts, (node) => takeInferredActions(search, node, m, all))
       : takeListedActions(search, starts, m)
   const ended = chain(reached, (node) => afterSends(search, matchExtraSends(search, node)))
-  return chain(ended, (node) => {
+  return chain(withRecoveredDeviations(search, ended, m), (node) => {
     const last = withFinalDeviations(search, afterUnloggedRequests(search, node), m)
     return matchState(search, withObservedNextIndex(search, last))
   })

@@ -48,7 +48,7 @@ export interface LineSearchResult {
   /** The reasons why paths failed to match. */
   readonly mismatches: readonly Mismatch[]
   readonly limitReached: boolean
-  /** True if the paths include only some of the writes of an interrupted step. */
+  /** True if the paths include only some of the writes of the step before a crash. */
   readonly isPartial?: boolean
   /** The unused part of the budget, in action instances and messages. */
   readonly left: number

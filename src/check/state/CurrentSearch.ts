@@ -1,8 +1,8 @@
 /** Chooses the search for a line, which depends on whether a crash came before it. */
-import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { Tolerance } from '../search/CheckContext.ts'
 import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
-import { searchLostLines } from '../search/LostLines.ts'
+import { searchLostLines, searchPendingWrites } from '../search/LostLines.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
 import { type CheckerState, mayFollowLostLines, statesOf } from './CheckerState.ts'
 
@@ -25,5 +25,9 @@ export const search = (
     const found = searchInterruptedStep(context, starts, line, options, previous)
     if (found.nodes.length > 0 || !mayHaveLostLines) return found
   }
-  return (mayHaveLostLines ? searchLostLines : searchLine)(context, states, line, options)
+  if (mayHaveLostLines) return searchLostLines(context, states, line, options)
+  const found = searchLine(context, states, line, options)
+  if (found.nodes.length > 0 || tolerates === 'nothing') return found
+  if (namesOf(line)[0] !== 'Restart') return found
+  return searchPendingWrites(context, states, line, options)
 }
