@@ -1,8 +1,16 @@
 /** Formats the advice for a failure that a known logging mistake explains. */
 import { match } from 'ts-pattern'
-import type { LoggingMistake } from '../check/runs/LoggingMistakes.ts'
+import type { ClosestSend, LoggingMistake } from '../check/runs/LoggingMistakes.ts'
 
 const PREFIX = 'This looks like a logging mistake:'
+
+/** Names the other explanation: a message whose encoding drops a field also looks like an unlogged one. */
+const showDifferences = ({ differences }: ClosestSend): readonly string[] =>
+  differences.length === 0
+    ? []
+    : [
+        `If that line sent this message, check the serialization of ${differences.join(', ')}, which changed in transit.`,
+      ]
 
 /** Returns the evidence for a mistake, and then its correction. */
 export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): readonly string[] =>
@@ -24,12 +32,13 @@ export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): r
       'If the implementation does that by design, add one to the logged term of each PreVoteRequest and of each response that grants it.',
     ])
     .with('last-term-after-snapshot', () => [
-      `A compacted log's last term is that of its snapshot, but ${server} logs another lastLogTerm.`,
+      `A compacted log's last term is that of its snapshot, but ${server} logs lastLogTerm = 0.`,
       'Use lastIncludedTerm if no entry follows the snapshot. A server that votes by a lower term can elect a leader that lacks committed entries.',
     ])
     .with('unlogged-send', () => [
       `${PREFIX} ${server} could have sent this message.${closest ? ` The closest one is on line ${closest.line} of ${closest.file}.` : ''}`,
       'Log every send, including heartbeats. Log nothing for a failed RPC.',
+      ...(closest ? showDifferences(closest) : []),
     ])
     .exhaustive()
 

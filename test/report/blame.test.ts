@@ -51,6 +51,12 @@ test('an unlogged heartbeat is reported as a missing send', async (t) => {
   t.notRegex(report, /expected|--accept/)
 })
 
+test('a field that is lost in transit is named, although the message fits its sender', async (t) => {
+  const trace = read('unlogged-heartbeat').split('\n').slice(0, 7).join('\n')
+  const lost = edit(trace, 7, /"(matchIndex|commitIndex|lastApplied)":1/g, '"$1":0')
+  t.regex(await failureOf(lost), /line 6.*serialization of matchIndex, which/s)
+})
+
 test('a message that does not fit its sender is reported by its fields', async (t) => {
   const report = await failureOf(
     edit(read('unlogged-heartbeat'), 8, '"leaderCommit":1', '"leaderCommit":2'),
@@ -73,12 +79,12 @@ test('a candidate with an unexpected entry is reported by that entry', async (t)
   t.regex(await failureOf(trace), /s1 has entry 1 .*"initial"/s)
 })
 
-test('a lastLogTerm that contradicts the snapshot fails without a claim of damage', async (t) => {
+test('a lastLogTerm of 0 after a snapshot fails without a claim of damage', async (t) => {
   const trace = read('last-term-zero')
   const restart = '{"server":"s1","action":"Restart","state":{"lastLogIndex":1,"lastLogTerm":0}}\n'
-  const withTerm = (term: number) => edit(trace, 12, '"lastLogTerm":0', `"lastLogTerm":${term}`)
+  const corrected = edit(trace, 12, '"lastLogTerm":0', '"lastLogTerm":1')
   const onLeader = edit(trace, 12, /"s1"(.*)"Follower"/, '"s2"$1"Leader"')
-  for (const variant of [trace, withTerm(2), withTerm(1) + restart, onLeader]) {
+  for (const variant of [trace, corrected + restart, onLeader]) {
     const report = await failureOf(variant)
     t.regex(report, /^.*\n {2}A compacted log's last term is that of its snapshot/)
     t.notRegex(report, /damage|different entries/)
@@ -88,6 +94,15 @@ test('a lastLogTerm that contradicts the snapshot fails without a claim of damag
 test('a snapshot that agrees with a wrong lastLogTerm is damage', async (t) => {
   const trace = edit(read('last-term-zero'), 12, /(Log|Included)Term":\d/g, '$1Term":2')
   t.regex(await failureOf(trace), /damage has been done/)
+})
+
+test('a snapshot with a wrong term is not blamed on a correct lastLogTerm', async (t) => {
+  const trace = edit(read('last-term-zero'), 12, '"lastLogTerm":0', '"lastLogTerm":1')
+  for (const term of [0, 2]) {
+    const report = await failureOf(edit(trace, 12, 'IncludedTerm":1', `IncludedTerm":${term}`))
+    t.regex(report, /damage has been done/)
+    t.notRegex(report, /Use lastIncludedTerm/)
+  }
 })
 
 test('a pre-vote in the current term gets the advice to add one', async (t) => {

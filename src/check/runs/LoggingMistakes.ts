@@ -18,11 +18,17 @@ import { scanLines, type TraceSource } from './TraceSources.ts'
 /** The mistakes that show on a line that a failure cites. */
 type MistakeOnLine = keyof typeof FITS
 
+/** The line that sends the message most similar to a received one. */
+export interface ClosestSend extends TraceLocation {
+  /** The fields that both messages show, with different values. */
+  readonly differences: readonly string[]
+}
+
 export interface LoggingMistake {
   readonly kind: MistakeOnLine | 'unlogged-send'
   readonly server: string
   /** For `unlogged-send`, the line on which the server sends the most similar message, if any. */
-  readonly closest?: TraceLocation | undefined
+  readonly closest?: ClosestSend | undefined
 }
 
 /** A line that a failure cites. */
@@ -127,13 +133,12 @@ const preVotesInCurrentTerm = async (cited: CitedLine): Promise<boolean> => {
 }
 
 /**
- * Returns true if a log ends with its snapshot, but lastLogTerm is not the snapshot's term. If the
- * snapshot is on an earlier line, only 0 counts, because another term may be that of an overwritten entry.
+ * Returns true if a log ends with its snapshot, but lastLogTerm is 0. Any other lastLogTerm may be
+ * right, as when a server stores its current term in the snapshot instead of the entry's term.
  */
 const ignoresSnapshotTerm = async (cited: CitedLine): Promise<boolean> => {
   const { server, state = {} } = cited.line
-  const { lastLogTerm } = state
-  if (lastLogTerm === undefined || (lastLogTerm > 0 && state.snapshot === undefined)) return false
+  if (state.lastLogTerm !== 0) return false
   let snapshot = cited.header.initial?.[server]?.snapshot
   let lastIndex: number | undefined
   for await (const { line, number } of linesOfServer(cited)) {
@@ -142,8 +147,7 @@ const ignoresSnapshotTerm = async (cited: CitedLine): Promise<boolean> => {
     lastIndex = observedLastIndex(line.state, snapshot?.lastIncludedIndex) ?? lastIndex
   }
   const { lastIncludedIndex = 0, lastIncludedTerm } = snapshot ?? {}
-  if (lastIncludedIndex === 0 || lastIncludedIndex !== lastIndex) return false
-  return lastIncludedTerm === undefined ? lastLogTerm === 0 : lastLogTerm !== lastIncludedTerm
+  return lastIncludedIndex > 0 && lastIncludedIndex === lastIndex && lastIncludedTerm !== 0
 }
 
 const FITS = {
@@ -178,21 +182,19 @@ const findClosestSend = async (
   { files }: RunFiles,
   received: ObservedMessage,
   at: TraceLocation,
-): Promise<TraceLocation | undefined> => {
-  let closest: TraceLocation | undefined
-  let fewest = Infinity
+): Promise<ClosestSend | undefined> => {
+  let closest: ClosestSend | undefined
   for (const { source } of files)
     for await (const { line, number } of scanLines(source)) {
       if (source.file === at.file && number >= at.line) break
       if (line.server !== received.source) continue
       for (const sent of line.sent ?? []) {
         if (sent.type !== received.type || sent.dest !== received.dest) continue
-        const differences = Object.entries(sent).filter(
-          ([field, value]) => !deepEqual(value, received[field as keyof ObservedMessage]),
+        const differences = (Object.keys(sent) as (keyof ObservedMessage)[]).filter(
+          (field) => received[field] !== undefined && !deepEqual(sent[field], received[field]),
         )
-        if (differences.length > fewest) continue
-        fewest = differences.length
-        closest = { file: source.file, line: number }
+        if (differences.length <= (closest?.differences.length ?? Infinity))
+          closest = { file: source.file, line: number, differences }
       }
     }
   return closest
