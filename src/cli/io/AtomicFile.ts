@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs'
-import { lstat, open, realpath, rename, rm, truncate } from 'node:fs/promises'
+import { lstat, open, realpath, rename, rm, stat, truncate } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -38,7 +38,7 @@ const removeOnExit = (temporary: string): (() => void) => {
 
 const kindOf = async (path: string): Promise<'absent' | 'file' | 'directory' | 'special'> => {
   try {
-    const found = await lstat(await realpath(path))
+    const found = await stat(path)
     if (found.isDirectory()) return 'directory'
     return found.isFile() ? 'file' : 'special'
   } catch {
