@@ -7,18 +7,23 @@ import { findTraces } from '../TraceFiles.ts'
 
 const OUTPUT_OPTIONS = ['cause', 'junit', 'html'] as const
 
-const isEmptyOrMarkup = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
+const JUNIT_START = /^(<\?xml[^>]*>\s*)?<testsuite/
+const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-conformance">/s
+/** The number of characters within which a report matches its pattern. */
+const START_LENGTH = 512
+
+const isEmptyOrReport = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
   let start = ''
   for await (const chunk of chunks) {
     start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
-    if (start.length >= '<testsuite'.length) break
+    if (start.length >= START_LENGTH) break
   }
-  return /^($|<\?xml|<!doctype|<html|<testsuite)/i.test(start)
+  return start === '' || JUNIT_START.test(start) || PAGE_START.test(start)
 }
 
 /**
  * Returns a problem if an option would replace a file other than an old report. Otherwise, a command
- * such as `check --junit *.log` would overwrite the first trace.
+ * such as `check --junit *.log` would overwrite the first trace, and `--junit *.xml` a pom.xml.
  */
 const findProtectedFile = async (
   io: Io,
@@ -30,7 +35,7 @@ const findProtectedFile = async (
     return { file, message: 'the file already exists; remove it or choose another name' }
   const opened = await io.openFile(file)
   if (E.isLeft(opened)) return opened.left
-  return !(await isEmptyOrMarkup(opened.right)) || /\.(ndjson|jsonl?)$/.test(file)
+  return !(await isEmptyOrReport(opened.right)) || /\.(ndjson|jsonl?)$/.test(file)
     ? { file, message: 'the file exists and is not a report; give the report another name' }
     : undefined
 }

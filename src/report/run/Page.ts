@@ -119,6 +119,8 @@ const head = (title: string, recent: RecentHistory): Markup =>
     'head',
     {},
     element('meta', { charset: 'utf-8' }),
+    // `check` replaces an existing page only if it has this element.
+    element('meta', { name: 'generator', content: 'raft-conformance' }),
     // Block all scripts and external resources, in case trace content ever escapes into markup.
     element('meta', {
       'http-equiv': 'Content-Security-Policy',

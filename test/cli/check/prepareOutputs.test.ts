@@ -18,13 +18,13 @@ for (const [invalid, valid] of [
     withTemporaryDirectory(async (root) => {
       const file = join(root, 'missing/out')
       const old = join(root, 'old')
-      writeFileSync(old, '<?xml')
+      writeFileSync(old, '<testsuites/>')
       t.like(await prepareOutputs(disk, [], { [invalid]: file, [valid]: old }), { file })
       t.deepEqual(readdirSync(root), [])
     }))
 
 test('a check that cannot start leaves no old report', async (t) => {
-  const { io, files } = memoryIo({ 'suite/notes.txt': '', old: '<?xml' })
+  const { io, files } = memoryIo({ 'suite/notes.txt': '', old: '<testsuites/>' })
   t.is(await main(['check', 'suite', '--junit', 'old'], io), 2)
   t.false(files.has('old'))
 })
@@ -36,3 +36,14 @@ test('a file that a trace in a directory links to is not removed', async (t) => 
   t.regex(stderr(), /an input and --junit name the same file/)
   t.true(files.has('out'))
 })
+
+for (const [option, text] of [
+  ['--junit', '<?xml version="1.0"?>\n<project/>'],
+  ['--html', '<!doctype html>\n<html><title>Home</title></html>'],
+] as const)
+  test(`${option} keeps a file in its own language that is not a report`, async (t) => {
+    const { io, files, stderr } = memoryIo({ mine: text })
+    t.is(await main(['check', 'run.ndjson', option, 'mine'], io), 2)
+    t.regex(stderr(), /mine: the file exists and is not a report/)
+    t.is(files.get('mine'), text)
+  })

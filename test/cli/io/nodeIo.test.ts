@@ -206,18 +206,18 @@ if (existsSync('/dev/full'))
 
 test('a failed write keeps the old file and leaves no temporary file', (t) => {
   const cwd = directory(t)
-  writeFileSync(join(cwd, 'run.html'), '<html>')
-  const example = join(io.packageRoot, 'traces/examples/follower-commits-rightly.ndjson')
+  writeFileSync(join(cwd, 'run.ndjson'), 'old')
   const bin = join(io.packageRoot, 'build/src/cli/bin.js')
   // The limit on the size of files makes the write fail with EFBIG. It would truncate coverage data too.
-  const script = 'unset NODE_V8_COVERAGE; ulimit -f 1; exec "$0" "$1" check "$2" --html run.html'
-  const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin, example], {
+  const script =
+    'unset NODE_V8_COVERAGE; ulimit -f 1; exec "$0" "$1" simulate --steps 50 --out run.ndjson'
+  const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin], {
     cwd,
     encoding: 'utf8',
   })
-  t.deepEqual([status, stderr], [2, 'run.html: operating system error EFBIG\n'])
-  t.deepEqual(readdirSync(cwd), ['run.html'])
-  t.is(readFileSync(join(cwd, 'run.html'), 'utf8'), '<html>')
+  t.deepEqual([status, stderr], [2, 'run.ndjson: operating system error EFBIG\n'])
+  t.deepEqual(readdirSync(cwd), ['run.ndjson'])
+  t.is(readFileSync(join(cwd, 'run.ndjson'), 'utf8'), 'old')
 })
 
 test('realPath resolves symbolic links, even to the directory of a new file', async (t) => {
