@@ -127,13 +127,16 @@ export const contains = (
 
 /**
  * Checks that a later leader may have replaced the missing entries in a lost step. A server may write a
- * request's entries before its term, and crash in between.
+ * request's entries before its term, and crash in between. A leader that won with the server's vote is no
+ * explanation, because the server saved that term before the leader could send any entries.
  */
 const checkLoss = ({ findings, logs, terms }: MonitorState, missing: MissingEntries): void => {
-  const { acknowledged, kept, savedTerm, evidence } = missing
+  const { server, acknowledged, kept, savedTerm, evidence } = missing
   const mayBeReplaced = [...terms].some(
-    ([term, { leader }]) =>
+    ([term, { leader, countedVotes }]) =>
       leader !== undefined &&
+      leader.id !== server &&
+      countedVotes.get(server) !== leader.id &&
       term > savedTerm &&
       commonPrefix(logs, acknowledged.term, term).least <= kept,
   )
@@ -265,9 +268,18 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
     check(monitor.findings, 'AcknowledgedEntriesKept', holds, evidence)
     return
   }
-  const { most } = commonPrefix(monitor.logs, server.logOwner, acknowledged.term)
+  const { least, most } = commonPrefix(monitor.logs, server.logOwner, acknowledged.term)
+  // Even if this loss has an explanation, the server must keep the entries that remain.
+  requireKept(server, { ...acknowledged, index: Math.min(least, server.logLength ?? 0) })
   const kept = Math.min(most, server.maxLogLength)
-  const missing = { acknowledged, kept, savedTerm: server.minTerm, at, evidence: evidence() }
+  const missing = {
+    server: server.id,
+    acknowledged,
+    kept,
+    savedTerm: server.minTerm,
+    at,
+    evidence: evidence(),
+  }
   if (monitor.order === 'per-server') monitor.missingEntries.push(missing)
   else checkLoss(monitor, missing)
 }

@@ -146,6 +146,9 @@ const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: Messag
     recordLogClaim(monitor, term, sender.id, { index, term: lastLogTerm, at })
   if (grantsVote(m) && dest !== undefined)
     recordVote(monitor, step, sender, { term, candidate: dest, at })
+  const wasCandidate = step.before.role === 'Candidate' && step.before.currentTerm === term
+  if (wasCandidate && m === step.message && grantsVote(m))
+    termFacts(monitor, term).countedVotes.set(sender.id, step.server.id)
 }
 
 const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: MessageFact) => {

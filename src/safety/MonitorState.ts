@@ -174,6 +174,8 @@ export interface TermFacts {
   readonly acks: Map<string, IndexFact & { readonly checked: boolean }>
   /** The servers whose vote a candidate has logged receiving. */
   readonly receivedVotes: Set<string>
+  /** The recipient of each voter's vote, if it is known to have still been a candidate then. */
+  readonly countedVotes: Map<string, string>
   /** The highest index that the leader has logged receiving an acknowledgment for, by follower. */
   readonly receivedAcks: Map<string, number>
   /** An upper bound on the `readRound` of the requests that the leader has sent. */
@@ -240,6 +242,7 @@ export interface OpenClaim {
 
 /** Acknowledged entries that a server no longer has after a restart that may follow lost steps. */
 export interface MissingEntries {
+  readonly server: string
   readonly acknowledged: LogPrefix
   /** An upper bound on how many of the entries remain. */
   readonly kept: number
@@ -409,6 +412,7 @@ export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {
     candidateLogEnds: new Map(),
     acks: new Map(),
     receivedVotes: new Set(),
+    countedVotes: new Map(),
     receivedAcks: new Map(),
     roundSent: 0,
     roundsConfirmed: new Map(),

@@ -87,7 +87,11 @@ const handle: Alternative = ({ before, action, args, expected }) => {
   if (action !== `Handle${typeOf(m)}`) return []
   const handled = withAnyOf(
     [expected, ...handleOtherwise(before, m, expected)],
-    [(step) => repairLog(step, before.view), (step) => installCommitted(step, m), learnCommit],
+    [
+      (step) => repairLog(step, before.view, false),
+      (step) => installCommitted(step, m),
+      learnCommit,
+    ],
   )
   return [
     grantToLeader(before, m),
@@ -105,7 +109,7 @@ const restart: Alternative = ({ before, expected }) => [
   ...withAnyOf(
     [expected],
     [
-      (step) => repairLog(step, before.view),
+      (step) => repairLog(step, before.view, true),
       (step) => learnCommit(step, Math.min(before.view.commitIndex, durableIndex(before.view))),
     ],
   ),

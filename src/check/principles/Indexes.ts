@@ -1,7 +1,6 @@
 /** Principles 2 and 6 to 9: the steps that move a server's indexes, shorten its log or compact it. */
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { namesOf } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import {
@@ -245,8 +244,13 @@ const copyThrough = (step: PartialStep, leader: LeaderState, last: number, isUsu
  * Moves a follower's log to the logged length, by deleting conflicting entries or copying the leader's.
  *
  * @param before the server's variables before the line's last action
+ * @param crashed true if that action is a Restart. A lost heartbeat before it has no reason to delete entries.
  */
-export const repairLog = (step: PartialStep, before: ServerView): PartialStep | undefined => {
+export const repairLog = (
+  step: PartialStep,
+  before: ServerView,
+  crashed: boolean,
+): PartialStep | undefined => {
   const { line, view } = step
   const { lastLogTerm, logTail } = line.state ?? {}
   const last = observedLastIndex(line.state, lastIncluded(view)) ?? lastIndex(view)
@@ -255,7 +259,6 @@ export const repairLog = (step: PartialStep, before: ServerView): PartialStep | 
     term === undefined || term === termOfEntry(log, last)
   const leader = last === lastIndex(view) && endsAlike(view) ? undefined : currentLeader(step)
   if (leader === undefined) return undefined
-  const crashed = namesOf(line).includes('Restart')
   const wasWriting = crashed && last <= lastIndex(before) && endsAlike(before)
   const repaired =
     discardAfter(step, leader, last, crashed) ?? copyThrough(step, leader, last, wasWriting)

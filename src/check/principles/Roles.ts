@@ -142,7 +142,7 @@ const voteForSender = (step: PartialStep, m: FunctionValue): PartialStep | undef
  */
 export const adoptLoggedVote: Extension = (step) => {
   const { line, received: m } = step
-  if (m === undefined || (line.message ?? line.action) === undefined) return undefined
+  if (m === undefined || (line.message ?? namesOf(line)[0]) === undefined) return undefined
   return positionOf(m) !== undefined && line.state?.votedFor === textOf(fieldOf(m, 'source'))
     ? voteForSender(step, m)
     : undefined

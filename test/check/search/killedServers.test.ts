@@ -58,9 +58,13 @@ test('a lost heartbeat may record the leader as the vote', async (t) => {
     ...ELECTED,
     act('s3', 'Timeout', { currentTerm: 1, votedFor: 's3' }),
     send(append('s3', [0, 0])),
-    act('s3', 'Restart', { currentTerm: 1, votedFor: 's1', log: [] }),
   ]
-  t.deepEqual(await check(lines), { ...CLEAN, benign: ['voted-for-leader at 7'] })
+  const restart = { server: 's3', state: { currentTerm: 1, votedFor: 's1', log: [] } }
+  for (const name of [{ action: 'Restart' }, { actions: ['Restart'] }] as const)
+    t.deepEqual(await check([...lines, { ...restart, ...name }]), {
+      ...CLEAN,
+      benign: ['voted-for-leader at 7'],
+    })
 })
 
 test('a lost heartbeat may save commitIndex', async (t) => {
@@ -86,11 +90,11 @@ test('an asynchronous write may be partial after the term of its leader has ende
   t.is((await recovering([{ term: 1, value: 'invented' }])).unexplained.length, 1)
 })
 
-const electOfFive = (leader: string, term: number): readonly TraceLine[] => {
-  const request = voteRequest(leader, 's5', term)
+const electOfFive = (leader: string, term: number, lastVoter = 's5'): readonly TraceLine[] => {
+  const request = voteRequest(leader, lastVoter, term)
   return [
     ...elect(voteRequest(leader, 's4', term), { role: 'Candidate', currentTerm: term }),
-    act(leader, 'RequestVote', {}, [request]),
+    act(leader, 'RequestVote', { role: 'Candidate', currentTerm: term }, [request]),
     receive(request, [vote(request, true)]),
     receive(vote(request, true), [], { role: 'Leader', currentTerm: term, log: [] }),
   ]
@@ -135,6 +139,45 @@ test('a lost step cannot delete acknowledged entries without a later leader', as
     t.like(await check([...ACKNOWLEDGED, recovers({ log: [entry(1)] })], { ...FIVE, order }), {
       violations: ['AcknowledgedEntriesKept at 12'],
     })
+})
+
+test('a lost heartbeat cannot delete acknowledged entries before it saves the term', async (t) => {
+  const heartbeat = send({ ...append('s2', [0, 0]), source: 's3', term: 2 })
+  const lines = [...CONFLICTING.slice(0, -1), heartbeat, recovers({ log: [] })]
+  t.like(await check(lines, FIVE), { suspicious: ['log-changed-without-cause at 21'] })
+})
+
+for (const [leader, election] of [
+  ['the server itself', electOfFive('s2', 2)],
+  ['a leader that needed its vote', [act('s3', 'Timeout'), ...electOfFive('s3', 2, 's2')]],
+] as const)
+  test(`the later election of ${leader} does not excuse lost entries`, async (t) => {
+    const lines = [...ACKNOWLEDGED, recovers({ log: [] }), ...election]
+    t.like(await check(lines, { ...FIVE, order: 'per-server' }), {
+      violations: ['AcknowledgedEntriesKept at 12'],
+    })
+  })
+
+test('a vote that arrives after the election leaves a lost step excused', async (t) => {
+  const request = voteRequest('s3', 's2', 2)
+  const lines = [
+    ...CONFLICTING.toSpliced(ACKNOWLEDGED.length + 2, 0, act('s3', 'RequestVote', {}, [request])),
+    recovers({ log: [] }),
+    receive(request, [vote(request, true)]),
+    receive(vote(request, true)),
+  ]
+  t.deepEqual(await check(lines, { ...FIVE, order: 'per-server' }), CLEAN)
+})
+
+test('a server must keep the acknowledged entries that a lost step has left', async (t) => {
+  const lines = [
+    ...CONFLICTING,
+    recovers({ log: [entry(1)] }),
+    act('s2', 'Timeout', { currentTerm: 2, log: [] }),
+  ]
+  t.like(await check(lines, { ...FIVE, complete: ['steps', 'received'] }), {
+    violations: ['AcknowledgedEntriesKept at 22'],
+  })
 })
 
 test('a restart that shows only the length of the log may have kept or replaced an entry', async (t) => {
