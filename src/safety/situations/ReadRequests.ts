@@ -1,4 +1,7 @@
-/** Recognizes the reads that a leader must not serve yet, or not at all (dissertation §6.4). */
+/**
+ * Recognizes the reads that a leader must not serve yet, or not at all (dissertation §6.4). A read
+ * counts only once a quorum has responded, because even a faulty leader may wait that long.
+ */
 import { logOf } from '../LeaderLogs.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import { knownLess } from '../Unknown.ts'
@@ -15,44 +18,75 @@ import {
   withVoters,
 } from './Recognizer.ts'
 
-/** The latest read on a leader that may be deposed. */
-interface DeposedRead {
-  readonly term: number
-  readonly wouldBeStale: LoggedTruth
-  /** The leader, and the followers whose responses have arrived since the read began. */
-  readonly responders: Set<string>
+/** Reads each step of a leader in one term, given whether a read begins in it. */
+type TermRecognizer = (step: MonitoredStep, begins: boolean) => void
+
+const lacksCommit = ({ state }: MonitoredStep, index = 0): LoggedTruth =>
+  less(state.commitIndex, index, 'state.commitIndex')
+
+/** Returns the follower whose AppendEntries response from the current term the leader receives. */
+const responderIn = ({ message: m, leaderTerm }: MonitoredStep): string | undefined =>
+  m?.type === 'AppendEntriesResponse' && m.term === leaderTerm ? m.source : undefined
+
+const formQuorum = (context: RecognizerContext, servers: ReadonlySet<string>): LoggedTruth =>
+  withVoters(context, (voters) => isQuorum(voters, (id) => servers.has(id)))
+
+const createNewLeaderRecognizer = (context: RecognizerContext, term: number): TermRecognizer => {
+  const { monitor, count } = context
+  // For each follower, the unanswered requests from before the first read, which cannot confirm it.
+  const unanswered = new Map<string, number>()
+  const addUnanswered = (id: string, n: number) => unanswered.set(id, (unanswered.get(id) ?? 0) + n)
+  let showsRequests = true
+  let responders: Set<string> | undefined
+  return (step, begins) => {
+    const isEarly = lacksCommit(step, logOf(monitor.logs, term).inherited?.index)
+    if (isEarly === false) return
+    const responder = responderIn(step)
+    if (responder !== undefined) {
+      if (knownLess(0, unanswered.get(responder))) addUnanswered(responder, -1)
+      else if (responders !== undefined && step.message?.success !== false) {
+        responders.add(responder)
+        count(
+          'read-on-new-leader',
+          isEarly,
+          showsRequests || 'sent',
+          formQuorum(context, responders),
+        )
+      }
+    }
+    if (begins) responders ??= new Set([step.server.id])
+    if (responders !== undefined) return
+    showsRequests &&= step.showsSent
+    for (const { type, dest } of step.sent)
+      if (type === 'AppendEntriesRequest' && dest !== undefined) addUnanswered(dest, 1)
+  }
 }
 
-/** Counts the beginning of a read. Returns the read if its leader may be deposed. */
-const recognizeBeginning = (
-  { monitor, count }: RecognizerContext,
-  { state, server, leaderTerm: term }: MonitoredStep,
-  isLogged: LoggedTruth,
-): DeposedRead | undefined => {
-  const leads = all(
-    isLogged,
-    equal(state.role, 'Leader', 'state.role'),
-    shown(term, 'state.currentTerm'),
-  )
-  if (leads !== true || term === undefined) {
-    count('read-on-new-leader', leads)
-    count('read-on-deposed-leader', leads)
-    count('stale-confirmation', leads)
-    return undefined
+const createDeposedLeaderRecognizer = (
+  context: RecognizerContext,
+  term: number,
+): TermRecognizer => {
+  const { monitor, count } = context
+  let wouldBeStale: LoggedTruth = false
+  let responders = new Set<string>()
+  return (step, begins) => {
+    const responder = responderIn(step)
+    if (wouldBeStale !== false && responder !== undefined && step.message?.success !== false) {
+      // A quorum had left the term before the read began, so one of these responses is older than the read.
+      responders.add(responder)
+      count('stale-confirmation', wouldBeStale, formQuorum(context, responders))
+    }
+    if (!begins) return
+    const latest = monitor.committedByLeader
+    responders = new Set([step.server.id])
+    wouldBeStale = all(
+      // Until its first commit, even a leader that never confirms its reads makes them wait.
+      not(lacksCommit(step, logOf(monitor.logs, term).firstOwn)),
+      monitor.order === 'real-time'
+        ? knownLess(term, latest?.term) && lacksCommit(step, latest?.index)
+        : 'order',
+    )
   }
-  const { inherited, firstOwn } = logOf(monitor.logs, term)
-  const lacksCommit = (index = 0) => less(state.commitIndex, index, 'state.commitIndex')
-  const latest = monitor.committedByLeader
-  const wouldBeStale = all(
-    // Until its first commit, even a leader that never confirms its reads makes them wait.
-    not(lacksCommit(firstOwn)),
-    monitor.order === 'real-time'
-      ? knownLess(term, latest?.term) && lacksCommit(latest?.index)
-      : 'order',
-  )
-  count('read-on-new-leader', lacksCommit(inherited?.index))
-  count('read-on-deposed-leader', wouldBeStale)
-  return wouldBeStale ? { term, wouldBeStale, responders: new Set([server.id]) } : undefined
 }
 
 const beginsRead = (
@@ -64,23 +98,27 @@ const beginsRead = (
   (!monitor.logged.reads && actions.includes('BeginReadRound') && 'reads')
 
 export const createReadRecognizer = (context: RecognizerContext): Recognizer => {
-  const { count } = context
-  let read: DeposedRead | undefined
+  let ledTerm: number | undefined
+  let recognizers: readonly TermRecognizer[] = []
   return (step) => {
-    const begins = beginsRead(context, step)
-    if (begins !== false) {
-      read = recognizeBeginning(context, step, begins)
-      return
-    }
-    const { message: m, leaderTerm: term } = step
-    if (read === undefined || read.term !== term || m?.type !== 'AppendEntriesResponse') return
-    if (m.term !== term || m.success === false || m.source === undefined) return
-    // A quorum had left the term before the read began, so one of these responses is older than the read.
-    const responders = read.responders.add(m.source)
-    count(
-      'stale-confirmation',
-      read.wouldBeStale,
-      withVoters(context, (voters) => isQuorum(voters, (id) => responders.has(id))),
+    const { state, leaderTerm: term } = step
+    const begins = all(
+      beginsRead(context, step),
+      equal(state.role, 'Leader', 'state.role'),
+      shown(term, 'state.currentTerm'),
     )
+    if (typeof begins === 'string') {
+      context.count('read-on-new-leader', begins)
+      context.count('stale-confirmation', begins)
+    }
+    if (term === undefined) return
+    if (term !== ledTerm) {
+      ledTerm = term
+      recognizers = [
+        createNewLeaderRecognizer(context, term),
+        createDeposedLeaderRecognizer(context, term),
+      ]
+    }
+    for (const recognize of recognizers) recognize(step, begins === true)
   }
 }

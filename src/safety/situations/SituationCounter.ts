@@ -11,7 +11,7 @@ import {
 import type { MonitorState } from '../MonitorState.ts'
 import { appliesLate } from '../Quorums.ts'
 import { knownEqual } from '../Unknown.ts'
-import { recognizeChangeRequest } from './ChangeRequests.ts'
+import { recognizeChangeRequest, recognizeTruncatedChange } from './MembershipChanges.ts'
 import { createReadRecognizer } from './ReadRequests.ts'
 import { all, type Recognizer, type RecognizerContext } from './Recognizer.ts'
 import { recognizeRequest } from './Requests.ts'
@@ -73,8 +73,11 @@ const createServerRecognizer = (
     asCandidate(completed)
     asLeader(completed)
     if (step.line.interrupted !== true) {
-      if (monitor.servesReads) atRead(step)
-      if (monitor.logs.votersMayChange) recognizeChangeRequest(context, step)
+      if (monitor.servesReads || monitor.logged.reads) atRead(step)
+      if (monitor.logs.votersMayChange) {
+        recognizeChangeRequest(context, step)
+        recognizeTruncatedChange(context, step)
+      }
     }
     context.logOwner = logOwnerAfter(step, context.logOwner)
   }
@@ -87,7 +90,7 @@ const missingInRun = (
 ): string | undefined => {
   if (header.mayLoseLines === true) return 'lines'
   const showsMessages = logged.message || complete.has('received')
-  return showsMessages || /^(restart|crash|read|change)-/.test(name) ? undefined : 'message'
+  return showsMessages || /^(restart|crash|change)-/.test(name) ? undefined : 'message'
 }
 
 /** Returns false if the situation needs a feature that the run does not use. */
@@ -99,6 +102,7 @@ const appliesToRun = (monitor: MonitorState, name: Situation): boolean => {
   const uses: Record<SituationFeature, boolean> = {
     reads: monitor.servesReads,
     membership: votersMayChange,
+    changesOnAppend: votersMayChange && !appliesLate(monitor),
     singleChangesOnAppend: votersMayChange && !isAlwaysJoint && !appliesLate(monitor),
     preVote: monitor.usesPreVote,
   }

@@ -36,30 +36,32 @@ export const SITUATION_FAULTS = {
   'stale-snapshot': 'delay or duplicate a snapshot until its follower has committed more',
   'matching-snapshot': 'delay a snapshot until its follower has stored later entries',
   'conflicting-snapshot': "give an isolated leader many commands, and compact its successor's log",
-  'read-on-new-leader': 'read from a new leader before it commits the entries that it inherited',
-  'read-on-deposed-leader': 'isolate a leader, commit on its successor, and read from the first',
+  'read-on-new-leader': 'read from a new leader while it can exchange heartbeats but cannot commit',
   'stale-confirmation':
     "delay a leader's responses until its successor commits and it begins a read",
   'change-during-change':
-    'request a change while another is uncommitted, and log the rejected action',
+    'request a removal during an uncommitted change, and log the rejected action',
   'change-on-new-leader':
     'ask a new leader of four voters to remove one, and log the rejected action',
-  'outdated-pre-vote': 'stop the leader while a follower is behind, and time out both followers',
+  'change-truncated': 'give an isolated leader a change, commit elsewhere, and reconnect it',
+  'outdated-pre-vote':
+    'time out two followers at once, and deliver the less up-to-date request first',
 } as const
 
 export type Situation = keyof typeof SITUATION_FAULTS
 
 export const SITUATIONS = Object.keys(SITUATION_FAULTS) as readonly Situation[]
 
-export type SituationFeature = 'reads' | 'membership' | 'singleChangesOnAppend' | 'preVote'
+export type SituationFeature =
+  'reads' | 'membership' | 'changesOnAppend' | 'singleChangesOnAppend' | 'preVote'
 
 /** The situations that reports show only if some run uses their feature. */
 export const SITUATION_FEATURES: Readonly<Partial<Record<Situation, SituationFeature>>> = {
   'read-on-new-leader': 'reads',
-  'read-on-deposed-leader': 'reads',
   'stale-confirmation': 'reads',
   'change-during-change': 'membership',
   'change-on-new-leader': 'singleChangesOnAppend',
+  'change-truncated': 'changesOnAppend',
   'outdated-pre-vote': 'preVote',
 }
 
@@ -74,7 +76,7 @@ export const SITUATIONS_BY_RULE: Readonly<Record<SafetyRule, readonly Situation[
   LogMatching: ['mismatched-append'],
   LeaderAppendOnly: [],
   StateMachineDigest: [],
-  ReadFreshness: ['read-on-deposed-leader'],
+  ReadFreshness: ['stale-confirmation'],
   TermMonotonicity: ['restart-after-new-term'],
   SingleVote: ['second-candidate'],
   VoteRetention: ['restart-after-vote'],

@@ -52,12 +52,15 @@ test('a calm run meets only the required rules that need no fault', async (t) =>
   }
 })
 
-test('a leader that leaves a stale read unserved meets ReadFreshness', async (t) => {
+test('a leader that leaves a stale read unserved despite a delayed response meets ReadFreshness', async (t) => {
   const served = caseOf('required-rule-never-tested/control-stale-read')
   const unserved = served.replace(',"served":["r1"]', '')
   const lastCommit = '"s3":2},"lastApplied":2}'
   const trace = unserved.replace(lastCommit, `${lastCommit},"reads":{"begun":["r"],"served":["r"]}`)
-  t.is((await checkText(trace, '--require=ReadFreshness')).code, 0)
+  const response =
+    trace.split('\n').find((line) => line.includes('HandleAppendEntriesResponse')) ?? ''
+  t.is((await checkText(trace, '--require=ReadFreshness')).code, 3)
+  t.is((await checkText(`${trace}${response}\n`, '--require=ReadFreshness')).code, 0)
 })
 
 test('a leader that rejects a second change meets OneChangeAtATime', async (t) => {
@@ -74,7 +77,7 @@ test('a leader that rejects a second change meets OneChangeAtATime', async (t) =
 test('a suite lists the situations of the features that some run uses', async (t) => {
   const b = caseOf('required-rule-never-tested/read-without-quorum')
   const { stdout } = await checkFiles({ a: calm, b })
-  t.regex(stdout, /read-on-deposed-leader +isolate/)
+  t.regex(stdout, /stale-confirmation +delay/)
   t.notRegex(stdout, /change-during-change|outdated-pre-vote/)
 })
 

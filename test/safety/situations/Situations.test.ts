@@ -133,9 +133,22 @@ test("a snapshot's situation depends on where it ends in the follower's log", (t
 
 const reading = (line: TraceLine): TraceLine => ({ ...line, reads: { begun: ['r'] } })
 
-test('a read on a new leader counts only while an inherited entry is uncommitted', (t) => {
-  t.deepEqual(reachedBy(reading(leader('s1', 2, [1, 2]))), ['read-on-new-leader'])
-  t.deepEqual(reachedBy(reading(leader('s1', 2, [1, 2], { commitIndex: 1 }))), [])
+test('a read on a new leader counts only if it is confirmed before the first commit', (t) => {
+  const idle = { ...leader('s1', 2, [1, 2]), sent: [] }
+  const request: TraceLine = {
+    ...idle,
+    sent: [{ type: 'AppendEntriesRequest', dest: 's2', term: 2 }],
+  }
+  const response: TraceLine = {
+    ...idle,
+    message: { type: 'AppendEntriesResponse', source: 's2', term: 2, success: true },
+  }
+  const commit = { ...response, ...leader('s1', 2, [1, 2], { commitIndex: 2 }) }
+  const read = reading(request)
+  t.deepEqual(reachedBy(read, response), ['read-on-new-leader'])
+  t.deepEqual(reachedBy(read, commit), [])
+  t.deepEqual(reachedBy(request, read, response), [])
+  t.deepEqual(reachedBy(request, read, response, response), ['read-on-new-leader'])
 })
 
 test('a read on a deposed leader counts only if serving it would be a violation', (t) => {
@@ -149,12 +162,29 @@ test('a read on a deposed leader counts only if serving it would be a violation'
   }
   const stepsIn = (...lines: readonly TraceLine[]) => {
     const { situations } = monitorLines([deposed, elected, ...lines], { order: 'real-time' })
-    return [situations['read-on-deposed-leader'].steps, situations['stale-confirmation'].steps]
+    return situations['stale-confirmation'].steps
   }
-  t.deepEqual(stepsIn(commit, read, response), [1, 1])
-  t.deepEqual(stepsIn(commit, response, read), [1, 0])
-  t.deepEqual(stepsIn(read, commit, response), [0, 0])
-  t.is(monitorLines([deposed, commit, read]).situations['read-on-deposed-leader'].missing, 'order')
+  t.is(stepsIn(commit, read, response), 1)
+  t.is(stepsIn(commit, response, read), 0)
+  t.is(stepsIn(read, commit, response), 0)
+  const { situations } = monitorLines([deposed, commit, read, response])
+  t.is(situations['stale-confirmation'].missing, 'order')
+})
+
+test('a truncated change counts only if the line shows a return to the earlier voters', (t) => {
+  const change = (term: number, ...voters: string[]) => ({ term, configuration: { voters } })
+  const pending = [1, 1, change(1, 's1', 's2')]
+  const countIn = (before: typeof pending, after: typeof pending, voters?: readonly string[]) => {
+    const line = follower('s2', 2, after, voters && { configuration: { voters } })
+    const { situations } = monitorLines([follower('s2', 1, before), acknowledge(line, after)], {
+      options: ['SingleServerChanges'],
+    })
+    return situations['change-truncated']
+  }
+  t.deepEqual(countIn(pending, [1, 2], ['s1', 's2', 's3']), { steps: 1 })
+  t.is(countIn(pending, [1, 2]).missing, 'state.configuration')
+  t.deepEqual(countIn(pending, [1, change(2, 's2', 's3')], ['s2', 's3']), { steps: 0 })
+  t.deepEqual(countIn([1], [...pending, 2], ['s1', 's2']), { steps: 0 })
 })
 
 test('a request for a change counts only if a single rule forbids it', (t) => {
@@ -168,6 +198,7 @@ test('a request for a change counts only if a single rule forbids it', (t) => {
   const log = [1, { term: 1, configuration: { voters: ['s1', 's2', 's3'] } }]
   t.deepEqual(stepsIn(leader('s1', 1, log, { commitIndex: 1 }), 's3'), [1, 0])
   t.deepEqual(stepsIn(leader('s1', 1, log, { commitIndex: 1 }), 's4'), [0, 0])
+  t.deepEqual(stepsIn(leader('s4', 1, log, { commitIndex: 1 }), 's3'), [0, 0])
   t.deepEqual(stepsIn(leader('s1', 2, log, { commitIndex: 1 }), 's3'), [0, 0])
   t.deepEqual(stepsIn(leader('s1', 2, log, { commitIndex: 2 }), 's3'), [0, 0])
   t.deepEqual(stepsIn(leader('s1', 2, [1], { commitIndex: 1 }), 's3'), [0, 1])
