@@ -2,7 +2,9 @@
 import {
   type Situation,
   SITUATION_FAULTS,
+  SITUATION_FEATURES,
   type SituationCounts,
+  type SituationFeature,
   SITUATIONS,
 } from '../safety/situations/Situations.ts'
 import { count } from './Format.ts'
@@ -91,6 +93,26 @@ export const showFaults = (
   })
   return [...new Set(rows)]
 }
+
+const FEATURE_NAMES: Readonly<Record<SituationFeature, string>> = {
+  reads: 'reads',
+  membership: 'membership changes',
+  changesOnAppend: 'membership changes that take effect when appended',
+  singleChangesOnAppend: 'single-server changes that take effect when appended',
+  preVote: 'PreVote',
+}
+
+/** Formats one line per required situation that needs a feature that no run uses. */
+export const showUnusedFeatures = (
+  counts: SituationCounts,
+  names: readonly Situation[],
+): readonly string[] =>
+  names.flatMap((name) => {
+    const feature = SITUATION_FEATURES[name]
+    return feature !== undefined && counts[name].unused
+      ? `  ${name} needs ${FEATURE_NAMES[feature]}, which no run uses. Add such a run, or remove the requirement.`
+      : []
+  })
 
 const showHidden = (names: readonly Situation[]): string =>
   names.length > MAX_NAMES_PER_FIELD ? `${names.length} of these situations` : names.join(', ')

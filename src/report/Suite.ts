@@ -30,6 +30,7 @@ import {
   showReach,
   showReachedSituations,
   showShortReach,
+  showUnusedFeatures,
   situationsToJson,
   SNAPSHOT_FAMILY,
   titledList,
@@ -208,12 +209,14 @@ const findUnmet = (
   const required = [...new Set(options.require)].filter((name) => missedFor(name).length > 0)
   if (required.length === 0) return undefined
   const missed = [...new Set(required.flatMap(missedFor))]
+  const reachable = missed.filter((each) => !situations[each].unused)
   const [name, verdict] = ['--require', 'inconclusive'] as const
   const headline = `${verdict}: no run fully tested ${required.join(', ')}`
   const text = [
     `${name}: ${headline}`,
-    ...showFaults(missed),
-    ...showOmissions(runs, situations, missed),
+    ...showFaults(reachable),
+    ...showOmissions(runs, situations, reachable),
+    ...showUnusedFeatures(situations, missed),
   ]
   return {
     outcome: { name, file: '-', verdict, headline, text, events: 0, seconds: 0 },

@@ -137,7 +137,10 @@ export const recordSnapshot = (
     if (isStored) count(findings, 'SnapshotConfiguration', voters ? 'voters' : 'snapshotVoters')
     return
   }
-  check(findings, 'SnapshotConfiguration', sameVoters(expected, voters), () => [
+  const holds = sameVoters(expected, voters)
+  // A server that always stores the initial voters would write this snapshot too.
+  if (holds && sameVoters(expected, logs.initialConfiguration)) return
+  check(findings, 'SnapshotConfiguration', holds, () => [
     `A snapshot through index ${index} has the voters ${showVoters(voters)}, but the log has the voters ${showVoters(expected)} at that index.`,
     expected.at,
     at,

@@ -127,10 +127,10 @@ const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly TraceLin
     leader('s1', 1, [1, change('s1', 's2', 's3')], { commitIndex: faulty ? 0 : 1 }),
   ],
   SnapshotConfiguration: (faulty) => {
-    const voters = faulty ? configuration('s1') : configuration('s1', 's2', 's3')
+    const voters = faulty ? configuration('s1', 's2', 's3') : configuration('s1', 's2')
     const snapshot = { lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: voters }
     return [
-      follower('s1', 1, [1], { commitIndex: 1 }),
+      follower('s1', 1, [change('s1', 's2')], { commitIndex: 1 }),
       follower('s1', 1, [], { commitIndex: 1, snapshot }),
     ]
   },

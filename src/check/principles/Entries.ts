@@ -117,10 +117,14 @@ const isUsualMoment = (
   return !isEarly && (changesLearners || !CatchUp)
 }
 
-/** Returns true if a change is in progress, or the leader has committed no entry from its own term. */
-const isTooEarlyForChange = ({ context, server, state, view }: PartialStep): boolean =>
-  context.evaluate('IsSettled', [server], state) !== true ||
-  termOfEntry(view, view.commitIndex) !== view.currentTerm
+/** Returns true if a change is requested during another one, or before the leader has committed in its term. */
+const isTooEarlyForChange = (
+  { context, server, state, view }: PartialStep,
+  action: ActionName,
+): boolean =>
+  action !== 'AppendNewConfiguration' &&
+  (context.evaluate('IsSettled', [server], state) !== true ||
+    termOfEntry(view, view.commitIndex) !== view.currentTerm)
 
 /**
  * Returns the other ways to serve a request for a membership change.
@@ -150,11 +154,11 @@ export const changeOtherwise = (
     ...(isEnabled || isUsualMoment(step, action) ? changes : []),
     ...(shown?.configuration === undefined ? [] : [current]),
   ].map((sets) => entryWith(step, sets))
-  const hasReasonToWait = isEnabled
-    ? action === 'AddServer' && peerIndex(view.matchIndex, argument) < lastIndex(view)
-    : action !== 'AppendNewConfiguration' && isTooEarlyForChange(step)
+  const awaitsCatchUp =
+    isEnabled && action === 'AddServer' && peerIndex(view.matchIndex, argument) < lastIndex(view)
   const waits =
-    hasReasonToWait && observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view)
+    observedLastIndex(line.state, lastIncluded(view)) === lastIndex(view) &&
+    (awaitsCatchUp || isTooEarlyForChange(step, action))
   return [
     ...append(step, shown?.value === null ? [noOp(step)] : usual),
     ...[(waits ? named(step, 'change-postponed') : undefined) ?? []].flat(),
