@@ -42,6 +42,17 @@ test('a snapshot of unapplied or uncommitted entries fails', async (t) => {
     t.regex(await failureOf(edit(trace, 7, '"commitIndex":1', state)), /snapshot-higher/)
 })
 
+test('a snapshot fails if a run that logs every change of lastApplied shows none', async (t) => {
+  const trace = edit(
+    read('snapshot-without-last-applied'),
+    5,
+    '"state":{',
+    '"state":{"lastApplied":0,',
+  )
+  t.regex(await failureOf(trace), /snapshot-higher/)
+  t.like(await checkTrace(edit(trace, 1, ',"changes"', '')), { verdict: 'passed' })
+})
+
 test('an unlogged heartbeat is reported as a missing send', async (t) => {
   const report = await failureOf(read('unlogged-heartbeat'))
   t.regex(

@@ -282,12 +282,15 @@ const applyThrough = (start: PartialStep, n: number): PartialStep | undefined =>
   return step
 }
 
-/** Takes the logged snapshot. If the line omits lastApplied, first applies the snapshot's entries. */
+/** Takes the logged snapshot. If lastApplied is unknown, first applies the snapshot's entries. */
 export const adoptLoggedSnapshot: Extension = (step) => {
   if (!step.context.options.Compaction) return undefined
   const { snapshot, lastApplied } = step.line.state ?? {}
   const n = snapshot?.lastIncludedIndex ?? 0
-  const applied = lastApplied === undefined ? applyThrough(step, n) : step
+  // In a run that logs every change of lastApplied, an omission means that nothing was applied. A server
+  // that takes its snapshot at commitIndex instead would otherwise pass.
+  const isUnknown = lastApplied === undefined && (step.context.logsApplied?.size ?? 0) === 0
+  const applied = isUnknown ? applyThrough(step, n) : step
   return applied && snapshotAt(applied, n)
 }
 

@@ -67,6 +67,8 @@ export interface PrincipleContext {
   readonly fullLogOf: (server: ServerInLine) => SequenceValue
   /** Returns the longest prefix of the log that is certain to be committed. */
   readonly committed: () => SequenceValue
+  /** The servers that have logged lastApplied. Undefined unless the header has `"complete":["changes"]`. */
+  readonly logsApplied: ReadonlySet<string> | undefined
 }
 
 /** A step under construction, which is to match `line`. */

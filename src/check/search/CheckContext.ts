@@ -107,6 +107,7 @@ export const createCheckContext = (
     inFlightUnknown: header.inFlight === 'unknown',
     mayPredateTrace,
     logsMessages: new Set(),
+    logsApplied: header.complete?.includes('changes') ? new Set() : undefined,
     logsRounds: new Set(),
     leaseRenewers: new Map(),
   }

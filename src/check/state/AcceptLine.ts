@@ -136,13 +136,14 @@ export const acceptLine = (
   { nodes, received }: Pick<LineSearchResult, 'nodes' | 'received'>,
 ): AcceptedLine => {
   const { context, states, lookaheadCache } = checkerState
-  const { undo, links, logsMessages } = context
+  const { undo, links, logsMessages, logsApplied } = context
   const i = context.vocabulary.server(line.server)
   if (lookaheadCache.size > 0) lookaheadCache.clear()
   if (line.shortened !== true) links?.received(received, number)
   if (context.options.LeaseRead) trackLease(context, line, nodes[0]?.view.currentTerm ?? 0)
   if (context.options.AsynchronousStorage) recordCounted(context, line, nodes)
   if (line.message !== undefined) undo.add(logsMessages, line.server)
+  if (logsApplied && line.state?.lastApplied !== undefined) undo.add(logsApplied, line.server)
   const isComplete = recordSent(checkerState, line, number, nodes)
   for (const { view, actions } of nodes) {
     if (actions.includes('ClientRequest') && endsWithCommand(view))
