@@ -1,4 +1,5 @@
 /** Validates the output paths of `check`, and removes old reports, before any trace is read. */
+import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -12,13 +13,15 @@ const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-confo
 /** The number of characters within which a report matches its pattern. */
 const START_LENGTH = 512
 
-const isEmptyOrReport = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
+/** Returns true for a report, and for an empty file unless it has the name of a trace. */
+const isReplaceable = async (file: string, chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
   let start = ''
   for await (const chunk of chunks) {
     start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
     if (start.length >= START_LENGTH) break
   }
-  return start === '' || JUNIT_START.test(start) || PAGE_START.test(start)
+  if (start === '') return !/\.(ndjson|jsonl?)$/.test(file)
+  return JUNIT_START.test(start) || PAGE_START.test(start)
 }
 
 /**
@@ -35,9 +38,9 @@ const findProtectedFile = async (
     return { file, message: 'the file already exists; remove it or choose another name' }
   const opened = await io.openFile(file)
   if (E.isLeft(opened)) return opened.left
-  return !(await isEmptyOrReport(opened.right)) || /\.(ndjson|jsonl?)$/.test(file)
-    ? { file, message: 'the file exists and is not a report; give the report another name' }
-    : undefined
+  return (await isReplaceable(file, opened.right))
+    ? undefined
+    : { file, message: 'the file exists and is not a report; give the report another name' }
 }
 
 /**
@@ -65,4 +68,21 @@ export const prepareOutputs = async (
     if (E.isLeft(cleared)) first ??= cleared.left
   }
   return first
+}
+
+/**
+ * Removes the old reports that an invalid command line names. The arguments are parsed again, because
+ * Commander stops at the first error, and so never reads the path in `--require Typo --junit raft.xml`.
+ */
+export const removeOldReports = async (io: Io, args: readonly string[]): Promise<void> => {
+  const { values, positionals } = parseArgs({
+    args: [...args],
+    options: { junit: { type: 'string' }, html: { type: 'string' } },
+    strict: false,
+  })
+  const { junit, html } = values
+  await prepareOutputs(io, positionals, {
+    ...(typeof junit === 'string' && { junit }),
+    ...(typeof html === 'string' && { html }),
+  })
 }

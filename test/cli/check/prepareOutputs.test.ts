@@ -47,3 +47,22 @@ for (const [option, text] of [
     t.regex(stderr(), /mine: the file exists and is not a report/)
     t.is(files.get('mine'), text)
   })
+
+for (const [args, code, remaining] of [
+  ['run --require Typo --junit old --html mine', 2, ['mine']],
+  ['run --typo --junit=old', 2, ['mine']],
+  ['run --junit old --html', 2, ['mine']],
+  ['old --typo --junit old', 2, ['mine', 'old']],
+  ['run --junit old --help', 0, ['mine', 'old']],
+] as const)
+  test(`check ${args} keeps ${remaining.join(' and ')}`, async (t) => {
+    const { io, files } = memoryIo({ mine: 'notes', old: '<testsuites/>' })
+    t.is(await main(['check', ...args.split(' ')], io), code)
+    t.deepEqual([...files.keys()], [...remaining])
+  })
+
+test('the extension of a trace protects an empty file, but not an old report', async (t) => {
+  const { io, files } = memoryIo({ 'old.json': '<testsuites/>', 's1.json': '' })
+  t.like(await prepareOutputs(io, [], { junit: 'old.json', html: 's1.json' }), { file: 's1.json' })
+  t.deepEqual([...files.keys()], ['s1.json'])
+})
