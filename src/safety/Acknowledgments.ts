@@ -4,6 +4,7 @@ import {
   check,
   count,
   type Evidence,
+  type FactAssumption,
   type RuleResult,
   recordGap,
   type Witness,
@@ -126,13 +127,29 @@ export const contains = (
 }
 
 /**
+ * Returns the assumptions under which `recipient` was sent no AppendEntries or InstallSnapshot request in
+ * `term`, or undefined if it may have been. Every sender counts, because followers may send snapshots.
+ */
+const noRequestSent = (
+  monitor: MonitorState,
+  recipient: string,
+  term: number,
+): readonly FactAssumption[] | undefined => {
+  const senders = [...monitor.servers.values()].filter(({ id }) => id !== recipient)
+  const leader = senders.find(({ id }) => id === termFacts(monitor, term).leader?.id)
+  if (senders.some(({ may }) => boundOf(may.requestsSent, term, recipient) > 0)) return undefined
+  return leader && allStepsRead(monitor, leader, term, true)
+}
+
+/**
  * Checks that a later leader may have replaced the missing entries in a lost step. A server may write a
  * request's entries before its term, and crash in between. A leader that won with the server's vote is no
  * explanation, because the server saved that term before the leader could send any entries.
  */
-const checkLoss = ({ findings, logs, terms }: MonitorState, missing: MissingEntries): void => {
-  const { server, acknowledged, kept, savedTerm, evidence } = missing
-  const mayBeReplaced = [...terms].some(
+const checkLoss = (monitor: MonitorState, missing: MissingEntries): void => {
+  const { findings, logs, terms } = monitor
+  const { server, acknowledged, kept, savedTerm, at, evidence } = missing
+  const conflicting = [...terms].filter(
     ([term, { leader, countedVotes }]) =>
       leader !== undefined &&
       leader.id !== server &&
@@ -140,7 +157,13 @@ const checkLoss = ({ findings, logs, terms }: MonitorState, missing: MissingEntr
       term > savedTerm &&
       commonPrefix(logs, acknowledged.term, term).least <= kept,
   )
-  check(findings, 'AcknowledgedEntriesKept', mayBeReplaced && 'ancestry', () => evidence)
+  const ruledOut = conflicting.map(([term]) => noRequestSent(monitor, server, term))
+  const mayBeReplaced = ruledOut.includes(undefined)
+  const assumed = ruledOut.flatMap((assumptions) => assumptions ?? [])
+  check(findings, 'AcknowledgedEntriesKept', mayBeReplaced && 'ancestry', () => [
+    ...evidence,
+    assuming(at, assumed),
+  ])
 }
 
 /** Checks the losses that `checkAcknowledgments` postponed, after the last line. */

@@ -90,6 +90,8 @@ export type Possibilities = Readonly<
     | 'delivered'
     /** 1 if any request may have reached the server. */
     | 'contacted'
+    /** 1 for each peer that it may have sent AppendEntries or InstallSnapshot. Only with `logMayLoseTail`. */
+    | 'requestsSent'
     /** 1 for each voter whose vote the server may have received. */
     | 'votesReceived'
     /** The last index that the server may have seen each follower acknowledge. */
@@ -346,6 +348,7 @@ const createServer = (id: string, logsChanges: boolean): ServerFacts => ({
     held: createBounds(),
     delivered: createBounds(),
     contacted: createBounds(),
+    requestsSent: createBounds(),
     votesReceived: createBounds(),
     acksReceived: createBounds(),
     committed: createBounds(),

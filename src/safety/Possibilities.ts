@@ -1,6 +1,6 @@
 /**
  * Records the votes that a step may have cast, the entries that it may have stored, and the
- * messages that it may have received. Quorums.ts rules out a quorum if even these are too few.
+ * messages that it may have sent or received. Quorums.ts rules out a quorum if even these are too few.
  */
 import { mayRecoverUnseenCommit } from './LeaderCompleteness.ts'
 import { commonPrefix } from './LeaderLogs.ts'
@@ -84,12 +84,29 @@ const recordResponses = (
     raise(acksReceived, received, countableIndex(message), message.source)
 }
 
+/** Records the requests that may have changed their recipient's log in a step whose line was lost. */
+const recordSentRequests = ({ server, showsSent, sent, term, minTerm }: MonitoredStep): void => {
+  const { requestsSent } = server.may
+  if (!showsSent) {
+    if (term === undefined) raise(requestsSent, { term, minTerm }, 1)
+    else markUnbounded(requestsSent, minTerm, term)
+  }
+  for (const m of sent)
+    if (
+      m.type === undefined ||
+      m.type === 'AppendEntriesRequest' ||
+      m.type === 'InstallSnapshotRequest'
+    )
+      raise(requestsSent, { term: m.term ?? term, minTerm }, 1, m.dest)
+}
+
 /** Raises the server's upper bounds. Call this after `trackLog`, because it reads the new log. */
 export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, term, minTerm } = step
   const received = { term: step.message?.term ?? term, minTerm }
   recordRequests(monitor, step, received)
   recordResponses(step, received)
+  if (monitor.header.logMayLoseTail === true) recordSentRequests(step)
   recordStored(monitor, step, step)
   raise(server.may.committed, step, step.state.commitIndex ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))

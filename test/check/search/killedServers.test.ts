@@ -12,6 +12,7 @@ import {
   elect,
   ELECTED,
   entry,
+  omitSends,
   propose,
   PROPOSED,
   receive,
@@ -139,6 +140,19 @@ test('a lost step cannot delete acknowledged entries without a later leader', as
     t.like(await check([...ACKNOWLEDGED, recovers({ log: [entry(1)] })], { ...FIVE, order }), {
       violations: ['AcknowledgedEntriesKept at 12'],
     })
+})
+
+test('a later leader excuses lost entries only if it may have sent the server a request', async (t) => {
+  const toOther = send({ ...append('s4', [0, 0], [entry(2)]), source: 's3', term: 2 })
+  const lines = [...CONFLICTING.slice(0, -1), toOther, recovers({ log: [] })]
+  for (const order of ['causal', 'per-server'] as const) {
+    const fields = { ...FIVE, order, complete: ['steps'] } as const
+    t.deepEqual((await check(lines, fields)).violations, ['AcknowledgedEntriesKept at 21'])
+    t.deepEqual((await check(omitSends('s3', lines), fields)).violations, [])
+    t.deepEqual((await check(lines, { ...fields, mayLoseLines: true })).violations, [])
+  }
+  // Without "complete", the leader's lines may end before it sends the request.
+  t.deepEqual((await check(lines, { ...FIVE, order: 'per-server' })).violations, [])
 })
 
 test('a lost heartbeat cannot delete acknowledged entries before it saves the term', async (t) => {
