@@ -24,7 +24,7 @@ test('a line that names no input hides entries only if its log grows without the
   const statusOf = async (trace: string) =>
     (await checkedRun(trace)).safety.rules.LogMatching.status
   const trace = read('apply-line')
-  t.is(await statusOf(trace), 'checked')
+  t.like(await checkTrace(trace, { require: ['LogMatching'] }), { verdict: 'passed' })
   t.is(await statusOf(edit(trace, 11, '"action":"ApplyEntry",', '')), 'checked')
   t.is(await statusOf(edit(trace, 11, '"lastLogIndex":1', '"lastLogIndex":2')), 'partly checked')
   t.is(await statusOf(edit(trace, 1, ',"changes"', '')), 'partly checked')

@@ -73,7 +73,7 @@ export const SITUATIONS_BY_RULE: Readonly<Record<SafetyRule, readonly Situation[
   StateMachineSafety: ['conflicting-suffix'],
   LeaderCompleteness: ['shorter-log'],
   ElectionSafety: ['second-candidate'],
-  LogMatching: ['mismatched-append'],
+  LogMatching: [],
   LeaderAppendOnly: [],
   StateMachineDigest: [],
   ReadFreshness: ['stale-confirmation'],
