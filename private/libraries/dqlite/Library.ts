@@ -42,7 +42,7 @@ export const dqlite: Library = {
   newerVersion: '0.18.1',
   released: '2022-08-23',
   harness:
-    'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners, spares as non-members and barriers as commands, and omits a non-leader’s configuration while it has a write pending. A vote request that a voter disregards because it follows a leader counts as lost. The adapter calls private functions to read the log and to take a snapshot on request.',
+    'The adapter links Debian 12’s static library, and implements `raft_io` with a simulated disk, network and clock. It subtracts 1 from terms and indexes to hide the bootstrap entry, reports stand-bys as learners, spares as non-members and barriers as commands, and does not report every variable in every step. A vote request that a voter disregards because it follows a leader counts as lost. The adapter calls private functions to read the log and to take a snapshot on request.',
   lacks: {
     JointConsensus: '`raft_add`, `raft_assign` and `raft_remove` each change one server.',
     ConfigurationAppliedLate:

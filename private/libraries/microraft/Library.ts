@@ -31,7 +31,7 @@ export const microRaft: Library = {
   restrictions: [
     'The pre-vote that a node begins when it starts is lost, and a node that has always been the only member starts at its first timeout. A step of the specification cannot both restart a server and campaign.',
     'A follower fetches both chunks of a snapshot in one step, and the adapter responds in place of the leader. The chunks are therefore never reordered, and never come from another follower.',
-    'A node that has terminated is not added to the group until it has been restarted. The documentation of `changeMembership` makes the caller responsible for the availability of a new member.',
+    'The adapter declines some membership changes, to meet a precondition that the documentation leaves to the caller.',
     'All queries are `LINEARIZABLE`. The documentation allows stale results under the other policies.',
     'Each flush of the store is atomic, and includes all earlier writes.',
   ],

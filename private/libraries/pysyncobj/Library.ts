@@ -234,7 +234,7 @@ export const pySyncObj: Library = {
     `A crash kills the process, but loses no completed write. The library does not sync its files (${issueLink('bakwc/PySyncObj', 84)}).`,
     'A new server starts no election until its log has the entry that adds it, because the search fires only the timers that the specification enables. In the library it would, but it has no TCP connection to a server that lacks that entry.',
     'If a snapshot chunk is lost, so are the later chunks of that transfer. A reconnection in the middle of a long transfer is not simulated.',
-    'Snapshots are written without `fork`, and the journal is trimmed in the same step.',
+    'Snapshots are taken synchronously, without `fork`.',
     'A forwarded command reaches the leader at once, because the specification has no such message. Only the response can be delayed or lost.',
     '`leaderFallbackTimeout` never expires, because the specification allows that step only together with leader stickiness.',
     'Read-only nodes and commands that are larger than a batch are not exercised. The adapter protocol has neither servers outside the configuration that receive entries nor fragments of an entry.',
