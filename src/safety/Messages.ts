@@ -41,7 +41,9 @@ interface MessageFact {
 const gainsEntries = (step: MonitoredStep, term: number | undefined): boolean => {
   const { server, actions, lengthBefore, ownerBefore } = step
   return (
+    // The log grew, and not because the server also led in this step and appended an entry.
     (knownLess(lengthBefore, server.logLength) && !actions.some(isLeading)) ||
+    // The log need not grow: the leader's entry 3 may replace entries 3 and 4 of an earlier term.
     (server.logOwner === term && knownLess(ownerBefore, term))
   )
 }
@@ -69,12 +71,16 @@ const checkConsistency = (
 ): void => {
   const { logs, findings } = monitor
   const { server, previousAt, ownerBefore, at } = step
+  // A follower with a snapshot through index 5 has no entry to compare at prevLogIndex 3. After a
+  // restart, the line shows the recovered log rather than the result of the request.
   if (step.restarts || index <= (snapshotIndexOf(monitor, server) ?? step.before.commitIndex ?? 0))
     return
   const { most, witness } = commonPrefix(logs, previousAt && ownerBefore, term)
   // The log before a server's first line is only assumed to be empty.
   const length = (previousAt === undefined ? server.logLength : step.lengthBefore) ?? Infinity
   const stores = gainsEntries(step, term)
+  // A follower appends the leader's entry 4 after its own conflicting entry 3. Its last entry now
+  // suggests that it has the leader's log, so remember the old entries in case it commits them.
   if (
     stores &&
     previousAt &&
@@ -82,6 +88,7 @@ const checkConsistency = (
     commonPrefix(logs, server.logOwner, ownerBefore).most < index
   )
     server.mismatchedPrefix = { term: ownerBefore, index, at: previousAt }
+  // A mismatch must be proved: the log ends before prevLogIndex, or conflicts at or before it.
   if (Math.min(most, length) >= index || !accepts(step, m)) return
   // With a lower matchIndex or asynchronous writes, the response may be to an earlier request.
   const acknowledges = step.sent.some(
@@ -90,6 +97,8 @@ const checkConsistency = (
   if (!stores && (!acknowledges || usesAsynchronousStorage(monitor))) return
   const fault =
     length <= most ? `ended at index ${length}` : `conflicts with the leader's at index ${most + 1}`
+  // A follower that appends after a mismatch corrupts its log. One that only reports success, as to
+  // a heartbeat, lets the leader count entries that the follower lacks.
   check(findings, stores ? 'LogMatching' : 'AcknowledgedEntriesHeld', false, () => [
     `${server.id} accepted a request with prevLogIndex ${index} from the leader of term ${term}, although its log ${fault} (§5.3).`,
     previousAt,
@@ -115,6 +124,8 @@ const recordRequestEntries = (
   const agrees = prevLogTerm !== undefined && termAt(logs, term, index) === prevLogTerm
   // A leader may send a placeholder prevLogTerm of 0 for an index that it has compacted.
   const isAccepted = !agrees && prevLogTerm !== 0 && accepts(step, m)
+  // A follower that has committed index 5 may accept prevLogIndex 3 without comparing terms, so its
+  // acceptance does not confirm prevLogTerm.
   const previousTerm =
     agrees || (isAccepted && mustCheck(monitor, step, index)) ? prevLogTerm : undefined
   if (previousTerm !== undefined) {
@@ -147,6 +158,8 @@ const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: Messag
   if (grantsVote(m) && dest !== undefined)
     recordVote(monitor, step, sender, { term, candidate: dest, at })
   const wasCandidate = step.before.role === 'Candidate' && step.before.currentTerm === term
+  // A vote that arrives during the candidacy was cast before the winner could send entries. If the
+  // voter later restarts in an earlier term, that leader cannot excuse its lost entries.
   if (wasCandidate && m === step.message && grantsVote(m))
     termFacts(monitor, term).countedVotes.set(sender.id, step.server.id)
 }
@@ -161,11 +174,15 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
     monitor.outOfOrderAt = at
   }
   const { leader, receivedVotes, receivedAcks } = termFacts(monitor, term)
+  // Only a granted vote gets here without an acknowledged index.
   if (index === 0) receivedVotes.add(sender.id)
   if (index === 0 || m.dest === undefined || leader?.id !== m.dest) return
   if (index > (receivedAcks.get(sender.id) ?? 0)) receivedAcks.set(sender.id, index)
   const confirmed = recordCountedReplica(monitor, sender, { term, index, at })
   const leaderTerm = Math.max(sender.maxLeaderTerm, sender.unsavedLeaderTerm)
+  // The acknowledgment may be delayed. If a later leader has since reached the follower, or its
+  // disk was lost, the entries may be gone already. Without a global order, neither can be ruled
+  // out.
   const isCurrent =
     monitor.order !== 'per-server' && leaderTerm <= term && sender.diskLostInTerm < term
   if (confirmed !== undefined && isCurrent && m.type === 'AppendEntriesResponse')
@@ -181,6 +198,8 @@ const claimedCommit = (monitor: MonitorState, { m, term, sender }: MessageFact):
   // The lines that depose the sender, or that raise its commitIndex, may be unread or lost.
   const mayLackLines = monitor.order === 'per-server' || monitor.header.mayLoseLines === true
   if (sender !== undefined && sender.minTerm > term) {
+    // The leader of term 2 has since learned commitIndex 7 in term 3. A leaderCommit of up to 7 may
+    // come from term 3, but a higher one can only be its own claim.
     const learned = Math.max(sender.justifiedCommit, sender.commitIndex)
     return mayLackLines || leaderCommit <= learned ? 0 : leaderCommit
   }

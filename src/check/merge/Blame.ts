@@ -66,11 +66,13 @@ type SendLookup = LineLocation | 'never' | 'unknown'
  * detailed enough or continues past the lookahead limit.
  */
 const findSend = (sender: BlockedServer | undefined, message: ObservedMessage): SendLookup => {
+  // The sender is not among the blocked servers, as when its file has ended.
   if (sender === undefined) return 'never'
   const lines = [sender.line, ...sender.later]
   const found = lines.find(({ line }) => line.sent?.some((sent) => messagesAgree(sent, message)))
   if (found !== undefined) return { server: sender.server, line: found.number }
   const { dest, term } = message
+  // A sender that has reached term 3 no longer responds in term 2.
   if (isResponse(message) && term !== undefined && term < sender.term) return 'never'
   // A response carries its sender's term, except that a granted pre-vote carries the requested
   // term.
@@ -95,9 +97,11 @@ const phaseOf = (
   if (term === undefined || !('type' in request) || term > sender.term) return 'before'
   // A candidate's log does not change, so all of its requests in a term are the same.
   if (term < sender.term || request.type.endsWith('VoteRequest')) return 'after'
+  // A candidate may still win this term and send entries, but a follower cannot.
   if (!sender.roles.includes('Leader'))
     return sender.roles.includes('Candidate') ? 'before' : 'after'
   const { state, message } = sender.line.line
+  // A leader whose next line moves it to a later term has already sent its last request.
   return (state?.currentTerm ?? message?.term ?? term) > term ? 'after' : 'during'
 }
 

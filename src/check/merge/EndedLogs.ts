@@ -1,6 +1,11 @@
 /**
  * Tracks the deviations that could be due to a log (a trace file) that ends before its server's last steps.
  * Those steps may have sent messages that the other logs receive.
+ *
+ * For example, leader s1 sends entry 5 and is killed before it logs that step. Follower s2 logs the
+ * request, which then seems never to have been sent. If s2 omits the request's entries, the checker
+ * may instead match an older heartbeat, and a later line of s2 deviates. Both lines are excused, which
+ * makes the run inconclusive. A deviation that no missing message can explain still fails the run.
  */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
@@ -46,14 +51,20 @@ const omitsEntries = ({ message = {} }: TraceLine): boolean =>
 /** Returns true if a field may depend on what the line omits from the message that it receives. */
 const dependsOnOmitted = (line: TraceLine, { field }: FieldDifference): boolean => {
   const { message = {}, state } = line
+  // The checker may have matched an unrelated message, such as one from an earlier term.
   if (!('type' in message) || message.term === undefined || message.source === undefined)
     return true
   // A candidate's log does not change, so all of its requests in a term are the same.
   if (message.type === 'RequestVoteRequest') return false
+  // A missing response may acknowledge more entries and let the leader commit. Its term is logged,
+  // so it cannot explain another term or vote.
   if (message.type === 'AppendEntriesResponse') return !ELECTION_FIELDS.includes(field)
+  // Other types are not analyzed. A missing vote or snapshot, for example, can change many fields.
   if (message.type !== 'AppendEntriesRequest') return true
+  // A longer request may let the follower commit more, but not index 5 if leaderCommit is 4.
   if (field === 'commitIndex')
     return (state?.commitIndex ?? 0) <= (message.leaderCommit ?? Infinity)
+  // A follower that logs receiving only entry 4 cannot have gained entry 5 from that request.
   return ENTRY_FIELDS.includes(field) ? omitsEntries(line) : !ELECTION_FIELDS.includes(field)
 }
 
@@ -70,7 +81,10 @@ const losesCurrentEntry = ({ line: { state = {} }, before }: CheckedLine): boole
 const dependsOnProgress = (checked: CheckedLine, difference: FieldDifference): boolean => {
   const { field, observed, direction } = difference
   const { state, sent = [] } = checked.line
+  // A missing acknowledgment can explain leaderCommit 5, unless the same line logs commitIndex 4.
   if (field === 'leaderCommit') return observed === String(state?.commitIndex ?? observed)
+  // Another nextIndex moves the request, and prevLogTerm with it. If the logged prevLogIndex is the
+  // expected one, the leader has misreported its own log.
   if (field === 'prevLogTerm')
     return (
       differencesOf(checked).some((other) => other.field === 'prevLogIndex') ||
@@ -103,6 +117,7 @@ export const createEndedLogs = (checker: Checker, mayEndEarly: readonly string[]
     waiting: (blocked) => {
       const senders = mayEndEarly.filter((id) => blocked.every(({ server }) => server !== id))
       const waiting = new Set<BlockedServer>()
+      // If s2 waits for the ended log of s1, and s3 waits for s2, then s3 also waits for s1.
       // `senders` grows during the loop.
       for (const sender of senders)
         for (const one of blocked) {
@@ -116,14 +131,19 @@ export const createEndedLogs = (checker: Checker, mayEndEarly: readonly string[]
       const { source = '', term } = line.message ?? {}
       const hasEnded = mayEndEarly.includes(source) && !hasLines(source)
       if (term === undefined || !hasEnded || !maySendLater(source, line)) return
+      // A leader that received a missing acknowledgment of entry 5 may be matched with one of entry
+      // 4.
       termsInDoubt.set(line.server, term)
       const showsEntries = Object.keys(line.state ?? {}).some((key) => LOG_FIELDS.includes(key))
+      // A follower that logs neither the entries nor its log reveals a wrong guess only later.
       if (omitsEntries(line) && !showsEntries) entriesInDoubt.add(line.server)
     },
     excuse: ({ wasSent }, checked) => {
       const { line } = checked
       const mayDiffer = (one: FieldDifference) =>
         dependsOnOmitted(line, one) || dependsOnEntries(line, one)
+      // If no sent message fits, the missing step may have sent one. If one fits, a different
+      // message helps only if it could change every field that differs.
       const mayMatch = !wasSent || differencesOf(checked).every(mayDiffer)
       if (mayMatch && !losesCurrentEntry(checked)) excused.add(checked)
       return checked
@@ -133,6 +153,8 @@ export const createEndedLogs = (checker: Checker, mayEndEarly: readonly string[]
       const { line } = checked
       const differences = differencesOf(checked)
       const term = termsInDoubt.get(line.server)
+      // The wrong guess may be on an earlier line. A leader can then deviate without any differing
+      // field, as when AdvanceCommitIndex is disabled for lack of the missing acknowledgment.
       return term !== undefined && term === leaderTermOf(checked)
         ? differences.every((one) => dependsOnProgress(checked, one))
         : differences.length > 0 && differences.every((one) => dependsOnEntries(line, one))

@@ -216,9 +216,13 @@ export const beforeInput = (
   node: SearchNode,
   m: Message,
 ): readonly SearchNode[] => {
+  // A pre-candidate with a quorum may already be a candidate in the next term when the input
+  // arrives.
   if (dependsOnInternalActions(search, node)) return closure(search, node)
   if (restartsWritingLeader(search, node)) return completions(search, node)
+  // A leader may commit without logging it, and show the new commitIndex only after it is deposed.
   if (endsRole(search, node, m) || changesQuorums(search)) return closure(search, node)
+  // A follower that restarts with two pending writes may recover neither, the first, or both.
   return dependsOnWrites(search, m) ? completions(search, node) : [node]
 }
 

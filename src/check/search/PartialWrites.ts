@@ -49,8 +49,10 @@ const termsAndVotes = ({
     receivedBy(step)?.type === 'RequestVoteRequest' && step.sent?.some((m) => m.voteGranted)
   if (hasGranted) return after.votedFor === nil ? [] : [written]
   const ordered = [{ currentTerm: before.currentTerm, votedFor: before.votedFor }, written]
+  // A voter saves the candidate's term, and crashes before it saves its vote.
   if (after.currentTerm > before.currentTerm) ordered.push({ ...written, votedFor: nil })
   if (recovered.currentTerm === undefined || recovered.votedFor === undefined) return ordered
+  // The restart may show an unsafe combination, such as the old term with the new vote.
   const term = ordered.find(({ currentTerm }) => currentTerm === recovered.currentTerm)
   const vote = ordered.find(({ votedFor }) => (textOf(votedFor) ?? null) === recovered.votedFor)
   return term && vote ? [{ currentTerm: term.currentTerm, votedFor: vote.votedFor }] : ordered
