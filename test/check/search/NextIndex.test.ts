@@ -76,6 +76,19 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
   t.deepEqual(unexplained, ['AppendEntriesRequest.prevLogIndex-higher at 8'])
 })
 
+test('a pipelined request can be received if neither its position nor its send is logged', async (t) => {
+  const { prevLogIndex: _, prevLogTerm: __, ...anywhere } = request(1, 'y')
+  const found = await findings(
+    ...election,
+    { server: 's1', action: 'ClientRequest', args: { v: 'y' } },
+    { server: 's2', message: request(0, 'x') },
+    // The checker must not assume that the request ends with the leader's last entry.
+    { server: 's1', action: 'ClientRequest', args: { v: 'y' } },
+    { server: 's2', message: anywhere, state: { lastLogIndex: 2 } },
+  )
+  t.deepEqual(found, { ...noFailure, benign: ['next-index-moved at 9'] })
+})
+
 test('a nextIndex beyond the last log index plus one is suspicious', async (t) => {
   const moves = (nextIndex: number): TraceLine => ({
     server: 's1',
