@@ -11,6 +11,7 @@ const machine = {
   initial: '',
   apply: (state, command) => ({ state: state + command, response: null }),
 }
+// #region host
 const { right: constants } = configure({ initialVoters: ['s1', 's2', 's3'], machine })
 /** Each server's stable storage: one line of JSON per change. */
 const disks = { s1: [], s2: [], s3: [] }
@@ -37,6 +38,7 @@ const dispatch = (id, firstEvent) => {
     }
   }
 }
+// #endregion
 
 constants.servers.forEach(start)
 dispatch('s1', { _tag: 'ElectionTimeout' }) // s1 starts an election and wins.

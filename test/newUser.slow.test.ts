@@ -13,13 +13,13 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { commandsBelow, runBlockCommands } from '../scripts/pages/Page.ts'
 import { brokenLinksIn } from './docs/Markdown.ts'
+import { freePorts } from './freePorts.ts'
 import { TEST_TIMEOUT_MS } from './Timeout.ts'
 
 const quickStart = readFileSync('docs/check/quick-start.md', 'utf8')
@@ -95,15 +95,6 @@ test("the README's call of step runs against the installed package and prints wh
   const [, shown] = /^console\.log.* \/\/ (.+\n)/m.exec(readFileSync('README.md', 'utf8')) ?? []
   t.is(shown, stdout, output)
 })
-
-/** Returns ports that were free a moment ago. */
-const freePorts = async (count: number): Promise<readonly number[]> => {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => (server.address() as AddressInfo).port)
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
-  return ports
-}
 
 /** Sends a request to each port in turn until one succeeds. Returns that port's position and the body. */
 const askLeader = async (ports: readonly number[], method: string, path: string) => {

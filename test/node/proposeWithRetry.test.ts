@@ -5,7 +5,7 @@ import { type NodeResult, type SessionPosition, startNode } from '../../src/node
 import { counter } from '../raft/counter.ts'
 import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
-test("the guide's retry loop executes a command once if the leader stops before it responds", async (t) => {
+test("the tutorial's retry loop executes a command once if the leader stops before it responds", async (t) => {
   const [initialVoters, network] = [['s1', 's2', 's3'], memoryNetwork()]
   const nodes = await Promise.all(
     initialVoters.map((id) =>

@@ -20,6 +20,7 @@ const repository = repositoryUrl(process.env)
 const nav = [
   { text: 'Check your Raft', link: '/check/quick-start', activeMatch: '^/check/' },
   { text: 'Learn Raft', link: '/learn/why-consensus', activeMatch: '^/(learn/(?!play)|practice/)' },
+  { text: 'Embed', link: '/embed/tutorial', activeMatch: '^/embed/' },
   { text: 'Results', link: '/results/implementations', activeMatch: '^/results/' },
   { text: 'Reference', link: '/reference/command-line', activeMatch: '^/(reference|internals)/' },
   { text: 'Playground', link: '/learn/playground' },

@@ -21,6 +21,6 @@ test('each sidebar group is one directory, except for the page that ends the les
   t.is(sidebar[2]?.items.at(-1)?.link, '/learn/write-your-own-raft')
   t.deepEqual(
     sidebar.flatMap((group) => [...new Set(group.items.map(({ link }) => link.split('/')[1]))]),
-    ['check', 'learn', 'practice', 'learn', 'results', 'reference', 'internals'],
+    ['check', 'learn', 'practice', 'learn', 'embed', 'results', 'reference', 'internals'],
   )
 })
