@@ -7,8 +7,10 @@ export interface ScheduledEvent<A> {
 
 export interface EventQueue<A> {
   readonly add: (timeUs: number, event: A) => void
-  /** Removes and returns the earliest event, or returns undefined if the queue is empty. */
-  readonly next: () => ScheduledEvent<A> | undefined
+  /** Removes and returns the earliest event, or returns undefined if none is due by `untilUs`. */
+  readonly next: (untilUs?: number) => ScheduledEvent<A> | undefined
+  /** Removes and returns the matching events in order, or only the earliest `limit` of them. */
+  readonly remove: (matches: (event: A) => boolean, limit?: number) => readonly A[]
 }
 
 interface Entry<A> extends ScheduledEvent<A> {
@@ -48,18 +50,26 @@ const siftDown = <A>(heap: Entry<A>[], item: Entry<A>): void => {
 
 /** Returns an empty, mutable event queue backed by a binary heap. */
 export const newEventQueue = <A>(): EventQueue<A> => {
-  const heap: Entry<A>[] = []
+  let heap: Entry<A>[] = []
   let sequence = 0
   return {
     add: (timeUs, event) => {
       siftUp(heap, { timeUs, event, sequence }, heap.length)
       sequence += 1
     },
-    next: () => {
+    next: (untilUs = Infinity) => {
       const first = heap[0]
+      if (first === undefined || first.timeUs > untilUs) return undefined
       const last = heap.pop()
       if (last !== undefined && heap.length > 0) siftDown(heap, last)
       return first
+    },
+    remove: (matches, limit) => {
+      // A sorted array is a valid heap, and remains one without some of its elements.
+      heap.sort((a, b) => (precedes(a, b) ? -1 : 1))
+      const removed = heap.filter(({ event }) => matches(event)).slice(0, limit)
+      heap = heap.filter((entry) => !removed.includes(entry))
+      return removed.map(({ event }) => event)
     },
   }
 }

@@ -6,7 +6,7 @@ import { entryBytes } from '../host/LogSize.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
 import type { ServerId } from '../raft/Scalars.ts'
-import { type LinkSettings, newLink, type VirtualLink } from './Link.ts'
+import { type LinkSettings, newLink } from './Link.ts'
 import { US_PER_MS } from './Rng.ts'
 
 /** The processor time that a server's work takes. All other work is instant. */
@@ -21,10 +21,13 @@ export interface ProcessorCosts {
 
 export const noCosts: ProcessorCosts = { applyMs: 0, snapshotMs: 0, snapshotSliceMs: 5 }
 
+/** A `VirtualLink` that also sees each message. */
+export type MessageLink = (nowMs: number, bytes: number, message: Message) => number | null
+
 /** One server's processor, disk and outgoing links. To inject a fault, change a field or replace a link. */
 export interface Devices {
   costs: ProcessorCosts
-  readonly linkTo: Map<ServerId, VirtualLink>
+  readonly linkTo: Map<ServerId, MessageLink>
   /** The duration of each sync that has not been scheduled yet. */
   syncMs: number
   lastSync: { readonly startUs: number; readonly endUs: number }
@@ -63,7 +66,7 @@ const payloadBytes = (m: Message): number => {
 /** Puts a message on its link. Returns its arrival time in microseconds, or null if it is dropped. */
 export const transmit = (hardware: Hardware, m: Message, nowUs: number): number | null => {
   const link = devicesOf(hardware, m.source).linkTo.get(m.dest)
-  const arrivalMs = link?.(nowUs / US_PER_MS, HEADER_BYTES + payloadBytes(m)) ?? null
+  const arrivalMs = link?.(nowUs / US_PER_MS, HEADER_BYTES + payloadBytes(m), m) ?? null
   return arrivalMs === null ? null : Math.ceil(arrivalMs * US_PER_MS)
 }
 

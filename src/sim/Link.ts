@@ -9,7 +9,7 @@ export interface LinkSettings {
 }
 
 /** Sends a message after all earlier ones. Returns its arrival time, or null if it is dropped. */
-export type VirtualLink = (nowMs: number, bytes: number) => number | null
+type VirtualLink = (nowMs: number, bytes: number) => number | null
 
 /** Returns an idle link. */
 export const newLink = ({ latencyMs, bytesPerMs, maxBacklogBytes }: LinkSettings): VirtualLink => {

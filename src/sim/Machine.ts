@@ -2,7 +2,7 @@
  * The machine on which a simulated host runs. It delivers the host's inputs, performs its effects on
  * a simulated disk and network, and can crash between any two of them.
  */
-import { isNone } from 'fp-ts/lib/Option.js'
+import { isNone, none } from 'fp-ts/lib/Option.js'
 import { startApplying } from '../host/Applying.ts'
 import type { Moment } from '../host/HostSettings.ts'
 import {
@@ -15,7 +15,7 @@ import {
 import { rulesOf } from '../host/ReplacedRules.ts'
 import { noTracedReads, traceReads } from '../host/TracedReads.ts'
 import { runRule } from '../raft/Actions.ts'
-import { afterCrash, applyChange, diskAfter } from '../raft/Disk.ts'
+import { afterCrash, afterWrite, applyChange, diskAfter } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Server } from '../raft/Server.ts'
@@ -36,9 +36,12 @@ export interface SimulatedStep {
   readonly server: Server
 }
 
-const momentOf = ({ nowUs, rng }: SimulatedWorld): Moment => ({
+const momentOf = (
+  { nowUs, rng, fixedTimeouts }: SimulatedWorld,
+  { id }: SimulatedServer,
+): Moment => ({
   nowMs: nowUs / US_PER_MS,
-  random: rng.fraction(),
+  random: fixedTimeouts[id] ?? rng.fraction(),
 })
 
 /** Returns true if a partition or a cut link separates the message's sender and recipient. */
@@ -94,7 +97,7 @@ const perform = (
         break
       case 'Record':
         countStep(world.stats, effect.step)
-        if (world.hardware !== null) break
+        if (!world.isTraced) break
         taken = completeStepLines(world.constants, effect.step, node.reads.marks).map((line) => ({
           line,
           server: effect.step.after,
@@ -108,7 +111,8 @@ const perform = (
         send(world, effect.message, diskUs)
         break
       case 'Reply':
-        if (effect.id.sender === null) handleResult(world, effect.id.request, effect.result)
+        if (effect.id.onResult !== undefined) effect.id.onResult(effect.result)
+        else if (effect.id.sender === null) handleResult(world, effect.id.request, effect.result)
         else sendReply(world, effect.id.sender, effect.result)
     }
   return taken
@@ -143,7 +147,7 @@ const finish = (
 ): readonly SimulatedStep[] => {
   const { config, rng } = world
   const { server } = node.host
-  node.reads = traceReads(node.reads, input, outcome.effects)
+  if (world.isTraced) node.reads = traceReads(node.reads, input, outcome.effects)
   const isCrashing =
     outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
   const effects = isCrashing
@@ -185,7 +189,7 @@ export const deliver = (
   }
   const { settings, hardware, queue, nowUs } = world
   const { id, incarnation, host } = node
-  const moment = momentOf(world)
+  const moment = momentOf(world, node)
   if (hardware === null)
     return finish(world, node, { input, outcome: advance(settings, host, input, moment) })
   const { costs } = devicesOf(hardware, id)
@@ -195,6 +199,15 @@ export const deliver = (
     queue.add(nowUs + Math.round(durationMs * US_PER_MS), { _tag: 'Unblocked', id, incarnation })
   } else syncAndFinish(world, node, { input, outcome })
   return []
+}
+
+/** Makes a server's oldest write in progress durable, and tells its host. Returns the resulting steps. */
+export const completeWrite = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+): readonly SimulatedStep[] => {
+  node.disk = afterWrite(node.disk)
+  return deliver(world, node, { _tag: 'WriteCompleted' })
 }
 
 /** Continues the input that has blocked a server. The waiting inputs come before the next tick. */
@@ -208,7 +221,7 @@ export const unblock = (world: SimulatedWorld, node: SimulatedServer): void => {
 
 /** Starts a host from the server's disk. */
 export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
-  node.host = startHost(world.settings, node.id, node.disk, momentOf(world))
+  node.host = startHost(world.settings, node.id, node.disk, momentOf(world, node))
   node.reads = noTracedReads
   node.applying = startApplying(world.settings)
   node.backgroundMs = 0
@@ -217,14 +230,18 @@ export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
   scheduleTick(world, node)
 }
 
-/** Restarts a crashed server. Its state comes from the Restart rule, which mutants can override. */
+/** Restarts a crashed server. If a mutant overrides the Restart rule, the state comes from that rule. */
 export const restart = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep => {
   const { constants, settings, stats } = world
   const before = node.host.server
   node.disk = afterCrash(node.disk)
   boot(world, node)
   const label = { action: 'Restart', i: node.id } as const
-  const result = runRule(constants, { ...before, ...node.disk }, label, rulesOf(settings))
+  const rules = rulesOf(settings)
+  const result =
+    rules?.Restart === undefined
+      ? none
+      : runRule(constants, { ...before, ...node.disk }, label, rules)
   const server = isNone(result) ? node.host.server : result.value.server
   node.host = { ...node.host, server }
   stats.restarts += 1

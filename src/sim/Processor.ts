@@ -22,6 +22,7 @@ const withApplyCost = (
   node: SimulatedServer,
   applyMs: number,
 ): HostSettings => {
+  if (applyMs === 0 && mayApply(node.applying)) return settings
   const rules = rulesOf(settings)
   const applyEntry = rules?.ApplyEntry ?? ApplyEntry
   return withRules(settings, {

@@ -7,7 +7,6 @@
  */
 import type { HostRequest } from '../host/Requests.ts'
 import type { Rules } from '../raft/Actions.ts'
-import { afterWrite } from '../raft/Disk.ts'
 import type { Message } from '../raft/Message.ts'
 import { declarationsOf } from '../trace/Complete.ts'
 import { headerWith } from '../trace/Observe.ts'
@@ -17,7 +16,15 @@ import type { ClientRequest } from './ClientState.ts'
 import { handleClientEvent, startClients, stopClients } from './Clients.ts'
 import { type SimulationConfig, constantsOf } from './Config.ts'
 import type { ClientOperation } from './History.ts'
-import { boot, deliver, isUnreachable, restart, type SimulatedStep, unblock } from './Machine.ts'
+import {
+  boot,
+  completeWrite,
+  deliver,
+  isUnreachable,
+  restart,
+  type SimulatedStep,
+  unblock,
+} from './Machine.ts'
 import { US_PER_MS } from './Rng.ts'
 import type { SimulationStats } from './Stats.ts'
 import {
@@ -32,7 +39,8 @@ type Steps = readonly SimulatedStep[]
 
 const deliverMessage = (world: SimulatedWorld, message: Message): Steps => {
   const node = world.byId.get(message.dest)
-  if (node?.up === true && !isUnreachable(world, message))
+  const isIsolated = world.isolated.has(message.source) || world.isolated.has(message.dest)
+  if (node?.up === true && !isIsolated && !isUnreachable(world, message))
     return deliver(world, node, { _tag: 'Receive', message })
   world.stats.lost += 1
   return []
@@ -40,14 +48,9 @@ const deliverMessage = (world: SimulatedWorld, message: Message): Steps => {
 
 /** Delivers a tick, unless an earlier tick has replaced it. */
 const tick = (world: SimulatedWorld, node: SimulatedServer): Steps => {
-  if (node.tickAtUs !== world.nowUs) return []
+  if (node.tickAtUs > world.nowUs) return []
   node.tickAtUs = Infinity
   return deliver(world, node, { _tag: 'Tick' })
-}
-
-const completeWrite = (world: SimulatedWorld, node: SimulatedServer): Steps => {
-  node.disk = afterWrite(node.disk)
-  return deliver(world, node, { _tag: 'WriteCompleted' })
 }
 
 /** Schedules the next occurrence of an event that happens `rate` times per second on average. */
@@ -188,22 +191,38 @@ export function* run(world: SimulatedWorld): Generator<SimulatedStep, void, unde
 /** More events than this at one instant mean that a host keeps asking for ticks that do nothing. */
 const MAX_SIMULTANEOUS_EVENTS = 100_000
 
+/** Handles the events that are due by `endUs`, but stops at a Pause. Overdue events happen now. */
+const handleEvents = (world: SimulatedWorld, endUs: number): void => {
+  const { queue } = world
+  let simultaneous = 0
+  for (let next = queue.next(endUs); next !== undefined; next = queue.next(endUs)) {
+    simultaneous = next.timeUs <= world.nowUs ? simultaneous + 1 : 0
+    if (simultaneous > MAX_SIMULTANEOUS_EVENTS) throw new Error('a host is in a busy loop')
+    world.nowUs = Math.max(world.nowUs, next.timeUs)
+    if (next.event._tag === 'Pause') return
+    dispatch(world, next.event)
+  }
+}
+
 /**
  * Advances virtual time by `durationMs`. Unlike `run`, it has no step limit and starts no partitions.
  *
  * @throws Error if a host is in a busy loop
  */
 export const runFor = (world: SimulatedWorld, durationMs: number): void => {
-  const { queue } = world
-  queue.add(world.nowUs + durationMs * US_PER_MS, { _tag: 'Pause' })
-  let simultaneous = 0
-  for (let next = queue.next(); next !== undefined; next = queue.next()) {
-    simultaneous = next.timeUs === world.nowUs ? simultaneous + 1 : 0
-    if (simultaneous > MAX_SIMULTANEOUS_EVENTS) throw new Error('a host is in a busy loop')
-    world.nowUs = next.timeUs
-    if (next.event._tag === 'Pause') return
-    dispatch(world, next.event)
-  }
+  world.queue.add(world.nowUs + durationMs * US_PER_MS, { _tag: 'Pause' })
+  handleEvents(world, Infinity)
+}
+
+/**
+ * Advances virtual time to `endMs`. Unlike `runFor`, it leaves no event that is due at that time.
+ *
+ * @throws Error if a host is in a busy loop
+ */
+export const runUntil = (world: SimulatedWorld, endMs: number): void => {
+  const endUs = Math.max(world.nowUs, endMs * US_PER_MS)
+  handleEvents(world, endUs)
+  world.nowUs = endUs
 }
 
 /** Starts a new cluster's servers, workload, and clients. */

@@ -9,7 +9,7 @@ import {
   startHost,
 } from '../host/HostState.ts'
 import { withRules } from '../host/ReplacedRules.ts'
-import type { HostRequest } from '../host/Requests.ts'
+import type { HostRequest, HostResult } from '../host/Requests.ts'
 import { noTracedReads, type TracedReads } from '../host/TracedReads.ts'
 import type { Rules } from '../raft/Actions.ts'
 import { emptyDisk } from '../raft/Disk.ts'
@@ -36,6 +36,8 @@ export interface SimulatedRequest {
   readonly request: HostRequest
   /** The client's message, or null if the request did not come over the network. */
   readonly sender: ClientRequest | null
+  /** Receives the result in place of the administrator, who would retry some failed requests. */
+  readonly onResult?: (result: HostResult) => void
 }
 
 /** An event in the simulator's queue. */
@@ -99,12 +101,16 @@ export interface SimulatedWorld {
    * a blocked server's writes become durable without a step that could be logged. Use `runFor` for it.
    */
   readonly hardware: Hardware | null
+  /** Whether steps produce trace lines, which only `run` needs. */
+  readonly isTraced: boolean
   readonly constants: Constants
   readonly settings: HostSettings
   readonly nodes: readonly SimulatedServer[]
   readonly byId: ReadonlyMap<ServerId, SimulatedServer>
   readonly queue: EventQueue<SimulationEvent>
   readonly rng: Rng
+  /** Fixes the election timeouts of some servers, from 0 for the minimum to 1 for the maximum. */
+  readonly fixedTimeouts: Readonly<Record<ServerId, number>>
   readonly stats: MutableStats
   readonly clients: readonly SimulatedClient[]
   /** Adds a client operation to the history. */
@@ -114,6 +120,8 @@ export interface SimulatedWorld {
   /** The current virtual time. */
   nowUs: number
   partitioned: boolean
+  /** A message is lost if its sender or recipient is in this set when the message arrives. */
+  readonly isolated: Set<ServerId>
   /** While this is true, clients start no new operations, but still retry the pending ones. */
   clientsPaused: boolean
   /** The number of commands that were submitted directly to a leader. */
@@ -146,7 +154,10 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
 
 const ignore = (): void => undefined
 
-interface WorldOverrides extends Pick<SimulatedWorld, 'record' | 'observe' | 'hardware'> {
+interface WorldOverrides extends Pick<
+  SimulatedWorld,
+  'record' | 'observe' | 'hardware' | 'isTraced' | 'fixedTimeouts'
+> {
   readonly rules: Rules
   /** Replaces the settings that the configuration implies. */
   readonly hostSettings: HostSettings
@@ -160,6 +171,8 @@ export const newWorld = (
     record = ignore,
     observe = ignore,
     hardware = null,
+    isTraced = true,
+    fixedTimeouts = {},
     hostSettings = hostSettingsOf(config),
   }: Partial<WorldOverrides> = {},
 ): SimulatedWorld => {
@@ -169,18 +182,21 @@ export const newWorld = (
   return {
     config,
     hardware,
+    isTraced: isTraced && hardware === null,
     constants,
     settings,
     nodes,
     byId: new Map(nodes.map((node) => [node.id, node])),
     queue: newEventQueue(),
     rng: newRng(config.seed),
+    fixedTimeouts,
     stats: { ...emptyStats },
     clients: newClients(config.clients, constants.initialVoters),
     record,
     observe,
     nowUs: 0,
     partitioned: false,
+    isolated: new Set(),
     clientsPaused: false,
     commands: 0,
     change: null,

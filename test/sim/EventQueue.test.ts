@@ -33,3 +33,13 @@ test('the event queue can be reused after it is drained', (t) => {
   add(0, 'c')
   t.is(next()?.event, 'c')
 })
+
+test('the event queue removes the earliest matching events, and keeps the others in order', (t) => {
+  const { add, next, remove } = newEventQueue<number>()
+  for (const timeUs of [6, 5, 4, 3, 2, 1]) add(timeUs, timeUs)
+  const removed = remove((event) => event % 2 === 1, 2)
+  t.deepEqual(removed, [1, 3])
+  const due = Array.from({ length: 4 }, () => next(5)?.event)
+  t.deepEqual(due, [2, 4, 5, undefined])
+  t.is(next()?.event, 6)
+})
