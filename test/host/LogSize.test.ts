@@ -1,6 +1,7 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { toEntries } from '../../src/raft/Log.ts'
+import { suspendFor } from '../../src/sim/Interventions.ts'
 import { appendRequest } from '../raft/Fixtures.ts'
 import { sweepSize } from '../Sweep.ts'
 import {
@@ -9,25 +10,25 @@ import {
   read,
   rejection,
   sentIn,
-  type VirtualCluster,
+  type QuietCluster,
   withLeader,
-} from './virtualCluster.ts'
+} from './Fixtures.ts'
 
 /** A command whose entry counts as 100 bytes. */
 const COMMAND = 'x'.repeat(36)
 
 /** Submits commands together. Their ids are the characters of `ids`. */
-const propose = (c: VirtualCluster, ids: string, server = 's1') =>
+const propose = (c: QuietCluster, ids: string, server = 's1') =>
   c.submit(server, Object.fromEntries(Array.from(ids, (id) => [id, put(COMMAND)])))
 
-const commitEach = (c: VirtualCluster, ids: string): void => {
+const commitEach = (c: QuietCluster, ids: string): void => {
   for (const id of ids) {
     propose(c, id)
-    c.runUntil(c.clock.nowMs + 30)
+    c.runUntil(c.nowMs() + 30)
   }
 }
 
-const snapshotAt = (c: VirtualCluster, id: string) => c.server(id).snapshot.lastIncludedIndex
+const snapshotAt = (c: QuietCluster, id: string) => c.server(id).snapshot.lastIncludedIndex
 
 test('a server takes a snapshot once its applied entries fill half of maxLogBytes', (t) => {
   const c = withLeader(['Compaction'], { maxLogBytes: 800 })
@@ -95,7 +96,7 @@ test('a leader and a follower wait for their disks once maxUnsyncedWrites are in
   propose(c, 'abcd')
   sentIn(c.tick('s1')).forEach(c.deliver)
   t.is(c.server('s1').log.length, 2)
-  c.input('s1', { _tag: 'WriteCompleted' })
+  c.completeWrite('s1')
   sentIn(c.tick('s1')).forEach(c.deliver)
   t.deepEqual([c.server('s1').log.length, c.server('s2').log.length], [3, 2])
   c.runUntil(300)
@@ -105,11 +106,13 @@ test('a leader and a follower wait for their disks once maxUnsyncedWrites are in
 test('a leader that waits for a hung disk steps down', (t) => {
   const c = withStalledDisks()
   propose(c, 'abc')
-  for (; c.clock.nowMs < 5500; c.clock.nowMs += 30)
+  while (c.nowMs() < 5500) {
     sentIn(c.tick('s1'))
       .filter(({ type }) => type === 'AppendEntriesRequest')
       .flatMap((m) => sentIn(c.deliver(m)))
       .forEach(c.deliver)
+    suspendFor(c.world, 30)
+  }
   t.deepEqual(c.timesOf('s1', 'QuorumContactTimeout'), [5160])
   t.deepEqual(c.results.get('c'), rejection('NotLeader', null))
 })
@@ -136,7 +139,7 @@ testProp(
       c.isolated.clear()
       c.isolated.add(isolated)
       c.submit(c.leaderAt(asked) ?? asked, { [k]: put(command) })
-      c.runUntil(c.clock.nowMs + 400)
+      c.runUntil(c.nowMs() + 400)
     }
   },
   { numRuns: sweepSize(20, 3) },

@@ -3,8 +3,9 @@ import test from 'ava'
 import { defaultTuning } from '../../src/host/Host.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
+import { suspendFor } from '../../src/sim/Interventions.ts'
 import { appendResponse } from '../raft/Fixtures.ts'
-import { put, sentIn, withLeader } from './virtualCluster.ts'
+import { put, sentIn, withLeader } from './Fixtures.ts'
 
 /** Describes each request as "prevLogIndex+entries". */
 const summary = (messages: readonly Message[]) =>
@@ -33,7 +34,7 @@ const pipeline = (options: readonly OptionName[] = []) => {
     },
     deliver: (requests: readonly Message[]) => route(requests.flatMap(respond)),
     wait: (ms: number) => {
-      c.clock.nowMs += ms
+      suspendFor(c.world, ms)
       return tick()
     },
   }

@@ -1,23 +1,18 @@
 /**
- * Three hosts in virtual time, on links with a latency and a bandwidth. Like the TCP transport, a link
+ * Three simulated servers on links with a latency and a bandwidth. Like the TCP transport, a link
  * drops messages while 3 MiB are waiting. Server s1 becomes the leader after 500 ms.
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import {
-  advance,
-  defaultTuning,
-  type HostEffect,
-  type HostInput,
-  nextTickMs,
-  startHost,
-} from '../../src/host/Host.ts'
-import { emptyDisk } from '../../src/raft/Disk.ts'
-import type { Message } from '../../src/raft/Message.ts'
-import type { ServerId } from '../../src/raft/Scalars.ts'
+import { defaultTuning } from '../../src/host/Host.ts'
 import { configure } from '../../src/raft/Settings.ts'
-import { newLink, type VirtualLink } from '../../src/sim/Link.ts'
+import { type MessageLink, newHardware } from '../../src/sim/Hardware.ts'
+import { newLink } from '../../src/sim/Link.ts'
+import { deliver } from '../../src/sim/Machine.ts'
+import { runUntil, start } from '../../src/sim/Simulation.ts'
+import { type HandledInput, newWorld, nodeOf } from '../../src/sim/World.ts'
+import { put, quietConfig } from './Fixtures.ts'
 
 interface LinkTrial {
   /** The window. Without one, Pipelining is off. */
@@ -84,7 +79,7 @@ export const runOnLinks = (trial: LinkTrial) => {
     },
   })
   assert(E.isRight(configured))
-  const settings = {
+  const hostSettings = {
     ...defaultTuning,
     constants: configured.right,
     electionTimeoutMs: { least: 500, most: 1000 },
@@ -92,61 +87,56 @@ export const runOnLinks = (trial: LinkTrial) => {
     snapshotEvery: SNAPSHOT_EVERY,
     flowControl: { ...defaultTuning.flowControl, trailingEntries, maxBytesInFlight },
   }
-  let nowMs = 0
-  const moment = (id: ServerId) => ({ nowMs, random: SERVERS.indexOf(id) / 3 })
-  const hosts = new Map(
-    SERVERS.map((id) => [
-      id,
-      startHost<null>(settings, id, emptyDisk(settings.constants), moment(id)),
-    ]),
-  )
-  const host = (id: ServerId) => hosts.get(id) ?? assert.fail(id)
-  const due = new Map<number, (readonly [ServerId, HostInput<null>])[]>()
-  const schedule = (atMs: number, id: ServerId, input: HostInput<null>) =>
-    due.set(atMs, [...(due.get(atMs) ?? []), [id, input]])
   const near = { latencyMs: 1, bytesPerMs: BYTES_PER_MS, maxBacklogBytes: 3 << 20 }
   const far = { ...near, latencyMs, bytesPerMs: trial.bytesPerMs ?? BYTES_PER_MS }
-  const links = new Map<string, VirtualLink>()
-  const send = (m: Message): void => {
-    const isFar = m.source === 's3' || m.dest === 's3'
-    if (isFar && nowMs >= outageMs[0] && nowMs < outageMs[1]) return void counts.sentInOutage++
-    const link = links.get(m.source + m.dest) ?? newLink(isFar ? far : near)
-    links.set(m.source + m.dest, link)
-    const parts = 'data' in m ? m.data : []
-    const bytes =
-      JSON.stringify(m).length + parts.filter((part) => 'state' in part).length * chunks[1]
-    const arrivalMs = link(nowMs, bytes)
-    if (arrivalMs === null) return void counts.overflows++
-    counts.entriesSent += 'entries' in m ? m.entries.length : 0
-    counts.chunksSent += parts.length
-    schedule(Math.ceil(arrivalMs), m.dest, { _tag: 'Receive', message: m })
+  /** Returns a link that counts its traffic, and on which each chunk has the trial's size. */
+  const countingLink = (isFar: boolean): MessageLink => {
+    const link = newLink(isFar ? far : near)
+    return (nowMs, _bytes, m) => {
+      if (isFar && nowMs >= outageMs[0] && nowMs < outageMs[1]) {
+        counts.sentInOutage++
+        return null
+      }
+      const parts = 'data' in m ? m.data : []
+      const bytes =
+        JSON.stringify(m).length + parts.filter((part) => 'state' in part).length * chunks[1]
+      const arrivalMs = link(nowMs, bytes)
+      if (arrivalMs === null) counts.overflows++
+      else {
+        counts.entriesSent += 'entries' in m ? m.entries.length : 0
+        counts.chunksSent += parts.length
+      }
+      return arrivalMs
+    }
   }
-  const perform = (id: ServerId, effect: HostEffect<null>): void => {
-    if (effect._tag === 'Send') send(effect.message)
-    if (effect._tag === 'Write') schedule(nowMs + 1, id, { _tag: 'WriteCompleted' })
-    if (effect._tag !== 'Record') return
-    const { event, before, after } = effect.step
+  const hardware = newHardware(SERVERS, near, 1)
+  for (const [source, { linkTo }] of hardware)
+    for (const dest of SERVERS) linkTo.set(dest, countingLink(source === 's3' || dest === 's3'))
+  const observe = ({ effects }: HandledInput): void => {
+    const record = effects.find((effect) => effect._tag === 'Record')
+    if (record === undefined) return
+    const { event, before, after } = record.step
     if (event._tag === 'Receive' && after.snapshot !== before.snapshot) counts.installs++
     counts.longestLog = Math.max(
       counts.longestLog,
       after.log.length - after.snapshot.lastIncludedIndex,
     )
   }
-  const run = (id: ServerId, input: HostInput<null>): void => {
-    const outcome = advance(settings, host(id), input, moment(id))
-    hosts.set(id, outcome.host)
-    for (const effect of outcome.effects) perform(id, effect)
+  const fixedTimeouts = { s1: 0, s2: 1 / 3, s3: 2 / 3 }
+  const world = newWorld(quietConfig, { hostSettings, hardware, fixedTimeouts, observe })
+  start(world)
+  for (let nowMs = 0; nowMs < trial.seconds * 1000; nowMs++) {
+    runUntil(world, nowMs)
+    const submissions = load(nowMs).map((command) => {
+      const request = put(JSON.stringify(command))
+      return { id: { request, sender: null }, request }
+    })
+    if (submissions.length > 0) deliver(world, nodeOf(world, 's1'), { _tag: 'Submit', submissions })
   }
-  for (; nowMs < trial.seconds * 1000; nowMs++) {
-    for (const [id, input] of due.get(nowMs) ?? []) run(id, input)
-    const submissions = load(nowMs).map((command) => ({
-      id: null,
-      request: { _tag: 'ClientRequest', value: JSON.stringify(command) } as const,
-    }))
-    if (submissions.length > 0) run('s1', { _tag: 'Submit', submissions })
-    for (const id of SERVERS)
-      while (nextTickMs(settings, host(id)) <= nowMs) run(id, { _tag: 'Tick' })
+  const leader = nodeOf(world, 's1').host.server
+  return {
+    ...counts,
+    leader,
+    lag: leader.commitIndex - nodeOf(world, 's3').host.server.commitIndex,
   }
-  const leader = host('s1').server
-  return { ...counts, leader, lag: leader.commitIndex - host('s3').server.commitIndex }
 }

@@ -1,12 +1,13 @@
 /** A server whose disk completes no write for 5,000 ms counts as failed. */
 import test from 'ava'
 import { RUNTIME_OPTIONS } from '../../src/node/RuntimeSettings.ts'
-import { changeTo, done, put, rejection, withLeader } from './virtualCluster.ts'
+import { resumeDisk, stallDisk } from '../../src/sim/Interventions.ts'
+import { changeTo, done, put, rejection, withLeader } from './Fixtures.ts'
 
 /** Returns a cluster in which the given servers have one write in progress since time 150. */
 const withStalled = (...ids: readonly string[]) => {
   const c = withLeader(RUNTIME_OPTIONS)
-  for (const id of ids) c.stalled.add(id)
+  for (const id of ids) stallDisk(c.world, id)
   c.submit('s1', { first: put('x') })
   c.settle()
   return c
@@ -19,7 +20,7 @@ test('a follower does not count toward a live quorum while its disk hangs', (t) 
   c.runUntil(5600)
   t.deepEqual(c.results.get('early'), rejection('NoLiveQuorum', 's1'))
   t.is(c.leaderAt('s2'), 's1')
-  c.stalled.clear()
+  resumeDisk(c.world, 's2')
   c.submit('s1', { late: changeTo(['s1', 's2']) })
   c.runUntil(5900)
   t.deepEqual(c.results.get('late'), done)
@@ -36,8 +37,8 @@ test('slow disks keep their leader, although writes are always pending', (t) => 
   const c = withStalled(...ids)
   for (const round of [1, 2, 3]) {
     c.submit('s1', { [round]: put('x') })
-    c.runUntil(c.clock.nowMs + 4900)
-    for (const id of ids) c.input(id, { _tag: 'WriteCompleted' })
+    c.runUntil(c.nowMs() + 4900)
+    for (const id of ids) c.completeWrite(id)
   }
   c.settle()
   t.like(c.server('s1'), { currentTerm: 1, commitIndex: 4, role: { _tag: 'Leader' } })

@@ -8,7 +8,14 @@ import { RUNTIME_OPTIONS } from '../../src/node/RuntimeSettings.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import { changeTo, done, put, SERVERS, type VirtualCluster, withLeader } from './virtualCluster.ts'
+import {
+  interceptMessages,
+  releaseMessages,
+  restartNow,
+  resumeDisk,
+  stallDisk,
+} from '../../src/sim/Interventions.ts'
+import { changeTo, done, put, SERVERS, type QuietCluster, withLeader } from './Fixtures.ts'
 
 const { heartbeatMs, electionTimeoutMs } = defaultTuning
 const RECOVERY_MS = 5 * electionTimeoutMs.most
@@ -17,12 +24,12 @@ const acknowledgesEarly =
   storageMutants.find(({ name }) => name === 'SnapshotAcknowledgedBeforeDurable')?.replaces ??
   assert.fail('the mutant is missing')
 
-const runFor = (c: VirtualCluster, ms: number): void => {
-  c.runUntil(c.clock.nowMs + ms)
+const runFor = (c: QuietCluster, ms: number): void => {
+  c.runUntil(c.nowMs() + ms)
 }
 
 /** Submits one batch of commands to s1, which extends its log to `lastIndex`. */
-const appendThrough = (c: VirtualCluster, lastIndex: number): void => {
+const appendThrough = (c: QuietCluster, lastIndex: number): void => {
   const length = lastIndex - c.server('s1').log.length
   const ids = Array.from({ length }, (_, k) => `put ${lastIndex - k}`)
   c.submit('s1', Object.fromEntries(ids.map((id) => [id, put('x')])))
@@ -30,9 +37,9 @@ const appendThrough = (c: VirtualCluster, lastIndex: number): void => {
 }
 
 /** Lets the cluster recover, and returns true if some server then executes a new command. */
-const commits = (c: VirtualCluster): boolean => {
+const commits = (c: QuietCluster): boolean => {
   runFor(c, RECOVERY_MS)
-  const requestTo = (id: string) => `put on ${id} at ${c.clock.nowMs}`
+  const requestTo = (id: string) => `put on ${id} at ${c.nowMs()}`
   for (const id of SERVERS) c.submit(id, { [requestTo(id)]: put('new') })
   c.settle()
   return SERVERS.some((id) => c.results.get(requestTo(id))?._tag === 'Right')
@@ -42,19 +49,20 @@ const commits = (c: VirtualCluster): boolean => {
  * Returns a cluster in which s1 has compacted at index 10, and s2 at 15 before its disk stalled. At index
  * 20, only s1 compacts again. A snapshot of its own would make the entries of s2 durable.
  */
-const withStalledFollower = (trailingEntries: number, rules?: Rules): VirtualCluster => {
+const withStalledFollower = (trailingEntries: number, rules?: Rules): QuietCluster => {
   const flowControl = { ...defaultTuning.flowControl, trailingEntries }
   const c = withLeader(RUNTIME_OPTIONS, withRules({ snapshotEvery: 10, flowControl }, rules))
   appendThrough(c, 10)
-  const firstRequests = c.network.length
+  const firstRequests = interceptMessages(c.world)
   appendThrough(c, 15)
-  const laterRequests = c.network.splice(firstRequests)
+  const laterRequests = interceptMessages(c.world)
+  releaseMessages(c.world, firstRequests)
   c.settle()
-  c.network.push(...laterRequests)
+  releaseMessages(c.world, laterRequests)
   runFor(c, 2 * heartbeatMs)
   assert.equal(c.server('s1').snapshot.lastIncludedIndex, 10)
   assert.equal(c.server('s2').snapshot.lastIncludedIndex, 15)
-  c.stalled.add('s2')
+  stallDisk(c.world, 's2')
   return c
 }
 
@@ -74,8 +82,8 @@ test('a follower catches up after it loses entries that a snapshot from the lead
     // The last heartbeat arrives first, and its rejection makes s1 send the snapshot.
     for (const message of [...delayed.slice(-1), ...delayed.slice(0, -1)]) c.deliver(message)
     c.settle()
-    c.restart('s2')
-    c.stalled.clear()
+    restartNow(c.world, 's2')
+    resumeDisk(c.world, 's2')
     c.isolated.add('s3')
     return commits(c)
   }
@@ -91,8 +99,8 @@ test('a server that was demoted with a stalled disk can be promoted after a rest
     c.submit('s1', { demote: changeTo(['s1', 's3'], ['s2']) })
     runFor(c, 2 * heartbeatMs)
     t.deepEqual(c.results.get('demote'), done)
-    c.restart('s2')
-    c.stalled.clear()
+    restartNow(c.world, 's2')
+    resumeDisk(c.world, 's2')
     c.submit('s1', { promote: changeTo(['s1', 's2', 's3']) })
     runFor(c, RECOVERY_MS)
     return c.results.get('promote')
@@ -108,7 +116,7 @@ for (const [kind, oldVoters] of [
 ] as const)
   test(`with ${kind} applied late, a quorum of ${oldVoters.join()} is needed until the new voters apply the change`, (t) => {
     /** Changes the voters to s1, s2 and s3, and cuts off s1 and s4 `delayMs` after the reply. */
-    const failAfter = (delayMs: number, options: readonly OptionName[]): VirtualCluster => {
+    const failAfter = (delayMs: number, options: readonly OptionName[]): QuietCluster => {
       const c = withLeader([kind, 'LeaderNoOp', 'PreVote', 'CheckQuorum', ...options])
       c.submit('s1', { prepare: changeTo(oldVoters) })
       runFor(c, 2 * heartbeatMs)
@@ -146,7 +154,7 @@ test('with ConfigurationAppliedLate, a server that has applied its removal can b
   c.isolated.clear()
   c.isolated.add('s2')
   // s3 and s4 have the same timeout. A restart offsets them, so that split votes are not the cause.
-  c.restart('s4')
+  restartNow(c.world, 's4')
   t.false(commits(c))
   c.isolated.clear()
   t.true(commits(c))

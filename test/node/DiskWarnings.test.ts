@@ -3,7 +3,7 @@ import * as io from 'io-ts'
 import { watchFollowers } from '../../src/node/DiskWarnings.ts'
 import { startNode } from '../../src/node/Node.ts'
 import type { Message } from '../../src/raft/Message.ts'
-import { put, withLeader } from '../host/virtualCluster.ts'
+import { put, withLeader } from '../host/Fixtures.ts'
 import { appendResponse } from '../raft/Fixtures.ts'
 import { eventually, memoryNetwork, memoryStorage } from './Helpers.ts'
 

@@ -6,16 +6,17 @@ import {
   observeStep,
   unreachablePeers,
 } from '../../src/node/Observer.ts'
+import { suspendFor } from '../../src/sim/Interventions.ts'
 import {
   changeTo,
   put,
   sentIn,
-  type VirtualCluster,
-  virtualCluster,
+  type QuietCluster,
+  quietCluster,
   withLeader,
-} from '../host/virtualCluster.ts'
+} from '../host/Fixtures.ts'
 
-const observe = (c: VirtualCluster, id: string) => {
+const observe = (c: QuietCluster, id: string) => {
   const observer = createObserver(c.settings, c.server(id), (warning) => assert.fail(warning))
   const events: NodeEvent[] = []
   observer.listeners.add((event) => events.push(event))
@@ -28,7 +29,7 @@ const observe = (c: VirtualCluster, id: string) => {
 }
 
 test('a leader reports its election, silent peers, and the loss of its quorum', async (t) => {
-  const c = virtualCluster(['CheckQuorum'])
+  const c = quietCluster(['CheckQuorum'])
   const { observer, eventsUntil } = observe(c, 's1')
   t.like(await eventsUntil(150), [{ role: 'Candidate' }, { role: 'Leader' }, { leader: 's1' }])
   c.isolated.add('s3')
@@ -48,7 +49,7 @@ test('a leader reports its election, silent peers, and the loss of its quorum', 
 })
 
 test('a leader reports each configuration, and forgets a removed peer', async (t) => {
-  const c = virtualCluster(['JointConsensus'])
+  const c = quietCluster(['JointConsensus'])
   const { observer, eventsUntil } = observe(c, 's1')
   c.isolated.add('s3')
   await eventsUntil(600)
@@ -61,7 +62,7 @@ test('a leader reports each configuration, and forgets a removed peer', async (t
 })
 
 test('the counters tell a snapshot that was taken from one that was installed', (t) => {
-  const c = virtualCluster(['Compaction', 'JointConsensus'], { snapshotEvery: 2 })
+  const c = quietCluster(['Compaction', 'JointConsensus'], { snapshotEvery: 2 })
   const [leader, learner] = [observe(c, 's1'), observe(c, 's4')]
   c.runUntil(150)
   c.submit('s1', { a: put('a'), b: put('b') })
@@ -84,7 +85,7 @@ test('a leader warns if its log fills up before a snapshot transfer has finished
   c.isolated.add('s3')
   commit('a')
   commit('b')
-  c.clock.nowMs += 30
+  suspendFor(c.world, 30)
   sentIn(c.tick('s1'))
     .flatMap((m) => sentIn(c.deliver(m)))
     .forEach(c.deliver)
