@@ -15,6 +15,7 @@ import type { OperatorDefinition, Expr } from '../src/tla/Embedding.ts'
 import type { Specification } from '../src/tla/Tla.ts'
 import { ACTIONS, isSend } from '../src/trace/RaftTrace.ts'
 import { configText, loadModel } from './spec/loadModel.ts'
+import { PACKAGE_ROOT } from '../src/cli/io/PackagePaths.ts'
 
 const specification = async (): Promise<Specification> =>
   (await loadModel(configText('Restart'))).machine.specification
@@ -37,7 +38,7 @@ const actionsOfNext = async (): Promise<readonly OperatorDefinition[]> => {
   return (body.kind === 'Or' ? body.items : [body]).map(actionOf)
 }
 
-const root = fileURLToPath(new URL('../../', import.meta.url))
+const root = fileURLToPath(PACKAGE_ROOT)
 const textOf = (path: string): string => readFileSync(`${root}${path}`, 'utf8')
 
 test('Next lists the core’s actions and the network’s actions in the order of the action table', async (t) => {

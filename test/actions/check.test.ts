@@ -18,6 +18,7 @@ import { fileURLToPath } from 'node:url'
 import test, { type ExecutionContext } from 'ava'
 import { parse } from 'yaml'
 import { slowTest } from '../Sweep.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 interface Action {
   readonly inputs: Readonly<
@@ -34,7 +35,7 @@ interface Action {
   }
 }
 
-const actionDirectory = fileURLToPath(new URL('../../../.github/actions/check/', import.meta.url))
+const actionDirectory = fileURLToPath(new URL('.github/actions/check/', PACKAGE_ROOT))
 const action = parse(readFileSync(join(actionDirectory, 'action.yml'), 'utf8')) as Action
 
 /** Expands `${{ inputs.NAME }}`, the only kind of workflow expression that the action uses. */

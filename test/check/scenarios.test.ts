@@ -6,8 +6,9 @@ import { lastOf } from '../../docs/site/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { sweep } from '../Sweep.ts'
 import { createTraceChecker } from './TestTraces.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
-const traces = new URL('../../../traces/', import.meta.url)
+const traces = new URL('traces/', PACKAGE_ROOT)
 
 const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'utf8' })
   .map((name) => name.replaceAll('\\', '/'))

@@ -11,8 +11,9 @@ import type { ExecutionContext } from 'ava'
 import test from 'ava'
 import { sweep } from '../Sweep.ts'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
+import { runnableUrl } from '../../src/cli/io/PackagePaths.ts'
 
-const program = fileURLToPath(new URL('../../src/cli/bin.js', import.meta.url))
+const program = fileURLToPath(runnableUrl('src/cli/bin.ts'))
 
 /** Maps each path to the file's contents, or to null for a directory. */
 type Files = Readonly<Record<string, string | null>>

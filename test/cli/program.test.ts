@@ -6,6 +6,7 @@ import { subcommand } from '../../src/cli/Subcommand.ts'
 import { version } from '../../src/cli/version.ts'
 import { TlaError } from '../../src/tla/Embedding.ts'
 import { memoryIo } from './memoryIo.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 /** Returns a subcommand named `act` that exits with the result of `action`. */
 const fakeCommand =
@@ -32,9 +33,7 @@ const throwing = (error: unknown) => (): 0 => {
 }
 
 test('--version prints the version in package.json', async (t) => {
-  const manifest: unknown = JSON.parse(
-    readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
-  )
+  const manifest: unknown = JSON.parse(readFileSync(new URL('package.json', PACKAGE_ROOT), 'utf8'))
   t.like(manifest, { version })
   t.deepEqual(await run(['--version']), { code: 0, out: `${version}\n`, err: '' })
 })

@@ -5,6 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 type Models = Readonly<Record<string, string>>
 
@@ -13,7 +14,7 @@ interface KilledBy {
   readonly specification: Models
 }
 
-const file = fileURLToPath(new URL('../../../test/mutants/killedBy.json', import.meta.url))
+const file = fileURLToPath(new URL('test/mutants/killedBy.json', PACKAGE_ROOT))
 
 export const killedBy = JSON.parse(readFileSync(file, 'utf8')) as KilledBy
 

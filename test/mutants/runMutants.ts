@@ -15,6 +15,7 @@ import type { TimedResult } from './Worker.ts'
 import { pages } from '../../scripts/pages.ts'
 import { runBlockCommands } from '../../scripts/pages/Page.ts'
 import { printLine, parseIntegerOption } from '../../scripts/running/CommandLine.ts'
+import { runnableUrl } from '../../src/cli/io/PackagePaths.ts'
 
 const WORKERS = 2
 
@@ -41,7 +42,7 @@ const lineOf = (completed: CheckResult, width: number): string => {
 const runAll = async (indices: readonly number[]): Promise<readonly CheckResult[]> => {
   const width = Math.max(...checks.map(({ mutant }) => mutant.length))
   const pool = new Tinypool({
-    filename: new URL('./Worker.js', import.meta.url).href,
+    filename: runnableUrl('test/mutants/Worker.ts').href,
     name: 'runCheck',
     minThreads: WORKERS,
     maxThreads: WORKERS,

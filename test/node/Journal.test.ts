@@ -12,6 +12,7 @@ import { stable } from '../../src/raft/Configuration.ts'
 import type { DiskChange } from '../../src/raft/Effect.ts'
 import { slowTest, sweep } from '../Sweep.ts'
 import { scratchDirectory } from './Helpers.ts'
+import { runnableUrl } from '../../src/cli/io/PackagePaths.ts'
 
 /** The tests run one at a time, because some of them replace functions of `fs`. */
 const test = ava.serial
@@ -202,7 +203,7 @@ test('an open journal is locked, even after a replacement', async (t) => {
 
 test("another process's lock holds until that process is killed", async (t) => {
   const { directory } = await filledJournal(t)
-  const module = new URL('../../src/node/Journal.js', import.meta.url).href
+  const module = runnableUrl('src/node/Journal.ts').href
   const script = `(await import(process.argv[1])).openJournal(process.argv[2]); console.log(); process.stdin.resume()`
   const child = spawn(process.execPath, ['--input-type=module', '-e', script, module, directory])
   const exited = once(child, 'exit')

@@ -3,9 +3,10 @@ import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { checkingOnly, replaceOnce } from './Variant.ts'
 import { specMutants } from '../mutants/Spec.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 const spec = (name: string): string =>
-  readFileSync(fileURLToPath(new URL(`../../../spec/${name}`, import.meta.url)), 'utf8')
+  readFileSync(fileURLToPath(new URL(`spec/${name}`, PACKAGE_ROOT)), 'utf8')
 
 test('replaceOnce replaces a passage only if it occurs exactly once', (t) => {
   t.is(replaceOnce('a b c', 'b', '$&'), 'a $& c')

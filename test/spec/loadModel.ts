@@ -12,8 +12,9 @@ import {
   parseConfig,
 } from '../../src/tla/Embedding.ts'
 import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
-const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
+const spec = fileURLToPath(new URL('spec/', PACKAGE_ROOT))
 const models = join(spec, 'models')
 const rules = join(models, 'rules')
 const liveness = join(models, 'liveness')

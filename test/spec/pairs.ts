@@ -8,12 +8,10 @@ import { optionsNamed } from '../../src/raft/Server.ts'
 import { parseConfig } from '../../src/tla/Embedding.ts'
 import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { configText } from './loadModel.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 const listed = JSON.parse(
-  readFileSync(
-    fileURLToPath(new URL('../../../spec/models/expected.json', import.meta.url)),
-    'utf8',
-  ),
+  readFileSync(fileURLToPath(new URL('spec/models/expected.json', PACKAGE_ROOT)), 'utf8'),
 ) as Readonly<Record<string, { spec: string; leavesOut: Readonly<Record<string, string>> }>>
 
 /** Returns the options that a model enables in its Options constant. */

@@ -9,16 +9,14 @@ import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generat
 import { sweepSize } from '../Sweep.ts'
 import { accepted, edit, edited } from './Arbitraries.ts'
 import { accepts } from './SchemaChecker.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 const isLeft = (codec: Codec<unknown>, value: unknown): boolean =>
   codec.decode(value)._tag === 'Left'
 
 test('the package exports the JSON schemas under their repository paths', (t) => {
   for (const name of ['traces/schema/header.schema.json', 'traces/schema/line.schema.json'])
-    t.is(
-      import.meta.resolve(`raft-conformance/${name}`),
-      new URL(`../../../${name}`, import.meta.url).href,
-    )
+    t.is(import.meta.resolve(`raft-conformance/${name}`), new URL(`${name}`, PACKAGE_ROOT).href)
 })
 
 /** Returns the property names of every object that a schema defines. */
@@ -27,10 +25,7 @@ const keysOf = (schema: JsonSchema): readonly string[] =>
     Object.keys(definition['properties'] as JsonSchema),
   )
 
-const tracePage = readFileSync(
-  new URL('../../../docs/reference/trace-format.md', import.meta.url),
-  'utf8',
-)
+const tracePage = readFileSync(new URL('docs/reference/trace-format.md', PACKAGE_ROOT), 'utf8')
 
 test('docs/reference/trace-format.md mentions every action and every key of the format', (t) => {
   // Collect inline code spans, ignoring fenced code blocks.

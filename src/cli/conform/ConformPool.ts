@@ -5,6 +5,7 @@ import type { ConformProgress } from '../../conform/Search.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
 import type { CatalogModel } from './ModelCatalog.ts'
 import type { Problem } from '../Problem.ts'
+import { runnableUrl } from '../io/PackagePaths.ts'
 
 /** The message sent to a worker, with the port on which the worker reports its progress. */
 export interface PostedTask {
@@ -30,7 +31,7 @@ export const startPool = async (workers: number): Promise<Pool> => {
   // Import lazily, because the bundle loads this module to print help but cannot import packages.
   const { Tinypool } = await import('tinypool')
   const pool = new Tinypool({
-    filename: new URL('./ConformWorker.js', import.meta.url).href,
+    filename: runnableUrl('src/cli/conform/ConformWorker.ts').href,
     name: 'compareInWorker',
     minThreads: workers,
     maxThreads: workers,

@@ -21,9 +21,9 @@ import { trapSignals } from './trapSignals.ts'
 import { watch } from './watch.ts'
 import { maxWorkers, workerStarter } from './WorkerThread.ts'
 import { notUtf8, decodeUtf8 } from '../../trace/Lines.ts'
+import { PACKAGE_ROOT, runnableUrl } from './PackagePaths.ts'
 
-/** The package's root directory, found from this module's path, `build/src/cli/io/nodeIo.js`. */
-const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url))
+const packageRoot = fileURLToPath(PACKAGE_ROOT)
 
 /** Runs a file operation and converts an operating system error into a `Problem`. */
 const attempt = async <A>(file: string, work: () => Promise<A>): Promise<E.Either<Problem, A>> => {
@@ -138,7 +138,7 @@ export const nodeIo = (): Io => {
     ...fileOperations(process.cwd()),
     spawnAdapter,
     runCopy,
-    startWorker: workerStarter(new URL('../worker.js', import.meta.url)),
+    startWorker: workerStarter(runnableUrl('src/cli/worker.ts')),
     maxWorkers: maxWorkers(),
     watch,
     trapSignals,

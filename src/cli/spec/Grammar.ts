@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { type Grammar, loadGrammar } from '../../tla/Tla.ts'
+import { PACKAGE_ROOT } from '../io/PackagePaths.ts'
 
 const load = async (): Promise<Grammar> => {
   const [runtime, tlaplus] = await Promise.all([
     readFile(fileURLToPath(import.meta.resolve('web-tree-sitter/web-tree-sitter.wasm'))),
-    readFile(new URL('../../../grammar/tree-sitter-tlaplus.wasm', import.meta.url)),
+    readFile(new URL('build/grammar/tree-sitter-tlaplus.wasm', PACKAGE_ROOT)),
   ])
   return loadGrammar({ runtime, tlaplus })
 }

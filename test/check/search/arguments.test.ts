@@ -16,8 +16,9 @@ import {
 } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { firstFinding } from '../TestTraces.ts'
+import { PACKAGE_ROOT } from '../../../src/cli/io/PackagePaths.ts'
 
-const traces = fileURLToPath(new URL('../../../../traces/', import.meta.url))
+const traces = fileURLToPath(new URL('traces/', PACKAGE_ROOT))
 const files = readdirSync(traces, { recursive: true, encoding: 'utf8' })
 
 const argumentsOf = (action: ActionName): readonly string[] =>

@@ -3,8 +3,10 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { sweep } from '../../Sweep.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
 for (const [title, next] of sweep(
   [
@@ -29,7 +31,8 @@ Init == n = 0 /\\ window = {}
 Next == ${next}
 ====`,
     )
-    const args = ['--max-old-space-size=128', 'build/src/cli/bin.js', 'explore', config]
+    const program = fileURLToPath(runnableUrl('src/cli/bin.ts'))
+    const args = ['--max-old-space-size=128', program, 'explore', config]
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
     t.is(status, 3, stderr)
     t.regex(stdout, /Inconclusive: reached the limit of the JavaScript heap/)

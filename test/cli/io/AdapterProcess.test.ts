@@ -3,6 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import test from 'ava'
 import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { TEST_TIMEOUT_MS, TEST_TIMEOUT_S } from '../../Timeout.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
 const MAX_LINE_LENGTH = 1000
 
@@ -87,7 +88,7 @@ const isAlive = (pid: number): boolean => {
 }
 
 test("SIGTERM to the parent also kills the adapter's child processes", async (t) => {
-  const module = new URL('../../../src/cli/io/AdapterProcess.js', import.meta.url).href
+  const module = runnableUrl('src/cli/io/AdapterProcess.ts').href
   const program = `
     import { spawnAdapter } from ${JSON.stringify(module)}
     const { request } = spawnAdapter('sleep 600 & echo $!; wait', 100)

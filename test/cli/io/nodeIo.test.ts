@@ -12,12 +12,14 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import type { Problem } from '../../../src/cli/Problem.ts'
 import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
 const directory = (t: ExecutionContext): string => {
   const path = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
@@ -137,8 +139,7 @@ test('a commit fails and removes the temporary file if the target has become a d
   t.deepEqual(readdirSync(root), ['out'])
 })
 
-const moduleAt = (name: string): string =>
-  JSON.stringify(new URL(`../../../src/cli/io/${name}`, import.meta.url).href)
+const moduleAt = (name: string): string => JSON.stringify(runnableUrl(`src/cli/io/${name}`).href)
 
 const runScript = (cwd: string, body: string) =>
   spawnSync(process.execPath, ['--input-type=module', '-e', body], {
@@ -155,7 +156,7 @@ for (const [signal, status] of [
     const root = directory(t)
     const ended = runScript(
       root,
-      `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
+      `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
        const sink = await nodeIo().createText('out')
        await sink.right.write('half')
        process.kill(process.pid, '${signal}')
@@ -170,7 +171,7 @@ test('the program exits silently when its output pipe is closed', (t) => {
   const script = join(root, 'run.mjs')
   writeFileSync(
     script,
-    `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
+    `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
      const io = nodeIo()
      for (let n = 0; n < 100000; n++) await io.stdout(['line'])`,
   )
@@ -185,7 +186,7 @@ test('the program exits silently when its output pipe is closed', (t) => {
 
 test('the path - reads standard input', (t) => {
   const root = directory(t)
-  const body = `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
+  const body = `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
      const io = nodeIo()
      const text = await io.readText('-')
      await io.stdout([JSON.stringify(text)])`
@@ -207,7 +208,7 @@ if (existsSync('/dev/full'))
 test('a failed write keeps the old file and leaves no temporary file', (t) => {
   const cwd = directory(t)
   writeFileSync(join(cwd, 'run.ndjson'), 'old')
-  const bin = join(io.packageRoot, 'build/src/cli/bin.js')
+  const bin = fileURLToPath(runnableUrl('src/cli/bin.ts'))
   // The limit on the size of files makes the write fail with EFBIG. It would truncate coverage data too.
   const script =
     'unset NODE_V8_COVERAGE; ulimit -f 1; exec "$0" "$1" simulate --steps 50 --out run.ndjson'

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import test from 'ava'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
-const MODULE = new URL('../../../src/cli/io/trapSignals.js', import.meta.url).href
+const MODULE = runnableUrl('src/cli/io/trapSignals.ts').href
 
 for (const signal of ['SIGINT', 'SIGTERM'])
   test(`${signal} is reported during a computation, and then terminates the process`, (t) => {

@@ -22,6 +22,7 @@ import { createJournal } from '../../../src/node/Node.ts'
 import { flood } from '../../node/Sockets.ts'
 import { type ServerProcess, startServerProcess } from '../ServerProcess.ts'
 import type { LimitsRequest } from './Server.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
 const PHASE_TIMEOUT_MS = 600_000
 const MAX_BACKOFF_MS = 4000
@@ -33,7 +34,7 @@ const fail = (problem: string): never => {
 
 /** Starts a server with a small heap and few file descriptors. Needs a POSIX shell. */
 const startServer = (id: string, directory: string): Promise<ServerProcess<LimitsRequest>> => {
-  const script = fileURLToPath(new URL('Server.js', import.meta.url))
+  const script = fileURLToPath(runnableUrl('test/long/limits/Server.ts'))
   const command = [process.execPath, '--max-old-space-size=512', script, id, directory]
   const args = ['-c', 'ulimit -n 256 && exec "$@"', 'sh', ...command]
   return startServerProcess('sh', args, (cause) => fail(`${id} exited with ${cause}`))

@@ -13,8 +13,9 @@ import type {
   TableSettings,
   TableStatus,
 } from './Server.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
-const SCRIPT = fileURLToPath(new URL('Server.js', import.meta.url))
+const SCRIPT = fileURLToPath(runnableUrl('test/long/table/Server.ts'))
 const RETRY_MS = 20
 const TIMEOUT_MS = 120_000
 

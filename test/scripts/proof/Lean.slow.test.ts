@@ -3,8 +3,9 @@ import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
-const MAIN = new URL('../../proof/main.js', import.meta.url).href
+const MAIN = runnableUrl('test/proof/main.ts').href
 
 test('without Lean and micromamba, the proof exits with 2 and says how to install Lean', (t) =>
   withTemporaryDirectory((directory) => {

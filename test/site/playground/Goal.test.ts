@@ -18,11 +18,10 @@ import {
   seek,
 } from '../../../docs/site/playground/Player.ts'
 import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../docs/site/scenario/Run.ts'
-
-const root = new URL('../../../../', import.meta.url)
+import { PACKAGE_ROOT } from '../../../src/cli/io/PackagePaths.ts'
 
 const loadScenario = (name: string): Promise<string | undefined> => {
-  const file = new URL(`traces/scenarios/${name}.scenario`, root)
+  const file = new URL(`traces/scenarios/${name}.scenario`, PACKAGE_ROOT)
   return Promise.resolve(existsSync(file) ? readFileSync(file, 'utf8') : undefined)
 }
 
@@ -83,7 +82,7 @@ for (const [name, [commands, outcome]] of Object.entries(solutions))
     const run = await startOf(name as GoalName)
     t.is(outcomeOf(goal, upTo(run, 0)), null)
     t.regex(outcomeOf(goal, after(run, commands)) ?? '', outcome)
-    const page = readFileSync(new URL(`docs/${name}.md`, root), 'utf8')
+    const page = readFileSync(new URL(`docs/${name}.md`, PACKAGE_ROOT), 'utf8')
     t.regex(page, /^<!-- component Goal -->$/m)
   })
 

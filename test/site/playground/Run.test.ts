@@ -6,8 +6,9 @@ import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/pla
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 import { sweep } from '../../Sweep.ts'
+import { PACKAGE_ROOT } from '../../../src/cli/io/PackagePaths.ts'
 
-const traces = new URL('../../../../traces/scenarios/', import.meta.url)
+const traces = new URL('traces/scenarios/', PACKAGE_ROOT)
 
 const scenarios = readdirSync(traces, { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.scenario'))

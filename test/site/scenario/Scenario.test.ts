@@ -5,8 +5,9 @@ import test from 'ava'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
 import { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../../src/trace/Write.ts'
+import { PACKAGE_ROOT } from '../../../src/cli/io/PackagePaths.ts'
 
-const traces = new URL('../../../../traces/scenarios/', import.meta.url)
+const traces = new URL('traces/scenarios/', PACKAGE_ROOT)
 
 const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'utf8' })
   .map((name) => name.replaceAll('\\', '/'))
