@@ -15,8 +15,9 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { join, relative } from 'node:path'
 import process from 'node:process'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 export const root = fileURLToPath(new URL('..', import.meta.url))
@@ -26,6 +27,7 @@ const [MIN_MAJOR, MIN_MINOR] = [20, 19]
 const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples', 'private']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
+const RECORDS = join(root, 'build', 'inputs')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']
 
 /** Prints to stderr, because stdout is reserved for the task that runs after the build. */
@@ -119,10 +121,24 @@ const inputFingerprint = () => {
     ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),
   ]
   for (const file of inputs) {
-    const { size, mtimeMs } = statSync(file)
+    // In watch mode, an editor may be replacing the file at this moment.
+    const { size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {}
     hash.update(`${relative(root, file)}\0${size}\0${mtimeMs}\0`)
   }
   return hash.digest('hex')
+}
+
+const WATCH_INTERVAL_MS = 500
+
+export const isWatchOption = (argument) => argument === '--watch' || argument === '-w'
+
+/** Calls `action` now and after each change to the build's inputs. Never resolves. */
+export const watchInputs = async (action) => {
+  for (;;) {
+    const fingerprint = inputFingerprint()
+    await action()
+    while (inputFingerprint() === fingerprint) await sleep(WATCH_INTERVAL_MS)
+  }
 }
 
 const outputsOf = (source) => {
@@ -147,31 +163,59 @@ const removeStaleOutputs = () => {
 const isFresh = (stamp) =>
   existsSync(STAMP) &&
   readFileSync(STAMP, 'utf8') === stamp &&
+  ['spec', 'bundle', 'inputs'].every((name) => existsSync(join(root, 'build', name))) &&
   sources()
     .flatMap(outputsOf)
     .every((file) => existsSync(file))
 
 /**
- * The build steps, in order. The later steps run code that the first step compiles.
- *
+ * Returns the inputs of an output that is built from the specification and the code in `directory`.
+ * `src/cli/staleBuild.ts` compares them with the checkout.
+ */
+const describeInputs = (directory) => {
+  const code = [directory, 'scripts/build']
+    .flatMap((name) => filesBelow(join(root, name)))
+    .filter((file) => file.endsWith('.ts'))
+  return [...code, ...modules(), join(root, 'package-lock.json')].map((file) => ({
+    file: relative(root, file),
+    mtimeMs: statSync(file).mtimeMs,
+    sha256: createHash('sha256').update(readFileSync(file)).digest('hex'),
+  }))
+}
+
+const recordOf = (output) => join(RECORDS, `${output}.json`)
+
+/** Runs the compiled script that writes `build/OUTPUT`, and records its inputs if it succeeds. */
+const generate = async (label, script, output, inputs) => {
+  rmSync(recordOf(output), { force: true })
+  if (!(await run(label, process.execPath, [`build/scripts/build/${script}`]))) return false
+  mkdirSync(RECORDS, { recursive: true })
+  writeFileSync(recordOf(output), JSON.stringify(inputs))
+  return true
+}
+
+/**
  * The build uses the native TypeScript 7 compiler for speed. Tools that need the compiler API, such
  * as ESLint and the API reference generator, use TypeScript 6.
  */
-const STEPS = [
-  ['compiling', 'node_modules/typescript-7/bin/tsc', '-p', '.'],
-  ['parsing the specification', 'build/scripts/build/parseSpec.js'],
-  ['bundling', 'build/scripts/build/bundle.js'],
-]
+const COMPILER = 'node_modules/typescript-7/bin/tsc'
 
 /** Rebuilds if any input has changed. Returns false if a build step fails. */
 const build = async () => {
   const stamp = inputFingerprint()
   if (isFresh(stamp)) return true
+  // Read the inputs first, so that an edit during the build makes the output stale.
+  const specInputs = describeInputs('src/tla/syntax')
+  const bundleInputs = describeInputs('src')
   rmSync(STAMP, { force: true })
+  // The compiler overwrites the modules even if it fails, and undoing the edit does not restore them.
+  rmSync(recordOf('bundle'), { force: true })
   removeStaleOutputs()
-  for (const [label, ...args] of STEPS)
-    if (!(await run(label, process.execPath, args))) return false
-  mkdirSync(dirname(STAMP), { recursive: true })
+  const isBuilt =
+    (await run('compiling', process.execPath, [COMPILER, '-p', '.'])) &&
+    (await generate('parsing the specification', 'parseSpec.js', 'spec', specInputs)) &&
+    (await generate('bundling', 'bundle.js', 'bundle', bundleInputs))
+  if (!isBuilt) return false
   writeFileSync(STAMP, stamp)
   return true
 }

@@ -6,29 +6,37 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { parseArgs, stripVTControlCharacters } from 'node:util'
+import { stripVTControlCharacters } from 'node:util'
 import { writeBatches } from './batches/writeBatches.ts'
 import { coverageEnvironment, isCovered } from './Coverage.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
+import { parseTestOptions, TEST_USAGE } from './running/TestOptions.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
 const PROGRESS_INTERVAL_MS = 10_000
 
+/** Returns the compiled files of a test file or directory, or none if it does not exist. */
+const compiled = (name: string): readonly string[] => {
+  const path = name.replace(/^(\.\/)?(test|private)\b/, 'build/$2').replace(/\.ts$/, '.js')
+  if (!existsSync(path)) return []
+  if (path.endsWith('.js')) return [path]
+  if (!statSync(path).isDirectory()) return []
+  return readdirSync(path, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.test.js'))
+    .map((file) => join(path, file))
+}
+
+const slowTests = () => compiled('test').filter((file) => file.endsWith('.slow.test.js'))
+
 /** Returns the arguments that select each suite. The browser tests are not compiled. */
 const SUITES = {
   quick: () => writeBatches('quick'),
-  slow: () => ['build/test/**/*.slow.test.js', ...writeBatches('slow')],
+  slow: () => [...slowTests(), ...writeBatches('slow')],
   browser: () => ['--config', 'test/browser/ava.config.mjs'],
-}
-
-/** Converts a test file or directory to a pattern for its compiled files. */
-const compiled = (name: string): string => {
-  const path = name.replace(/^(\.\/)?(test|private)\b/, 'build/$2').replace(/\.ts$/, '.js')
-  return path.endsWith('.js') ? path : join(path, '**')
 }
 
 /** Runs ava, counts its result lines, and forwards all output except that of passed tests. */
@@ -48,6 +56,10 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
     const isPass = /^ {2}[✔√] /.test(text)
     if (isPass) passed++
     if (/^ {2}(?:[✘×]|- \[(?:skip|todo)\]) /.test(text)) failed++
+    if (args.includes('--tap')) {
+      if (/^not ok |^ok .* # SKIP$/.test(text)) failed++
+      else if (text.startsWith('ok ')) passed++
+    }
     // ava indents the output of `t.log` below the test's line.
     isInPassedTest = isPass || (isInPassedTest && text.startsWith('    '))
     if (!isInPassedTest) printLine(line)
@@ -64,18 +76,20 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
  * @returns the exit code: 0 if every test passed, 1 if not, and 2 if a named file does not exist
  */
 export const main = async (args: readonly string[]): Promise<number> => {
-  const flag = { type: 'boolean', default: false } as const
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    options: { slow: flag, browser: flag, coverage: flag },
-    allowPositionals: true,
-  })
-  const missing = positionals.find((name) => !existsSync(compiled(name).replace(/\*\*$/, '')))
+  const { values, positionals, avaOptions } = parseTestOptions(args)
+  if (values.help) {
+    printLine(TEST_USAGE)
+    return 0
+  }
+  const missing = positionals.find((name) => compiled(name).length === 0)
   if (missing !== undefined) return reportError(`${missing}: no such test file or directory`)
   if (values.browser && (await buildSite([])) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
   const isQuickTier = suite === SUITES.quick && positionals.length === 0
-  const counts = await runAva(positionals.length > 0 ? positionals.map(compiled) : suite(), {
+  const selection = positionals.length > 0 ? positionals.flatMap(compiled) : suite()
+  // Without any file, ava would run the quick tests from source.
+  if (selection.length === 0) return reportError('The selected suite has no test files')
+  const counts = await runAva([...selection, ...avaOptions], {
     ...(values.coverage ? coverageEnvironment() : {}),
     SWEEPS: isQuickTier ? 'sample' : 'full',
   })

@@ -1,5 +1,8 @@
 /** The entry point of the worker threads of `check`. */
-import { loadBundle } from './Bundled.ts'
+import { loadBundle, type Program } from './Bundled.ts'
 
-const { workerMain, nodeIo } = loadBundle()
+const { workerMain, nodeIo }: Program = import.meta.url.endsWith('.ts')
+  ? { ...(await import('./program.ts')), ...(await import('./io/nodeIo.ts')) }
+  : loadBundle()
+
 await workerMain(nodeIo())

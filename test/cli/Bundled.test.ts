@@ -1,6 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import test from 'ava'
+import { requireBuild } from '../requireBuild.ts'
 import { sweep } from '../Sweep.ts'
+
+requireBuild('bundle')
 
 const node = (...args: readonly string[]) => {
   const env = { ...process.env, NODE_V8_COVERAGE: '', GITHUB_ACTIONS: '' }
@@ -25,5 +28,6 @@ for (const [status, ...args] of sweep(
 test('V8 accepts the code cache that the build created', (t) => {
   const program = `import { loadBundle } from './build/src/cli/Bundled.js'
 process.stdout.write(String(loadBundle().script.cachedDataRejected))`
-  t.is(node('--input-type=module', '--eval', program).stdout, 'false')
+  const hint = 'If another version of Node made the build, run "npm run build".'
+  t.is(node('--input-type=module', '--eval', program).stdout, 'false', hint)
 })

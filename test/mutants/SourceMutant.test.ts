@@ -4,6 +4,9 @@ import test from 'ava'
 import { checkerMutants } from './checkerMutants.ts'
 import { helperMutants } from './helperMutants.ts'
 import { hostMutants } from './hostMutants.ts'
+import { requireBuild } from '../requireBuild.ts'
+
+requireBuild('bundle')
 
 test('the passage of every source mutant occurs exactly once in its compiled module', (t) => {
   for (const { name, file, passage } of [...checkerMutants, ...helperMutants, ...hostMutants])

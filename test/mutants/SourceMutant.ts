@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { replaceOnce } from '../oracles/Variant.ts'
 import type { MutantResult } from './Kill.ts'
+import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 export interface SourceMutant {
   readonly name: string
@@ -19,7 +20,20 @@ export interface SourceMutant {
   readonly test: readonly [file: string, name: string]
 }
 
-const root = fileURLToPath(new URL('../../../', import.meta.url))
+const root = fileURLToPath(PACKAGE_ROOT)
+
+/** The entries of the checkout that a test needs beside the build. */
+const LINKED = [
+  'ava.config.js',
+  'node_modules',
+  'package.json',
+  'package-lock.json',
+  'scripts',
+  'spec',
+  'src',
+  'test',
+  'traces',
+]
 
 /**
  * Runs the mutant's test against a patched copy of the build. Returns 'Killed' only if an assertion
@@ -33,8 +47,7 @@ export const killByTest = ({
 }: SourceMutant): Promise<MutantResult> =>
   withTemporaryDirectory(async (directory) => {
     await cp(join(root, 'build'), join(directory, 'build'), { recursive: true })
-    for (const name of ['node_modules', 'package.json', 'spec', 'test', 'src', 'traces'])
-      await symlink(join(root, name), join(directory, name))
+    for (const name of LINKED) await symlink(join(root, name), join(directory, name))
     const weakened = join(directory, 'build', 'src', `${file}.js`)
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))
     const [testFile, name] = test

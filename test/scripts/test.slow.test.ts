@@ -6,9 +6,10 @@ import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
+import { PACKAGE_ROOT, runnableUrl } from '../../src/cli/io/PackagePaths.ts'
 
-const root = fileURLToPath(new URL('../../../', import.meta.url))
-const runner = JSON.stringify(new URL('../../scripts/test.js', import.meta.url).href)
+const root = fileURLToPath(PACKAGE_ROOT)
+const runner = JSON.stringify(runnableUrl('scripts/test.ts').href)
 
 const IMPORT = "import test from 'ava'\n"
 const GOOD = `${IMPORT}test('is good', t => t.pass())`
@@ -25,7 +26,7 @@ const runIn = (
     rmSync(directory, { recursive: true })
   })
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-  const ava = { files: ['build/test/**/*.test.js'], timeout }
+  const ava = { files: ['test/**/*.test.ts'], timeout }
   writeFileSync(join(directory, 'package.json'), JSON.stringify({ type: 'module', ava }))
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true })
@@ -79,7 +80,7 @@ test('a test that hangs counts as a failure', (t) => {
 test('a file without tests and a run without files each count as a failure', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/empty.test.js': IMPORT }
   t.is(runIn(t, files, []).last, '1 passed, 1 failed')
-  t.is(runIn(t, files, ['--slow']).last, '0 passed, 1 failed')
+  t.is(runIn(t, files, ['--slow']).status, 2)
   t.is(runIn(t, files, ['test/a.test.ts', 'test/missing.test.ts']).status, 2)
 })
 
@@ -126,6 +127,22 @@ test('naming a test’s source file runs only that file', (t) => {
   t.deepEqual([result.last, result.status], ['1 passed, 0 failed', 0])
 })
 
+test('--match selects tests by their own titles, in a directory and in a batch', (t) => {
+  const files = { 'build/test/in/a.test.js': `${GOOD}\ntest('fails', t => t.fail())` }
+  t.is(runIn(t, files, ['--match', 'is g*', 'test/in']).last, '1 passed, 0 failed')
+  t.is(runIn(t, files, ['-m', 'is good']).last, '1 passed, 0 failed')
+  t.is(runIn(t, files, ['--match=!fails']).last, '1 passed, 0 failed')
+  t.is(runIn(t, files, ['--match=absent']).status, 1)
+})
+
+test('--tap reaches ava, and --help runs no test', (t) => {
+  const files = { 'build/test/a.test.js': `${GOOD}\ntest.skip('is skipped', () => {})` }
+  t.regex(runIn(t, files, ['--tap']).out, /^TAP version[^]*\n1 passed, 1 failed\n$/)
+  const help = runIn(t, files, ['--help'])
+  t.is(help.status, 0)
+  t.regex(help.out, /^Usage: npm test/)
+})
+
 test('slow tests run only with --slow, which excludes the quick tests', (t) => {
   const files = {
     'build/test/a.test.js': GOOD,
@@ -140,7 +157,7 @@ test('slow tests run only with --slow, which excludes the quick tests', (t) => {
 
 test('a sweep is sampled in the quick tier, and runs in full with --slow or by name', (t) => {
   const files = {
-    'build/test/Sweep.js': `export * from '${new URL('../Sweep.js', import.meta.url).href}'`,
+    'build/test/Sweep.js': `export * from '${runnableUrl('test/Sweep.ts').href}'`,
     'build/test/in/a.test.js': GOOD,
     'build/test/in/b.test.js': `${IMPORT}import { sweep } from '../Sweep.js'
       for (const n of sweep([0, 1, 2, 3, 4, 5], 2)) test('tries ' + n, t => t.is(n % 3, 0))`,

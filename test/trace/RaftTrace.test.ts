@@ -16,7 +16,7 @@ const isLeft = (codec: Codec<unknown>, value: unknown): boolean =>
 
 test('the package exports the JSON schemas under their repository paths', (t) => {
   for (const name of ['traces/schema/header.schema.json', 'traces/schema/line.schema.json'])
-    t.is(import.meta.resolve(`raft-conformance/${name}`), new URL(`${name}`, PACKAGE_ROOT).href)
+    t.is(import.meta.resolve(`raft-conformance/${name}`), new URL(name, PACKAGE_ROOT).href)
 })
 
 /** Returns the property names of every object that a schema defines. */

@@ -1,0 +1,114 @@
+/** Edits a small copy of the checkout, and checks that no way of running it uses stale output. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
+import test, { type ExecutionContext } from 'ava'
+import { staleBuild } from '../../src/cli/staleBuild.ts'
+
+const COPIED = [
+  'ava.config.js',
+  'build/bundle',
+  'build/inputs',
+  'build/spec',
+  'build/src',
+  'package-lock.json',
+  'package.json',
+  'scripts',
+  'spec',
+  'src',
+  'test/prepare.mjs',
+  'test/requireBuild.ts',
+  'test/setUp.ts',
+  'test/setUpSource.ts',
+]
+
+const AVA = 'node_modules/ava/entrypoints/cli.mjs'
+const PROGRAM = ['build/src/cli/bin.js', '--version']
+
+/** Returns a copy with new modification times. Its build fails at once, for lack of a tsconfig.json. */
+const copyCheckout = (t: ExecutionContext): string => {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'raft-conformance-')))
+  t.teardown(() => rmSync(root, { recursive: true }))
+  const filter = (path: string): boolean => path !== join('spec', 'proof')
+  for (const path of COPIED) cpSync(path, join(root, path), { recursive: true, filter })
+  mkdirSync(join(root, 'docs/site'), { recursive: true })
+  symlinkSync(resolve('node_modules'), join(root, 'node_modules'))
+  return root
+}
+
+const node = (cwd: string, ...args: readonly string[]) =>
+  spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
+
+test.serial('the compiled program runs only while the sources match the build', (t) => {
+  const root = copyCheckout(t)
+  t.like(node(root, ...PROGRAM), { status: 0, stderr: '' })
+  for (const [file, staleSpec] of [
+    ['src/raft/step.ts', false],
+    ['src/tla/syntax/Diagnostic.ts', true],
+    ['spec/Raft.tla', true],
+  ] as const) {
+    appendFileSync(join(root, file), '\n')
+    const { status, stderr } = node(root, ...PROGRAM)
+    t.is(status, 2)
+    t.true(stderr.includes(`${file} has changed. Run "npm run build"`), stderr)
+    t.is(staleBuild('spec', root) !== null, staleSpec, file)
+    writeFileSync(join(root, file), readFileSync(file))
+  }
+  rmSync(join(root, 'src/cli'), { recursive: true })
+  t.like(node(root, ...PROGRAM), { status: 0, stderr: '' }, 'an unpacked package has no src/cli')
+})
+
+test.serial(
+  '--watch builds again after an edit, and a failed build disables the bundle',
+  async (t) => {
+    const root = copyCheckout(t)
+    const watcher = spawn(process.execPath, ['scripts/run.mjs', 'test', '--watch'], { cwd: root })
+    let errors = ''
+    watcher.stderr.on('data', (chunk) => (errors += String(chunk)))
+    const closed = once(watcher, 'close')
+    const lines = createInterface(watcher.stdout)[Symbol.asyncIterator]()
+    await lines.next()
+    t.regex(node(root, ...PROGRAM).stderr, /the last build did not finish/)
+    t.is(staleBuild('spec', root), null)
+    appendFileSync(join(root, 'src/raft/step.ts'), '\n')
+    await lines.next()
+    watcher.kill()
+    await closed
+    t.is(errors.match(/The build failed/g)?.length, 2, errors)
+  },
+)
+
+test.serial('ava runs the edited source, or says why it cannot', (t) => {
+  const root = copyCheckout(t)
+  appendFileSync(join(root, 'src/raft/Raft.ts'), 'export const edited: boolean = true\n')
+  writeFileSync(
+    join(root, 'test/a.test.ts'),
+    `import test from 'ava'
+    import { edited } from 'raft-conformance'
+    test('sees the edit', (t) => t.true(edited))`,
+  )
+  const ava = (): string => node(root, AVA, 'test/a.test.ts').stdout
+  if (Reflect.get(process.features, 'typescript')) {
+    t.regex(ava(), /1 test passed/)
+    appendFileSync(join(root, 'spec/Raft.tla'), '\n')
+    t.regex(ava(), /Raft.tla has changed/)
+    t.regex(node(root, 'src/cli/bin.ts', '--version').stderr, /Raft.tla has changed/)
+    rmSync(join(root, 'build'), { recursive: true })
+    t.regex(ava(), /build\/spec is missing/)
+  } else {
+    t.regex(ava(), /Node [\d.]+ cannot run tests from source/)
+  }
+})
