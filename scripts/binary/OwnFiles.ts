@@ -8,7 +8,18 @@ import { relative, sep } from 'node:path'
 import { getAsset } from 'node:sea'
 import { fileURLToPath } from 'node:url'
 
-export const { appendFile, lstat, mkdir, mkdtemp, open, realpath, rename, rm, writeFile } = disk
+export const {
+  appendFile,
+  lstat,
+  mkdir,
+  mkdtemp,
+  open,
+  realpath,
+  rename,
+  rm,
+  truncate,
+  writeFile,
+} = disk
 
 /** The paths of the embedded files, relative to the package root. */
 const names = JSON.parse(getAsset('files.json', 'utf8')) as readonly string[]
