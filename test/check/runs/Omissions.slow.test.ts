@@ -15,12 +15,8 @@ const FILES = ['traces/deviations', 'traces/monitor/safe', 'test/check/principle
 
 const MAX_LINES = 30
 
-/** These look just like common bugs, such as a log that shrinks or a commit without a quorum. */
-const EXCEPTIONS = [
-  'crash-after-truncation without action',
-  'digest-never-compared without sent',
-  'response-after-write without sent',
-]
+/** These look just like common bugs, such as a commit without a quorum. */
+const EXCEPTIONS = ['digest-never-compared without sent', 'response-after-write without sent']
 
 test('a passing trace does not fail when a field is removed', async (t) => {
   const failed: string[] = []
