@@ -314,8 +314,8 @@ const reviewFailure = async (
   return { ...details, conformance, undeclaredOption }
 }
 
-/** The number of lines after which the monitor is asked for violations again. */
-const VIOLATION_INTERVAL = 1000
+/** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
+const VIOLATION_INTERVAL = 2000
 
 /** Returns options whose `onProgress` also passes the run's first violation to `onViolation`. */
 const withViolationReport = (

@@ -19,7 +19,7 @@ test('a run whose files have no events is named', async (t) => {
 
 const LONG = [
   ...RUNS.lostVote,
-  ...Array.from({ length: 1100 }, () => ({ server: 's3', action: 'Restart' })),
+  ...Array.from({ length: 2100 }, () => ({ server: 's3', action: 'Restart' })),
 ]
 
 for (const [name, files, flags] of [
