@@ -15,6 +15,7 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
+import { sweep } from '../Sweep.ts'
 import { eventually, memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
 
 type State = string | number | readonly State[]
@@ -123,7 +124,7 @@ test("a follower that cannot store the leader's snapshot stops without acknowled
   t.deepEqual(sent, [])
 })
 
-for (const fault of ['fail', 'hang', 'are invalid'] as const)
+for (const fault of sweep(['fail', 'hang', 'are invalid'] as const, 1))
   test.serial(
     `the storage is bounded while snapshots ${fault}, and commands resume afterward`,
     async (t) => {

@@ -17,6 +17,7 @@ import { crash } from '../../src/sim/Machine.ts'
 import { US_PER_MS } from '../../src/sim/Rng.ts'
 import { randomLeader, runFor, start, submit } from '../../src/sim/Simulation.ts'
 import { type HandledInput, newWorld, nodeOf, type SimulatedServer } from '../../src/sim/World.ts'
+import { slowTest } from '../Sweep.ts'
 
 const { electionTimeoutMs, heartbeatMs } = runtimeTuning()
 const LINK = { latencyMs: 1, bytesPerMs: 125_000, maxBacklogBytes: Infinity }
@@ -96,7 +97,7 @@ for (const applyMs of [8, 100]) {
     t.true(writes.succeeded > 400)
   })
 
-  test(`control: without a time limit, applying for ${applyMs} ms causes elections`, (t) => {
+  slowTest(`control: without a time limit, applying for ${applyMs} ms causes elections`, (t) => {
     const { world, charge, write } = startCluster()
     charge(world.nodes, { applyMs })
     for (const node of world.nodes) node.applying = { ...node.applying, maxSpentMs: Infinity }
@@ -142,7 +143,7 @@ test('followers that are slower than their leader bound their backlog and take s
   }
 })
 
-test('control: without throttling, slow followers fall ever further behind', (t) => {
+slowTest('control: without throttling, slow followers fall ever further behind', (t) => {
   const { followers, charge, write } = startCluster({ snapshotEvery: 100 })
   charge(followers, { applyMs: 20 })
   for (const node of followers) node.applying = { ...node.applying, maxBehindMs: Infinity }
@@ -180,7 +181,7 @@ test('background snapshots cause no election and no pause', (t) => {
   t.is(writes.failed, 0)
 })
 
-test('control: blocking snapshots cause elections', (t) => {
+slowTest('control: blocking snapshots cause elections', (t) => {
   const { world, charge, write } = startCluster({ snapshotEvery: 100 })
   charge(world.nodes, BLOCKING)
   t.true(write(2, 7000) > electionTimeoutMs.most)
@@ -212,7 +213,7 @@ test('a new server joins under load after one transfer, which blocks only that s
   t.is(writes.failed, 0)
 })
 
-test('control: blocking snapshots depose the leader before a new server has joined', (t) => {
+slowTest('control: blocking snapshots depose the leader before a new server has joined', (t) => {
   const { world, write, hasJoined } = startJoining(BLOCKING)
   write(2, 10_000)
   t.true(world.stats.terms > 1)

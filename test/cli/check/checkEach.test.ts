@@ -3,6 +3,7 @@ import test from 'ava'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
 import { memoryIo } from '../memoryIo.ts'
+import { sweep } from '../../Sweep.ts'
 import { filesOf, RUNS, traceOf } from './RunCheck.ts'
 
 const inDirectory = (directory: string, files: Readonly<Record<string, string>>) =>
@@ -22,11 +23,14 @@ const LONG = [
   ...Array.from({ length: 2100 }, () => ({ server: 's3', action: 'Restart' })),
 ]
 
-for (const [name, files, flags] of [
-  ['one file', { 'run.ndjson': traceOf(LONG) }, []],
-  ['--html', { 'run.ndjson': traceOf(LONG) }, ['--html=out']],
-  ['per-server files', filesOf(LONG), []],
-] as const)
+for (const [name, files, flags] of sweep(
+  [
+    ['one file', { 'run.ndjson': traceOf(LONG) }, []],
+    ['--html', { 'run.ndjson': traceOf(LONG) }, ['--html=out']],
+    ['per-server files', filesOf(LONG), []],
+  ] as const,
+  1,
+))
   test(`a suite that is stopped in a long run with ${name} has printed its failures`, async (t) => {
     const { io, stdout, stderr } = memoryIo({
       ...inDirectory('suite/a', filesOf(RUNS.twoLeaders)),
