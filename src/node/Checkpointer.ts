@@ -70,7 +70,10 @@ export const storeChanges = (
   return checkpointer.watchWrite(checkpointer.storage.append(changes))
 }
 
-/** Checks the server's snapshot, and then replaces the stored changes. `watch` gets that write. */
+/**
+ * Checks the server's snapshot, and then replaces the stored changes. A caller that pauses the server
+ * passes `watch` to warn if the write hangs. In the background, a long write is normal.
+ */
 const writeCheckpoint = async (
   checkpointer: Checkpointer,
   server: Server,

@@ -136,6 +136,7 @@ test('--match selects tests by their own titles, in a directory and in a batch',
 })
 
 test('--tap reaches ava, and --help runs no test', (t) => {
+  // This string is input for the test wrapper, which must count a skip as a failure in TAP output too.
   const files = { 'build/test/a.test.js': `${GOOD}\ntest.skip('is skipped', () => {})` }
   t.regex(runIn(t, files, ['--tap']).out, /^TAP version[^]*\n1 passed, 1 failed\n$/)
   const help = runIn(t, files, ['--help'])

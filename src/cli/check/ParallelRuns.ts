@@ -52,7 +52,7 @@ interface WorkerResult {
 
 type WorkerMessage = WorkerResult | { readonly violation: EarlyViolation }
 
-/** Receives findings as soon as any thread has them, which may not be in the order of the runs. */
+/** Receives each finding when a thread reports it, so a later run's findings can arrive first. */
 export interface RunListener {
   readonly onResult: (index: number, checked: Checked) => void
   readonly onViolation: (violation: EarlyViolation) => void
