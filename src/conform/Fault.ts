@@ -3,7 +3,7 @@ import { toError } from 'fp-ts/lib/Either.js'
 import type { DifferingField } from './DifferingField.ts'
 
 /** A function in `src/raft`, such as `termAt` in the module `Log`. */
-interface CoreFunction {
+export interface CoreFunction {
   readonly module: string
   readonly name: string
 }
@@ -15,6 +15,22 @@ export interface CoreFault {
   readonly field?: DifferingField | undefined
   /** The innermost named function of the core on the stack, if the core threw an error. */
   readonly thrownIn?: CoreFunction | undefined
+  /** True if the rule matches the specification, so that the fault is in the code around it. */
+  readonly isAroundRules?: boolean | undefined
+  /** The function that returned a wrong result, if it is not a rule. */
+  readonly suspect?: CoreFunction | undefined
+}
+
+/** Checks the items in order, and returns the first fault, if any. */
+export const firstFault = <A>(
+  items: readonly A[],
+  check: (item: A) => CoreFault | undefined,
+): CoreFault | undefined => {
+  for (const item of items) {
+    const fault = check(item)
+    if (fault !== undefined) return fault
+  }
+  return undefined
 }
 
 /** Matches a stack frame in the core. Its line number is useless, because the code is compiled. */

@@ -1,0 +1,65 @@
+/** Checks `step`, the codecs and the storage in the states along the published test vectors. */
+import type { CoreFault } from '../../src/conform/Fault.ts'
+import { type CodecChecks, makeCodecChecks } from '../../src/conform/reducer/CodecChecks.ts'
+import { makeLiveServers } from '../../src/conform/reducer/LiveServers.ts'
+import type { Label } from '../../src/raft/Actions.ts'
+import type { SourcedMismatch } from '../../src/report/Counterexamples.ts'
+import { settingOfVector, type Vector } from '../vectors/Published.ts'
+import { labelOf } from '../vectors/Serialize.ts'
+import { type ActionExecutor, core, stateAfter } from '../vectors/Step.ts'
+
+interface FollowedVector {
+  /** The actions that the live server took without a fault. */
+  readonly steps: readonly Label[]
+  readonly fault: (CoreFault & { readonly action?: Label }) | undefined
+}
+
+/** Follows a vector with a live server. With `probes`, also probes the server in its last state. */
+const follow = (vector: Vector, codecs: CodecChecks, probes: boolean): FollowedVector => {
+  const setting = settingOfVector(vector)
+  const live = makeLiveServers(setting.constants, codecs)
+  const steps: Label[] = []
+  let fault: FollowedVector['fault']
+  const executor: ActionExecutor = (_setting, from, label) => {
+    const result = fault === undefined ? core(setting, from, label) : undefined
+    if (result === undefined) return undefined
+    const found = live.follow({ label, before: from.server })
+    if (found === undefined) steps.push(label)
+    else fault = { ...found, action: label }
+    return result
+  }
+  const inputs = [...vector.run, vector.input].map((input) => labelOf(vector.server, input))
+  stateAfter(executor, setting, vector.server, inputs)
+  return { steps, fault: fault ?? (probes ? live.probe(vector.server) : undefined) }
+}
+
+/** Returns the same key for vectors that end in similar states. Probes are slow, so only one of them gets any. */
+const kindOf = ({ options, servers, expect: { after } }: Vector): string => {
+  const hasUnappliedEntries = after['lastApplied'] !== after['commitIndex']
+  return JSON.stringify([options, servers.length, after['role'], hasUnappliedEntries])
+}
+
+export interface ReducerResult {
+  /** The number of actions that the live servers took. */
+  readonly steps: number
+  /** One mismatch for each vector that shows a fault. */
+  readonly mismatches: readonly SourcedMismatch[]
+}
+
+/** Follows the vectors with live servers. The rules must already match the specification along them. */
+export const checkReducer = (vectors: readonly Vector[]): ReducerResult => {
+  const codecs = makeCodecChecks()
+  const probed = new Set<string>()
+  const followed = vectors.map((vector) => {
+    const kind = kindOf(vector)
+    const probes = !probed.has(kind)
+    probed.add(kind)
+    return { source: `vector ${vector.id}`, ...follow(vector, codecs, probes) }
+  })
+  return {
+    steps: followed.reduce((sum, { steps }) => sum + steps.length, 0),
+    mismatches: followed.flatMap(({ source, steps, fault }) =>
+      fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],
+    ),
+  }
+}
