@@ -1,7 +1,7 @@
 /** Formats mismatches between the core and the specification. */
-import type { DifferingField } from '../conform/DifferingField.ts'
+import type { CoreFault, CoreFunction } from '../conform/Fault.ts'
 import { type ConformMismatch, depthOf } from '../conform/Mismatch.ts'
-import { hasRule } from '../mapping/Correspondence.ts'
+import { type BoundAction, hasRule } from '../mapping/Correspondence.ts'
 import { sectionOf } from '../mapping/Sections.ts'
 import type { ExplainedConjunct } from '../tla/Embedding.ts'
 import { describeAction } from './describeAction.ts'
@@ -60,21 +60,34 @@ const located = (files: SourceFiles, prefix: string, name: string): string => {
   return `${name} in ${prefix}`
 }
 
-const showLocations = ({ action, step, thrownIn }: ConformMismatch, files: SourceFiles) => {
+type Located = CoreFault & Pick<ConformMismatch, 'action' | 'step'>
+
+const showLocations = ({ action, step, thrownIn, suspect }: Located, files: SourceFiles) => {
+  const inCore = ({ module, name }: CoreFunction) => located(files, `src/raft/${module}.ts`, name)
+  if (suspect !== undefined) return [`Function: ${inCore(suspect)}`]
   const lines: string[] = []
-  if (thrownIn !== undefined)
-    lines.push(`Thrown: ${located(files, `src/raft/${thrownIn.module}.ts`, thrownIn.name)}`)
-  if (step !== undefined) lines.push(`Caller: ${located(files, 'src/raft/step.ts', 'step')}`)
+  if (thrownIn !== undefined) lines.push(`Thrown: ${inCore(thrownIn)}`)
+  if (step !== undefined) lines.push(`Caller: ${inCore({ module: 'step', name: 'step' })}`)
   if (action === undefined) return lines
   if (hasRule(action)) lines.push(`Rule:   ${located(files, 'src/raft', action.action)}`)
   return [...lines, `Action: ${located(files, 'spec', action.action)}`]
 }
 
-const showField = ({ path, spec, core }: DifferingField, format: FailureFormat) => [
-  `First difference: ${path}`,
-  ...labeled('  specification  ', spec, format),
-  ...labeled('  core           ', core, format),
-]
+/** Formats the field that differs. A function that the specification lacks has only an expected value. */
+const showField = ({ field, suspect }: CoreFault, format: FailureFormat): readonly string[] =>
+  field === undefined
+    ? []
+    : [
+        `First difference: ${field.path}`,
+        ...labeled(suspect ? '  expected       ' : '  specification  ', field.spec, format),
+        ...labeled('  core           ', field.core, format),
+      ]
+
+/** Formats a fault at an action, as the lines that go before and after the step that fails. */
+export const showFault = (fault: CoreFault, action: BoundAction, format: FailureFormat) => ({
+  heading: labeled('Mismatch: ', fault.what, format),
+  details: [...showField(fault, format), ...showLocations({ ...fault, action }, format.files)],
+})
 
 const showWhy = ({ span, text, error, values }: ExplainedConjunct, format: FailureFormat) => {
   const file = span.file.replace(/^.*[/\\](?=spec[/\\])/, '')
@@ -107,7 +120,7 @@ const describeFailingStep = ({ action, step }: ConformMismatch): string | undefi
 }
 
 const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureFormat) => {
-  const { what, seed, field, why } = mismatch
+  const { what, seed, why } = mismatch
   const depth = depthOf(mismatch)
   const failing = describeFailingStep(mismatch)
   const origin = seed === undefined ? source : `${source}, seed ${seed}`
@@ -117,7 +130,7 @@ const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureForm
   ]
   const details = [
     ...(failing === undefined ? [] : labeled(stepLabel(depth, '>'), failing, format)),
-    ...(field === undefined ? [] : showField(field, format)),
+    ...showField(mismatch, format),
     ...(why === undefined ? [] : showWhy(why, format)),
     ...showLocations(mismatch, format.files),
   ]
@@ -127,7 +140,8 @@ const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureForm
 
 /** Names the actions with a mismatch if there are several, because they may share a faulty helper. */
 const showFailingActions = (found: readonly SourcedMismatch[]): readonly string[] => {
-  const names = new Set(found.flatMap(({ mismatch }) => mismatch.action?.action ?? []))
+  const inRules = found.filter(({ mismatch }) => mismatch.isAroundRules !== true)
+  const names = new Set(inRules.flatMap(({ mismatch }) => mismatch.action?.action ?? []))
   const text = `Several rules differ, and may share a faulty helper: ${[...names].join(', ')}`
   return names.size > 1 ? fitToScreen(wrapText(text, SCREEN_WIDTH), 2) : []
 }

@@ -1,0 +1,140 @@
+/**
+ * Replays a trace of the specification on the core. The core starts in its own initial state, takes each
+ * line's action, and must make the same changes and send the same messages.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { isNone } from 'fp-ts/lib/Option.js'
+import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import { initialServer } from '../../raft/Disk.ts'
+import type { Message } from '../../raft/Message.ts'
+import type { Step } from '../../raft/Rule.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
+import type { Server } from '../../raft/Server.ts'
+import type { TraceProblem } from '../../trace/Lines.ts'
+import { observedMessage, sentIn } from '../../trace/Observe.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
+import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { lineText } from '../../trace/Write.ts'
+import { DIFFERENT_STATES, ONLY_SPEC } from '../Comparison.ts'
+import { checkRuleEffects } from '../CoreRules.ts'
+import { differingData } from '../DifferingField.ts'
+import { type CoreFault, faultOfThrown, firstFault } from '../Fault.ts'
+import { makeCodecChecks } from '../reducer/CodecChecks.ts'
+import { type AgreedAction, makeLiveServers } from '../reducer/LiveServers.ts'
+import {
+  changedFields,
+  type FieldChange,
+  fieldsOfCore,
+  fieldsOfTrace,
+  logSummaries,
+} from './Fields.ts'
+import { constantsFor, labelFor } from './Replayable.ts'
+
+export interface ReplayedStep extends AgreedAction {
+  /** The number of the line in its file. */
+  readonly line: number
+  readonly changes: readonly FieldChange[]
+}
+
+export interface TraceReplay {
+  /** The steps in order. After a mismatch, the last one is the step that failed. */
+  readonly steps: readonly ReplayedStep[]
+  readonly mismatch?: CoreFault | undefined
+}
+
+interface ComparedLine {
+  readonly changes: readonly FieldChange[]
+  readonly result: E.Either<CoreFault, Step>
+}
+
+const compareLine = (
+  constants: Constants,
+  { label, before }: AgreedAction,
+  line: TraceLine,
+  rules: Rules | undefined,
+): ComparedLine => {
+  const was = fieldsOfCore(constants, before, [])
+  const expected = fieldsOfTrace(was, line)
+  const notTaken = (fault: CoreFault): ComparedLine => ({
+    changes: changedFields(was, expected, was),
+    result: E.left(fault),
+  })
+  try {
+    const taken = runRule(constants, before, label, rules)
+    if (isNone(taken)) return notTaken({ what: ONLY_SPEC })
+    const { server, effects } = taken.value
+    const actual = fieldsOfCore(constants, server, sentIn(effects).map(observedMessage))
+    const changes = [...changedFields(was, expected, actual), ...logSummaries(line, server)]
+    const fault =
+      firstFault(changes, ({ name, spec, core }) => {
+        const field = differingData(name, spec, core)
+        return field && { what: DIFFERENT_STATES, field }
+      }) ?? checkRuleEffects(constants, label, before, server, effects)
+    return { changes, result: fault === undefined ? E.right(taken.value) : E.left(fault) }
+  } catch (thrown) {
+    return notTaken(faultOfThrown(thrown))
+  }
+}
+
+/** Returns a key that does not depend on the order of a message's fields. */
+const keyOf = (message: ObservedMessage): string => lineText({ server: '', message })
+
+/** Compares the rule of each line, up to the first mismatch. */
+const replayRules = (
+  constants: Constants,
+  lines: readonly NumberedLine[],
+  rules: Rules | undefined,
+): E.Either<TraceProblem, TraceReplay> => {
+  const servers = new Map<ServerId, Server>()
+  // The network may duplicate a message without leaving a line, so a delivery does not remove it.
+  const sent = new Map<string, Message>()
+  const steps: ReplayedStep[] = []
+  for (const { number, line } of lines) {
+    const label: E.Either<string, Label> = labelFor(constants, line, (m) => sent.get(keyOf(m)))
+    if (E.isLeft(label)) return E.left({ line: number, message: label.left })
+    const before = servers.get(line.server) ?? initialServer(constants, line.server)
+    const action = { label: label.right, before }
+    const { changes, result } = compareLine(constants, action, line, rules)
+    steps.push({ ...action, line: number, changes })
+    if (E.isLeft(result)) return E.right({ steps, mismatch: result.left })
+    servers.set(line.server, result.right.server)
+    for (const m of sentIn(result.right.effects)) sent.set(keyOf(observedMessage(m)), m)
+  }
+  return E.right({ steps })
+}
+
+/** The number of steps between probes, each of which takes as long as dozens of steps. */
+const PROBE_INTERVAL = 25
+
+/** Follows steps whose rules match with live servers, which checks `step`, the codecs and the storage. */
+const replayReducer = (constants: Constants, steps: readonly ReplayedStep[]): TraceReplay => {
+  const live = makeLiveServers(constants, makeCodecChecks())
+  for (const [k, step] of steps.entries()) {
+    const probes = (steps.length - 1 - k) % PROBE_INTERVAL === 0
+    const mismatch = live.follow(step) ?? (probes ? live.probe(step.before.id) : undefined)
+    if (mismatch !== undefined) return { steps: steps.slice(0, k + 1), mismatch }
+  }
+  return { steps }
+}
+
+/**
+ * Replays a trace that `generate` has written. The rules come first, because a faulty rule is easier to
+ * diagnose on its own than inside a call to `step`.
+ *
+ * @param rules replacements for some of the rules, used in mutation testing
+ * @returns the replay, or the line and the reason if the trace cannot be replayed
+ */
+export const replayTrace = (
+  header: TraceHeader,
+  lines: readonly NumberedLine[],
+  rules?: Rules,
+): E.Either<TraceProblem, TraceReplay> =>
+  E.flatMap(
+    E.mapLeft((message: string) => ({ line: 1, message }))(constantsFor(header)),
+    (constants) =>
+      E.map((replay: TraceReplay) =>
+        replay.mismatch === undefined ? replayReducer(constants, replay.steps) : replay,
+      )(replayRules(constants, lines, rules)),
+  )
