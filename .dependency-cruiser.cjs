@@ -2,7 +2,7 @@
  * The import rules. Each layer of `src` may import only the layers to its left:
  *
  *   raft, tla <- trace, host <- safety, mapping, sim, node <- progress <- check <- conform, fuzz
- *     <- report <- cli
+ *     <- generate <- report <- cli
  *
  * Directories in the same layer do not import each other. Only `src/cli` and `src/node` may use Node
  * built-ins, so everything else also runs in a browser.
@@ -15,6 +15,7 @@ const LAYERS = [
   ['progress'],
   ['check'],
   ['conform', 'fuzz'],
+  ['generate'],
   ['report'],
   ['cli'],
 ]

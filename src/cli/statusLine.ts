@@ -39,3 +39,21 @@ export const statusLine = (
     },
   }
 }
+
+/** The time between lines of progress if standard error is not a terminal. */
+const LOG_INTERVAL_MS = 5000
+
+/** Returns a status line on a terminal. Elsewhere, as in CI, an update occasionally prints a line. */
+export const statusOrLog = (io: Io): StatusLine => {
+  if (io.stderrIsTerminal) return statusLine(io)
+  let lastLoggedMs = io.now()
+  return {
+    ...silent,
+    update: (text) => {
+      const now = io.now()
+      if (now - lastLoggedMs < LOG_INTERVAL_MS) return
+      lastLoggedMs = now
+      io.stderr([text()])
+    },
+  }
+}

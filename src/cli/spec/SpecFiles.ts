@@ -92,9 +92,9 @@ const modulesIn = async (
  * The parser needs synchronous access to the sources, so they are all read in advance. This may
  * read unneeded modules, such as one mentioned in a comment, but never misses a needed one.
  */
-const readModules = async (
+export const readModules = async (
   io: Io,
-  { spec, libraries }: SpecFiles,
+  { spec, libraries }: Omit<SpecFiles, 'config'>,
 ): Promise<E.Either<Problem, ReadModule>> => {
   const found = await modulesIn(io, [dirname(spec), ...libraries])
   if (E.isLeft(found)) return found

@@ -1,0 +1,220 @@
+/** The `generate` command, which writes behaviors of the specification as raft-traces. */
+import { Option } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import { lengthOf } from '../../generate/Behavior.ts'
+import type { GeneratedTrace } from '../../generate/GeneratedTrace.ts'
+import type { GoalProgress } from '../../generate/GoalSearch.ts'
+import { optionAdvice } from '../../generate/MissingOptions.ts'
+import { maxLogOf } from '../../generate/Model.ts'
+import { count, plural } from '../../report/Format.ts'
+import { OPTIONS } from '../../trace/RaftTrace.ts'
+import { type ExitCode, EXIT_INCONCLUSIVE, EXIT_OK } from '../ExitCode.ts'
+import type { Io } from '../io/Io.ts'
+import { raftOptions } from '../raftOptions.ts'
+import { statusOrLog } from '../statusLine.ts'
+import {
+  type CommandHelp,
+  type CommonOptions,
+  integer,
+  outputPath,
+  printJson,
+  reportProblem,
+  type Subcommand,
+  subcommand,
+} from '../Subcommand.ts'
+import { directoryOutput, fileOutput, standardOutput, type TraceOutput } from './Output.ts'
+import { DEFAULT_SETTINGS, randomTraces, type TraceSettings, traceToGoal } from './Traces.ts'
+
+type GenerateOptions = CommonOptions &
+  TraceSettings & {
+    readonly runs?: number
+    readonly goal?: string
+    readonly out?: string
+  }
+
+const MAX_SERVERS = 9
+const MAX_STEPS = 10_000
+
+/** The traces of `--runs` stay in memory until all of them can be written. */
+const MAX_TOTAL_STEPS = 200_000
+
+/** Returns an error message if the options conflict. */
+const findConflict = (options: GenerateOptions): string | undefined => {
+  const { servers, voters = servers, steps, runs, out, json } = options
+  if (voters > servers)
+    return `--voters ${voters} exceeds the number of servers; use a value from 1 to ${servers} or increase --servers`
+  if (runs !== undefined && out === undefined)
+    return '--runs writes one file per trace; add --out DIRECTORY'
+  if (runs !== undefined && runs * steps > MAX_TOTAL_STEPS)
+    return `--runs and --steps ask for ${count(runs * steps)} steps, expected at most ${count(MAX_TOTAL_STEPS)}; run the command several times with different seeds`
+  return json && out === undefined
+    ? '--json and the trace cannot both use standard output; add --out FILE'
+    : undefined
+}
+
+const outputOf = (io: Io, { out, runs }: GenerateOptions): TraceOutput => {
+  if (out === undefined) return standardOutput(io)
+  return runs === undefined ? fileOutput(io, out) : directoryOutput(io, out)
+}
+
+const summaryOf = ({ out, runs, goal }: GenerateOptions, steps: number): string => {
+  const traces = runs === undefined ? 'a trace' : plural(runs, 'trace')
+  const ending = goal === undefined ? '' : ' The last step reaches the goal.'
+  return `Wrote ${traces} with ${plural(steps, 'step')} of spec/Raft.tla to ${out ?? 'standard output'}.${ending}`
+}
+
+/** Writes the traces, prints a summary and returns the exit code. */
+const writeTraces = async (
+  traces: readonly GeneratedTrace[],
+  options: GenerateOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const written = await outputOf(io, options).write(traces)()
+  if (E.isLeft(written)) return reportProblem(io, options, written.left)
+  const described = written.right.map(({ file, trace }) => ({
+    file,
+    steps: trace.lines.length,
+    command: trace.header.note,
+  }))
+  const steps = described.reduce((sum, trace) => sum + trace.steps, 0)
+  io.stderr([summaryOf(options, steps)])
+  if (options.json) await printJson(io, { verdict: 'generated', traces: described })
+  return EXIT_OK
+}
+
+const generateRandom = async (options: GenerateOptions, io: Io): Promise<ExitCode> => {
+  const { runs = 1 } = options
+  const status = statusOrLog(io)
+  const traces = await randomTraces(io, options, runs, (done) => {
+    status.update(() => `generating: trace ${count(done + 1)} of ${count(runs)}`)
+  })
+  status.clear()
+  return E.isLeft(traces)
+    ? reportProblem(io, options, traces.left)
+    : writeTraces(traces.right, options, io)
+}
+
+const progressText = ({ runs, maxRuns, shortest }: GoalProgress): string =>
+  shortest === undefined
+    ? `searching: the goal was not reached in ${count(runs)} of at most ${plural(maxRuns, 'run')}`
+    : `shrinking: the shortest trace so far has ${plural(lengthOf(shortest), 'step')}`
+
+/** Explains that no run reached the goal, and returns exit code 3. */
+const reportUnreached = async (
+  runs: number,
+  advice: readonly string[],
+  options: GenerateOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const { steps } = options
+  const maxLog = maxLogOf(options)
+  io.stderr([
+    `The goal was not reached in ${plural(runs, 'random run')} of ${plural(steps, 'step')}, with logs of at most ${maxLog} entries. No trace was written.`,
+    ...(advice.length > 0
+      ? advice
+      : [
+          'It may be unreachable or only rare. Check --options and --servers, or try another --seed, or more --steps for longer runs and logs.',
+        ]),
+  ])
+  if (options.json) await printJson(io, { verdict: 'inconclusive', runs, steps, maxLog, advice })
+  return EXIT_INCONCLUSIVE
+}
+
+const generateToGoal = async (
+  goal: string,
+  options: GenerateOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const advice = optionAdvice(goal, options.options)
+  const status = statusOrLog(io)
+  const result = await traceToGoal(io, options, goal, (progress) => {
+    // The user should not have to wait for the end of a search that is likely to fail.
+    if (progress.runs === 1 && progress.shortest === undefined && advice.length > 0)
+      io.stderr(advice.map((sentence) => `warning: ${sentence}`))
+    status.update(() => progressText(progress))
+  })
+  status.clear()
+  if (E.isLeft(result)) return reportProblem(io, options, result.left)
+  const { runs, trace } = result.right
+  return trace === undefined
+    ? reportUnreached(runs, advice, options, io)
+    : writeTraces([trace], options, io)
+}
+
+const run = async (options: GenerateOptions, io: Io): Promise<ExitCode> => {
+  const conflict = findConflict(options)
+  if (conflict !== undefined) return reportProblem(io, options, { message: conflict })
+  const prepared = await outputOf(io, options).prepare()
+  if (E.isLeft(prepared)) return reportProblem(io, options, prepared.left)
+  const { goal } = options
+  return goal === undefined ? generateRandom(options, io) : generateToGoal(goal, options, io)
+}
+
+const help: CommandHelp = {
+  name: 'generate',
+  summary: 'generate traces from the specification',
+  description: `Write a behavior of the TLA+ specification as a raft-trace, with one line per action. The same
+options always produce the same trace, and its header records the command. Replay a trace on the reference
+implementation with "conform FILE", or view it with "check FILE --html REPORT".
+
+By default, the behavior is random. With --goal, it is a short behavior whose last step reaches the goal.
+It is found by shrinking random runs, so a shorter one may exist.
+
+A goal is a TLA+ formula on one line, about a state or, with primes or actions, about a step. It can use the
+variables in spec/RaftState.tla, the actions in spec/Raft.tla, and the operators of their modules and of
+spec/models/MCRaft.tla. The servers are "s1", "s2" and so on, and the commands are "x" and "y".`,
+  exits: {
+    ok: 'the traces were written',
+    invalidInput: 'invalid input, such as an error in the goal',
+    inconclusive: 'the goal was not reached, and no trace was written',
+  },
+  examples: [
+    [
+      String.raw`raft-conformance generate --options Compaction --goal '\E i \in Server : InstallsSnapshot(i)' -o snapshot.ndjson`,
+      'write a trace in which a follower installs a snapshot',
+    ],
+    [
+      `raft-conformance generate --goal 'commitIndex["s2"] > 1' -o commit.ndjson`,
+      'write a trace in which s2 learns that two entries are committed',
+    ],
+    [
+      'raft-conformance generate --servers 5 --voters 3 --options JointConsensus --runs 10 -o runs',
+      'write ten random traces with membership changes to a new directory',
+    ],
+  ],
+}
+
+const OPTION_LIST: readonly Option[] = [
+  new Option('--servers <n>', 'number of servers')
+    .argParser(integer(1, MAX_SERVERS))
+    .default(DEFAULT_SETTINGS.servers),
+  new Option(
+    '--voters <n>',
+    'number of initial voters; the other servers can join later (default: all servers)',
+  ).argParser(integer(1, MAX_SERVERS)),
+  new Option('--options <names>', `comma-separated Raft options to enable: ${OPTIONS.join(', ')}`)
+    .argParser(raftOptions)
+    .default(DEFAULT_SETTINGS.options, 'none'),
+  new Option('--goal <formula>', 'TLA+ formula that the last state or the last step must satisfy'),
+  new Option(
+    '--runs <n>',
+    'number of random traces, with consecutive seeds, to write to a directory',
+  )
+    .argParser(integer(1))
+    .conflicts('goal'),
+  new Option('--steps <n>', 'number of steps in each random run')
+    .argParser(integer(1, MAX_STEPS))
+    .default(DEFAULT_SETTINGS.steps),
+  new Option('--seed <n>', 'random seed').argParser(integer(0)).default(DEFAULT_SETTINGS.seed),
+  new Option(
+    '-o, --out <path>',
+    'write to a file instead of standard output or, with --runs, to a new or empty directory',
+  ).argParser(outputPath),
+]
+
+export const generateCommand: Subcommand = (io, finish) =>
+  OPTION_LIST.reduce((command, option) => command.addOption(option), subcommand(help)).action(
+    async (options: GenerateOptions) => {
+      finish(await run(options, io))
+    },
+  )

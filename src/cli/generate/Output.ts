@@ -1,0 +1,85 @@
+/** Writes generated traces to standard output, a file or a directory. */
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { GeneratedTrace } from '../../generate/GeneratedTrace.ts'
+import { headerText, lineText } from '../../trace/Write.ts'
+import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
+
+/** A trace, and the file that it was written to, or null for standard output. */
+export interface WrittenTrace {
+  readonly file: string | null
+  readonly trace: GeneratedTrace
+}
+
+/** The destination of the traces. */
+export interface TraceOutput {
+  /** Makes sure that no earlier trace is left at the destination, where it could pass for a new one. */
+  readonly prepare: TE.TaskEither<Problem, unknown>
+  /** Writes all of the traces, or none. */
+  readonly write: (
+    traces: readonly GeneratedTrace[],
+  ) => TE.TaskEither<Problem, readonly WrittenTrace[]>
+}
+
+const linesOf = ({ header, lines }: GeneratedTrace): readonly string[] => [
+  headerText(header),
+  ...lines.map(lineText),
+]
+
+/** Returns the contents of a trace's file. */
+export const traceText = (trace: GeneratedTrace): string => `${linesOf(trace).join('\n')}\n`
+
+/** Returns the destination of a single trace that has no file. */
+export const standardOutput = (io: Io): TraceOutput => ({
+  prepare: TE.right(undefined),
+  write: (traces) => async () => {
+    await io.stdout(traces.flatMap(linesOf))
+    return E.right(traces.map((trace) => ({ file: null, trace })))
+  },
+})
+
+/** Returns the destination of a single trace, which replaces the file. */
+export const fileOutput = (io: Io, file: string): TraceOutput => ({
+  prepare: () => io.clearOutput(file),
+  write: TE.traverseSeqArray((trace) =>
+    pipe(() => io.writeText(file, traceText(trace)), TE.as({ file, trace })),
+  ),
+})
+
+const requireEmpty = (io: Io, directory: string): TE.TaskEither<Problem, unknown> =>
+  pipe(
+    () => io.isDirectory(directory),
+    TE.flatMap((exists) => (exists ? () => io.listDirectory(directory) : TE.right([]))),
+    TE.filterOrElse(
+      (names) => names.length === 0,
+      (): Problem => ({
+        file: directory,
+        message: 'is not empty, so nothing was written; remove it or choose another directory',
+      }),
+    ),
+  )
+
+const IS_FILE = 'is a file, expected a directory for the traces of --runs; choose another name'
+
+/**
+ * Returns the destination of several traces: a directory that is new or empty. The files are named after
+ * their seeds, which are padded so that the names sort in order.
+ */
+export const directoryOutput = (io: Io, directory: string): TraceOutput => ({
+  prepare: async () =>
+    (await io.isFile(directory))
+      ? E.left({ file: directory, message: IS_FILE })
+      : requireEmpty(io, directory)(),
+  write: (traces) => {
+    const digits = String(traces.at(-1)?.header.seed).length
+    const written = traces.map((trace) => ({
+      file: join(directory, `seed-${String(trace.header.seed).padStart(digits, '0')}.ndjson`),
+      trace,
+    }))
+    const texts = new Map(written.map(({ file, trace }) => [file, traceText(trace)]))
+    return pipe(() => io.createFiles(texts), TE.as(written))
+  },
+})

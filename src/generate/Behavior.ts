@@ -1,0 +1,101 @@
+/** Takes steps of the specification, and builds random behaviors from them. No core rule is run. */
+import { directSpecRunner } from '../conform/directSpecRunner.ts'
+import { randomSchedule } from '../conform/RandomSchedule.ts'
+import { type ConformSetup, setUp } from '../conform/setUp.ts'
+import { type BoundAction, hasRule } from '../mapping/Correspondence.ts'
+import type { Server } from '../raft/Server.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
+import type { StepTest } from './Goal.ts'
+
+/** A step of the specification. The states are encoded as rows (see `RowSpace.ts`). */
+export interface Transition {
+  /** The ID of the action instance (see `Bindings.ts`). */
+  readonly instance: number
+  readonly label: BoundAction
+  readonly before: Int32Array
+  readonly after: Int32Array
+}
+
+/** Consecutive steps from the initial state, including the steps of the network. */
+export type Behavior = readonly Transition[]
+
+/** A compiled model, with functions that read its states and take its steps. */
+export interface Walker {
+  readonly setup: ConformSetup
+  /** Returns the state at the end of a behavior. */
+  readonly lastState: (behavior: Behavior) => Int32Array
+  readonly serversIn: (state: Int32Array) => readonly Server[]
+  /** Returns the IDs of the messages in flight. */
+  readonly messagesIn: (state: Int32Array) => Int32Array
+  /** Takes the first of the instances that is enabled and stays within the model's bounds, if any. */
+  readonly takeFirst: (state: Int32Array, instances: Iterable<number>) => Transition | undefined
+  /** Returns true if a server took the step, so that it has a line in a trace, and it reaches the goal. */
+  readonly reachesGoal: (step: Transition) => boolean
+}
+
+/** Returns a walker for a model. Without `isReached`, no step reaches the goal. */
+export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker => {
+  const spec = directSpecRunner(machine)
+  const setup = setUp(spec, [], {})
+  const { bindings, bags, states, messagesCell } = setup.sides
+  const { space } = spec
+  const initial = new Int32Array(space.width)
+  space.encode(machine.initialStates()[0] ?? [], initial)
+  let current: Int32Array | undefined
+  return {
+    setup,
+    lastState: (behavior) => behavior.at(-1)?.after ?? initial,
+    serversIn: (state) => setup.atoms.serverIds.map((_, k) => states.server(states.at(state, k))),
+    messagesIn: (state) => bags.messagesOf(state[messagesCell] ?? 0),
+    takeFirst: (before, instances) => {
+      if (before !== current) spec.goTo(before)
+      current = before
+      for (const instance of instances) {
+        const { handle, label } = bindings.instance(instance)
+        if (spec.run(handle) > 0 && spec.bounds.inModel(before, spec.next))
+          return { instance, label, before, after: spec.next.slice() }
+      }
+      return undefined
+    },
+    reachesGoal: ({ label, before, after }) =>
+      isReached !== undefined &&
+      hasRule(label) &&
+      isReached(space.decode(before), space.decode(after)),
+  }
+}
+
+/** Returns the number of steps that servers take in a behavior, which is the length of its trace. */
+export const lengthOf = (behavior: Behavior): number =>
+  behavior.filter(({ label }) => hasRule(label)).length
+
+/** Yields the instances that `choose` returns, without end. */
+const repeatedly = function* (choose: () => readonly number[]): Generator<number> {
+  for (;;) yield* choose()
+}
+
+/** A random behavior, which ends early if it reaches the goal. */
+export interface RandomBehavior {
+  readonly behavior: Behavior
+  readonly isGoalReached: boolean
+}
+
+/**
+ * Returns a random behavior in which the servers take at most `steps` steps. The same seed gives the
+ * same behavior. A next step always exists, because Restart is always enabled and exceeds no bound.
+ */
+export const randomBehavior = (walker: Walker, seed: number, steps: number): RandomBehavior => {
+  const schedule = randomSchedule(walker.setup, seed)
+  const behavior: Transition[] = []
+  for (let taken = 0; taken < steps;) {
+    const state = walker.lastState(behavior)
+    const servers = walker.serversIn(state)
+    const messages = walker.messagesIn(state)
+    const instances = repeatedly(() => schedule(behavior.length + 1, servers, messages))
+    const step = walker.takeFirst(state, instances)
+    if (step === undefined) break
+    behavior.push(step)
+    if (walker.reachesGoal(step)) return { behavior, isGoalReached: true }
+    if (hasRule(step.label)) taken++
+  }
+  return { behavior, isGoalReached: false }
+}

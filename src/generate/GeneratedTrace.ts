@@ -1,0 +1,124 @@
+/**
+ * Converts a behavior of the specification to a raft-trace with one line per action. Each line is derived
+ * from the specification's states before and after the step, and is written as the simulator's lines are.
+ */
+import deepEqual from 'deep-eql'
+import { hasRule } from '../mapping/Correspondence.ts'
+import type { Label } from '../raft/Actions.ts'
+import { type Effect, persist, send } from '../raft/Effect.ts'
+import { contentOf, slice } from '../raft/Log.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Index, ServerId } from '../raft/Scalars.ts'
+import type { Server } from '../raft/Server.ts'
+import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
+import { changes, headerWith, type LoggedStep } from '../trace/Observe.ts'
+import type { ReadMarks, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import type { Behavior, Transition, Walker } from './Behavior.ts'
+
+/** The trace that the servers would have logged during a behavior. */
+export interface GeneratedTrace {
+  readonly header: TraceHeader
+  readonly lines: readonly TraceLine[]
+}
+
+const IMPLEMENTATION = { name: 'spec/Raft.tla' }
+
+const actorOf = (label: Label): ServerId => ('m' in label ? label.m.dest : label.i)
+
+const serverIn = (walker: Walker, state: Int32Array, id: ServerId): Server => {
+  const server = walker.serversIn(state).find((one) => one.id === id)
+  if (server === undefined) throw new Error(`the model has no server ${id}`)
+  return server
+}
+
+/** Returns the messages of which the network has more copies after the step than before it. */
+const sentIn = ({ setup }: Walker, { before, after }: Transition): readonly Message[] => {
+  const { spec, messagesCell } = setup.sides
+  const networkIn = (state: Int32Array) =>
+    setup.projection.gammaNetwork(spec.space.ids(messagesCell).valueOf(state[messagesCell] ?? 0))
+  const earlier = networkIn(before)
+  const copiesBefore = (message: Message): number =>
+    earlier.find((other) => deepEqual(other.message, message))?.copies ?? 0
+  return networkIn(after)
+    .filter(({ message, copies }) => copies > copiesBefore(message))
+    .map(({ message }) => message)
+}
+
+/** Returns the index through which a step left the log's entries unchanged or compacted them. */
+const keptThrough = (before: Server, after: Server): Index => {
+  const entryIn = ({ log }: Server, index: Index) => slice(log, index, index)
+  const end = Math.min(before.log.length, after.log.length)
+  let kept = Math.max(before.snapshot.lastIncludedIndex, after.snapshot.lastIncludedIndex)
+  while (kept < end && deepEqual(entryIn(before, kept + 1), entryIn(after, kept + 1))) kept++
+  return kept
+}
+
+const logChange = (before: Server, after: Server): Effect => {
+  const keep = keptThrough(before, after)
+  return persist({ log: { keep, append: slice(after.log, keep + 1, after.log.length) } })
+}
+
+/** Makes `after` share an unchanged log or snapshot with `before`, because `changes` compares identities. */
+const sharingUnchanged = (before: Server, after: Server): Server => ({
+  ...after,
+  ...(deepEqual(contentOf(before.log), contentOf(after.log)) && { log: before.log }),
+  ...(deepEqual(before.snapshot, after.snapshot) && { snapshot: before.snapshot }),
+})
+
+/** Describes a step of the specification from the view of the server that took it. */
+const loggedStep = (walker: Walker, step: Transition, label: Label): LoggedStep => {
+  const before = serverIn(walker, step.before, actorOf(label))
+  const after = sharingUnchanged(before, serverIn(walker, step.after, actorOf(label)))
+  const effects = [logChange(before, after), ...sentIn(walker, step).map(send)]
+  return { before, after, effects, labels: [label] }
+}
+
+/**
+ * Returns a function that gives the `reads` field of each step in turn. The specification has read rounds
+ * but no individual reads, so one read begins with each round and with each lease read.
+ */
+const makeReadMarker = (): ((label: Label, before: Server) => ReadMarks) => {
+  const waiting = new Map<ServerId, readonly string[]>()
+  let reads = 0
+  return ({ action }, { id, role }) => {
+    const earlier = role._tag === 'Leader' && role.readIndex > 0 ? (waiting.get(id) ?? []) : []
+    if (action === 'ServeRead') return { served: earlier }
+    if (action !== 'BeginReadRound' && action !== 'ServeLeaseRead') return {}
+    const begun = [`r${++reads}`]
+    if (action === 'ServeLeaseRead') return { begun, served: begun }
+    waiting.set(id, [...earlier, ...begun])
+    return { begun }
+  }
+}
+
+/**
+ * Converts a behavior to a trace. Steps of the network have no lines, because no server can log them.
+ *
+ * @param origin the seed, and the command that generates the trace again
+ */
+export const traceOf = (
+  walker: Walker,
+  behavior: Behavior,
+  origin: Pick<TraceHeader, 'seed' | 'note'>,
+): GeneratedTrace => {
+  const { constants } = walker.setup.atoms
+  const markReads = makeReadMarker()
+  const linesOf = (transition: Transition): readonly TraceLine[] => {
+    const { label } = transition
+    if (!hasRule(label)) return []
+    const step = loggedStep(walker, transition, label)
+    const { before, after, effects } = step
+    if (label.action !== 'Restart')
+      return completeStepLines(constants, step, markReads(label, before))
+    const line = completeRestartLine(constants, before, after)
+    return [{ ...line, state: { ...line.state, ...changes(constants, before, after, effects) } }]
+  }
+  return {
+    header: {
+      ...headerWith(constants, { implementation: IMPLEMENTATION }),
+      ...declarationsOf(constants, 'real-time'),
+      ...origin,
+    },
+    lines: behavior.flatMap(linesOf),
+  }
+}

@@ -1,0 +1,52 @@
+/** Finds the names in a goal that depend on an option that is off, which often makes it unreachable. */
+import { actions } from '../raft/Actions.ts'
+import type { OptionName } from '../raft/Constants.ts'
+import { ACTIONS } from '../trace/RaftTrace.ts'
+
+/** The variables and operators that keep their initial values unless one of the options is on. */
+const STATE_OPTIONS: Readonly<Record<string, readonly OptionName[]>> = {
+  snapshot: ['Compaction'],
+  snapshotOffset: ['Compaction'],
+  incoming: ['Compaction'],
+  LastIncluded: ['Compaction'],
+  InstallsSnapshot: ['Compaction'],
+  IsJoint: ['JointConsensus'],
+  IsConfigurationEntry: ['JointConsensus', 'SingleServerChanges'],
+  roundEnd: ['CatchUp'],
+  transferTarget: ['LeadershipTransfer'],
+  readRound: ['ReadIndex'],
+  readIndex: ['ReadIndex'],
+  readAcks: ['ReadIndex'],
+  leaseWindow: ['LeaseRead'],
+  HoldsLease: ['LeaseRead'],
+  stored: ['AsynchronousStorage'],
+  Sessions: ['ClientSessions'],
+  IsSessionRequest: ['ClientSessions'],
+}
+
+const REQUIRED_OPTIONS = [
+  ...Object.entries(STATE_OPTIONS),
+  ...ACTIONS.map((name) => [name, actions[name].requires ?? []] as const),
+]
+
+/** Returns one sentence for each name in the formula that the options disable. */
+export const optionAdvice = (
+  formula: string,
+  options: readonly OptionName[],
+): readonly string[] => {
+  const words = new Set(formula.match(/\w+/g))
+  const isOn = (option: OptionName): boolean => options.includes(option)
+  const missing = REQUIRED_OPTIONS.filter(
+    ([name, required]) => words.has(name) && required.length > 0 && !required.some(isOn),
+  ).map(
+    ([name, required]) =>
+      `The goal uses ${name}, which needs ${required.join(' or ')}; add it to --options.`,
+  )
+  const replaced = ACTIONS.flatMap((name) => {
+    const { unless } = actions[name]
+    return words.has(name) && unless !== undefined && isOn(unless)
+      ? [`The goal uses ${name}, which cannot occur with ${unless}; remove it from --options.`]
+      : []
+  })
+  return [...missing, ...replaced]
+}

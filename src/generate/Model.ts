@@ -1,0 +1,109 @@
+/** Builds the model that `generate` runs, so that its user needs no .tla or .cfg file. */
+import type { OptionName } from '../raft/Constants.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import { defaultMaxSessions } from '../raft/Server.ts'
+import { serverIds } from '../sim/Config.ts'
+import type { ReadModule, SourceText, SpecificationText } from '../tla/Tla.ts'
+
+/** The cluster whose behaviors are generated. */
+export interface ModelSettings {
+  /** The number of servers, which are named s1, s2 and so on. */
+  readonly servers: number
+  /** The number of initial voters, which are the first servers. By default, all servers vote. */
+  readonly voters?: number
+  readonly options: readonly OptionName[]
+  /** The number of steps that the servers take in a random run. */
+  readonly steps: number
+}
+
+/** The parser, and a lookup that finds `spec/models/MCRaft.tla` and the modules that it extends. */
+export type SpecSources = Required<Pick<SpecificationText, 'grammar' | 'read'>>
+
+/** The module of `spec/models` that declares the bounds of the model. */
+export const BASE_MODULE = 'MCRaft'
+
+/** The name of the module that `modelText` accepts as an extension of `BASE_MODULE`. */
+export const EXTENSION_MODULE = 'MCGoal'
+
+const COMMANDS = ['x', 'y']
+
+/** A client's ID is the index of the entry that registered it, so only early clients send requests. */
+const CLIENT_IDS = [1, 2, 3, 4]
+const SEQUENCE_NUMS = [1, 2, 3]
+
+/** The session table is small, so that sessions expire. */
+const MAX_SESSIONS = 2
+
+const MAX_MESSAGES = 40
+const MAX_COPIES = 2
+
+const MIN_LOG_BOUND = 10
+const STEPS_PER_ENTRY = 40
+
+/**
+ * Returns the bound on the last index of a log. It grows with the length of a run, but no faster than
+ * necessary, because a random run tries one instance of AdvanceCommitIndex per possible index.
+ */
+export const maxLogOf = ({ steps }: ModelSettings): number =>
+  Math.max(MIN_LOG_BOUND, Math.ceil(steps / STEPS_PER_ENTRY))
+
+const setOf = (items: readonly (string | number)[]): string =>
+  `{${items.map((item) => JSON.stringify(item)).join(', ')}}`
+
+/**
+ * Returns the voter sets that a joint consensus change can request: the initial voters, all servers,
+ * all but the first, all but the last, and the last two.
+ */
+const voterSetsOf = (
+  servers: readonly ServerId[],
+  initialVoters: readonly ServerId[],
+): readonly (readonly ServerId[])[] =>
+  [initialVoters, servers, servers.slice(1), servers.slice(0, -1), servers.slice(-2)].filter(
+    (voters) => voters.length > 0,
+  )
+
+/** Returns the TLC configuration. No run reaches the bounds on terms and read rounds. */
+const configText = (settings: ModelSettings): string => {
+  const { options, steps } = settings
+  const servers = serverIds(settings.servers)
+  const initialVoters = servers.slice(0, settings.voters)
+  const voterSets = options.includes('JointConsensus') ? voterSetsOf(servers, initialVoters) : []
+  const hasSessions = options.includes('ClientSessions')
+  return `SPECIFICATION Spec
+CONSTRAINT Bounded
+CONSTANTS
+  Server = ${setOf(servers)}
+  InitialVoters = ${setOf(initialVoters)}
+  Value = ${setOf(COMMANDS)}
+  VoterSets = {${[...new Set(voterSets.map(setOf))].join(', ')}}
+  ClientId = ${setOf(hasSessions ? CLIENT_IDS : [])}
+  SequenceNum = ${setOf(hasSessions ? SEQUENCE_NUMS : [])}
+  MaxSessions = ${hasSessions ? MAX_SESSIONS : defaultMaxSessions}
+  Nil = Nil
+  Options = ${setOf(options)}
+  MaxTerm = ${steps}
+  MaxReadRound = ${steps}
+  MaxLog = ${maxLogOf(settings)}
+  MaxMessages = ${MAX_MESSAGES}
+  MaxCopies = ${MAX_COPIES}
+`
+}
+
+/**
+ * Returns the sources of the model.
+ *
+ * @param extension the module `EXTENSION_MODULE`, which then becomes the root module
+ */
+export const modelText = (
+  sources: SpecSources,
+  settings: ModelSettings,
+  extension?: SourceText,
+): SpecificationText => {
+  const read: ReadModule = (name) => (name === EXTENSION_MODULE ? extension : sources.read(name))
+  return {
+    grammar: sources.grammar,
+    read,
+    root: extension === undefined ? BASE_MODULE : EXTENSION_MODULE,
+    config: { file: 'the generated model', text: configText(settings) },
+  }
+}
