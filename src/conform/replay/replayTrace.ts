@@ -28,7 +28,7 @@ import {
   type FieldChange,
   fieldsOfCore,
   fieldsOfTrace,
-  logSummaries,
+  differingSummaries,
 } from './Fields.ts'
 import { constantsFor, labelFor } from './Replayable.ts'
 
@@ -66,7 +66,7 @@ const compareLine = (
     if (isNone(taken)) return notTaken({ what: ONLY_SPEC })
     const { server, effects } = taken.value
     const actual = fieldsOfCore(constants, server, sentIn(effects).map(observedMessage))
-    const changes = [...changedFields(was, expected, actual), ...logSummaries(line, server)]
+    const changes = [...changedFields(was, expected, actual), ...differingSummaries(line, server)]
     const fault =
       firstFault(changes, ({ name, spec, core }) => {
         const field = differingData(name, spec, core)
