@@ -9,6 +9,7 @@ import { explainDisabled } from '../tla/Embedding.ts'
 import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
 import { compareRandomRuns, type RandomRuns } from './RandomRuns.ts'
+import type { RunSafety } from './RunMonitor.ts'
 import {
   compareInit,
   type ConformOptions,
@@ -53,7 +54,7 @@ export interface ActionRow {
 
 export interface ConformResult {
   readonly model: string
-  /** True if the comparison finished, without stopping at a mismatch or at `maxStates`. */
+  /** True if the comparison finished, without stopping at a failure or at `maxStates`. */
   readonly complete: boolean
   /** The model's random runs. Absent if the search was exhaustive. */
   readonly random?: RandomRuns
@@ -82,6 +83,8 @@ export interface ConformResult {
    */
   readonly steps: { readonly compared: number; readonly run: number; readonly labels: number }
   readonly difference?: ConformMismatch
+  /** The safety monitor's result for the random runs. Absent if the search was exhaustive. */
+  readonly safety?: RunSafety
 }
 
 const instancesAt = function* (run: Search): Generator<number> {
@@ -137,6 +140,18 @@ const replayAll = (run: Search): ConformFinding | undefined => {
   return undefined
 }
 
+/** Compares the initial states, and then either every reachable state or the random runs. */
+const compareModel = (
+  run: Search,
+  random: RandomRuns | undefined,
+): { readonly finding: ConformFinding | undefined; readonly safety?: RunSafety } => {
+  const finding = compareInit(run)
+  if (finding !== undefined) return { finding }
+  return random === undefined
+    ? { finding: compareAll(run) ?? replayAll(run) }
+    : compareRandomRuns(run, random)
+}
+
 const resultOf = ({ name, random }: ConformModel, run: Search): ConformResult => {
   const { counts, table, setup, replay } = run
   const rules = rulesTaken(run)
@@ -187,8 +202,9 @@ const startChecked = (model: ConformModel, options: ConformOptions): E.Either<st
 /**
  * Compares the specification and the core on a model, stopping at the first mismatch.
  *
- * @returns the counts, with `difference` set if there was a mismatch, or an error message if the
- *   model is unusable (for example, because a required constant is missing)
+ * @returns the counts, with `difference` set if there was a mismatch and `safety.violation` set if a
+ *   random run was unsafe, or an error message if the model is unusable (for example, because a
+ *   required constant is missing)
  */
 export const conform = (
   model: ConformModel,
@@ -197,12 +213,8 @@ export const conform = (
   const started = startChecked(model, options)
   if (E.isLeft(started)) return started
   const run = started.right
-  const finding =
-    compareInit(run) ??
-    (model.random === undefined
-      ? (compareAll(run) ?? replayAll(run))
-      : compareRandomRuns(run, model.random))
-  const result = resultOf(model, run)
+  const { finding, safety } = compareModel(run, model.random)
+  const result = { ...resultOf(model, run), ...(safety && { safety }) }
   if (finding === undefined) return E.right(result)
   const { bindings } = run.setup.sides
   const { machine, space } = model.spec

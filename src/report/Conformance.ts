@@ -1,8 +1,10 @@
 /** Formats the results of `conform`, which compares the core with the TLA+ specification. */
 import type { ActionRow, ConformResult } from '../conform/conform.ts'
+import { combineRuns, type RunSafety } from '../conform/RunMonitor.ts'
 import { type FailureFormat, showFailures, type SourcedMismatch } from './Counterexamples.ts'
 import { count, duration, plural } from './Format.ts'
 import { type Column, showTable } from './Table.ts'
+import { showUnsafe, type UnsafeBehavior, unsafeRun } from './Unsafety.ts'
 
 /**
  * The comparison result for one model. `failures` lists problems other than a mismatch between the
@@ -24,11 +26,17 @@ export interface ConformanceReport {
   readonly workers: number
 }
 
-/** Returns true if a model has neither a mismatch nor a failure. */
-export const isModelPassing = ({ result, failures }: ModelComparison): boolean =>
-  result.difference === undefined && failures.length === 0
+/** Returns true if a random run of a model violates a safety rule. */
+export const isModelUnsafe = ({ result }: ModelComparison): boolean =>
+  result.safety?.violation !== undefined
 
-/** Returns true if no model has a mismatch or a failure and every action occurred. */
+/** Returns true if a model has no mismatch, safety violation or other failure. */
+export const isModelPassing = (compared: ModelComparison): boolean =>
+  compared.result.difference === undefined &&
+  !isModelUnsafe(compared) &&
+  compared.failures.length === 0
+
+/** Returns true if every model passes and every action occurred. */
 export const isPassing = ({ models, never, neverInRandomRuns }: ConformanceReport): boolean =>
   never.length === 0 && neverInRandomRuns.length === 0 && models.every(isModelPassing)
 
@@ -65,7 +73,9 @@ const modelRow = (
   duration(seconds * 1000),
 ]
 
-const verdictOf = ({ result, failures }: ModelComparison): string => {
+const verdictOf = (compared: ModelComparison): string => {
+  const { result, failures } = compared
+  if (isModelUnsafe(compared)) return 'UNSAFE'
   if (result.difference !== undefined) return 'DEVIATES'
   return failures.length > 0 ? 'FAILS' : 'conforms'
 }
@@ -107,7 +117,19 @@ export const mismatchesOf = ({ models }: ConformanceReport): readonly SourcedMis
     difference === undefined ? [] : [{ source: `model ${model}`, mismatch: difference }],
   )
 
-/** Returns one line for each failure that is not a mismatch. */
+/** Returns the safety monitor's combined result for the random runs of all models. */
+export const monitoredRunsOf = ({ models }: ConformanceReport): RunSafety =>
+  combineRuns(models.flatMap(({ result }) => result.safety ?? []))
+
+/** Returns the unsafe random run of each model that has one, shortest first. */
+export const unsafeRunsOf = ({ models }: ConformanceReport): readonly UnsafeBehavior[] =>
+  models
+    .flatMap(({ result: { model, safety } }) =>
+      safety?.violation === undefined ? [] : [unsafeRun(model, safety.violation)],
+    )
+    .toSorted((a, b) => a.steps.length - b.steps.length)
+
+/** Returns one line for each failure that is neither a mismatch nor a safety violation. */
 export const otherFailuresOf = ({
   models,
   never,
@@ -129,20 +151,36 @@ const showRandomRuns = (results: readonly ConformResult[]): readonly string[] =>
     : [`These counts include ${plural(runs, 'random run')} (${plural(steps, 'step')} in all).`]
 }
 
+const showVerdict = (conformance: ConformanceReport): string => {
+  const [unsafe] = unsafeRunsOf(conformance)
+  if (unsafe !== undefined)
+    return `UNSAFE: the specification and the core both violate ${unsafe.violated}.`
+  return isPassing(conformance)
+    ? 'The specification and the core agree on every transition.'
+    : 'FAILED: could not show that the specification and the core agree.'
+}
+
+const showMonitoredRuns = (conformance: ConformanceReport): readonly string[] => {
+  const { steps, evaluated, violation } = monitoredRunsOf(conformance)
+  return steps === 0 || violation !== undefined
+    ? []
+    : [
+        `The safety monitor found no violation of ${plural(evaluated.length, 'rule')} in ${plural(steps, 'step')} of random runs.`,
+      ]
+}
+
 const showSummary = (conformance: ConformanceReport): readonly string[] => {
   const results = conformance.models.map(({ result }) => result)
   const rules = sumOf(results, ({ transitions }) => transitions.rules)
   const applications = sumOf(results, (result) => result.applications)
   const steps = sumOf(results, (result) => result.steps.compared)
   const labels = sumOf(results, (result) => result.steps.labels)
-  const verdict = isPassing(conformance)
-    ? 'The specification and the core agree on every transition.'
-    : 'FAILED: could not show that the specification and the core agree.'
   return [
-    verdict,
+    showVerdict(conformance),
     `Compared ${plural(rules, 'transition')} of the rules in src/raft (${plural(applications, 'distinct rule application')}).`,
     `Replayed ${plural(steps, 'step')} of the core in the specification (${plural(labels, 'action')}).`,
     ...showRandomRuns(results),
+    ...showMonitoredRuns(conformance),
     `Finished in ${duration(conformance.seconds * 1000)} with ${plural(conformance.workers, 'worker')}.`,
   ]
 }
@@ -154,12 +192,35 @@ export const showCountTables = (conformance: ConformanceReport): readonly string
   ...actionTable(conformance),
 ]
 
+/**
+ * Formats the failures of a comparison on one screen, or in full if the format is verbose. An unsafe
+ * behavior takes precedence over a mismatch. Returns no lines if nothing failed.
+ *
+ * @param others one line for each failure that has no counterexample
+ */
+export const showAllFailures = (
+  unsafe: readonly UnsafeBehavior[],
+  mismatches: readonly SourcedMismatch[],
+  others: readonly string[],
+  format: FailureFormat,
+): readonly string[] => {
+  const lines = showFailures(mismatches, others, format)
+  return unsafe.length === 0
+    ? lines
+    : showUnsafe(unsafe, { count: mismatches.length + others.length, lines }, format.verbose)
+}
+
 /** Formats the `conform` report. A failure replaces the tables, unless the format is verbose. */
 export const showConformance = (
   conformance: ConformanceReport,
   format: FailureFormat,
 ): readonly string[] => {
-  const failures = showFailures(mismatchesOf(conformance), otherFailuresOf(conformance), format)
+  const failures = showAllFailures(
+    unsafeRunsOf(conformance),
+    mismatchesOf(conformance),
+    otherFailuresOf(conformance),
+    format,
+  )
   return [
     ...(format.verbose || failures.length === 0 ? [...showCountTables(conformance), ''] : []),
     ...(failures.length === 0 ? [] : [...failures, '']),
@@ -167,8 +228,11 @@ export const showConformance = (
   ]
 }
 
-/** Returns `failed` if no mismatch was found but another check failed, such as a state count. */
-const overallVerdictOf = (conformance: ConformanceReport): 'conforms' | 'deviates' | 'failed' => {
+/** Returns `failed` if only a check without a counterexample failed, such as a state count. */
+const overallVerdictOf = (
+  conformance: ConformanceReport,
+): 'conforms' | 'unsafe' | 'deviates' | 'failed' => {
+  if (conformance.models.some(isModelUnsafe)) return 'unsafe'
   if (conformance.models.some(({ result }) => result.difference !== undefined)) return 'deviates'
   return isPassing(conformance) ? 'conforms' : 'failed'
 }
