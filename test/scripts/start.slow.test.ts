@@ -4,7 +4,7 @@ import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { replayCommitted } from '../../scripts/canonical/Replay.ts'
 import { start } from '../../scripts/start.ts'
-import { checkReplay, checkSafety } from '../../scripts/start/Checks.ts'
+import { checkReplay } from '../../scripts/start/Checks.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 
@@ -61,26 +61,19 @@ test('a mismatch fits on a screen, and makes the safety line inconclusive', asyn
   t.true(output.split('\n').length <= 60)
   t.notRegex(output, /.{121}/)
   t.is(output.match(/^Counterexample/gm)?.length, 1)
-  t.regex(output, /^Safety \S+ +inconclusive +the specification/m)
+  t.regex(output, /^Safety \S+ +inconclusive +no violation was found/m)
 })
 
-test('a safety violation and an action that never occurs are both reported', async (t) => {
+test('a safety violation comes first, and the other failures are counted', async (t) => {
   const { code, output, statuses } = await runStart([], {
     'runs.json': () => '{}',
     'Safety.tla': (text) => text.replace('a[1] = b[1] => a[2] = b[2]', 'FALSE'),
   })
   t.is(code, 1)
-  t.is(statuses, 'inconclusive, inconclusive, FAILED, inconclusive, inconclusive, inconclusive, ok')
-  t.regex(output, /^MCSafety: .*ElectionSafety/m)
-  t.regex(output, /^vacuous: \w+ never occurs in any model/m)
-})
-
-test('a safety model that omits a property of Figure 3 fails', async (t) => {
-  const io = ioWith({ 'StateMachineSafety.cfg': (text) => text.replace('LogMatching', '') })
-  t.like(await checkSafety(io), {
-    status: 'FAILED',
-    evidence: 'the model StateMachineSafety does not check LogMatching',
-  })
+  t.is(statuses, 'inconclusive, inconclusive, UNSAFE, inconclusive, inconclusive, inconclusive, ok')
+  t.regex(output, /^UNSAFE: the specification violates ElectionSafety[^]*^> +\d+\. BecomeLeader/m)
+  t.regex(output, /^Run with --verbose to see \d+ more failures/m)
+  t.notRegex(output, /Mismatch|.{121}/)
 })
 
 test('a replay fails if it has a mismatch or no steps', (t) => {
