@@ -4,9 +4,12 @@ import { type CodecChecks, makeCodecChecks } from '../../src/conform/reducer/Cod
 import { makeLiveServers } from '../../src/conform/reducer/LiveServers.ts'
 import type { Label } from '../../src/raft/Actions.ts'
 import type { SourcedMismatch } from '../../src/report/Counterexamples.ts'
+import { plural } from '../../src/report/Format.ts'
 import { settingOfVector, type Vector } from '../vectors/Published.ts'
 import { labelOf } from '../vectors/Serialize.ts'
 import { type ActionExecutor, core, stateAfter } from '../vectors/Step.ts'
+import type { CoreCheck } from './Checks.ts'
+import type { SummaryLine } from './Summary.ts'
 
 interface FollowedVector {
   /** The actions that the live server took without a fault. */
@@ -39,15 +42,8 @@ const kindOf = ({ options, servers, expect: { after } }: Vector): string => {
   return JSON.stringify([options, servers.length, after['role'], hasUnappliedEntries])
 }
 
-export interface ReducerResult {
-  /** The number of actions that the live servers took. */
-  readonly steps: number
-  /** One mismatch for each vector that shows a fault. */
-  readonly mismatches: readonly SourcedMismatch[]
-}
-
 /** Follows the vectors with live servers. The rules must already match the specification along them. */
-export const checkReducer = (vectors: readonly Vector[]): ReducerResult => {
+export const checkReducer = (vectors: readonly Vector[]): CoreCheck => {
   const codecs = makeCodecChecks()
   const probed = new Set<string>()
   const followed = vectors.map((vector) => {
@@ -56,10 +52,16 @@ export const checkReducer = (vectors: readonly Vector[]): ReducerResult => {
     probed.add(kind)
     return { source: `vector ${vector.id}`, ...follow(vector, codecs, probes) }
   })
-  return {
-    steps: followed.reduce((sum, { steps }) => sum + steps.length, 0),
-    mismatches: followed.flatMap(({ source, steps, fault }) =>
-      fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],
-    ),
-  }
+  const total = followed.reduce((sum, { steps }) => sum + steps.length, 0)
+  const mismatches = followed.flatMap(({ source, steps, fault }) =>
+    fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],
+  )
+  const summary: SummaryLine =
+    mismatches.length === 0
+      ? {
+          status: 'ok',
+          evidence: `step, the codecs and the storage pass in ${plural(total, 'step')} of the test vectors`,
+        }
+      : { status: 'FAILED', evidence: `mismatch in ${plural(mismatches.length, 'test vector')}` }
+  return { ...summary, details: [], mismatches }
 }

@@ -31,13 +31,16 @@ const MAX_CONJUNCT_VALUES = 5
 const isOnDisk = ({ field }: ConformMismatch): boolean => field?.path.startsWith('disk') === true
 
 /**
- * Sorts mismatches by the length of their counterexamples, but puts those on disk last. The expected
- * disk comes from the core's `diskOf`, so a bug in that function makes correct rules look wrong.
+ * Ranks a mismatch by how reliably it names the bug. The expected disk comes from the core's `diskOf`, so
+ * a bug in that function makes correct rules look wrong. A faulty rule does the same to the code around it.
  */
+const rankOf = (mismatch: ConformMismatch): number =>
+  mismatch.isAroundRules === true ? 2 : Number(isOnDisk(mismatch))
+
+/** Sorts mismatches by their rank, and then by the length of their counterexamples. */
 export const shortestFirst = (found: readonly SourcedMismatch[]): readonly SourcedMismatch[] =>
   found.toSorted(
-    ({ mismatch: a }, { mismatch: b }) =>
-      Number(isOnDisk(a)) - Number(isOnDisk(b)) || depthOf(a) - depthOf(b),
+    ({ mismatch: a }, { mismatch: b }) => rankOf(a) - rankOf(b) || depthOf(a) - depthOf(b),
   )
 
 /** Wraps text to the right of a label, and shortens long text unless the format is verbose. */

@@ -24,13 +24,13 @@ const runStart = async (names: string[], edits: Edits = {}, verbose = false) => 
   const code = await start({ names, upTo: 1000, workers: 1, verbose }, ioWith(edits), (text) => {
     output += text
   })
-  const closingLines = output.trimEnd().split('\n').slice(-7)
+  const closingLines = output.trimEnd().split('\n').slice(-9)
   return { code, output, statuses: closingLines.map((line) => line.split(/ {2,}/)[1]).join(', ') }
 }
 
 test('a part of Raft that the named models do not exercise is reported as not run', async (t) => {
   const { code, output, statuses } = await runStart(['PlainRaft'])
-  t.deepEqual([code, statuses], [0, 'ok, ok, not run, not run, not run, not run, not run'])
+  t.deepEqual([code, statuses], [0, `ok, ok${', not run'.repeat(7)}`])
   t.regex(output, /^ {2}ok PlainRaft/m)
   t.notRegex(output, /^model +verdict/m)
 })
@@ -49,7 +49,7 @@ test('a mismatch fails its part of Raft, and leaves the others inconclusive', as
     'Commitment.tla': (text) => text.replace('N > commitIndex[i]', 'FALSE'),
   })
   t.is(code, 1)
-  t.is(statuses, 'inconclusive, FAILED, not run, inconclusive, inconclusive, inconclusive, not run')
+  t.is(statuses, `inconclusive, FAILED, not run, ${'inconclusive, '.repeat(4)}not run, not run`)
   t.regex(output, /FAILED PlainRaft[^]*Counterexample[^]*mismatch at AdvanceCommitIndex/)
 })
 
@@ -70,7 +70,10 @@ test('a safety violation comes first, and the other failures are counted', async
     'Safety.tla': (text) => text.replace('a[1] = b[1] => a[2] = b[2]', 'FALSE'),
   })
   t.is(code, 1)
-  t.is(statuses, 'inconclusive, inconclusive, UNSAFE, inconclusive, inconclusive, inconclusive, ok')
+  t.is(
+    statuses,
+    'inconclusive, inconclusive, UNSAFE, inconclusive, inconclusive, inconclusive, ok, ok, ok',
+  )
   t.regex(output, /^UNSAFE: the specification violates ElectionSafety[^]*^> +\d+\. BecomeLeader/m)
   t.regex(output, /^Run with --verbose to see \d+ more failures/m)
   t.notRegex(output, /Mismatch|.{121}/)

@@ -5,8 +5,7 @@ import { published } from '../../../scripts/vectors/Published.ts'
 import { sweep } from '../../Sweep.ts'
 
 test('live servers follow the vectors without a fault', (t) => {
-  const vectors = sweep(published(), 60)
-  const { steps, mismatches } = checkReducer(vectors)
+  const { evidence, mismatches } = checkReducer(sweep(published(), 60))
   t.deepEqual(mismatches.slice(0, 1), [])
-  t.true(steps > vectors.length)
+  t.regex(evidence, /pass in [\d,]{3,} steps/)
 })

@@ -167,7 +167,13 @@ test.serial(
       source: 'vector 5.4.1/1',
       mismatch: { what: 'the vector differs', steps: [], action: { action: 'Timeout', i: 's1' } },
     } as const
-    const summary = showSummary(report, [staleVector], checkSafety(report, []), NOT_RUN).join('\n')
+    const checks = {
+      safety: checkSafety(report, []),
+      reducer: NOT_RUN,
+      traces: NOT_RUN,
+      replay: NOT_RUN,
+    }
+    const summary = showSummary(report, [staleVector], checks).join('\n')
     t.regex(
       summary,
       /^Safety \S+ +UNSAFE +the specification violates ElectionRestriction in model/m,
