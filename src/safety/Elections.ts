@@ -358,7 +358,9 @@ const recordCandidateLog = (monitor: MonitorState, step: MonitoredStep): void =>
   // A sole voter starts and wins its election in one step.
   const winsAtOnce =
     knownLess(step.before.currentTerm, leaderTerm) && !step.restarts && !mayReceiveEntries(step)
-  if (!winsAtOnce && !isCandidateIn(step, term)) return
+  // A line with only BecomeCandidate names no input, but its new term cannot have a leader yet.
+  const begins = step.line.action === 'BecomeCandidate' && step.state.role === 'Candidate'
+  if (!winsAtOnce && !begins && !isCandidateIn(step, term)) return
   const index = winsAtOnce ? step.lengthBefore : server.logLength
   const owner = winsAtOnce ? step.ownerBefore : server.logOwner
   if (index === undefined || owner === undefined) return
