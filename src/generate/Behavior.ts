@@ -41,16 +41,18 @@ export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker 
   const { space } = spec
   const initial = new Int32Array(space.width)
   space.encode(machine.initialStates()[0] ?? [], initial)
-  let current: Int32Array | undefined
   return {
     setup,
     lastState: (behavior) => behavior.at(-1)?.after ?? initial,
     serversIn: (state) => setup.atoms.serverIds.map((_, k) => states.server(states.at(state, k))),
     messagesIn: (state) => bags.messagesOf(state[messagesCell] ?? 0),
     takeFirst: (before, instances) => {
-      if (before !== current) spec.goTo(before)
-      current = before
+      spec.goTo(before)
+      // A random schedule proposes the same disabled instances many times.
+      const tried = new Set<number>()
       for (const instance of instances) {
+        if (tried.has(instance)) continue
+        tried.add(instance)
         const { handle, label } = bindings.instance(instance)
         if (spec.run(handle) > 0 && spec.bounds.inModel(before, spec.next))
           return { instance, label, before, after: spec.next.slice() }

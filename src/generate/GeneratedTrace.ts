@@ -5,13 +5,15 @@
 import deepEqual from 'deep-eql'
 import { hasRule } from '../mapping/Correspondence.ts'
 import type { Label } from '../raft/Actions.ts'
+import type { Constants } from '../raft/Constants.ts'
 import { type Effect, persist, send } from '../raft/Effect.ts'
 import { contentOf, slice } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { Server } from '../raft/Server.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
-import { changes, headerWith, type LoggedStep } from '../trace/Observe.ts'
+import { headerWith, type LoggedStep, variablesOf } from '../trace/Observe.ts'
+import type { ObservedState } from '../trace/Observed.ts'
 import type { ReadMarks, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import type { Behavior, Transition, Walker } from './Behavior.ts'
 
@@ -58,7 +60,7 @@ const logChange = (before: Server, after: Server): Effect => {
   return persist({ log: { keep, append: slice(after.log, keep + 1, after.log.length) } })
 }
 
-/** Makes `after` share an unchanged log or snapshot with `before`, because `changes` compares identities. */
+/** Makes `after` share an unchanged log or snapshot with `before`, because `Observe.ts` compares identities. */
 const sharingUnchanged = (before: Server, after: Server): Server => ({
   ...after,
   ...(deepEqual(contentOf(before.log), contentOf(after.log)) && { log: before.log }),
@@ -92,6 +94,21 @@ const makeReadMarker = (): ((label: Label, before: Server) => ReadMarks) => {
 }
 
 /**
+ * Returns the variables that a line shows even if they are unchanged: the state that a server recovered,
+ * and a new leader's matchIndex, which a short trace might otherwise never show.
+ */
+const unchangedState = (
+  constants: Constants,
+  { before, after }: LoggedStep,
+  { action }: Label,
+): ObservedState | undefined => {
+  if (action === 'Restart') return completeRestartLine(constants, before, after).state
+  return action === 'BecomeLeader'
+    ? { matchIndex: variablesOf(constants, after).matchIndex }
+    : undefined
+}
+
+/**
  * Converts a behavior to a trace. Steps of the network have no lines, because no server can log them.
  *
  * @param origin the seed, and the command that generates the trace again
@@ -107,11 +124,11 @@ export const traceOf = (
     const { label } = transition
     if (!hasRule(label)) return []
     const step = loggedStep(walker, transition, label)
-    const { before, after, effects } = step
-    if (label.action !== 'Restart')
-      return completeStepLines(constants, step, markReads(label, before))
-    const line = completeRestartLine(constants, before, after)
-    return [{ ...line, state: { ...line.state, ...changes(constants, before, after, effects) } }]
+    const lines = completeStepLines(constants, step, markReads(label, step.before))
+    const unchanged = unchangedState(constants, step, label)
+    return lines.map((line) =>
+      unchanged === undefined ? line : { ...line, state: { ...unchanged, ...line.state } },
+    )
   }
   return {
     header: {

@@ -38,28 +38,30 @@ const MAX_MESSAGES = 40
 const MAX_COPIES = 2
 
 const MIN_LOG_BOUND = 10
-const STEPS_PER_ENTRY = 40
+
+/** Returns the expected number of steps per new entry. A small cluster needs few messages to commit one. */
+const stepsPerEntry = (servers: number): number => [5, 20][servers - 1] ?? 40
 
 /**
  * Returns the bound on the last index of a log. It grows with the length of a run, but no faster than
  * necessary, because a random run tries one instance of AdvanceCommitIndex per possible index.
  */
-export const maxLogOf = ({ steps }: ModelSettings): number =>
-  Math.max(MIN_LOG_BOUND, Math.ceil(steps / STEPS_PER_ENTRY))
+export const maxLogOf = ({ servers, steps }: ModelSettings): number =>
+  Math.max(MIN_LOG_BOUND, Math.ceil(steps / stepsPerEntry(servers)))
 
 const setOf = (items: readonly (string | number)[]): string =>
   `{${items.map((item) => JSON.stringify(item)).join(', ')}}`
 
 /**
- * Returns the voter sets that a joint consensus change can request: the initial voters, all servers,
- * all but the first, all but the last, and the last two.
+ * Returns the voter sets that a joint consensus change can request: all servers, the initial voters,
+ * the initial voters without the first or the last one, and the last two servers.
  */
 const voterSetsOf = (
   servers: readonly ServerId[],
-  initialVoters: readonly ServerId[],
+  voters: readonly ServerId[],
 ): readonly (readonly ServerId[])[] =>
-  [initialVoters, servers, servers.slice(1), servers.slice(0, -1), servers.slice(-2)].filter(
-    (voters) => voters.length > 0,
+  [servers, voters, voters.slice(1), voters.slice(0, -1), servers.slice(-2)].filter(
+    (set) => set.length > 0,
   )
 
 /** Returns the TLC configuration. No run reaches the bounds on terms and read rounds. */
