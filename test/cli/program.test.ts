@@ -124,6 +124,7 @@ for (const command of [
   'fuzz --adapter raft --save',
   'simulate --out',
   'simulate --history',
+  'generate --out',
 ])
   test(`${command} rejects an empty path, a dash, or another option`, async (t) => {
     for (const value of ['', '-', '--debug']) {

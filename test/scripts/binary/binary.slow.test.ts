@@ -32,6 +32,7 @@ test('the standalone executable gives the same results as the npm package', asyn
     [2, 'check', 'spec/no-such-trace.ndjson'],
     [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
     [0, 'conform', 'TwoLearners'],
+    [0, 'generate', '--steps', '20'],
   ] as const
   for (const [status, ...args] of commands) {
     const binary = run(program, args)

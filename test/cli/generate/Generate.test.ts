@@ -1,0 +1,154 @@
+import test from 'ava'
+import type { Io } from '../../../src/cli/io/Io.ts'
+import { main } from '../../../src/cli/program.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { assertFlawless } from '../../generate/assertFlawless.ts'
+import { specIo } from '../specIo.ts'
+
+const tla = String.raw
+
+const generate = async (
+  args: readonly string[],
+  given: Readonly<Record<string, string>> = {},
+  overrides: Partial<Io> = {},
+) => {
+  const { io, stdout, stderr, files } = specIo(given, overrides)
+  const code = await main(['generate', ...args], io)
+  return { code, stdout: stdout(), stderr: stderr(), files }
+}
+
+const parse = (text: string) => {
+  const [header = '', ...lines] = text.trimEnd().split('\n')
+  return {
+    header: JSON.parse(header) as TraceHeader,
+    lines: lines.map((line) => JSON.parse(line) as TraceLine),
+  }
+}
+
+test('a random trace has one line per step, and records its command', async (t) => {
+  const args = '--servers 4 --voters 3 --options PreVote --steps 40 --seed 7'
+  const { code, stdout, stderr } = await generate(args.split(' '))
+  t.is(code, 0)
+  t.is(stderr, 'Wrote a trace with 40 steps of spec/Raft.tla to standard output.\n')
+  const { header, lines } = parse(stdout)
+  t.is(header.note, `raft-conformance generate ${args}`)
+  t.is(lines.length, 40)
+  await assertFlawless(t, stdout)
+})
+
+test('--runs writes a directory, and each trace depends only on its own seed', async (t) => {
+  const runs = await generate('--steps 60 --seed 9 --runs 2 -o runs --json'.split(' '))
+  t.like(JSON.parse(runs.stdout), {
+    verdict: 'generated',
+    traces: [
+      { file: 'runs/seed-09.ndjson', steps: 60 },
+      { file: 'runs/seed-10.ndjson', command: 'raft-conformance generate --steps 60 --seed 10' },
+    ],
+  })
+  const single = await generate('--steps 60 --seed 10 -o one.ndjson'.split(' '))
+  t.is(single.files.get('one.ndjson'), runs.files.get('runs/seed-10.ndjson'))
+})
+
+test('--runs does not mix its traces with other files', async (t) => {
+  const listDirectory: Io['listDirectory'] = () =>
+    Promise.resolve({ _tag: 'Right', right: ['old.ndjson'] })
+  const args = ['--runs', '1', '-o', 'runs']
+  const directory = await generate(args, { 'runs/old.ndjson': '' }, { listDirectory })
+  t.is(directory.code, 2)
+  t.regex(directory.stderr, /^runs: is not empty/)
+  const file = await generate(args, { runs: '' })
+  t.regex(file.stderr, /^runs: is a file, expected a directory/)
+})
+
+for (const [args, message] of [
+  ['--voters 4', /--voters 4 exceeds the number of servers/],
+  ['--runs 2', /add --out DIRECTORY/],
+  ['--runs 2 --goal FALSE -o runs', /cannot be used with option '--goal/],
+  ['--runs 1000 -o runs', /400,000 steps, expected at most 200,000/],
+  ['--json', /cannot both use standard output/],
+  ['--options LeaseRead', /LeaseRead requires ReadIndex and CheckQuorum/],
+] as const)
+  test(`generate ${args} is a usage error`, async (t) => {
+    const { code, stderr } = await generate(args.split(' '))
+    t.is(code, 2)
+    t.regex(stderr, message)
+  })
+
+test('a goal that names an action gives a trace without unnecessary steps', async (t) => {
+  const goal = tla`\E i \in Server : BecomeLeader(i)`
+  const { code, stdout } = await generate(['--steps', '60', '--goal', goal])
+  t.is(code, 0)
+  const { header, lines } = parse(stdout)
+  t.is(header.note, `raft-conformance generate --steps 60 --seed 1 --goal '${goal}'`)
+  t.deepEqual(
+    lines.map(({ action }) => action),
+    [
+      'Timeout',
+      'RequestVote',
+      'UpdateTerm',
+      'HandleRequestVoteRequest',
+      'HandleRequestVoteResponse',
+      'BecomeLeader',
+    ],
+  )
+})
+
+test('a goal about a state ends the trace in the first state that satisfies it', async (t) => {
+  const args = ['--servers', '2', '--steps', '100', '--goal', 'commitIndex["s1"] > 0']
+  const { stdout } = await generate(args)
+  t.like(parse(stdout).lines.at(-1), { server: 's1', action: 'AdvanceCommitIndex' })
+})
+
+test('a trace that has only a restart has no logging gaps', async (t) => {
+  const args = ['--servers', '1', '--options', 'ReadIndex', '--goal', 'Restart("s1")']
+  const { stdout } = await generate(args)
+  t.is(parse(stdout).lines.length, 1)
+  await assertFlawless(t, stdout)
+})
+
+for (const [title, goal, column, message] of [
+  ['a syntax error', 'role["s1"] = ] 1', 14, /Unexpected `]`/],
+  ['an incomplete formula', 'role["s1"] =', 13, /The formula is incomplete/],
+  ['an empty formula', '', 1, /The formula is incomplete/],
+  ['an unknown name', 'TRUE /\\ rol["s1"] = 1', 9, /`rol`/],
+  ['a temporal formula', '<>(role["s1"] = "Leader")', 1, /temporal formula/],
+  ['a value that is not Boolean', 'currentTerm["s1"]', 1, /Boolean|TRUE or FALSE/i],
+  ['an error in a later state', 'currentTerm["s1"] > 0 /\\ log["s1"][9].term = 1', 26, /9/],
+  ['an error inside an operator', 'TRUE /\\ LastIndex("s7") > 0', 9, /s7/],
+  ['a second line', 'FALSE\nOther == 1', 6, /on one line/],
+  ['a second definition', 'FALSE Other == 1', 7, /Unexpected `Other`/],
+  ['a definition after a parenthesis', 'FALSE) Other == (1', 6, /Unexpected `\)`/],
+  ['the end of the module', 'FALSE ====', 7, /Unexpected `====`/],
+  ['a formula that holds initially', 'role["s1"] = "Follower"', 1, /initial state/],
+] as const)
+  test(`a goal with ${title} is an error that points into the formula`, async (t) => {
+    const { code, stdout, stderr } = await generate(['--goal', goal])
+    const [first = '', ...rest] = stderr.trimEnd().split('\n')
+    t.deepEqual([code, stdout], [2, ''])
+    t.regex(first, new RegExp(`^--goal, column ${column}: `))
+    t.regex(first, message)
+    t.deepEqual(rest, [`  ${goal.replace(/\n.*/, '')}`, `  ${'^'.padStart(column)}`])
+  })
+
+test('an unreached goal is inconclusive, reports progress, and removes an old trace', async (t) => {
+  let time = 0
+  const { code, stdout, stderr, files } = await generate(
+    ['--steps', '1', '--goal', 'currentTerm["s1"] > 1', '-o', 'old.ndjson', '--json'],
+    { 'old.ndjson': 'old' },
+    { now: () => (time += 20) },
+  )
+  t.is(code, 3)
+  t.regex(stderr, /^searching: the goal was not reached in 250 of at most 500 runs\n/)
+  t.regex(stderr, /not reached in 500 random runs of 1 step.*\nIt may be unreachable/)
+  t.like(JSON.parse(stdout), { verdict: 'inconclusive', runs: 500 })
+  t.is(files.size, 0)
+})
+
+test('a goal that the options rule out gets a warning at once, and advice at the end', async (t) => {
+  const goal = tla`\E i \in Server : StepDown(i) \/ InstallsSnapshot(i) \/ Timeout(i)`
+  const { code, stderr } = await generate(['--steps', '1', '--options', 'PreVote', '--goal', goal])
+  t.is(code, 3)
+  t.regex(stderr, /^warning: The goal uses InstallsSnapshot, which needs Compaction; add it/)
+  t.regex(stderr, /\nThe goal uses StepDown, which needs JointConsensus or SingleServerChanges/)
+  t.regex(stderr, /\nThe goal uses Timeout, which cannot occur with PreVote/)
+})
