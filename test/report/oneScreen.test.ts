@@ -15,7 +15,7 @@ const runOf = (path: string): string =>
 
 test('the default report of every trace fits on one screen and uses the current verdicts', async (t) => {
   const runs = new Set(paths.map(runOf))
-  t.true(runs.size > 300)
+  t.true(runs.size > 100)
   for (const run of sweep(runs, 12)) {
     const files = paths.filter((path) => runOf(path) === run)
     await assertOneScreen(t, files)

@@ -1,7 +1,12 @@
 /** Fuzzes the core with all of its options. Any finding is a bug in `fuzz` or in the core. */
-import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
+import { traceText } from '../../../src/cli/generate/Output.ts'
 import { coreAdapter } from '../../fuzz/coreAdapter.ts'
+import {
+  actionsMissingFrom,
+  RUNS_FOR_EVERY_ACTION,
+  tracesWithAllOptions,
+} from '../../generate/RandomTraces.ts'
 import { fuzzOn, searchOnly } from './fuzzOn.ts'
 
 for (const grain of ['step', 'rule'] as const)
@@ -19,16 +24,12 @@ test('the gallery finds nothing in the core', async (t) => {
   t.regex(stdout, /\n {2}gallery +[78]\d of \d+ tests ran/)
 })
 
-const golden = Object.fromEntries(
-  readdirSync('traces/golden', { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ndjson'))
-    .map((name) => [name, readFileSync(`traces/golden/${name}`, 'utf8')]),
-)
-
-test('a core that takes one rule per input replays every input of the golden traces', async (t) => {
-  const names = Object.keys(golden)
-  t.true(names.length > 100)
-  const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'rule' }), names, golden)
+test('a core that takes one rule per input replays every input of generated traces', async (t) => {
+  const traces = await tracesWithAllOptions(RUNS_FOR_EVERY_ACTION)
+  t.deepEqual(actionsMissingFrom(traces), [])
+  const files = Object.fromEntries(traces.map((trace, k) => [`${k}.ndjson`, traceText(trace)]))
+  const names = Object.keys(files)
+  const { code, stdout } = await fuzzOn(coreAdapter({ grain: 'rule' }), names, files)
   t.is(code, 0, stdout)
   t.regex(stdout, new RegExp(`replayed +${names.length} traces, .* 0 inputs skipped`))
   // With neither a missing nor an extra reset, the expected values equal the core's effects.

@@ -1,0 +1,120 @@
+/** Checks that each golden trace shows what its name says. The checks read its lines, not its goal. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { assertFlawless } from '../../generate/assertFlawless.ts'
+import { sweep } from '../../Sweep.ts'
+
+const DIRECTORY = 'traces/golden'
+const SERVERS = ['s1', 's2', 's3']
+const MAX_STEPS = 50
+
+type Lines = readonly TraceLine[]
+type Entries = NonNullable<ObservedState['logTail']>['entries']
+
+const read = (name: string): string => readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8')
+
+const linesOf = (name: string): Lines =>
+  read(name)
+    .trimEnd()
+    .split('\n')
+    .slice(1)
+    .map((line) => JSON.parse(line) as TraceLine)
+
+const statesOf = (lines: Lines, server: string): readonly ObservedState[] =>
+  lines.flatMap((line) => (line.server === server ? (line.state ?? []) : []))
+
+/** Returns the last logged value of each of a server's variables. */
+const stateOf = (lines: Lines, server: string): ObservedState =>
+  statesOf(lines, server).reduce((state, changes) => ({ ...state, ...changes }), {})
+
+/** Returns the log of a server that has no snapshot. */
+const logOf = (lines: Lines, server: string): Entries =>
+  statesOf(lines, server).reduce<Entries>(
+    (log, { logTail }) => (logTail ? [...log.slice(0, logTail.from - 1), ...logTail.entries] : log),
+    [],
+  )
+
+const withRole = (lines: Lines, role: string): readonly string[] =>
+  SERVERS.filter((server) => stateOf(lines, server).role === role)
+
+/** Returns the configuration in a server's last committed entry, if that entry has one. */
+const committedConfiguration = (lines: Lines, server: string) => {
+  const committed = logOf(lines, server).slice(0, stateOf(lines, server).commitIndex)
+  return committed.findLast((entry) => entry.configuration !== undefined)?.configuration
+}
+
+const installsSnapshot = ({ action, state }: TraceLine): boolean =>
+  action === 'HandleInstallSnapshotRequest' && (state?.snapshot?.lastIncludedIndex ?? 0) > 0
+
+/** Figure 8(c): a leader's uncommitted entry is on a majority, and another log has a later one there. */
+const isFigure8 = (lines: Lines, leader: string): boolean => {
+  const { currentTerm = 0, commitIndex = 0 } = stateOf(lines, leader)
+  return logOf(lines, leader).some(({ term = 0 }, k) => {
+    const terms = SERVERS.map((server) => logOf(lines, server)[k]?.term ?? 0)
+    const isOnMajority = terms.filter((other) => other === term).length > SERVERS.length / 2
+    return (
+      k >= commitIndex && isOnMajority && terms.some((other) => term < other && other < currentTerm)
+    )
+  })
+}
+
+/** For each trace, a test of all of its lines and of its last line. */
+const SHOWS: Readonly<Record<string, (lines: Lines, last: TraceLine) => boolean>> = {
+  'elections/first-leader': (_, { state }) => state?.role === 'Leader',
+  'elections/split-vote': (lines) =>
+    SERVERS.every((server) => {
+      const { votedFor, currentTerm } = stateOf(lines, server)
+      return votedFor === server && currentTerm === 1
+    }),
+  'elections/two-leaders': (lines) =>
+    new Set(withRole(lines, 'Leader').map((id) => stateOf(lines, id).currentTerm)).size === 2,
+  'elections/pre-vote': (lines, { server, state }) =>
+    state?.role === 'Leader' && statesOf(lines, server).some(({ role }) => role === 'PreCandidate'),
+  'replication/commit': (_, { state }) => state?.commitIndex === 1,
+  'replication/applied-everywhere': (lines) =>
+    SERVERS.every((server) => stateOf(lines, server).lastApplied === 1),
+  'replication/truncation': (lines, { server, action, state }) =>
+    action === 'HandleAppendEntriesRequest' &&
+    (state?.logTail?.from ?? Infinity) <= logOf(lines.slice(0, -1), server).length,
+  'safety/election-restriction': (lines, { server, message, sent }) =>
+    message?.type === 'RequestVoteRequest' &&
+    message.term === stateOf(lines, server).currentTerm &&
+    (message.lastLogIndex ?? Infinity) < logOf(lines, server).length &&
+    stateOf(lines, server).votedFor === null &&
+    sent?.[0]?.type === 'RequestVoteResponse' &&
+    sent[0].voteGranted === false,
+  'safety/figure-8': (lines) => withRole(lines, 'Leader').some((id) => isFigure8(lines, id)),
+  'membership/joint-consensus': (lines, { server }) =>
+    (committedConfiguration(lines, server)?.newVoters?.length ?? 0) > 0,
+  'membership/leader-removed': (lines, { server, state }) =>
+    stateOf(lines.slice(0, -1), server).role === 'Leader' &&
+    state?.role === 'Follower' &&
+    committedConfiguration(lines, server)?.voters?.includes(server) === false,
+  'membership/single-server-removed': (lines, { server }) =>
+    committedConfiguration(lines, server)?.voters?.length === SERVERS.length - 1,
+  'compaction/snapshot-installed': (_, last) => installsSnapshot(last),
+  'compaction/snapshot-over-conflict': (lines, last) => {
+    const { lastIncludedIndex = 0, lastIncludedTerm } = last.state?.snapshot ?? {}
+    const replaced = logOf(lines.slice(0, -1), last.server)[lastIncludedIndex - 1]
+    return installsSnapshot(last) && replaced !== undefined && replaced.term !== lastIncludedTerm
+  },
+}
+
+test('every golden trace is short and shows what its name says', (t) => {
+  const names = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ndjson'))
+    .map((path) => path.replaceAll('\\', '/').replace(/\.ndjson$/, ''))
+  t.deepEqual(names.sort(), Object.keys(SHOWS).sort())
+  for (const [name, shows] of Object.entries(SHOWS)) {
+    const lines = linesOf(name)
+    const last = lines.at(-1)
+    t.true(lines.length <= MAX_STEPS, name)
+    t.true(last !== undefined && shows(lines, last), name)
+  }
+})
+
+test('every golden trace passes a strict check without logging gaps', async (t) => {
+  for (const name of sweep(Object.keys(SHOWS), 2)) await assertFlawless(t, read(name))
+})
