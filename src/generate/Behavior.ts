@@ -2,8 +2,10 @@
 import { directSpecRunner } from '../conform/directSpecRunner.ts'
 import { randomSchedule } from '../conform/RandomSchedule.ts'
 import { type ConformSetup, setUp } from '../conform/setUp.ts'
-import { type BoundAction, hasRule } from '../mapping/Correspondence.ts'
+import { atomsOf } from '../mapping/Atoms.ts'
+import { type BoundAction, boundNames, hasRule, isPossible } from '../mapping/Correspondence.ts'
 import type { Server } from '../raft/Server.ts'
+import { newRng } from '../sim/Rng.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type { StepTest } from './Goal.ts'
 
@@ -33,10 +35,16 @@ export interface Walker {
   readonly reachesGoal: (step: Transition) => boolean
 }
 
+/** Returns the actions that the model's options rule out. Trying them would only waste time. */
+const impossibleActions = ({ specification, interner }: CompiledSpec): readonly string[] => {
+  const { options } = atomsOf(specification, interner).constants
+  return boundNames.filter((name) => !isPossible(name, options))
+}
+
 /** Returns a walker for a model. Without `isReached`, no step reaches the goal. */
 export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker => {
   const spec = directSpecRunner(machine)
-  const setup = setUp(spec, [], {})
+  const setup = setUp(spec, impossibleActions(machine), {})
   const { bindings, bags, states, messagesCell } = setup.sides
   const { space } = spec
   const initial = new Int32Array(space.width)
@@ -75,6 +83,26 @@ const repeatedly = function* (choose: () => readonly number[]): Generator<number
   for (;;) yield* choose()
 }
 
+/** Returns the instances with which a leader accepts a command or crashes. */
+const disruptionsIn = ({ setup }: Walker, servers: readonly Server[]): readonly number[] => {
+  const { numberOf } = setup.sides.bindings
+  return servers
+    .filter(({ role }) => role._tag === 'Leader')
+    .flatMap(({ id: i }) => [
+      ...setup.atoms.commands.map((v) => numberOf({ action: 'ClientRequest', i, v })),
+      numberOf({ action: 'Restart', i }),
+    ])
+}
+
+/** The parameters of a random behavior. */
+export interface RandomRun {
+  readonly seed: number
+  /** The number of steps that the servers take. */
+  readonly steps: number
+  /** The probability per step that a leader accepts a command or crashes, whatever the schedule is. */
+  readonly disruption?: number
+}
+
 /** A random behavior, which ends early if it reaches the goal. */
 export interface RandomBehavior {
   readonly behavior: Behavior
@@ -82,18 +110,23 @@ export interface RandomBehavior {
 }
 
 /**
- * Returns a random behavior in which the servers take at most `steps` steps. The same seed gives the
- * same behavior. A next step always exists, because Restart is always enabled and exceeds no bound.
+ * Returns a random behavior that depends only on the model and `run`.
+ * A next step always exists, because Restart is always enabled and exceeds no bound.
  */
-export const randomBehavior = (walker: Walker, seed: number, steps: number): RandomBehavior => {
+export const randomBehavior = (walker: Walker, run: RandomRun): RandomBehavior => {
+  const { seed, steps, disruption = 0 } = run
   const schedule = randomSchedule(walker.setup, seed)
+  const rng = newRng(seed + 1)
   const behavior: Transition[] = []
   for (let taken = 0; taken < steps;) {
     const state = walker.lastState(behavior)
     const servers = walker.serversIn(state)
     const messages = walker.messagesIn(state)
     const instances = repeatedly(() => schedule(behavior.length + 1, servers, messages))
-    const step = walker.takeFirst(state, instances)
+    const forced = rng.happens(disruption) ? rng.oneOf(disruptionsIn(walker, servers)) : undefined
+    const step =
+      (forced === undefined ? undefined : walker.takeFirst(state, [forced])) ??
+      walker.takeFirst(state, instances)
     if (step === undefined) break
     behavior.push(step)
     if (walker.reachesGoal(step)) return { behavior, isGoalReached: true }

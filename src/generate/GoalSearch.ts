@@ -17,10 +17,16 @@ const MAX_RUNS = 500
 const MAX_STEPS = 200_000
 
 /** Shrinking ends in a local minimum, so the search shrinks this many behaviors and keeps the shortest. */
-const CANDIDATES = 4
+const CANDIDATES = 3
 
 /** The number of steps that the search spends on finding further candidates after the first. */
 const EXTRA_STEPS = 16_000
+
+/**
+ * The runs take turns with these probabilities of a disruption. Some goals need a stable leader, and
+ * others, such as Figure 8, need several leaders that crash before they replicate their entries.
+ */
+const DISRUPTIONS = [0, 0.1, 0.2]
 
 const SEEDS = 2 ** 32
 
@@ -59,7 +65,9 @@ const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSe
   let candidates = 0
   let shortest: Behavior | undefined
   while (runs < lastRun && candidates < CANDIDATES) {
-    const { behavior, isGoalReached } = randomBehavior(walker, seeds.below(SEEDS), steps)
+    const disruption = DISRUPTIONS[runs % DISRUPTIONS.length] ?? 0
+    const run = { seed: seeds.below(SEEDS), steps, disruption }
+    const { behavior, isGoalReached } = randomBehavior(walker, run)
     runs++
     if (isGoalReached) {
       candidates++

@@ -69,7 +69,7 @@ export const randomTraces = (
     return Array.from({ length: runs }, (_, done) => {
       onProgress?.(done)
       const seed = settings.seed + done
-      const { behavior } = randomBehavior(walker, seed, settings.steps)
+      const { behavior } = randomBehavior(walker, { seed, steps: settings.steps })
       return traceOf(walker, behavior, { seed, note: commandOf({ ...settings, seed }) })
     })
   }
