@@ -47,10 +47,13 @@ const environment = (): readonly string[] => [
   'NODE_V8_COVERAGE=',
 ]
 
+/** The progress lines of `generate`, which depend on the machine's speed. */
+const PROGRESS = /^(?:generating|searching|shrinking): .*\n/gm
+
 const runCommand = async (command: string): Promise<ShellResult> => {
   const shell = ['sh', '-c', `exec 2>&1\n${command}`]
   const { status, stdout } = await run('env', [...environment(), ...shell])
-  return { exit: status ?? -1, output: stdout }
+  return { exit: status ?? -1, output: stdout.replace(PROGRESS, '') }
 }
 
 /** Returns the versions of Raft that the pages' `pair` blocks quote, keyed by their options. */
