@@ -20,7 +20,11 @@ const MAX_STEPS = 200_000
 const CANDIDATES = 3
 
 /** The number of steps that the search spends on finding further candidates after the first. */
-const EXTRA_STEPS = 16_000
+const EXTRA_STEPS = 12_000
+
+/** A trace with more steps is hard to read, so the search spends longer on finding a shorter one. */
+const READABLE_LENGTH = 40
+const EXTRA_STEPS_IF_LONG = 60_000
 
 /**
  * The runs take turns with these probabilities of a disruption. Some goals need a stable leader, and
@@ -63,6 +67,7 @@ const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSe
   let lastRun = maxRuns
   let runs = 0
   let candidates = 0
+  let firstHit: number | undefined
   let shortest: Behavior | undefined
   while (runs < lastRun && candidates < CANDIDATES) {
     const disruption = DISRUPTIONS[runs % DISRUPTIONS.length] ?? 0
@@ -71,11 +76,13 @@ const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSe
     runs++
     if (isGoalReached) {
       candidates++
-      lastRun = Math.min(lastRun, runs + Math.floor(EXTRA_STEPS / steps))
+      firstHit ??= runs
       const shrunk = shrink(walker, behavior, (candidate) => {
         onProgress({ runs, maxRuns, shortest: shorter(shortest, candidate) })
       })
       shortest = shorter(shortest, shrunk)
+      const extraSteps = lengthOf(shortest) > READABLE_LENGTH ? EXTRA_STEPS_IF_LONG : EXTRA_STEPS
+      lastRun = Math.min(maxRuns, firstHit + Math.floor(extraSteps / steps))
     }
     onProgress({ runs, maxRuns, shortest })
   }

@@ -3,6 +3,7 @@
  * steps on the specification, and keep the result if it still reaches the goal.
  */
 import type { Message } from '../raft/Message.ts'
+import type { Term } from '../raft/Scalars.ts'
 import type { Behavior, Transition, Walker } from './Behavior.ts'
 
 /** The number of replayed steps after which shrinking stops. Only a very long behavior needs as many. */
@@ -53,9 +54,15 @@ const replay = (walker: Walker, prefix: Behavior, rest: Behavior): Behavior | un
   return undefined
 }
 
+/** Returns the term of a step's message, or else the term of its server after the step. */
+const termOf = (walker: Walker, { label, after }: Transition): Term | undefined =>
+  'm' in label
+    ? label.m.term
+    : walker.serversIn(after).find(({ id }) => id === label.i)?.currentTerm
+
 /**
  * Returns a behavior that reaches the goal and is no longer than `found`. Halves the size of the removed
- * blocks until no single step can be removed, so the result may not be the shortest such behavior.
+ * blocks until no step, pair or term can be removed, so the result may not be the shortest such behavior.
  *
  * @param onProgress receives the shortest behavior so far, after each attempt
  */
@@ -67,22 +74,39 @@ export const shrink = (
   let shortest = found
   let replayed = 0
 
+  const tryReplay = (prefix: Behavior, rest: Behavior): void => {
+    if (replayed >= MAX_REPLAYED_STEPS) return
+    replayed += rest.length
+    shortest = replay(walker, prefix, rest) ?? shortest
+    onProgress(shortest)
+  }
+
   /** Tries to remove each block of `size` steps, from last to first. Returns true if any was removed. */
   const removeBlocks = (size: number): boolean => {
     const before = shortest
     let end = shortest.length - 1
-    while (end > 0 && replayed < MAX_REPLAYED_STEPS) {
+    while (end > 0) {
       const start = Math.max(0, end - size)
-      replayed += shortest.length - end
-      shortest = replay(walker, shortest.slice(0, start), shortest.slice(end)) ?? shortest
-      onProgress(shortest)
+      tryReplay(shortest.slice(0, start), shortest.slice(end))
       end = Math.min(start, shortest.length - 1)
     }
     return shortest !== before
   }
 
-  for (let size = Math.floor(found.length / 2); size > 1; size = Math.floor(size / 2))
+  /** Tries to remove the steps of each term, which depend on each other but are seldom adjacent. */
+  const removeTerms = (): boolean => {
+    const before = shortest
+    const terms = new Set(before.map((step) => termOf(walker, step)))
+    for (const term of [...terms].reverse()) {
+      const rest = shortest.filter((step) => termOf(walker, step) !== term)
+      if (rest.length < shortest.length) tryReplay([], rest)
+    }
+    return shortest !== before
+  }
+
+  removeTerms()
+  for (let size = Math.floor(shortest.length / 2); size > 1; size = Math.floor(size / 2))
     removeBlocks(size)
-  while (removeBlocks(1));
+  while (removeBlocks(1) || removeTerms() || removeBlocks(2));
   return shortest
 }
