@@ -8,6 +8,7 @@ import type { Server } from '../raft/Server.ts'
 import { newRng } from '../sim/Rng.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type { StepTest } from './Goal.ts'
+import { leaderCrashes } from './LeaderCrashes.ts'
 
 /** A step of the specification. The states are encoded as rows (see `RowSpace.ts`). */
 export interface Transition {
@@ -83,24 +84,13 @@ const repeatedly = function* (choose: () => readonly number[]): Generator<number
   for (;;) yield* choose()
 }
 
-/** Returns the instances with which a leader accepts a command or crashes. */
-const disruptionsIn = ({ setup }: Walker, servers: readonly Server[]): readonly number[] => {
-  const { numberOf } = setup.sides.bindings
-  return servers
-    .filter(({ role }) => role._tag === 'Leader')
-    .flatMap(({ id: i }) => [
-      ...setup.atoms.commands.map((v) => numberOf({ action: 'ClientRequest', i, v })),
-      numberOf({ action: 'Restart', i }),
-    ])
-}
-
 /** The parameters of a random behavior. */
 export interface RandomRun {
   readonly seed: number
   /** The number of steps that the servers take. */
   readonly steps: number
-  /** The probability per step that a leader accepts a command or crashes, whatever the schedule is. */
-  readonly disruption?: number
+  /** Whether leaders crash often (see `LeaderCrashes.ts`). By default, they do not. */
+  readonly crashesLeaders?: boolean
 }
 
 /** A random behavior, which ends early if it reaches the goal. */
@@ -114,18 +104,19 @@ export interface RandomBehavior {
  * A next step always exists, because Restart is always enabled and exceeds no bound.
  */
 export const randomBehavior = (walker: Walker, run: RandomRun): RandomBehavior => {
-  const { seed, steps, disruption = 0 } = run
+  const { seed, steps, crashesLeaders = false } = run
   const schedule = randomSchedule(walker.setup, seed)
-  const rng = newRng(seed + 1)
+  const { sides, atoms } = walker.setup
+  const forcedAction = crashesLeaders ? leaderCrashes(newRng(seed + 1), atoms.commands) : undefined
   const behavior: Transition[] = []
   for (let taken = 0; taken < steps;) {
     const state = walker.lastState(behavior)
     const servers = walker.serversIn(state)
     const messages = walker.messagesIn(state)
     const instances = repeatedly(() => schedule(behavior.length + 1, servers, messages))
-    const forced = rng.happens(disruption) ? rng.oneOf(disruptionsIn(walker, servers)) : undefined
+    const forced = forcedAction?.(servers)
     const step =
-      (forced === undefined ? undefined : walker.takeFirst(state, [forced])) ??
+      (forced && walker.takeFirst(state, [sides.bindings.numberOf(forced)])) ??
       walker.takeFirst(state, instances)
     if (step === undefined) break
     behavior.push(step)

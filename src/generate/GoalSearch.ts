@@ -26,12 +26,6 @@ const EXTRA_STEPS = 12_000
 const READABLE_LENGTH = 40
 const EXTRA_STEPS_IF_LONG = 60_000
 
-/**
- * The runs take turns with these probabilities of a disruption. Some goals need a stable leader, and
- * others, such as Figure 8, need several leaders that crash before they replicate their entries.
- */
-const DISRUPTIONS = [0, 0.1, 0.2]
-
 const SEEDS = 2 ** 32
 
 /** The state of a search. */
@@ -70,8 +64,8 @@ const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSe
   let firstHit: number | undefined
   let shortest: Behavior | undefined
   while (runs < lastRun && candidates < CANDIDATES) {
-    const disruption = DISRUPTIONS[runs % DISRUPTIONS.length] ?? 0
-    const run = { seed: seeds.below(SEEDS), steps, disruption }
+    // Some goals need a stable leader and others need many leaders, so the runs take turns.
+    const run = { seed: seeds.below(SEEDS), steps, crashesLeaders: runs % 2 === 1 }
     const { behavior, isGoalReached } = randomBehavior(walker, run)
     runs++
     if (isGoalReached) {
