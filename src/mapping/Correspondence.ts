@@ -13,9 +13,6 @@ import { ACTIONS } from '../trace/RaftTrace.ts'
 /** Actions that have no rule in the core. `conform` implements them itself. */
 const networkActions = ['DropMessage', 'DuplicateMessage'] as const
 
-export const isNetworkAction = (name: string): boolean =>
-  networkActions.some((action) => action === name)
-
 export interface NetworkLabel {
   readonly action: (typeof networkActions)[number]
   readonly m: Message
