@@ -86,7 +86,7 @@ export const compile = (text: SpecificationText): Either<Diagnostic, CompiledSpe
   attempt(() => {
     const compiled = compileSpecification(loadSpecification(text))
     // Force the lazy compilation of Next, so that its errors are reported before the search.
-    void compiled.instances
+    for (const instance of compiled.instances) instance.prepare()
     return compiled
   })
 

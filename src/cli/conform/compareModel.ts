@@ -12,7 +12,7 @@ import { parseConfig } from '../../tla/Embedding.ts'
 import type { CatalogModel } from './ModelCatalog.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { compileModel } from '../spec/SpecFiles.ts'
+import { compileModelLazily } from '../spec/SpecFiles.ts'
 
 /**
  * Compares the Raft core with the specification on one model. Returns the result, or a `Problem` if
@@ -28,7 +28,7 @@ export const compareModel = async (
   const text = await io.readText(config)
   if (E.isLeft(text)) return text
   const files = { config, spec, libraries: [library] }
-  const compiled = await compileModel(io, files, withoutReplacedActions)
+  const compiled = await compileModelLazily(io, files, withoutReplacedActions)
   if (E.isLeft(compiled)) return compiled
   const leavesOut = excludedActions(parseConfig({ file: config, text: text.right }))
   const random = 'random' in model ? model.random : undefined

@@ -3,7 +3,12 @@ import { basename, dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { ModelConfig } from '../../tla/Embedding.ts'
+import {
+  attempt,
+  compileSpecification,
+  loadSpecification,
+  type ModelConfig,
+} from '../../tla/Embedding.ts'
 import { compile, type CompiledSpec, type ReadModule } from '../../tla/Tla.ts'
 import { readGrammar } from './Grammar.ts'
 import type { Io } from '../io/Io.ts'
@@ -112,24 +117,38 @@ export const readModules = async (
   return E.right((module) => sources.get(module))
 }
 
-/**
- * Reads and compiles a model. Returns a `Problem` if a file cannot be read or does not compile.
- *
- * @param adjust modifies the parsed configuration before compilation
- */
-export const compileModel = (
-  io: Io,
-  files: SpecFiles,
-  adjust: (config: ModelConfig) => ModelConfig = (config) => config,
-): Promise<E.Either<Problem, CompiledSpec>> =>
-  pipe(
-    TE.Do,
-    TE.bind('text', () => () => io.readText(files.config)),
-    TE.bind('read', () => () => readModules(io, files)),
-    TE.bindW('grammar', () => TE.fromTask(readGrammar)),
-    TE.flatMapEither(({ text, read, grammar }) => {
-      const config = { file: files.config, text }
-      const compiled = compile({ grammar, read, root: moduleNameOf(files.spec), config, adjust })
-      return pipe(compiled, E.mapLeft(problemOfDiagnostic))
-    }),
-  )()
+/** Modifies a parsed configuration before compilation. */
+type Adjust = (config: ModelConfig) => ModelConfig
+
+const compileWith =
+  (compileText: typeof compile) =>
+  (
+    io: Io,
+    files: SpecFiles,
+    adjust: Adjust = (config) => config,
+  ): Promise<E.Either<Problem, CompiledSpec>> =>
+    pipe(
+      TE.Do,
+      TE.bind('text', () => () => io.readText(files.config)),
+      TE.bind('read', () => () => readModules(io, files)),
+      TE.bindW('grammar', () => TE.fromTask(readGrammar)),
+      TE.flatMapEither(({ text, read, grammar }) => {
+        const config = { file: files.config, text }
+        const compiled = compileText({
+          grammar,
+          read,
+          root: moduleNameOf(files.spec),
+          config,
+          adjust,
+        })
+        return pipe(compiled, E.mapLeft(problemOfDiagnostic))
+      }),
+    )()
+
+/** Reads and compiles a model. Returns a `Problem` if a file cannot be read or does not compile. */
+export const compileModel = compileWith(compile)
+
+/** Like `compileModel`, but faster, because each action is compiled and can fail only when it is first used. */
+export const compileModelLazily = compileWith((text) =>
+  attempt(() => compileSpecification(loadSpecification(text))),
+)

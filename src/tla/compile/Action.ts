@@ -13,10 +13,10 @@ import { bindPattern, patterns } from './Bounds.ts'
 import type { CodePlace } from './Context.ts'
 import { functionConjunct } from './FunctionConjunct.ts'
 import { boolean, value } from './Expression.ts'
+import { isAlwaysFalse } from './isAlwaysFalse.ts'
 import { argument, bindDefinitions, bodyPlace, lazy, levelIn, inScope, versionOf } from './Names.ts'
 import type { Path } from './Path.ts'
-import { bind, createBlock, lookup } from './Scope.ts'
-import type { Block, Lazy, Ref, Scope } from './Scope.ts'
+import { bind, type Block, createBlock, type Lazy, lookup, type Ref, type Scope } from './Scope.ts'
 import { widen, isComplete, join, maybeComplete } from './AssignmentStatus.ts'
 import type { AssignmentStatus } from './AssignmentStatus.ts'
 import { isExpr } from './Walk.ts'
@@ -94,8 +94,8 @@ const mustExpand = (expr: Expr, place: CodePlace): boolean =>
   levelIn(expr, place) >= (place.scope.mode === 'initial' ? 1 : 2) || mayBranchHere(expr, place)
 
 /** Compiles `expr` as a Boolean test that runs the continuation at most once. */
-export const guard = (expr: Expr, flow: Flow): string =>
-  `if(${boolean(expr, flow.place)}){${flow.then(flow.status)}}`
+export const guard = (expr: Expr, { place, then, status }: Flow): string =>
+  isAlwaysFalse(expr, place.context) ? '' : `if(${boolean(expr, place)}){${then(status)}}`
 
 /** Compiles a conjunct after the first. Once all variables are assigned, it is a plain guard. */
 const laterConjunct = (expr: Expr, flow: Flow): string => {

@@ -52,14 +52,15 @@ const createAction = (compiler: Compiler, name: string): Action => {
   }
 }
 
-/** Compiles every subaction of Next. Throws a TlaError if one uses an unsupported construct. */
 const createInstances = (compiler: Compiler): readonly Instance[] =>
   splitSubactions(compiler).map((part) => {
-    const run = runner(compiler, compiler.specification.next, part.path, [])
-    return {
-      name: part.name,
-      successors: catchingOverflow(compiler.base, run),
-    }
+    let run: Instance['successors'] | undefined
+    const prepare = () =>
+      (run ??= catchingOverflow(
+        compiler.base,
+        runner(compiler, compiler.specification.next, part.path, []),
+      ))
+    return { name: part.name, successors: (state, emit) => prepare()(state, emit), prepare }
   })
 
 const compilers = new WeakMap<CompiledSpec, Compiler>()

@@ -30,6 +30,8 @@ export interface Instance {
   readonly name: string
   /** Calls `emit` once per branch, even if several branches lead to the same state. */
   successors: (state: State, emit: Emit) => void
+  /** Compiles `successors` before its first call. Throws a TlaError for an unsupported construct. */
+  prepare: () => void
 }
 
 /** An action defined in the root module. The caller supplies its arguments. */
@@ -53,8 +55,8 @@ export interface CompiledSpec {
   /** Returns one state per branch of Init. Duplicates are kept because TLC counts them. */
   initialStates: () => State[]
   /**
-   * The subactions of Next. They are compiled on first access, which can throw a TlaError, so
-   * callers that run only individual actions do not pay for them.
+   * The subactions of Next. Each is compiled on first use, so callers that run only individual
+   * actions or memoized ones do not pay for them.
    */
   readonly instances: readonly Instance[]
   /** Calls `emit` once per branch of Next. Duplicates are kept because TLC counts them. */

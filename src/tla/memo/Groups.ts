@@ -150,12 +150,14 @@ const dynamicGroup = (
   const plainChoices = compileDomains(memoCompiler, memoCompiler.compiler.linker, loop)
   const known = createValueTrie<Memoized<readonly Successor[]>>()
   const { next } = memoCompiler.compiled.specification
-  const plainRuns = members.map(({ subaction }) =>
-    plainRunner(memoCompiler, next, parameterize(subaction.path, names)),
-  )
+  // Only a result that cannot be cached needs these, so they are compiled on first use.
+  let plainRuns: readonly ReturnType<typeof plainRunner>[] | undefined
   const create = (args: readonly Value[]): Memoized<readonly Successor[]> =>
     evaluation(memoCompiler, runs, args, (row) => {
       const state = memoCompiler.decode(row)
+      plainRuns ??= members.map(({ subaction }) =>
+        plainRunner(memoCompiler, next, parameterize(subaction.path, names)),
+      )
       return plainRuns.flatMap((run) => run(state, args, row))
     })
   const elementsOf = (found: readonly (readonly Value[])[]): Elements =>
