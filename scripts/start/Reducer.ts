@@ -17,41 +17,57 @@ interface FollowedVector {
   readonly fault: (CoreFault & { readonly action?: Label }) | undefined
 }
 
-/** Follows a vector with a live server. With `probes`, also probes the server in its last state. */
-const follow = (vector: Vector, codecs: CodecChecks, probes: boolean): FollowedVector => {
+/** Returns a function that tells whether a key is new, and then remembers it. */
+const makeIsNew = (): ((key: string) => boolean) => {
+  const seen = new Set<string>()
+  return (key) => seen.size < seen.add(key).size
+}
+
+/** Returns the same key for vectors that end in similar states. */
+const endingOf = ({ options, servers, expect: { after } }: Vector): string => {
+  const hasUnappliedEntries = after['lastApplied'] !== after['commitIndex']
+  return JSON.stringify([options, servers.length, after['role'], hasUnappliedEntries])
+}
+
+/**
+ * Follows a vector with a live server, and probes the server in its last state. To save time, it skips
+ * the checks while an earlier vector has begun in the same way, and the probes if one has ended in the same way.
+ */
+const follow = (
+  vector: Vector,
+  codecs: CodecChecks,
+  isNew: (key: string) => boolean,
+): FollowedVector => {
   const setting = settingOfVector(vector)
   const live = makeLiveServers(setting.constants, codecs)
   const steps: Label[] = []
+  let beginning = JSON.stringify([setting.options, vector.servers, vector.initialVoters])
   let fault: FollowedVector['fault']
   const executor: ActionExecutor = (_setting, from, label) => {
     const result = fault === undefined ? core(setting, from, label) : undefined
     if (result === undefined) return undefined
-    const found = live.follow({ label, before: from.server })
+    beginning += JSON.stringify(label)
+    const found = live.follow({ label, before: from.server, isChecked: !isNew(beginning) })
     if (found === undefined) steps.push(label)
     else fault = { ...found, action: label }
     return result
   }
   const inputs = [...vector.run, vector.input].map((input) => labelOf(vector.server, input))
   stateAfter(executor, setting, vector.server, inputs)
-  return { steps, fault: fault ?? (probes ? live.probe(vector.server) : undefined) }
-}
-
-/** Returns the same key for vectors that end in similar states. Probes are slow, so only one of them gets any. */
-const kindOf = ({ options, servers, expect: { after } }: Vector): string => {
-  const hasUnappliedEntries = after['lastApplied'] !== after['commitIndex']
-  return JSON.stringify([options, servers.length, after['role'], hasUnappliedEntries])
+  return {
+    steps,
+    fault: fault ?? (isNew(endingOf(vector)) ? live.probe(vector.server) : undefined),
+  }
 }
 
 /** Follows the vectors with live servers. The rules must already match the specification along them. */
 export const checkReducer = (vectors: readonly Vector[]): CoreCheck => {
   const codecs = makeCodecChecks()
-  const probed = new Set<string>()
-  const followed = vectors.map((vector) => {
-    const kind = kindOf(vector)
-    const probes = !probed.has(kind)
-    probed.add(kind)
-    return { source: `vector ${vector.id}`, ...follow(vector, codecs, probes) }
-  })
+  const isNew = makeIsNew()
+  const followed = vectors.map((vector) => ({
+    source: `vector ${vector.id}`,
+    ...follow(vector, codecs, isNew),
+  }))
   const total = followed.reduce((sum, { steps }) => sum + steps.length, 0)
   const mismatches = followed.flatMap(({ source, steps, fault }) =>
     fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],

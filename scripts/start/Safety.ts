@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import { problemOfDiagnostic, showProblem } from '../../src/cli/Problem.ts'
-import { compileModel } from '../../src/cli/spec/SpecFiles.ts'
+import { compileModelLazily } from '../../src/cli/spec/SpecFiles.ts'
 import {
   type ConformanceReport,
   monitoredRunsOf,
@@ -37,7 +37,6 @@ interface SafetyModel {
 export const SAFETY_MODELS: Readonly<Record<string, SafetyModel>> = {
   SessionRetries: { properties: ['AppliedOnce'], action: 'SessionRequest' },
   SnapshotToLearner: { properties: ['SnapshotSafety'], action: 'HandleInstallSnapshotRequest' },
-  AbortedTransfer: { properties: [], action: 'HandleTimeoutNowRequest' },
   JointQuorums: { properties: [], action: 'AppendNewConfiguration' },
   ReadsWithLearner: { properties: ['ReadsAreCurrent'], action: 'ServeRead' },
   LeaseHandover: {
@@ -81,7 +80,7 @@ const exploreModel = async (
   })
   const startedMs = io.now()
   const library = join(io.packageRoot, 'spec')
-  const compiled = await compileModel(io, {
+  const compiled = await compileModelLazily(io, {
     config: join(library, 'models', 'safety', `${model}.cfg`),
     spec: join(library, 'models', 'MCSafety.tla'),
     libraries: [library],

@@ -109,7 +109,11 @@ const areConnected = ({ isolated }: Phase, i: ServerId, j: ServerId): boolean =>
 /** Returns a random instance of the action that covers `point`, a number below the total rate. */
 const instanceAt = ({ actions }: Phase, point: number, rng: Rng): number | undefined => {
   let rest = point
-  return rng.oneOf(actions.find(({ rate }) => (rest -= rate) < 0)?.instances ?? [])
+  for (const { instances, rate } of actions) {
+    rest -= rate
+    if (rest < 0) return rng.oneOf(instances)
+  }
+  return undefined
 }
 
 /**

@@ -2,7 +2,7 @@
  * Converts a behavior of the specification to a raft-trace with one line per action. Each line is derived
  * from the specification's states before and after the step, and is written as the simulator's lines are.
  */
-import deepEqual from 'deep-eql'
+import { sameStructure } from '../conform/sameStructure.ts'
 import { hasRule } from '../mapping/Correspondence.ts'
 import type { Label } from '../raft/Actions.ts'
 import type { Constants } from '../raft/Constants.ts'
@@ -40,7 +40,7 @@ const sentIn = ({ setup }: Walker, { before, after }: Transition): readonly Mess
     setup.projection.gammaNetwork(spec.space.ids(messagesCell).valueOf(state[messagesCell] ?? 0))
   const earlier = networkIn(before)
   const copiesBefore = (message: Message): number =>
-    earlier.find((other) => deepEqual(other.message, message))?.copies ?? 0
+    earlier.find((other) => sameStructure(other.message, message))?.copies ?? 0
   return networkIn(after)
     .filter(({ message, copies }) => copies > copiesBefore(message))
     .map(({ message }) => message)
@@ -51,7 +51,7 @@ const keptThrough = (before: Server, after: Server): Index => {
   const entryIn = ({ log }: Server, index: Index) => slice(log, index, index)
   const end = Math.min(before.log.length, after.log.length)
   let kept = Math.max(before.snapshot.lastIncludedIndex, after.snapshot.lastIncludedIndex)
-  while (kept < end && deepEqual(entryIn(before, kept + 1), entryIn(after, kept + 1))) kept++
+  while (kept < end && sameStructure(entryIn(before, kept + 1), entryIn(after, kept + 1))) kept++
   return kept
 }
 
@@ -63,8 +63,8 @@ const logChange = (before: Server, after: Server): Effect => {
 /** Makes `after` share an unchanged log or snapshot with `before`, because `Observe.ts` compares identities. */
 const sharingUnchanged = (before: Server, after: Server): Server => ({
   ...after,
-  ...(deepEqual(contentOf(before.log), contentOf(after.log)) && { log: before.log }),
-  ...(deepEqual(before.snapshot, after.snapshot) && { snapshot: before.snapshot }),
+  ...(sameStructure(contentOf(before.log), contentOf(after.log)) && { log: before.log }),
+  ...(sameStructure(before.snapshot, after.snapshot) && { snapshot: before.snapshot }),
 })
 
 /** Describes a step of the specification from the view of the server that took it. */

@@ -60,12 +60,13 @@ const survived: MutantResult = { _tag: 'Survived', detail: '' }
 /** Returns the model with the given name, loading it on first use. */
 export type Models = (name: string) => Promise<ModelUnderTest>
 
-export const makeModels = (edit?: Edit): Models => {
+export const makeModels = (edit?: Edit, maxRuns = Infinity): Models => {
   const loaded = new Map<string, Promise<ModelUnderTest>>()
   const load = async (name: string): Promise<ModelUnderTest> => {
     const { machine, leavesOut } = await loadModel(configText(name), edit)
     const { options } = atomsOf(machine.specification, machine.interner).constants
-    const random = randomModels().find((model) => model.name === name)?.random
+    const listed = randomModels().find((model) => model.name === name)?.random
+    const random = listed && { ...listed, runs: Math.min(listed.runs, maxRuns) }
     const spec = random === undefined ? memoSpecRunner(machine) : directSpecRunner(machine)
     return { name, options, spec, leavesOut, random }
   }

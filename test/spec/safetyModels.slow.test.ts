@@ -11,7 +11,7 @@ import { boundNames, isPossible } from '../../src/mapping/Correspondence.ts'
 import { explore } from '../../src/tla/Tla.ts'
 import { configText, loadSafetyModel } from './loadModel.ts'
 
-const BASIC_MODELS = ['ElectionSafety', 'StateMachineSafety']
+const OTHER_MODELS = ['ElectionSafety', 'StateMachineSafety', 'LeadershipTransferSafety']
 
 /** No theorem covers leases, so these models are the only evidence that leases are safe. */
 const LEASE_MODELS = ['LeaseReadSafety', 'LeaseTransferSafety', 'LeaseTerms']
@@ -20,7 +20,7 @@ const expected = JSON.parse(readFileSync('spec/models/expected.json', 'utf8')) a
   Record<string, { readonly leavesOut: Readonly<Record<string, string>> }>
 >
 
-for (const model of [...Object.keys(SAFETY_MODELS), ...BASIC_MODELS, ...LEASE_MODELS])
+for (const model of [...Object.keys(SAFETY_MODELS), ...OTHER_MODELS, ...LEASE_MODELS])
   test.serial(`the ${model} model is safe, and has the expected states and actions`, async (t) => {
     const machine = await loadSafetyModel(configText(model))
     const explored = explore(machine)

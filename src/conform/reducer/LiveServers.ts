@@ -41,6 +41,8 @@ export interface AgreedAction {
   readonly label: Label
   /** The acting server's state in the specification. */
   readonly before: Server
+  /** True if live servers have already passed this action in this state, so that it need not be checked. */
+  readonly isChecked?: boolean
 }
 
 export interface LiveServers {
@@ -142,6 +144,11 @@ const take = (
   const { effects } = result
   const server = withCompactedGuesses(live.server, result.server, expected.server)
   const changes = changesIn(effects)
+  // A crash loses the writes in progress, so the journal starts over.
+  const journalAfter = (): Disk =>
+    label.action === 'Restart' ? checkpointed(constants, server) : replayed(live.journal, changes)
+  if (action.isChecked === true) return E.right({ server, journal: journalAfter() })
+
   const fault =
     checkResult(setup, action.before, expected, { server, effects }) ??
     firstFault(eventsFor(label), (event) => checkStep(constants, live.server, { event })) ??
@@ -151,10 +158,7 @@ const take = (
       ? checkTransfer(constants, codecs, live.server, label)
       : undefined)
   if (fault !== undefined) return E.left(fault)
-
-  // A crash loses the writes in progress, so the journal starts over.
-  const journal =
-    label.action === 'Restart' ? checkpointed(constants, server) : replayed(live.journal, changes)
+  const journal = journalAfter()
   const lost = changes.length > 0 ? checkRecovery(constants, codecs, server, journal) : undefined
   return lost === undefined ? E.right({ server: deepFreeze(server), journal }) : E.left(lost)
 }

@@ -88,7 +88,10 @@ export const changedFields = (
     .toSorted((a, b) => Number(a.name.startsWith('sent')) - Number(b.name.startsWith('sent')))
 
 /** Returns the line's summaries of the log, such as a restart has, that differ from the core's log. */
-export const differingSummaries = ({ state = {} }: TraceLine, { log }: Server): readonly FieldChange[] =>
+export const differingSummaries = (
+  { state = {} }: TraceLine,
+  { log }: Server,
+): readonly FieldChange[] =>
   [
     { name: 'logLength', spec: state.logLength, core: log.length },
     { name: 'lastLogIndex', spec: state.lastLogIndex, core: log.length },

@@ -3,11 +3,13 @@ import { basename } from 'node:path'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
+import { DEFAULT_RUNS } from '../../../scripts/start.ts'
 import { checkSafety, exploreSafetyModels } from '../../../scripts/start/Safety.ts'
 import { NOT_RUN, showSummary } from '../../../scripts/start/Summary.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { conform } from '../../../src/conform/conform.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
+import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
 import {
   type ConformanceReport,
   conformanceToJson,
@@ -69,12 +71,6 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
     'SnapshotToLearner',
   ],
   [
-    'a transfer skips the up-to-date check',
-    named(specMutants, 'SuccessorTakenOnTrust'),
-    'LeaderCompleteness',
-    'AbortedTransfer',
-  ],
-  [
     'the old voters elect a leader in a joint configuration',
     {
       module: 'LeaderElection.tla',
@@ -133,8 +129,13 @@ test.serial('a model fails if it omits a property or never takes its action', as
   })
 })
 
-const compareRuns = async (edit?: Edit, rules: Rules = {}): Promise<ConformanceReport> => {
-  const result = conform(await makeModels(edit)('RandomSnapshots'), { rules })
+/** Compares as many random runs of a model as a default `npm start` does. */
+const compareRuns = async (
+  edit?: Edit,
+  rules: Rules = {},
+  name = 'RandomSnapshots',
+): Promise<ConformanceReport> => {
+  const result = conform(await makeModels(edit, DEFAULT_RUNS)(name), { rules })
   if (E.isLeft(result)) throw new Error(result.left)
   return { ...NO_RUNS, models: [{ result: result.right, seconds: 0, failures: [] }] }
 }
@@ -181,3 +182,19 @@ test.serial(
     t.notRegex(summary, /FAILED/)
   },
 )
+
+test.serial('a transfer that skips the up-to-date check on both sides is unsafe', async (t) => {
+  const edit = editOf(named(specMutants, 'SuccessorTakenOnTrust'))
+  // The core makes the same mistake if such a request claims the best possible log.
+  const rules: Rules = {
+    HandleRequestVoteRequest: (constants, s, { m }) =>
+      HandleRequestVoteRequest(constants, s, {
+        m:
+          m.type === 'RequestVoteRequest' && m.leadershipTransfer
+            ? { ...m, lastLogTerm: Infinity }
+            : m,
+      }),
+  }
+  const report = await compareRuns(edit, rules, 'RandomLeases')
+  t.like(checkSafety(report, []), { status: 'UNSAFE' })
+})

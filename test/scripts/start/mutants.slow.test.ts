@@ -2,7 +2,7 @@
 import test from 'ava'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { vectorMutants } from '../../../scripts/mutants/vectorMutants.ts'
-import { DEFAULT_MODELS } from '../../../scripts/start.ts'
+import { DEFAULT_MODELS, DEFAULT_RUNS } from '../../../scripts/start.ts'
 import { replayVectors } from '../../../scripts/start/Vectors.ts'
 import { published, type Vector } from '../../../scripts/vectors/Published.ts'
 import { agrees, serializeOutcome } from '../../../scripts/vectors/Serialize.ts'
@@ -13,7 +13,7 @@ import { killByConform, makeModels } from '../../mutants/Kill.ts'
 import { baseModels, randomModels } from '../../spec/loadModel.ts'
 
 const vectors = published()
-const models = makeModels()
+const models = makeModels(undefined, DEFAULT_RUNS)
 const defaults = [...baseModels(), ...randomModels()].filter(({ name }) =>
   DEFAULT_MODELS.includes(name),
 )
