@@ -20,13 +20,13 @@ export interface Transition {
 }
 
 /** Consecutive steps from the initial state, including the steps of the network. */
-export type Behavior = readonly Transition[]
+export type SpecBehavior = readonly Transition[]
 
 /** A compiled model, with functions that read its states and take its steps. */
 export interface Walker {
   readonly setup: ConformSetup
   /** Returns the state at the end of a behavior. */
-  readonly lastState: (behavior: Behavior) => Int32Array
+  readonly lastState: (behavior: SpecBehavior) => Int32Array
   readonly serversIn: (state: Int32Array) => readonly Server[]
   /** Returns the IDs of the messages in flight. */
   readonly messagesIn: (state: Int32Array) => Int32Array
@@ -76,7 +76,7 @@ export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker 
 }
 
 /** Returns the number of steps that servers take in a behavior, which is the length of its trace. */
-export const lengthOf = (behavior: Behavior): number =>
+export const lengthOf = (behavior: SpecBehavior): number =>
   behavior.filter(({ label }) => hasRule(label)).length
 
 /** Yields the instances that `choose` returns, without end. */
@@ -85,7 +85,7 @@ const repeatedly = function* (choose: () => readonly number[]): Generator<number
 }
 
 /** The parameters of a random behavior. */
-export interface RandomRun {
+export interface RunParameters {
   readonly seed: number
   /** The number of steps that the servers take. */
   readonly steps: number
@@ -95,7 +95,7 @@ export interface RandomRun {
 
 /** A random behavior, which ends early if it reaches the goal. */
 export interface RandomBehavior {
-  readonly behavior: Behavior
+  readonly behavior: SpecBehavior
   readonly isGoalReached: boolean
 }
 
@@ -103,7 +103,7 @@ export interface RandomBehavior {
  * Returns a random behavior that depends only on the model and `run`.
  * A next step always exists, because Restart is always enabled and exceeds no bound.
  */
-export const randomBehavior = (walker: Walker, run: RandomRun): RandomBehavior => {
+export const randomBehavior = (walker: Walker, run: RunParameters): RandomBehavior => {
   const { seed, steps, crashesLeaders = false } = run
   const schedule = randomSchedule(walker.setup, seed)
   const { sides, atoms } = walker.setup

@@ -15,7 +15,7 @@ import { completeRestartLine, completeStepLines, declarationsOf } from '../trace
 import { headerWith, type LoggedStep, variablesOf } from '../trace/Observe.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { ReadMarks, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import type { Behavior, Transition, Walker } from './Behavior.ts'
+import type { SpecBehavior, Transition, Walker } from './Behavior.ts'
 
 /** The trace that the servers would have logged during a behavior. */
 export interface GeneratedTrace {
@@ -115,7 +115,7 @@ const unchangedState = (
  */
 export const traceOf = (
   walker: Walker,
-  behavior: Behavior,
+  behavior: SpecBehavior,
   origin: Pick<TraceHeader, 'seed' | 'note'>,
 ): GeneratedTrace => {
   const { constants } = walker.setup.atoms

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { newRng } from '../sim/Rng.ts'
 import { attempt } from '../tla/Embedding.ts'
-import { type Behavior, lengthOf, makeWalker, randomBehavior, type Walker } from './Behavior.ts'
+import { type SpecBehavior, lengthOf, makeWalker, randomBehavior, type Walker } from './Behavior.ts'
 import type { CompiledGoal, GoalError } from './Goal.ts'
 import { shrink } from './shrink.ts'
 
@@ -35,7 +35,7 @@ export interface GoalProgress {
   /** The number of runs after which the search gives up. */
   readonly maxRuns: number
   /** The shortest behavior so far that reaches the goal, if there is one. */
-  readonly shortest: Behavior | undefined
+  readonly shortest: SpecBehavior | undefined
 }
 
 /** The parameters of a search. */
@@ -52,7 +52,7 @@ export interface GoalSearchResult extends GoalProgress {
   readonly walker: Walker
 }
 
-const shorter = (a: Behavior | undefined, b: Behavior): Behavior =>
+const shorter = (a: SpecBehavior | undefined, b: SpecBehavior): SpecBehavior =>
   a !== undefined && lengthOf(a) <= lengthOf(b) ? a : b
 
 const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSearchResult => {
@@ -62,7 +62,7 @@ const search = (walker: Walker, { seed, steps, onProgress }: GoalSearch): GoalSe
   let runs = 0
   let candidates = 0
   let firstHit: number | undefined
-  let shortest: Behavior | undefined
+  let shortest: SpecBehavior | undefined
   while (runs < lastRun && candidates < CANDIDATES) {
     // Some goals need a stable leader and others need many leaders, so the runs take turns.
     const run = { seed: seeds.below(SEEDS), steps, crashesLeaders: runs % 2 === 1 }

@@ -4,7 +4,7 @@
  */
 import type { Message } from '../raft/Message.ts'
 import type { Term } from '../raft/Scalars.ts'
-import type { Behavior, Transition, Walker } from './Behavior.ts'
+import type { SpecBehavior, Transition, Walker } from './Behavior.ts'
 
 /** The number of replayed steps after which shrinking stops. Only a very long behavior needs as many. */
 const MAX_REPLAYED_STEPS = 100_000
@@ -42,7 +42,11 @@ const substitutes = function* (
  * Continues `prefix` with the steps of `rest`, skipping those that are no longer enabled. Returns the
  * behavior up to the first step that reaches the goal, or undefined if no step does.
  */
-const replay = (walker: Walker, prefix: Behavior, rest: Behavior): Behavior | undefined => {
+const replay = (
+  walker: Walker,
+  prefix: SpecBehavior,
+  rest: SpecBehavior,
+): SpecBehavior | undefined => {
   const behavior = [...prefix]
   for (const original of rest) {
     const state = walker.lastState(behavior)
@@ -68,13 +72,13 @@ const termOf = (walker: Walker, { label, after }: Transition): Term | undefined 
  */
 export const shrink = (
   walker: Walker,
-  found: Behavior,
-  onProgress: (shortest: Behavior) => void,
-): Behavior => {
+  found: SpecBehavior,
+  onProgress: (shortest: SpecBehavior) => void,
+): SpecBehavior => {
   let shortest = found
   let replayed = 0
 
-  const tryReplay = (prefix: Behavior, rest: Behavior): void => {
+  const tryReplay = (prefix: SpecBehavior, rest: SpecBehavior): void => {
     if (replayed >= MAX_REPLAYED_STEPS) return
     replayed += rest.length
     shortest = replay(walker, prefix, rest) ?? shortest

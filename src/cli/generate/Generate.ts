@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { lengthOf } from '../../generate/Behavior.ts'
 import type { GeneratedTrace } from '../../generate/GeneratedTrace.ts'
 import type { GoalProgress } from '../../generate/GoalSearch.ts'
-import { optionAdvice } from '../../generate/MissingOptions.ts'
+import { optionAdvice, spellingAdvice } from '../../generate/GoalAdvice.ts'
 import { maxLogOf } from '../../generate/Model.ts'
 import { count, plural } from '../../report/Format.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
@@ -60,7 +60,7 @@ const outputOf = (io: Io, { out, runs }: GenerateOptions): TraceOutput => {
 const summaryOf = ({ out, runs, goal }: GenerateOptions, steps: number): string => {
   const traces = runs === undefined ? 'a trace' : plural(runs, 'trace')
   const ending = goal === undefined ? '' : ' The last step reaches the goal.'
-  return `Wrote ${traces} with ${plural(steps, 'step')} of spec/Raft.tla to ${out ?? 'standard output'}.${ending}`
+  return `Wrote ${traces} with ${runs === undefined ? '' : 'a total of '}${plural(steps, 'step')} of spec/Raft.tla to ${out ?? 'standard output'}.${ending}`
 }
 
 /** Writes the traces, prints a summary and returns the exit code. */
@@ -125,7 +125,7 @@ const generateToGoal = async (
   options: GenerateOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const advice = optionAdvice(goal, options.options)
+  const advice = [...optionAdvice(goal, options.options), ...spellingAdvice(goal)]
   const status = statusOrLog(io)
   const result = await traceToGoal(io, options, goal, (progress) => {
     // The user should not have to wait for the end of a search that is likely to fail.
@@ -176,6 +176,10 @@ spec/models/MCRaft.tla. The servers are "s1", "s2" and so on, and the commands a
     [
       `raft-conformance generate --goal 'commitIndex["s2"] > 1' -o commit.ndjson`,
       'write a trace in which s2 learns that two entries are committed',
+    ],
+    [
+      String.raw`raft-conformance generate --goal "\E i \in Server : Len(log'[i]) < Len(log[i])"`,
+      'print a trace whose last step shortens a log',
     ],
     [
       'raft-conformance generate --servers 5 --voters 3 --options JointConsensus --runs 10 -o runs',

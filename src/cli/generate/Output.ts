@@ -9,19 +9,19 @@ import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
 /** A trace, and the file that it was written to, or null for standard output. */
-export interface WrittenTrace {
+export interface SavedTrace {
   readonly file: string | null
   readonly trace: GeneratedTrace
 }
 
 /** The destination of the traces. */
 export interface TraceOutput {
-  /** Makes sure that no earlier trace is left at the destination, where it could pass for a new one. */
+  /** Rejects a destination in which old traces would mix with the new ones. It changes nothing. */
   readonly prepare: TE.TaskEither<Problem, unknown>
   /** Writes all of the traces, or none. */
   readonly write: (
     traces: readonly GeneratedTrace[],
-  ) => TE.TaskEither<Problem, readonly WrittenTrace[]>
+  ) => TE.TaskEither<Problem, readonly SavedTrace[]>
 }
 
 const linesOf = ({ header, lines }: GeneratedTrace): readonly string[] => [
@@ -41,9 +41,9 @@ export const standardOutput = (io: Io): TraceOutput => ({
   },
 })
 
-/** Returns the destination of a single trace, which replaces the file. */
+/** Returns the destination of a single trace, which replaces the file only once the trace is complete. */
 export const fileOutput = (io: Io, file: string): TraceOutput => ({
-  prepare: () => io.clearOutput(file),
+  prepare: TE.right(undefined),
   write: TE.traverseSeqArray((trace) =>
     pipe(() => io.writeText(file, traceText(trace)), TE.as({ file, trace })),
   ),

@@ -84,9 +84,15 @@ export const randomTraces = (
   )()
 }
 
+/** Returns advice if the error is at a server's ID without quotes, and otherwise an empty string. */
+const hintFor = (goal: string, column: number): string => {
+  const [id] = /^s\d\b/.exec(goal.slice(column - 1)) ?? []
+  return id === undefined ? '' : ` A server's ID is a string, so write "${id}".`
+}
+
 /** Returns a problem that quotes the goal's first line, with a caret under the error. */
 const problemOfGoal = (goal: string, { column, message, code }: GoalError): Problem => ({
-  message: `--goal, column ${column}: ${message}`,
+  message: `--goal, column ${column}: ${message}${hintFor(goal, column)}`,
   ...(code !== undefined && { code }),
   details: [goal.replace(/\p{Cc}.*/su, ''), '^'.padStart(column)],
 })

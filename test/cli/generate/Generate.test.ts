@@ -130,7 +130,7 @@ for (const [title, goal, column, message] of [
     t.deepEqual(rest, [`  ${goal.replace(/\n.*/, '')}`, `  ${'^'.padStart(column)}`])
   })
 
-test('an unreached goal is inconclusive, reports progress, and removes an old trace', async (t) => {
+test('an unreached goal is inconclusive, reports progress, and keeps an old trace', async (t) => {
   let time = 0
   const { code, stdout, stderr, files } = await generate(
     ['--steps', '1', '--goal', 'currentTerm["s1"] > 1', '-o', 'old.ndjson', '--json'],
@@ -141,7 +141,14 @@ test('an unreached goal is inconclusive, reports progress, and removes an old tr
   t.regex(stderr, /^searching: the goal was not reached in 250 of at most 500 runs\n/)
   t.regex(stderr, /not reached in 500 random runs of 1 step.*\nIt may be unreachable/)
   t.like(JSON.parse(stdout), { verdict: 'inconclusive', runs: 500 })
-  t.is(files.size, 0)
+  t.is(files.get('old.ndjson'), 'old')
+})
+
+test('a string that the model lacks gets a warning, and a server without quotes a hint', async (t) => {
+  const typo = await generate(['--steps', '1', '--goal', 'role["s1"] = "leader"'])
+  t.regex(typo.stderr, /^warning: The goal has the string "leader"; did you mean "Leader"\?/)
+  const { stderr } = await generate(['--goal', 'commitIndex[s1] > 0'])
+  t.regex(stderr, /A server's ID is a string, so write "s1"\./)
 })
 
 test('a goal that the options rule out gets a warning at once, and advice at the end', async (t) => {

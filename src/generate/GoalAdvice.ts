@@ -1,7 +1,8 @@
-/** Finds the names in a goal that depend on an option that is off, which often makes it unreachable. */
+/** Finds likely reasons that a goal is unreachable: an option that is off, or a misspelled string. */
 import { actions } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import { ACTIONS } from '../trace/RaftTrace.ts'
+import { messageTypes, roleVariables } from '../trace/Variables.ts'
 
 /** The variables and operators that keep their initial values unless one of the options is on. */
 const STATE_OPTIONS: Readonly<Record<string, readonly OptionName[]>> = {
@@ -50,3 +51,14 @@ export const optionAdvice = (
   })
   return [...missing, ...replaced]
 }
+
+const KNOWN_STRINGS = [...Object.keys(roleVariables), ...messageTypes]
+
+/** Returns one sentence for each role or message type that the formula spells in the wrong case. */
+export const spellingAdvice = (formula: string): readonly string[] =>
+  [...formula.matchAll(/"(\w+)"/g)].flatMap(([, text = '']) => {
+    const meant = KNOWN_STRINGS.find((known) => known.toLowerCase() === text.toLowerCase())
+    return meant === undefined || meant === text
+      ? []
+      : [`The goal has the string "${text}"; did you mean "${meant}"?`]
+  })
