@@ -52,6 +52,7 @@ export const CLUSTERS: readonly TraceSettings[] = [
 
 const TRACES_PER_CLUSTER = 2
 
+/** Does not look for actions that only the core enables, because the random runs already do. */
 const replay = ({ header, lines }: GeneratedTrace): E.Either<Problem, TraceReplay> =>
   replayTrace(
     header,

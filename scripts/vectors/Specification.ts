@@ -1,20 +1,12 @@
 /** Runs the specification's actions on a single server, with or without a mutation. */
-import { atomsOf, namesInTraces } from '../../src/mapping/Atoms.ts'
 import { compileRaftSpec, fullRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { alphaArguments } from '../../src/conform/Bindings.ts'
-import {
-  partOf,
-  projectionOf,
-  serverNames,
-  serverValues,
-  type SpecVariables,
-} from '../../src/mapping/Projection.ts'
+import { singleServerModel } from '../../src/conform/singleServerModel.ts'
+import { partOf, serverNames, serverValues } from '../../src/mapping/Projection.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { commonPrefixLength, entryAt } from '../../src/raft/Log.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
-import type { Server } from '../../src/raft/Server.ts'
 import { explainDisabled } from '../../src/tla/Embedding.ts'
 import type { Value } from '../../src/tla/Tla.ts'
 import { variablesOf } from '../../src/trace/Observe.ts'
@@ -38,25 +30,8 @@ const memoize = <K extends object, V>(make: (key: K) => V): ((key: K) => V) => {
   }
 }
 
-const compileFor = ({ servers, initialVoters, maxSessions }: Constants) => {
-  const machine = compileRaftSpec(faulty.specification, { servers, initialVoters, maxSessions })
-  const { interner } = machine
-  const atoms = { ...atomsOf(machine.specification, interner), ...namesInTraces(interner) }
-  const projection = projectionOf(atoms, interner)
-  /**
-   * Builds a TLA+ state by copying one server's state to all servers. Actions read only their own.
-   */
-  const stateOf = memoize((server: Server): readonly Value[] => {
-    const own: Partial<SpecVariables> = projection.alphaServer(server)
-    return names.map((name) =>
-      interner.fn(
-        atoms.serverSet,
-        servers.map(() => own[name as keyof SpecVariables] ?? 0),
-      ),
-    )
-  })
-  return { machine, atoms, projection, stateOf }
-}
+const compileFor = ({ servers, initialVoters, maxSessions }: Constants) =>
+  singleServerModel(compileRaftSpec(faulty.specification, { servers, initialVoters, maxSessions }))
 
 const models = new Map<string, ReturnType<typeof compileFor>>()
 
@@ -70,13 +45,11 @@ const modelFor = memoize(({ constants, options }: Setting) => {
 
 /** Returns the TLA+ state and arguments of an attempted action, without any mutation. */
 const instanceOf = (setting: Setting, { server, label }: StepAttempt) => {
-  const { machine, atoms, projection, stateOf, options } = modelFor(setting)
-  const state = [...stateOf(server)]
-  state[MESSAGES] = projection.alphaNetwork('m' in label ? [{ message: label.m, copies: 1 }] : [])
-  state[OPTIONS] = options
+  const model = modelFor(setting)
+  const { state, args } = model.instanceOf(server, label)
+  state[OPTIONS] = model.options
   state[FAULT] = 0
-  const args = alphaArguments(label, atoms, 'm' in label && projection.alphaMessage(label.m))
-  return { machine, state, args }
+  return { machine: model.machine, state, args }
 }
 
 /** Returns the first false conjunct of an action, or undefined if the action is enabled. */

@@ -1,7 +1,7 @@
 /** Formats mismatches between the core and the specification. */
 import type { CoreFault, CoreFunction } from '../conform/Fault.ts'
 import { type ConformMismatch, depthOf } from '../conform/Mismatch.ts'
-import { type BoundAction, hasRule } from '../mapping/Correspondence.ts'
+import { hasRule } from '../mapping/Correspondence.ts'
 import { sectionOf } from '../mapping/Sections.ts'
 import type { ExplainedConjunct } from '../tla/Embedding.ts'
 import { describeAction } from './describeAction.ts'
@@ -86,12 +86,6 @@ const showField = ({ field, suspect }: CoreFault, format: FailureFormat): readon
         ...labeled('  core           ', field.core, format),
       ]
 
-/** Formats a fault at an action, as the lines that go before and after the step that fails. */
-export const showFault = (fault: CoreFault, action: BoundAction, format: FailureFormat) => ({
-  heading: labeled('Mismatch: ', fault.what, format),
-  details: [...showField(fault, format), ...showLocations({ ...fault, action }, format.files)],
-})
-
 const showWhy = ({ span, text, error, values }: ExplainedConjunct, format: FailureFormat) => {
   const file = span.file.replace(/^.*[/\\](?=spec[/\\])/, '')
   return [
@@ -102,6 +96,16 @@ const showWhy = ({ span, text, error, values }: ExplainedConjunct, format: Failu
       .map(({ text: name, shown }) => `    ${name} = ${shown}`),
   ]
 }
+
+/** Formats a mismatch without its run, as the lines that go before and after the step that fails. */
+export const showFault = (fault: Omit<ConformMismatch, 'steps'>, format: FailureFormat) => ({
+  heading: labeled('Mismatch: ', fault.what, format),
+  details: [
+    ...showField(fault, format),
+    ...(fault.why === undefined ? [] : showWhy(fault.why, format)),
+    ...showLocations(fault, format.files),
+  ],
+})
 
 const stepLabel = (number: number, marker = ' '): string =>
   `${marker}${String(number).padStart(4)}. `
@@ -123,19 +127,15 @@ const describeFailingStep = ({ action, step }: ConformMismatch): string | undefi
 }
 
 const showMismatch = ({ source, mismatch }: SourcedMismatch, format: FailureFormat) => {
-  const { what, seed, why } = mismatch
+  const { seed } = mismatch
   const depth = depthOf(mismatch)
   const failing = describeFailingStep(mismatch)
   const origin = seed === undefined ? source : `${source}, seed ${seed}`
-  const heading = [
-    ...labeled('Mismatch: ', what, format),
-    `Counterexample (${origin}, ${plural(depth, 'step')}):`,
-  ]
+  const fault = showFault(mismatch, format)
+  const heading = [...fault.heading, `Counterexample (${origin}, ${plural(depth, 'step')}):`]
   const details = [
     ...(failing === undefined ? [] : labeled(stepLabel(depth, '>'), failing, format)),
-    ...showField(mismatch, format),
-    ...(why === undefined ? [] : showWhy(why, format)),
-    ...showLocations(mismatch, format.files),
+    ...fault.details,
   ]
   const height = format.verbose ? Infinity : FAILURE_HEIGHT - heading.length - details.length
   return [...heading, ...showSteps(mismatch, height), ...details]

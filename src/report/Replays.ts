@@ -2,11 +2,12 @@
 import type { FieldChange } from '../conform/replay/Fields.ts'
 import type { ReplayedStep, TraceReplay } from '../conform/replay/replayTrace.ts'
 import { sameStructure } from '../conform/sameStructure.ts'
+import type { BoundAction } from '../mapping/Correspondence.ts'
 import { isObject } from '../trace/Codec.ts'
 import { allMessageFields, type ValueKind } from '../trace/Variables.ts'
 import { type FailureFormat, showFault } from './Counterexamples.ts'
 import { describeAction } from './describeAction.ts'
-import { abbreviate, plural, wrapText } from './Format.ts'
+import { plural, wrapText } from './Format.ts'
 import { fitToScreen, SCREEN_WIDTH } from './Screen.ts'
 
 export interface FileReplay extends TraceReplay {
@@ -43,7 +44,7 @@ const HEADING = showRow(' ', '', 'specification', 'core')
 /** Formats a field's two new values, and marks it with `>` if they differ. */
 const showChange = ({ name, spec, core }: FieldChange): readonly string[] => {
   const wrapped = (value: unknown) =>
-    wrapText(value === undefined ? '(absent)' : showValue(value), VALUE_WIDTH)
+    wrapText(value === undefined ? '(none)' : showValue(value), VALUE_WIDTH)
   const [left, right] = [wrapped(spec), wrapped(core)]
   const marker = sameStructure(spec, core) ? ' ' : '>'
   return Array.from({ length: Math.max(left.length, right.length) }, (_, k) =>
@@ -51,8 +52,13 @@ const showChange = ({ name, spec, core }: FieldChange): readonly string[] => {
   )
 }
 
+const showTitle = (place: string, label: BoundAction): readonly string[] =>
+  wrapText(`${place}, ${label.action}: ${describeAction(label)}`, SCREEN_WIDTH - 2).map(
+    (text, k) => (k === 0 ? text : `  ${text}`),
+  )
+
 const showStep = ({ line, label, changes }: ReplayedStep): readonly string[] => [
-  abbreviate(`line ${line}, ${label.action}: ${describeAction(label)}`, SCREEN_WIDTH),
+  ...showTitle(`line ${line}`, label),
   ...changes.flatMap(showChange),
 ]
 
@@ -67,15 +73,17 @@ export const showReplay = (
   const last = steps.at(-1)
   const allSteps = format.verbose ? [`${file}:`, HEADING, ...steps.flatMap(showStep), ''] : []
   if (mismatch === undefined || last === undefined) return allSteps
-  const { heading, details } = showFault(mismatch, last.label, format)
-  const [title = '', ...changes] = showStep(last)
-  const shown = format.verbose ? [] : fitToScreen([HEADING, ...changes], FAILING_STEP_HEIGHT)
+  const { action: extraAction, isAroundRules = false } = mismatch
+  const { heading, details } = showFault({ action: last.label, ...mismatch }, format)
+  const showsChanges = !format.verbose && !isAroundRules && extraAction === undefined
+  const changes = [HEADING, ...last.changes.flatMap(showChange)]
   return [
     ...allSteps,
-    `${file}:${last.line}: the core does not match the trace`,
+    `${file}:${last.line}: the core fails at this line`,
     ...heading,
-    title,
-    ...(mismatch.isAroundRules === true ? [] : shown),
+    ...showTitle(`line ${last.line}`, last.label),
+    ...(extraAction === undefined ? [] : showTitle('> after that line', extraAction)),
+    ...(showsChanges ? fitToScreen(changes, FAILING_STEP_HEIGHT) : []),
     ...details,
     '',
   ]
@@ -90,7 +98,7 @@ export const summarizeReplays = (replays: readonly TraceReplay[]): string => {
   const traces = plural(replays.length, 'trace')
   return failed === 0
     ? `the core matches the specification in ${plural(countSteps(replays), 'step')} of ${traces}`
-    : `the core differs from the specification in ${failed} of ${traces}`
+    : `the core fails ${failed} of ${traces}`
 }
 
 /** Returns the document for `conform FILE --json`. It has the changes of each step if `verbose` is set. */

@@ -77,6 +77,13 @@ export const reducerMutants: readonly SourceMutant[] = [
     test: vectors,
   },
   {
+    name: 'SnapshotReusesChunksOfEarlierState',
+    file: 'raft/TypedMachine',
+    passage: 'mutableLast?.state !== state',
+    replacement: 'mutableLast === undefined',
+    test: vectors,
+  },
+  {
     name: 'CheckpointDropsSessions',
     file: 'raft/Replay',
     passage: '&& { snapshot })',

@@ -2,8 +2,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { createSpecCache, fullRaft } from '../../check/RaftModel.ts'
+import { raftSpecification } from '../../check/raftSpecification.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
-import { replayTrace } from '../../conform/replay/replayTrace.ts'
+import { type ReplayOptions, replayTrace } from '../../conform/replay/replayTrace.ts'
 import { count } from '../../report/Format.ts'
 import {
   type FileReplay,
@@ -41,7 +43,11 @@ const readLines = async ({
   return lines.length === 0 ? E.left(noEvent) : E.right(lines)
 }
 
-const replayFile = (io: Io, file: string): TE.TaskEither<Problem, FileReplay> => {
+const replayFile = (
+  io: Io,
+  file: string,
+  options: ReplayOptions,
+): TE.TaskEither<Problem, FileReplay> => {
   const cannotReplay = ({ message, ...location }: TraceProblem): Problem => ({
     ...location,
     message: `cannot replay this trace, because ${message}`,
@@ -60,7 +66,7 @@ const replayFile = (io: Io, file: string): TE.TaskEither<Problem, FileReplay> =>
           readLines(trace),
     ),
     TE.flatMapEither(({ trace, lines }) =>
-      E.mapLeft(cannotReplay)(replayTrace(trace.header, lines)),
+      E.mapLeft(cannotReplay)(replayTrace(trace.header, lines, options)),
     ),
     TE.bimap(
       (problem) => ({ file, ...problem }),
@@ -75,9 +81,10 @@ export const replayFiles = async (
   options: CommonOptions & { readonly verbose?: boolean },
   io: Io,
 ): Promise<ExitCode> => {
+  const specFor = createSpecCache(await raftSpecification(fullRaft))
   const replayed = await pipe(
     () => expandDirectories(io, paths),
-    TE.flatMap(TE.traverseSeqArray((file) => replayFile(io, file))),
+    TE.flatMap(TE.traverseSeqArray((file) => replayFile(io, file, { specFor }))),
   )()
   if (E.isLeft(replayed)) return reportProblem(io, options, replayed.left)
   const replays = replayed.right

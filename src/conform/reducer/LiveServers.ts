@@ -25,7 +25,7 @@ import { differingData } from '../DifferingField.ts'
 import { type CoreFault, faultOfThrown, firstFault } from '../Fault.ts'
 import { application, makeTranslation, RESPONSE_BYTES, type Translation } from './Application.ts'
 import { checkStep } from './checkStep.ts'
-import { checkTransfer } from './checkTransfer.ts'
+import { checkChunks, checkTransfer } from './checkTransfer.ts'
 import type { CodecChecks } from './CodecChecks.ts'
 import { eventsFor, otherInputs } from './Events.ts'
 import {
@@ -194,6 +194,7 @@ const makeCluster = (specified: Constants, codecs: CodecChecks, savesResponses: 
       const inputs = otherInputs(constants, server)
       return (
         firstFault(inputs, (input) => checkStep(constants, server, input)) ??
+        checkChunks(constants, server) ??
         checkDamageDetected(journal)
       )
     },

@@ -37,7 +37,11 @@ const differingActions = (expected: Outcome, actual: Outcome): DifferingField | 
   const differs = expected.labels.findIndex((label, k) => !sameStructure(label, actual.labels[k]))
   const first = differs < 0 ? expected.labels.length : differs
   const rest = ({ labels }: Outcome) => labels.slice(first).map(showLabel).join(', ') || '(none)'
-  return { path: `the actions from labels[${first + 1}]`, spec: rest(expected), core: rest(actual) }
+  return {
+    path: `the step's actions, from number ${first + 1} on`,
+    spec: rest(expected),
+    core: rest(actual),
+  }
 }
 
 const differingState = ({ server: expected }: Outcome, { server: actual }: Outcome) =>

@@ -11,6 +11,7 @@ import type { Message } from '../../raft/Message.ts'
 import type { Policy } from '../../raft/Policy.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { Server } from '../../raft/Server.ts'
+import { dataOf, initialMachine, machineOf } from '../../raft/StateMachine.ts'
 import { sentIn } from '../../trace/Observe.ts'
 import { differingData } from '../DifferingField.ts'
 import { type CoreFault, firstFault } from '../Fault.ts'
@@ -67,3 +68,11 @@ export const checkTransfer = (
     transfer(constants, codecs, leader, label.j, policy),
   )
 }
+
+/** Checks that a state machine can be rebuilt from its chunks. Two states in a row expose a stale cache. */
+export const checkChunks = (constants: Constants, { machine }: Server): CoreFault | undefined =>
+  firstFault([initialMachine(constants), machine], (whole) => {
+    const field = differingData('machine', whole, machineOf(constants, dataOf(constants, whole)))
+    const suspect = { module: 'StateMachine', name: 'dataOf' }
+    return field && { what: 'the chunks of a state machine do not add up to it', field, suspect }
+  })

@@ -3,6 +3,7 @@
  * line's action, and must make the same changes and send the same messages.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { isNone } from 'fp-ts/lib/Option.js'
 import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
 import type { Constants } from '../../raft/Constants.ts'
@@ -11,6 +12,7 @@ import type { Message } from '../../raft/Message.ts'
 import type { Step } from '../../raft/Rule.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { Server } from '../../raft/Server.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { TraceProblem } from '../../trace/Lines.ts'
 import { observedMessage, sentIn } from '../../trace/Observe.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -30,6 +32,7 @@ import {
   fieldsOfTrace,
   differingSummaries,
 } from './Fields.ts'
+import { makeExtraActionFinder, type ReplayMismatch } from './ExtraActions.ts'
 import { constantsFor, labelFor } from './Replayable.ts'
 
 export interface ReplayedStep extends AgreedAction {
@@ -41,7 +44,14 @@ export interface ReplayedStep extends AgreedAction {
 export interface TraceReplay {
   /** The steps in order. After a mismatch, the last one is the step that failed. */
   readonly steps: readonly ReplayedStep[]
-  readonly mismatch?: CoreFault | undefined
+  readonly mismatch?: ReplayMismatch | undefined
+}
+
+export interface ReplayOptions {
+  /** The specification for the trace's cluster. With it, the replay also finds actions that only the core enables. */
+  readonly specFor?: (header: TraceHeader) => CompiledSpec
+  /** Replacements for some of the rules, used in mutation testing. */
+  readonly rules?: Rules
 }
 
 interface ComparedLine {
@@ -84,9 +94,11 @@ const keyOf = (message: ObservedMessage): string => lineText({ server: '', messa
 /** Compares the rule of each line, up to the first mismatch. */
 const replayRules = (
   constants: Constants,
+  header: TraceHeader,
   lines: readonly NumberedLine[],
-  rules: Rules | undefined,
+  { specFor, rules }: ReplayOptions,
 ): E.Either<TraceProblem, TraceReplay> => {
+  const findExtraAction = specFor && makeExtraActionFinder(specFor(header), constants, rules)
   const servers = new Map<ServerId, Server>()
   // The network may duplicate a message without leaving a line, so a delivery does not remove it.
   const sent = new Map<string, Message>()
@@ -99,7 +111,10 @@ const replayRules = (
     const { changes, result } = compareLine(constants, action, line, rules)
     steps.push({ ...action, line: number, changes })
     if (E.isLeft(result)) return E.right({ steps, mismatch: result.left })
-    servers.set(line.server, result.right.server)
+    const { server } = result.right
+    const extra = server === before ? undefined : findExtraAction?.(server)
+    if (extra !== undefined) return E.right({ steps, mismatch: extra })
+    servers.set(line.server, server)
     for (const m of sentIn(result.right.effects)) sent.set(keyOf(observedMessage(m)), m)
   }
   return E.right({ steps })
@@ -123,18 +138,19 @@ const replayReducer = (constants: Constants, steps: readonly ReplayedStep[]): Tr
  * Replays a trace that `generate` has written. The rules come first, because a faulty rule is easier to
  * diagnose on its own than inside a call to `step`.
  *
- * @param rules replacements for some of the rules, used in mutation testing
  * @returns the replay, or the line and the reason if the trace cannot be replayed
  */
 export const replayTrace = (
   header: TraceHeader,
   lines: readonly NumberedLine[],
-  rules?: Rules,
+  options: ReplayOptions = {},
 ): E.Either<TraceProblem, TraceReplay> =>
-  E.flatMap(
-    E.mapLeft((message: string) => ({ line: 1, message }))(constantsFor(header)),
-    (constants) =>
-      E.map((replay: TraceReplay) =>
-        replay.mismatch === undefined ? replayReducer(constants, replay.steps) : replay,
-      )(replayRules(constants, lines, rules)),
+  pipe(
+    constantsFor(header),
+    E.mapLeft((message) => ({ line: 1, message })),
+    E.bindTo('constants'),
+    E.bindW('replay', ({ constants }) => replayRules(constants, header, lines, options)),
+    E.map(({ constants, replay }) =>
+      replay.mismatch === undefined ? replayReducer(constants, replay.steps) : replay,
+    ),
   )

@@ -61,7 +61,7 @@ for (const [name, passage, replacement, field, spec, core] of MISMATCHES)
     const { text, number } = edited(action(name), passage, replacement)
     const { code, stdout } = await conform(text)
     t.is(code, 1)
-    t.true(stdout.startsWith(`run.ndjson:${number}: the core does not match the trace\n`), stdout)
+    t.true(stdout.startsWith(`run.ndjson:${number}: the core fails at this line\n`), stdout)
     const values = `First difference: ${field}\n  specification  ${spec}\n  core           ${core}`
     t.true(stdout.includes(values), stdout)
     t.regex(stdout, new RegExp(`^ {2}> [^]*^Rule: +${name} at src/raft/\\w+\\.ts:\\d+$`, 'm'))

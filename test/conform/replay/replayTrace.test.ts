@@ -2,30 +2,50 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as O from 'fp-ts/lib/Option.js'
+import { createSpecCache, fullRaft } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { replayTrace } from '../../../src/conform/replay/replayTrace.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
+import { AdvanceCommitIndex } from '../../../src/raft/Commitment.ts'
 import { HandleInstallSnapshotRequest } from '../../../src/raft/Compaction.ts'
+import { termAt } from '../../../src/raft/Log.ts'
 import type { Step } from '../../../src/raft/Rule.ts'
+import { showReplay } from '../../../src/report/Replays.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
-const [header, ...lines] = readFileSync(
-  'traces/golden/compaction/snapshot-installed.ndjson',
-  'utf8',
-)
-  .trimEnd()
-  .split('\n')
-  .map((text): unknown => JSON.parse(text))
+const specFor = createSpecCache(await raftSpecification(fullRaft))
 
-/** Replays the trace, which ends by installing a snapshot, on a core whose handler has a bug. */
-const replayWith = (bug: (step: Step) => Step) => {
-  const rules: Rules = {
-    HandleInstallSnapshotRequest: (...args) => O.map(bug)(HandleInstallSnapshotRequest(...args)),
-  }
+const replay = (name: string, rules: Rules) => {
+  const [header, ...lines] = readFileSync(`traces/golden/${name}.ndjson`, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((text): unknown => JSON.parse(text))
   const numbered = lines.map((line, k) => ({ number: k + 2, line: line as TraceLine }))
-  const replay = replayTrace(header as TraceHeader, numbered, rules)
-  if (E.isLeft(replay)) throw new Error(replay.left.message)
-  return { step: replay.right.steps.at(-1), mismatch: replay.right.mismatch }
+  const result = replayTrace(header as TraceHeader, numbered, { specFor, rules })
+  if (E.isLeft(result)) throw new Error(result.left.message)
+  return { ...result.right, isAtLastLine: result.right.steps.length === lines.length }
 }
+
+/** Replays a trace that ends by installing a snapshot, on a core whose handler has a bug. */
+const replayWith = (bug: (step: Step) => Step) =>
+  replay('compaction/snapshot-installed', {
+    HandleInstallSnapshotRequest: (...args) => O.map(bug)(HandleInstallSnapshotRequest(...args)),
+  })
+
+test('a core that would commit an entry of an earlier term fails the trace of Figure 8', (t) => {
+  const result = replay('safety/figure-8', {
+    AdvanceCommitIndex: (constants, s, { N }) => {
+      const currentTerm = N <= s.log.length && N > s.commitIndex ? termAt(s.log, N) : s.currentTerm
+      return AdvanceCommitIndex(constants, { ...s, currentTerm }, { N })
+    },
+  })
+  t.true(result.isAtLastLine)
+  const report = showReplay({ file: 'run', ...result }, { files: new Map(), verbose: false })
+  t.regex(
+    report.join('\n'),
+    /^> after that line, AdvanceCommitIndex[^]*TermAt\(i, N\) = currentTerm/m,
+  )
+})
 
 test('the bug that the README suggests fails at the line that installs the snapshot', (t) => {
   const passage = 'commitIndex: lastIncludedIndex'
@@ -34,7 +54,7 @@ test('the bug that the README suggests fails at the line that installs the snaps
   t.like(
     replayWith((step) => ({ ...step, server: { ...step.server, commitIndex: 0 } })),
     {
-      step: { line: lines.length + 1, label: { action: 'HandleInstallSnapshotRequest' } },
+      isAtLastLine: true,
       mismatch: { field: { path: 'commitIndex', spec: '1', core: '0' } },
     },
   )

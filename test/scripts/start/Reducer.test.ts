@@ -7,5 +7,5 @@ import { sweep } from '../../Sweep.ts'
 test('live servers follow the vectors without a fault', (t) => {
   const { evidence, mismatches } = checkReducer(sweep(published(), 60))
   t.deepEqual(mismatches.slice(0, 1), [])
-  t.regex(evidence, /pass in [\d,]{3,} steps/)
+  t.regex(evidence, /pass along [\d,]{3,} actions/)
 })
