@@ -14,6 +14,7 @@ export const assertFlawless = async (t: ExecutionContext, text: string): Promise
   await main(['check', '--strict', '--json', 'run.ndjson'], io)
   const results = JSON.parse(stdout()) as readonly CheckResult[]
   t.like(results, [{ verdict: 'passed' }], text.split('\n')[0])
+  t.notRegex(stdout(), /"missing"/, 'no situation may be hidden by an unlogged field')
   t.deepEqual(
     results.flatMap(({ gaps, deviations }) => [...gaps, ...deviations]),
     [],

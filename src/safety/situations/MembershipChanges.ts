@@ -33,7 +33,8 @@ export const recognizeTruncatedChange = (
 ): void => {
   const { server, state, message, lengthBefore } = step
   if (logOwner === server.logOwner || step.restarts || !mayReceiveEntries(step)) return
-  if (message?.type === 'InstallSnapshotRequest') return
+  // A new leader becomes the owner of its log without changing it.
+  if (message?.type === 'InstallSnapshotRequest' || step.leaderTerm !== undefined) return
   if (server.logOwner === undefined) return count('change-truncated', 'state.logTail')
   const kept = commonPrefix(monitor.logs, logOwner, server.logOwner)
   if (!knownLess(kept.least, lengthBefore)) return
