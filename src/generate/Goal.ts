@@ -81,6 +81,12 @@ const parseGoal = ({ grammar }: SpecSources, formula: string): E.Either<GoalErro
       column: control + 1,
       message: 'Unexpected line break or control character. Write the formula on one line.',
     })
+  const networkAction = formula.search(/\b(?:Drop|Duplicate)Message\b/)
+  if (networkAction >= 0)
+    return E.left({
+      column: networkAction + 1,
+      message: 'A trace has no line for a step of the network. Name an action of a server instead.',
+    })
   const module = moduleWith(formula)
   return pipe(
     attempt(() => parseModule(grammar, moduleWith(formula, '(', ')'))),

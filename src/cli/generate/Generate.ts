@@ -47,6 +47,8 @@ const findConflict = (options: GenerateOptions): string | undefined => {
     return '--runs writes one file per trace; add --out DIRECTORY'
   if (runs !== undefined && runs * steps > MAX_TOTAL_STEPS)
     return `--runs and --steps ask for ${count(runs * steps)} steps, expected at most ${count(MAX_TOTAL_STEPS)}; run the command several times with different seeds`
+  if (!Number.isSafeInteger(options.seed + (runs ?? 0)))
+    return '--seed is too large to give each run its own seed; use a smaller one'
   return json && out === undefined
     ? '--json and the trace cannot both use standard output; add --out FILE'
     : undefined

@@ -5,7 +5,7 @@ import { isExpr } from './Walk.ts'
 /**
  * Returns true if `expr` is FALSE, tests for a string that a constant set of strings lacks, or names such
  * a formula. Models disable actions in these ways, and compiling those actions would take longer than
- * searching a small model. None of these forms can fail, so skipping their evaluation hides no error.
+ * searching a small model. None of these forms can fail, and the code that they guard could never run.
  */
 export const isAlwaysFalse = (expr: Expr, context: CodegenContext): boolean => {
   if (expr.kind === 'Boolean') return !expr.value

@@ -119,6 +119,7 @@ for (const [title, goal, column, message] of [
   ['a second definition', 'FALSE Other == 1', 7, /Unexpected `Other`/],
   ['a definition after a parenthesis', 'FALSE) Other == (1', 6, /Unexpected `\)`/],
   ['the end of the module', 'FALSE ====', 7, /Unexpected `====`/],
+  ['a step of the network', 'TRUE /\\ DropMessage(1)', 9, /no line for a step of the network/],
   ['a formula that holds initially', 'role["s1"] = "Follower"', 1, /initial state/],
 ] as const)
   test(`a goal with ${title} is an error that points into the formula`, async (t) => {
