@@ -6,7 +6,7 @@ import { createSpecCache, fullRaft } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
 import { type ReplayOptions, replayTrace } from '../../conform/replay/replayTrace.ts'
-import { count } from '../../report/Format.ts'
+import { count, percent } from '../../report/Format.ts'
 import {
   type FileReplay,
   replaysToJson,
@@ -19,6 +19,7 @@ import { noEvent } from '../../trace/Read.ts'
 import { type ExitCode, EXIT_FAILED, EXIT_OK } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
+import { statusOrLog } from '../statusLine.ts'
 import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../TraceFiles.ts'
 import { readSourceFiles } from './readSourceFiles.ts'
@@ -82,10 +83,19 @@ export const replayFiles = async (
   io: Io,
 ): Promise<ExitCode> => {
   const specFor = createSpecCache(await raftSpecification(fullRaft))
+  const status = statusOrLog(io)
+  const progressOf = (file: string) => (fraction: number) => {
+    status.update(() => `replaying: ${percent(fraction, 1)} of ${file}`)
+  }
   const replayed = await pipe(
     () => expandDirectories(io, paths),
-    TE.flatMap(TE.traverseSeqArray((file) => replayFile(io, file, { specFor }))),
+    TE.flatMap(
+      TE.traverseSeqArray((file) =>
+        replayFile(io, file, { specFor, onProgress: progressOf(file) }),
+      ),
+    ),
   )()
+  status.clear()
   if (E.isLeft(replayed)) return reportProblem(io, options, replayed.left)
   const replays = replayed.right
   const verbose = options.verbose === true

@@ -144,8 +144,9 @@ const MALFORMED_EVENTS: readonly Event[] = [
   { _tag: 'AddServer', server: '' },
 ]
 
-/** A valid server ID that is in no configuration. */
-const STRANGER = 'a-stranger'
+/** Returns a valid server ID that is not in `known`. */
+const strangerTo = (known: readonly ServerId[], id = 'a-stranger'): ServerId =>
+  known.includes(id) ? strangerTo(known, `${id}+`) : id
 
 /** Returns a heartbeat from the next term, which changes any server that accepts it. */
 const heartbeat = ({ currentTerm }: Server, source: ServerId, dest: ServerId): Event => ({
@@ -165,10 +166,13 @@ const heartbeat = ({ currentTerm }: Server, source: ServerId, dest: ServerId): E
 
 const unexpectedMessages = ({ servers, options }: Constants, s: Server): readonly StepInput[] => [
   { event: heartbeat(s, s.id, s.id), isInvalid: true },
-  { event: heartbeat(s, servers.find((j) => j !== s.id) ?? s.id, STRANGER), isInvalid: true },
+  {
+    event: heartbeat(s, servers.find((j) => j !== s.id) ?? s.id, strangerTo([s.id])),
+    isInvalid: true,
+  },
   // A server must accept a leader that joined after the last configuration in its log (dissertation §4.1).
   {
-    event: heartbeat(s, STRANGER, s.id),
+    event: heartbeat(s, strangerTo([s.id, ...servers]), s.id),
     isInvalid: !options.JointConsensus && !options.SingleServerChanges,
   },
 ]
@@ -176,9 +180,9 @@ const unexpectedMessages = ({ servers, options }: Constants, s: Server): readonl
 const leaderEvents = (servers: readonly ServerId[]): readonly Event[] => [
   ...servers.map((to) => ({ _tag: 'TransferLeadership', to }) as const),
   ...MEMBERSHIP_EVENTS.flatMap((_tag) =>
-    [...servers, STRANGER].map((server) => ({ _tag, server })),
+    [...servers, strangerTo(servers)].map((server) => ({ _tag, server })),
   ),
-  { _tag: 'ChangeConfiguration', newVoters: [STRANGER, ...servers.slice(1)] },
+  { _tag: 'ChangeConfiguration', newVoters: [strangerTo(servers), ...servers.slice(1)].toSorted() },
   sessionRequest(2 ** 48, 2 ** 48),
   { _tag: 'Batch', events: LARGE_BATCH },
 ]

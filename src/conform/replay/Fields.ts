@@ -6,7 +6,12 @@ import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { isObject } from '../../trace/Codec.ts'
 import { digestOf } from '../../trace/Digest.ts'
 import { stateOf } from '../../trace/Observe.ts'
-import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
+import type {
+  LogTail,
+  ObservedEntry,
+  ObservedMessage,
+  ObservedState,
+} from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { sameStructure } from '../sameStructure.ts'
 
@@ -14,6 +19,12 @@ import { sameStructure } from '../sameStructure.ts'
 export type FieldValues = ReadonlyMap<string, unknown>
 
 type Field = readonly [name: string, value: unknown]
+
+/** Sorts the sets of servers in a logged value, because a trace may list them in any order. */
+export const withSortedSets = <A>(value: A): A =>
+  JSON.parse(JSON.stringify(value), (_key, part: unknown) =>
+    Array.isArray(part) && typeof part[0] === 'string' ? part.toSorted() : part,
+  ) as A
 
 const entryFields = (from: number, entries: readonly ObservedEntry[]): readonly Field[] =>
   entries.map((entry, k) => [`log[${from + k}]`, entry])
@@ -87,6 +98,8 @@ export const changedFields = (
     )
     .toSorted((a, b) => Number(a.name.startsWith('sent')) - Number(b.name.startsWith('sent')))
 
+const lastIndexOf = ({ from, entries }: LogTail): number => from + entries.length - 1
+
 /** Returns the line's summaries of the log, such as a restart has, that differ from the core's log. */
 export const differingSummaries = (
   { state = {} }: TraceLine,
@@ -95,5 +108,6 @@ export const differingSummaries = (
   [
     { name: 'logLength', spec: state.logLength, core: log.length },
     { name: 'lastLogIndex', spec: state.lastLogIndex, core: log.length },
+    { name: 'lastLogIndex', spec: state.logTail && lastIndexOf(state.logTail), core: log.length },
     { name: 'lastLogTerm', spec: state.lastLogTerm, core: lastTerm(log) },
   ].filter(({ spec, core }) => spec !== undefined && spec !== core)

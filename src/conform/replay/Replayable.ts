@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { bind } from '../../mapping/Correspondence.ts'
 import { actions, type Label } from '../../raft/Actions.ts'
-import { serverSet } from '../../raft/Configuration.ts'
 import type { Constants } from '../../raft/Constants.ts'
 import type { Message } from '../../raft/Message.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
@@ -10,6 +9,7 @@ import { constantsOf } from '../../raft/Server.ts'
 import { isServerId } from '../../raft/Validation.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { messageFields } from '../../trace/Variables.ts'
 
 /** The `implementation` in the header of a trace that comes from the specification. */
 const SPECIFICATION = 'spec/Raft.tla'
@@ -42,11 +42,18 @@ const UNSUPPORTED_KEYS = [
   'earlierDigests',
 ] as const
 
+const isComplete = (message: ObservedMessage): boolean =>
+  message.type !== undefined &&
+  ['source', 'dest', 'term', ...Object.keys(messageFields[message.type])].every(
+    (name) => name in message,
+  )
+
 const findLineProblem = ({ servers }: Constants, line: TraceLine): string | undefined => {
   const { server, args = {}, action } = line
   const unsupported = UNSUPPORTED_KEYS.find((key) => line[key] !== undefined)
   if (unsupported !== undefined) return `the line has "${unsupported}"`
   if (line.sent === undefined) return 'the line has no "sent"'
+  if (!line.sent.every(isComplete)) return 'a message in "sent" lacks a field'
   if (action === 'ApplyEntry' && line.digest === undefined)
     return 'the line applies an entry, but has no "digest"'
   const named = [server, args.j ?? server, ...(args.newVoters ?? [])]
@@ -75,8 +82,7 @@ export const labelFor = (
   const m = message && findSent(message)
   if (message !== undefined && m?.dest !== i)
     return E.left(`no earlier line sends this "message" to ${i}`)
-  const newVoters = args.newVoters && serverSet(args.newVoters)
-  const label = bind(action, { ...args, i, ...(m && { m }), ...(newVoters && { newVoters }) })
+  const label = bind(action, { ...args, i, ...(m && { m }) })
   const needed = actions[action].parameters
     .filter((name) => name !== 'i')
     .map((name) => (name === 'm' ? '"message"' : `args.${name}`))

@@ -30,9 +30,10 @@ import {
   type FieldChange,
   fieldsOfCore,
   fieldsOfTrace,
+  withSortedSets,
   differingSummaries,
 } from './Fields.ts'
-import { makeExtraActionFinder, type ReplayMismatch } from './ExtraActions.ts'
+import { makeGuardChecks, type ReplayMismatch } from './GuardChecks.ts'
 import { constantsFor, labelFor } from './Replayable.ts'
 
 export interface ReplayedStep extends AgreedAction {
@@ -50,6 +51,8 @@ export interface TraceReplay {
 export interface ReplayOptions {
   /** The specification for the trace's cluster. With it, the replay also finds actions that only the core enables. */
   readonly specFor?: (header: TraceHeader) => CompiledSpec
+  /** Receives the fraction of the work that is done, from 0 to 1. */
+  readonly onProgress?: (fraction: number) => void
   /** Replacements for some of the rules, used in mutation testing. */
   readonly rules?: Rules
 }
@@ -96,23 +99,30 @@ const replayRules = (
   constants: Constants,
   header: TraceHeader,
   lines: readonly NumberedLine[],
-  { specFor, rules }: ReplayOptions,
+  { specFor, rules, onProgress }: ReplayOptions,
 ): E.Either<TraceProblem, TraceReplay> => {
-  const findExtraAction = specFor && makeExtraActionFinder(specFor(header), constants, rules)
+  const guards = specFor && makeGuardChecks(specFor(header), constants, rules)
   const servers = new Map<ServerId, Server>()
   // The network may duplicate a message without leaving a line, so a delivery does not remove it.
   const sent = new Map<string, Message>()
   const steps: ReplayedStep[] = []
-  for (const { number, line } of lines) {
+  for (const { number, line: logged } of lines) {
+    onProgress?.(steps.length / lines.length / 2)
+    const line = withSortedSets(logged)
     const label: E.Either<string, Label> = labelFor(constants, line, (m) => sent.get(keyOf(m)))
     if (E.isLeft(label)) return E.left({ line: number, message: label.left })
     const before = servers.get(line.server) ?? initialServer(constants, line.server)
     const action = { label: label.right, before }
     const { changes, result } = compareLine(constants, action, line, rules)
+    if (E.isLeft(result) && guards?.isEnabled(before, action.label) === false)
+      return E.left({
+        line: number,
+        message: `the specification does not enable this ${action.label.action}`,
+      })
     steps.push({ ...action, line: number, changes })
     if (E.isLeft(result)) return E.right({ steps, mismatch: result.left })
     const { server } = result.right
-    const extra = server === before ? undefined : findExtraAction?.(server)
+    const extra = server === before ? undefined : guards?.findExtraAction(server)
     if (extra !== undefined) return E.right({ steps, mismatch: extra })
     servers.set(line.server, server)
     for (const m of sentIn(result.right.effects)) sent.set(keyOf(observedMessage(m)), m)
@@ -124,9 +134,14 @@ const replayRules = (
 const PROBE_INTERVAL = 25
 
 /** Follows steps whose rules match with live servers, which checks `step`, the codecs and the storage. */
-const replayReducer = (constants: Constants, steps: readonly ReplayedStep[]): TraceReplay => {
+const replayReducer = (
+  constants: Constants,
+  steps: readonly ReplayedStep[],
+  { onProgress }: ReplayOptions,
+): TraceReplay => {
   const live = makeLiveServers(constants, makeCodecChecks())
   for (const [k, step] of steps.entries()) {
+    onProgress?.((1 + k / steps.length) / 2)
     const probes = (steps.length - 1 - k) % PROBE_INTERVAL === 0
     const mismatch = live.follow(step) ?? (probes ? live.probe(step.before.id) : undefined)
     if (mismatch !== undefined) return { steps: steps.slice(0, k + 1), mismatch }
@@ -151,6 +166,6 @@ export const replayTrace = (
     E.bindTo('constants'),
     E.bindW('replay', ({ constants }) => replayRules(constants, header, lines, options)),
     E.map(({ constants, replay }) =>
-      replay.mismatch === undefined ? replayReducer(constants, replay.steps) : replay,
+      replay.mismatch === undefined ? replayReducer(constants, replay.steps, options) : replay,
     ),
   )

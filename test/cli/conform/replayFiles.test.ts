@@ -67,15 +67,20 @@ for (const [name, passage, replacement, field, spec, core] of MISMATCHES)
     t.regex(stdout, new RegExp(`^ {2}> [^]*^Rule: +${name} at src/raft/\\w+\\.ts:\\d+$`, 'm'))
   })
 
-test('an action that the core does not enable is a mismatch, also in JSON', async (t) => {
-  const { text, number } = edited(action('AdvanceCommitIndex'), '"N":1', '"N":5')
+test('--json has the line and the field of a mismatch', async (t) => {
+  const { text, number } = edited(action('TakeSnapshot'), '"from":2', '"from":9')
   const { code, stdout } = await conform(text, '--json', '--verbose')
   t.is(code, 1)
-  const what = 'the action is enabled in the specification but not in the core'
+  const field = { path: 'lastLogIndex', spec: '8', core: '1' }
   t.like(JSON.parse(stdout), {
     verdict: 'deviates',
-    traces: [{ file: 'run.ndjson', replayed: number - 1, mismatch: { line: number, what } }],
+    traces: [{ file: 'run.ndjson', replayed: number - 1, mismatch: { line: number, field } }],
   })
+})
+
+test('the names of the servers and the order within a set do not matter', async (t) => {
+  for (const name of ['10', '__proto__', 'a-stranger'])
+    t.like(await conform(SNAPSHOT.replaceAll('"s3"', `"${name}"`)), { code: 0 })
 })
 
 const UNREPLAYABLE = [
@@ -87,6 +92,8 @@ const UNREPLAYABLE = [
   [action('BecomeLeader'), ',"sent":[]', '', 'no "sent"'],
   [action('BecomeLeader'), '"sent"', '"interrupted":true,"sent"', 'has "interrupted"'],
   [action('AppendEntries'), /,"n":\d/, '', 'needs args.j, args.n'],
+  [action('AdvanceCommitIndex'), '"N":1', '"N":5', 'does not enable this AdvanceCommitIndex'],
+  [action('RequestVote'), ',"leadershipTransfer":false', '', 'lacks a field'],
   [action('ApplyEntry'), /,"digest":"\w+"/, '', 'no "digest"'],
   [action('HandleAppendEntriesRequest'), '"prevLogTerm":0,', '', 'no earlier line sends'],
   [action('HandleAppendEntriesResponse'), '"matchIndex":1', '"matchIndex":9', 'no earlier line'],

@@ -77,3 +77,8 @@ test('a rule that throws is a mismatch', (t) => {
   })
   t.is(mismatch?.what, 'the core threw an error: out of range')
 })
+
+test('an action that only the specification enables is a mismatch', (t) => {
+  const { mismatch } = replay('replication/commit', { AdvanceCommitIndex: () => O.none })
+  t.is(mismatch?.what, 'the action is enabled in the specification but not in the core')
+})
