@@ -2,22 +2,18 @@
 import { compileRaftSpec, fullRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { singleServerModel } from '../../src/conform/singleServerModel.ts'
-import { partOf, serverNames, serverValues } from '../../src/mapping/Projection.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { commonPrefixLength, entryAt } from '../../src/raft/Log.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
 import { explainDisabled } from '../../src/tla/Embedding.ts'
-import type { Value } from '../../src/tla/Tla.ts'
 import { variablesOf } from '../../src/trace/Observe.ts'
 import { type ConditionMutation, withMutations } from './Conditions.ts'
 import type { ActionExecutor, StepAttempt, Setting } from './Step.ts'
 
 const faulty = withMutations(await raftSpecification(fullRaft))
 const names = faulty.specification.variables.map(({ name }) => name)
-const [MESSAGES, FAULT, OPTIONS] = ['messages', 'fault', 'Options'].map((name) =>
-  names.indexOf(name),
-) as [number, number, number]
+const [FAULT, OPTIONS] = [names.indexOf('fault'), names.indexOf('Options')]
 
 export const { faultsOf } = faulty
 
@@ -98,12 +94,7 @@ export const specificationWith =
       actions.includes(action) ? fault : 0,
     )
     if (next === undefined) return undefined
-    const { atoms, projection } = modelFor(setting)
-    const { id } = from.server
-    const own = (name: string) =>
-      partOf(next[names.indexOf(name)] as Value, atoms.serverIds.indexOf(id))
-    const server = projection.gammaServer(id, serverValues(own, serverNames))
-    const network = projection.gammaNetwork(next[MESSAGES] as Value)
+    const { server, sent } = modelFor(setting).resultIn(next, from.server.id)
     const index = server.lastApplied
     const { log } = from.server
     const mayDelete =
@@ -112,7 +103,7 @@ export const specificationWith =
       server,
       disk: diskOf(setting.constants, server),
       deleted: mayDelete ? log.length - commonPrefixLength(log, server.log) : 0,
-      sent: network.map(({ message }) => message).filter(({ source }) => source === id),
+      sent,
       applied: action === 'ApplyEntry' ? [{ index, entry: entryAt(server.log, index) }] : [],
       served: ['ServeRead', 'ServeLeaseRead'].includes(action)
         ? [variablesOf(setting.constants, server).readRound]

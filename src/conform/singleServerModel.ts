@@ -1,7 +1,14 @@
 /** Evaluates the specification's actions in the state of one server of the core. */
 import { atomsOf, namesInTraces } from '../mapping/Atoms.ts'
-import { projectionOf, type SpecVariables } from '../mapping/Projection.ts'
+import {
+  partOf,
+  projectionOf,
+  serverNames,
+  serverValues,
+  type SpecVariables,
+} from '../mapping/Projection.ts'
 import type { Label } from '../raft/Actions.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { Server } from '../raft/Server.ts'
 import type { CompiledSpec, Value } from '../tla/Tla.ts'
 import { alphaArguments } from './Bindings.ts'
@@ -35,5 +42,16 @@ export const singleServerModel = (machine: CompiledSpec) => {
       args: alphaArguments(label, atoms, 'm' in label && projection.alphaMessage(label.m)),
     }
   }
-  return { machine, atoms, projection, instanceOf }
+
+  /** Returns server `id` in the state after one of its actions, and the messages that it has sent. */
+  const resultIn = (state: readonly Value[], id: ServerId) => {
+    const valueOf = (name: string) => state[names.indexOf(name)] as Value
+    const own = (name: string) => partOf(valueOf(name), atoms.serverIds.indexOf(id))
+    const network = projection.gammaNetwork(valueOf('messages'))
+    return {
+      server: projection.gammaServer(id, serverValues(own, serverNames)),
+      sent: network.map(({ message }) => message).filter(({ source }) => source === id),
+    }
+  }
+  return { machine, instanceOf, resultIn }
 }

@@ -79,7 +79,7 @@ export const showReplay = (
   const changes = [HEADING, ...last.changes.flatMap(showChange)]
   return [
     ...allSteps,
-    `${file}:${last.line}: the core fails at this line`,
+    `${file}:${last.line}: the replay fails at this line`,
     ...heading,
     ...showTitle(`line ${last.line}`, last.label),
     ...(extraAction === undefined ? [] : showTitle('> after that line', extraAction)),
@@ -98,7 +98,7 @@ export const summarizeReplays = (replays: readonly TraceReplay[]): string => {
   const traces = plural(replays.length, 'trace')
   return failed === 0
     ? `the core matches the specification in ${plural(countSteps(replays), 'step')} of ${traces}`
-    : `the core fails ${failed} of ${traces}`
+    : `the replay fails in ${failed} of ${traces}`
 }
 
 /** Returns the document for `conform FILE --json`. It has the changes of each step if `verbose` is set. */

@@ -4,15 +4,20 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { isNone } from 'fp-ts/lib/Option.js'
-import { instancesIn } from '../../mapping/Correspondence.ts'
+import { hasRule, instancesIn, instancesWith } from '../../mapping/Correspondence.ts'
 import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
 import type { Constants } from '../../raft/Constants.ts'
+import type { Message } from '../../raft/Message.ts'
 import type { Server } from '../../raft/Server.ts'
+import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { attempt, explainDisabled } from '../../tla/Embedding.ts'
-import type { CompiledSpec } from '../../tla/Tla.ts'
+import type { CompiledSpec, State } from '../../tla/Tla.ts'
+import { sentIn } from '../../trace/Observe.ts'
 import { ONLY_CORE } from '../Comparison.ts'
-import { faultOfThrown } from '../Fault.ts'
+import { faultOfThrown, firstFault } from '../Fault.ts'
 import type { ConformMismatch } from '../Mismatch.ts'
+import { sameStructure } from '../sameStructure.ts'
+import { withLogContents } from '../ServerStates.ts'
 import { singleServerModel } from '../singleServerModel.ts'
 
 /** A fault that may concern another action than the one in the trace's line. */
@@ -21,8 +26,13 @@ export type ReplayMismatch = Omit<ConformMismatch, 'steps'>
 export interface GuardChecks {
   /** Returns true if the specification can take the action in the server's state. */
   readonly isEnabled: (server: Server, action: Label) => boolean
-  /** Tries the actions without a message, and returns a mismatch for the first that only the core enables. */
-  readonly findExtraAction: (server: Server) => ReplayMismatch | undefined
+  /** Returns true if the specification and the core both take the action, with the same result. */
+  readonly agree: (server: Server, action: Label) => boolean
+  /**
+   * Returns a mismatch for the first action that only the core enables. Tries the actions that take
+   * `message` or, if there is none, all other actions with a sample of their arguments.
+   */
+  readonly findExtraAction: (server: Server, message?: Message) => ReplayMismatch | undefined
 }
 
 /** Returns the checks for a specification that was compiled for the cluster of `constants`. */
@@ -32,7 +42,7 @@ export const makeGuardChecks = (
   rules: Rules | undefined,
 ): GuardChecks => {
   const { servers } = constants
-  const { instanceOf } = singleServerModel(machine)
+  const { instanceOf, resultIn } = singleServerModel(machine)
   const instances = instancesIn({
     servers,
     commands: ['x'],
@@ -42,17 +52,35 @@ export const makeGuardChecks = (
     maxLog: 0,
   })
 
-  const candidates = ({ id: i, log, commitIndex }: Server): readonly Label[] => [
-    ...instances.filter((label) => 'i' in label && label.i === i),
-    ...Array.from({ length: log.length + 2 - commitIndex }, (_, k) => commitIndex + k)
-      .filter((N) => N > 0)
-      .map((N) => ({ action: 'AdvanceCommitIndex', i, N }) as const),
-  ]
+  const ownActions = (server: Server): readonly Label[] => {
+    const { id: i, log, commitIndex } = server
+    return [
+      ...instances.filter((label) => 'i' in label && label.i === i),
+      { action: 'ChangeConfiguration', i, newVoters: configurationOf(constants, server).voters },
+      ...Array.from({ length: log.length + 2 - commitIndex }, (_, k) => commitIndex + k)
+        .filter((N) => N > 0)
+        .map((N) => ({ action: 'AdvanceCommitIndex', i, N }) as const),
+    ]
+  }
 
-  const isEnabled = (server: Server, action: Label): boolean => {
+  /** Returns the specification's next state, or undefined if it has none or cannot be evaluated. */
+  const successorOf = (server: Server, action: Label): State | undefined => {
     const { state, args } = instanceOf(server, action)
     const successors = attempt(() => machine.action(action.action).run(args, state))
-    return E.isRight(successors) && successors.right.length > 0
+    return E.isRight(successors) ? successors.right[0] : undefined
+  }
+
+  const isEnabled = (server: Server, action: Label) => successorOf(server, action) !== undefined
+
+  const agree = (server: Server, action: Label): boolean => {
+    const next = successorOf(server, action)
+    const taken = runRule(constants, server, action, rules)
+    if (next === undefined || isNone(taken)) return false
+    const expected = resultIn(next, server.id)
+    return (
+      sameStructure(withLogContents(expected.server), withLogContents(taken.value.server)) &&
+      sameStructure(expected.sent, sentIn(taken.value.effects))
+    )
   }
 
   const check = (server: Server, action: Label): ReplayMismatch | undefined => {
@@ -64,12 +92,10 @@ export const makeGuardChecks = (
     return { what: ONLY_CORE, action, why }
   }
 
-  const findExtraAction = (server: Server): ReplayMismatch | undefined => {
-    for (const action of candidates(server)) {
-      const mismatch = check(server, action)
-      if (mismatch !== undefined) return mismatch
-    }
-    return undefined
+  const findExtraAction = (server: Server, message?: Message): ReplayMismatch | undefined => {
+    const actions =
+      message === undefined ? ownActions(server) : instancesWith(message).filter(hasRule)
+    return firstFault(actions, (action) => check(server, action))
   }
-  return { isEnabled, findExtraAction }
+  return { isEnabled, agree, findExtraAction }
 }

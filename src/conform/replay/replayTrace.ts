@@ -5,13 +5,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { isNone } from 'fp-ts/lib/Option.js'
-import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
+import { type Rules, runRule } from '../../raft/Actions.ts'
 import type { Constants } from '../../raft/Constants.ts'
 import { initialServer } from '../../raft/Disk.ts'
 import type { Message } from '../../raft/Message.ts'
 import type { Step } from '../../raft/Rule.ts'
-import type { ServerId } from '../../raft/Scalars.ts'
-import type { Server } from '../../raft/Server.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { TraceProblem } from '../../trace/Lines.ts'
 import { observedMessage, sentIn } from '../../trace/Observe.ts'
@@ -33,7 +31,7 @@ import {
   withSortedSets,
   differingSummaries,
 } from './Fields.ts'
-import { makeGuardChecks, type ReplayMismatch } from './GuardChecks.ts'
+import { type GuardChecks, makeGuardChecks, type ReplayMismatch } from './GuardChecks.ts'
 import { constantsFor, labelFor } from './Replayable.ts'
 
 export interface ReplayedStep extends AgreedAction {
@@ -94,6 +92,21 @@ const compareLine = (
 /** Returns a key that does not depend on the order of a message's fields. */
 const keyOf = (message: ObservedMessage): string => lineText({ server: '', message })
 
+const EDITED =
+  'the core matches the specification, but not the trace, which has been edited or is out of date'
+
+/** Returns the mismatch of a line, or the reason that the line is not a step of the specification. */
+const blame = (
+  fault: CoreFault,
+  { before, label }: AgreedAction,
+  guards: GuardChecks | undefined,
+): E.Either<string, CoreFault> => {
+  if (guards?.isEnabled(before, label) === false)
+    return E.left(`the specification does not enable this ${label.action}`)
+  const isEdited = fault.what === DIFFERENT_STATES && guards?.agree(before, label) === true
+  return E.right(isEdited ? { ...fault, what: EDITED } : fault)
+}
+
 /** Compares the rule of each line, up to the first mismatch. */
 const replayRules = (
   constants: Constants,
@@ -102,30 +115,37 @@ const replayRules = (
   { specFor, rules, onProgress }: ReplayOptions,
 ): E.Either<TraceProblem, TraceReplay> => {
   const guards = specFor && makeGuardChecks(specFor(header), constants, rules)
-  const servers = new Map<ServerId, Server>()
+  const servers = new Map(constants.servers.map((id) => [id, initialServer(constants, id)]))
   // The network may duplicate a message without leaving a line, so a delivery does not remove it.
   const sent = new Map<string, Message>()
   const steps: ReplayedStep[] = []
   for (const { number, line: logged } of lines) {
     onProgress?.(steps.length / lines.length / 2)
     const line = withSortedSets(logged)
-    const label: E.Either<string, Label> = labelFor(constants, line, (m) => sent.get(keyOf(m)))
-    if (E.isLeft(label)) return E.left({ line: number, message: label.left })
+    const problem = (message: string): TraceProblem => ({ line: number, message })
+    const bound = labelFor(constants, line, (m) => sent.get(keyOf(m)))
+    if (E.isLeft(bound)) return E.left(problem(bound.left))
+    const label = bound.right
     const before = servers.get(line.server) ?? initialServer(constants, line.server)
-    const action = { label: label.right, before }
-    const { changes, result } = compareLine(constants, action, line, rules)
-    if (E.isLeft(result) && guards?.isEnabled(before, action.label) === false)
-      return E.left({
-        line: number,
-        message: `the specification does not enable this ${action.label.action}`,
-      })
-    steps.push({ ...action, line: number, changes })
-    if (E.isLeft(result)) return E.right({ steps, mismatch: result.left })
-    const { server } = result.right
-    const extra = server === before ? undefined : guards?.findExtraAction(server)
-    if (extra !== undefined) return E.right({ steps, mismatch: extra })
+    const extraHandler = 'm' in label ? guards?.findExtraAction(before, label.m) : undefined
+    if (extraHandler !== undefined) return E.right({ steps, mismatch: extraHandler })
+
+    const { changes, result } = compareLine(constants, { label, before }, line, rules)
+    steps.push({ label, before, line: number, changes })
+    if (E.isLeft(result))
+      return pipe(
+        blame(result.left, { label, before }, guards),
+        E.bimap(problem, (mismatch) => ({ steps, mismatch })),
+      )
+    const { server, effects } = result.right
     servers.set(line.server, server)
-    for (const m of sentIn(result.right.effects)) sent.set(keyOf(observedMessage(m)), m)
+    for (const m of sentIn(effects)) sent.set(keyOf(observedMessage(m)), m)
+
+    // A server may never get a line, so all servers are searched after the first one.
+    const newStates =
+      steps.length === 1 ? [...servers.values()] : [server].filter((s) => s !== before)
+    const extra = firstFault(newStates, (state) => guards?.findExtraAction(state))
+    if (extra !== undefined) return E.right({ steps, mismatch: extra })
   }
   return E.right({ steps })
 }

@@ -4,12 +4,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as O from 'fp-ts/lib/Option.js'
 import { createSpecCache, fullRaft } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { DIFFERENT_STATES } from '../../../src/conform/Comparison.ts'
 import { replayTrace } from '../../../src/conform/replay/replayTrace.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { AdvanceCommitIndex } from '../../../src/raft/Commitment.ts'
 import { HandleInstallSnapshotRequest } from '../../../src/raft/Compaction.ts'
+import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
 import { termAt } from '../../../src/raft/Log.ts'
-import type { Step } from '../../../src/raft/Rule.ts'
+import { type Step, taken } from '../../../src/raft/Rule.ts'
 import { showReplay } from '../../../src/report/Replays.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
@@ -55,7 +57,7 @@ test('the bug that the README suggests fails at the line that installs the snaps
     replayWith((step) => ({ ...step, server: { ...step.server, commitIndex: 0 } })),
     {
       isAtLastLine: true,
-      mismatch: { field: { path: 'commitIndex', spec: '1', core: '0' } },
+      mismatch: { what: DIFFERENT_STATES, field: { path: 'commitIndex', spec: '1', core: '0' } },
     },
   )
 })
@@ -81,4 +83,21 @@ test('a rule that throws is a mismatch', (t) => {
 test('an action that only the specification enables is a mismatch', (t) => {
   const { mismatch } = replay('replication/commit', { AdvanceCommitIndex: () => O.none })
   t.is(mismatch?.what, 'the action is enabled in the specification but not in the core')
+})
+
+test('a handler that accepts a later term is found, although the trace adopts the term first', (t) => {
+  const { mismatch } = replay('elections/first-leader', {
+    HandleRequestVoteRequest: (constants, s, { m }) =>
+      m.term > s.currentTerm ? taken(s, []) : HandleRequestVoteRequest(constants, s, { m }),
+  })
+  t.like(mismatch, { action: { action: 'HandleRequestVoteRequest' } })
+})
+
+test('every server is searched for extra actions, even before it has a line', (t) => {
+  for (const id of ['s1', 's2', 's3']) {
+    const { steps, mismatch } = replay('elections/first-leader', {
+      StepDown: (_constants, s) => (s.id === id ? taken(s, []) : O.none),
+    })
+    t.like([steps.length, mismatch], [1, { action: { action: 'StepDown', i: id } }])
+  }
 })
