@@ -196,15 +196,17 @@ const unpacked = join(directory, 'node_modules/raft-conformance')
 test('the package has the pages that its messages name, and the inputs of its documented commands', (t) => {
   const read = (file: string): string => readFileSync(join(unpacked, file), 'utf8')
   const named = read('build/bundle/program.js').match(/\bdocs\/[\w/-]+\.md/g) ?? []
-  const inputs = readdirSync(unpacked, { recursive: true, encoding: 'utf8' })
+  const commands = readdirSync(unpacked, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.md'))
     .flatMap((page) => runBlockCommands(read(page)))
     .filter((command) => command.includes('raft-conformance '))
+  const outputs = commands.flatMap((command) => / -o (\S+)/.exec(command)?.[1] ?? [])
+  const inputs = commands
     .flatMap((command) => {
       const [, start = '.'] = /^cd ([\w/-]+)/.exec(command) ?? []
       return (command.match(/[\w./-]+\.\w+/g) ?? []).map((word) => join(start, word))
     })
-    .filter((file) => !file.startsWith('build/') && existsSync(file))
+    .filter((file) => !file.startsWith('build/') && !outputs.includes(file) && existsSync(file))
   t.true(named.length > 0 && inputs.length > 0)
   t.deepEqual(
     [...named, ...inputs].filter((file) => !existsSync(join(unpacked, file))),
