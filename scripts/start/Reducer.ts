@@ -75,7 +75,7 @@ export const checkReducer = (vectors: readonly Vector[]): CoreCheck => {
     mismatches.length === 0
       ? {
           status: 'ok',
-          evidence: `step(), the codecs and crash recovery pass along ${plural(total, 'action')} of the test vectors`,
+          evidence: `step(), the codecs and recovery pass along ${plural(total, 'action')} of the test vectors`,
         }
       : { status: 'FAILED', evidence: `mismatch in ${plural(mismatches.length, 'test vector')}` }
   return { ...summary, details: [], mismatches }

@@ -107,7 +107,7 @@ const exploreModel = async (
   }
   return actions.some((row) => row.action === action && row.distinct > 0)
     ? { _tag: 'Holds', model, states: distinct, checked }
-    : unusable(`is vacuous, because ${action} never occurs`)
+    : unusable(`never takes ${action}`)
 }
 
 /** Explores the safety models one after another, and stops at the first violation. */

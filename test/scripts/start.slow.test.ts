@@ -56,7 +56,7 @@ test('a mismatch fails its part of Raft, and leaves the others inconclusive', as
 test('a mismatch fits on a screen, and makes the safety line inconclusive', async (t) => {
   const { output } = await runStart([], {
     'runs.json': () => '{}',
-    'Commitment.tla': (text) => text.replace('N > commitIndex[i]', 'FALSE'),
+    'Commitment.tla': (text) => text.replace('N > commitIndex[i]', 'N >= commitIndex[i]'),
   })
   t.true(output.split('\n').length <= 60)
   t.notRegex(output, /.{121}/)

@@ -125,7 +125,7 @@ test.serial('a model fails if it omits a property or never takes its action', as
   })
   t.like(await withEdit('MaxLog = 3', 'MaxLog = 0'), {
     status: 'FAILED',
-    evidence: 'the model SessionRetries is vacuous, because SessionRequest never occurs',
+    evidence: 'the model SessionRetries never takes SessionRequest',
   })
 })
 
