@@ -5,7 +5,8 @@ import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 
 test('the clusters together use every option', (t) => {
-  t.deepEqual(new Set(CLUSTERS.flatMap(({ options }) => options)), new Set(OPTIONS))
+  const used = new Set(CLUSTERS.flatMap(({ options }) => options))
+  t.deepEqual([...used].sort(), OPTIONS.toSorted())
 })
 
 test('the generated traces replay on the core', async (t) => {

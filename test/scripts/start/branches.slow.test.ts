@@ -16,13 +16,8 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
     'HandleAppendEntriesResponse: if (!tracks(s.role, m.source)) return taken(s, [])',
     'HandleInstallSnapshotResponse: if (!tracks(s.role, m.source)) return taken(s, [])',
   ],
-  'In the specification, no response is too large to save.': [
-    'afterSessionRequest: const session: Session = constants.machine.canSave(response)',
-    "replyToRetry: response === undefined ? { _tag: 'ResponseNotSaved' } : { _tag: 'Executed', response }",
-  ],
   'The branch throws if an invariant is violated.': [
     'entryAt: return upTo.entry !== null && upTo.length === index',
-    'invariantViolated: export const invariantViolated = (message: string): never => {',
     'ofPeer: perPeer[peer] ?? invariantViolated(`${peer} is not a peer`)',
     'termAt: return upTo.length === index',
   ],
