@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
 
-const TIME_LIMIT_MS = 30 * 60_000
+/** Only catches hangs. In CI, the proof runs at a low priority, and can wait for most of the run. */
+const TIME_LIMIT_MS = 80 * 60_000
 
 /** The running child processes, which are killed when this process exits. */
 const running = new Set<ReturnType<typeof spawn>>()
@@ -22,7 +23,7 @@ export interface ProcessResult {
 }
 
 /**
- * Runs a program with `input` on stdin, and terminates it after 30 minutes. Resolves with its
+ * Runs a program with `input` on stdin, and terminates it after 80 minutes. Resolves with its
  * result for any exit code, and rejects if the program cannot be started.
  */
 export const run = (command: string, args: readonly string[], input = ''): Promise<ProcessResult> =>
