@@ -11,7 +11,7 @@ import type { Message } from '../../raft/Message.ts'
 import type { Server } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { attempt, explainDisabled } from '../../tla/Embedding.ts'
-import type { CompiledSpec, State } from '../../tla/Tla.ts'
+import type { CompiledSpec, Diagnostic, State } from '../../tla/Tla.ts'
 import { sentIn } from '../../trace/Observe.ts'
 import { ONLY_CORE } from '../Comparison.ts'
 import { faultOfThrown, firstFault } from '../Fault.ts'
@@ -24,8 +24,11 @@ import { singleServerModel } from '../singleServerModel.ts'
 export type ReplayMismatch = Omit<ConformMismatch, 'steps'>
 
 export interface GuardChecks {
-  /** Returns true if the specification can take the action in the server's state. */
-  readonly isEnabled: (server: Server, action: Label) => boolean
+  /**
+   * Returns whether the specification can take the action in the server's state, or a description
+   * of the error if it cannot be evaluated there.
+   */
+  readonly isEnabled: (server: Server, action: Label) => E.Either<string, boolean>
   /** Returns true if the specification and the core both take the action, with the same result. */
   readonly agree: (server: Server, action: Label) => boolean
   /**
@@ -63,17 +66,20 @@ export const makeGuardChecks = (
     ]
   }
 
-  /** Returns the specification's next state, or undefined if it has none or cannot be evaluated. */
-  const successorOf = (server: Server, action: Label): State | undefined => {
+  /** Returns the specification's next state, or undefined if the action is disabled. */
+  const successorOf = (server: Server, action: Label): E.Either<string, State | undefined> => {
     const { state, args } = instanceOf(server, action)
-    const successors = attempt(() => machine.action(action.action).run(args, state))
-    return E.isRight(successors) ? successors.right[0] : undefined
+    return E.mapLeft(
+      ({ message }: Diagnostic) =>
+        `the specification fails to evaluate ${action.action} (${message})`,
+    )(attempt(() => machine.action(action.action).run(args, state)[0]))
   }
 
-  const isEnabled = (server: Server, action: Label) => successorOf(server, action) !== undefined
+  const isEnabled = (server: Server, action: Label) =>
+    E.map((next) => next !== undefined)(successorOf(server, action))
 
   const agree = (server: Server, action: Label): boolean => {
-    const next = successorOf(server, action)
+    const next = E.getOrElseW(() => undefined)(successorOf(server, action))
     const taken = runRule(constants, server, action, rules)
     if (next === undefined || isNone(taken)) return false
     const expected = resultIn(next, server.id)
@@ -86,7 +92,10 @@ export const makeGuardChecks = (
   const check = (server: Server, action: Label): ReplayMismatch | undefined => {
     const taken = E.tryCatch(() => runRule(constants, server, action, rules), faultOfThrown)
     if (E.isLeft(taken)) return { ...taken.left, action }
-    if (isNone(taken.right) || isEnabled(server, action)) return undefined
+    if (isNone(taken.right)) return undefined
+    const enabled = isEnabled(server, action)
+    if (E.isLeft(enabled)) return { what: enabled.left, action }
+    if (enabled.right) return undefined
     const { state, args } = instanceOf(server, action)
     const why = explainDisabled(machine, action.action, args, state)?.conjunct
     return { what: ONLY_CORE, action, why }

@@ -101,8 +101,9 @@ const blame = (
   { before, label }: AgreedAction,
   guards: GuardChecks | undefined,
 ): E.Either<string, CoreFault> => {
-  if (guards?.isEnabled(before, label) === false)
-    return E.left(`the specification does not enable this ${label.action}`)
+  const enabled = guards?.isEnabled(before, label) ?? E.right(true)
+  if (E.isLeft(enabled)) return enabled
+  if (!enabled.right) return E.left(`the specification does not enable this ${label.action}`)
   const isEdited = fault.what === DIFFERENT_STATES && guards?.agree(before, label) === true
   return E.right(isEdited ? { ...fault, what: EDITED } : fault)
 }

@@ -13,17 +13,18 @@ import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
 import { termAt } from '../../../src/raft/Log.ts'
 import { type Step, taken } from '../../../src/raft/Rule.ts'
 import { showReplay } from '../../../src/report/Replays.ts'
+import { TlaError } from '../../../src/tla/Embedding.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 const specFor = createSpecCache(await raftSpecification(fullRaft))
 
-const replay = (name: string, rules: Rules) => {
+const replay = (name: string, rules: Rules, specOf = specFor) => {
   const [header, ...lines] = readFileSync(`traces/golden/${name}.ndjson`, 'utf8')
     .trimEnd()
     .split('\n')
     .map((text): unknown => JSON.parse(text))
   const numbered = lines.map((line, k) => ({ number: k + 2, line: line as TraceLine }))
-  const result = replayTrace(header as TraceHeader, numbered, { specFor, rules })
+  const result = replayTrace(header as TraceHeader, numbered, { specFor: specOf, rules })
   if (E.isLeft(result)) throw new Error(result.left.message)
   return { ...result.right, isAtLastLine: result.right.steps.length === lines.length }
 }
@@ -83,6 +84,16 @@ test('a rule that throws is a mismatch', (t) => {
 test('an action that only the specification enables is a mismatch', (t) => {
   const { mismatch } = replay('replication/commit', { AdvanceCommitIndex: () => O.none })
   t.is(mismatch?.what, 'the action is enabled in the specification but not in the core')
+})
+
+test('an error in the specification is not reported as a disabled action', (t) => {
+  const { mismatch } = replay('elections/first-leader', {}, (header) => ({
+    ...specFor(header),
+    action: () => {
+      throw new TlaError({ code: 'TLA403', message: 'out of range' })
+    },
+  }))
+  t.regex(mismatch?.what ?? '', /^the specification fails to evaluate \w+ \(out of range\)$/)
 })
 
 test('a handler that accepts a later term is found, although the trace adopts the term first', (t) => {
