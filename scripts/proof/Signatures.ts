@@ -82,7 +82,7 @@ export interface ModuleSignature {
   readonly results: LeanTypes
 }
 
-const FIGURE_3 = [
+export const FIGURE_3 = [
   'ElectionSafety',
   'LeaderAppendOnly',
   'LogMatching',

@@ -13,6 +13,8 @@ import type { SummaryLine } from './Summary.ts'
 interface FollowedVector {
   /** The actions that the live server took without a fault. */
   readonly steps: readonly Label[]
+  /** The number of steps that no earlier vector has covered. */
+  readonly newSteps: number
   readonly fault: (CoreFault & { readonly action?: Label }) | undefined
 }
 
@@ -41,12 +43,15 @@ const follow = (
   const live = makeLiveServers(setting.constants, codecs)
   const steps: Label[] = []
   let beginning = JSON.stringify([setting.options, vector.servers, vector.initialVoters])
+  let newSteps = 0
   let fault: FollowedVector['fault']
   const executor: ActionExecutor = (_setting, from, label) => {
     const result = fault === undefined ? core(setting, from, label) : undefined
     if (result === undefined) return undefined
     beginning += JSON.stringify(label)
-    const found = live.follow({ label, before: from.server, isChecked: !isNew(beginning) })
+    const isChecked = !isNew(beginning)
+    if (!isChecked) newSteps += 1
+    const found = live.follow({ label, before: from.server, isChecked })
     if (found === undefined) steps.push(label)
     else fault = { ...found, action: label }
     return result
@@ -55,6 +60,7 @@ const follow = (
   stateAfter(executor, setting, vector.server, inputs)
   return {
     steps,
+    newSteps,
     fault: fault ?? (isNew(endingOf(vector)) ? live.probe(vector.server) : undefined),
   }
 }
@@ -67,7 +73,7 @@ export const checkReducer = (vectors: readonly Vector[]): CoreCheck => {
     source: `vector ${vector.id}`,
     ...follow(vector, codecs, isNew),
   }))
-  const total = followed.reduce((sum, { steps }) => sum + steps.length, 0)
+  const total = followed.reduce((sum, { newSteps }) => sum + newSteps, 0)
   const mismatches = followed.flatMap(({ source, steps, fault }) =>
     fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],
   )

@@ -15,16 +15,9 @@ import { SCREEN_WIDTH } from '../../src/report/Screen.ts'
 import type { UnsafeBehavior } from '../../src/report/Unsafety.ts'
 import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { explore, type TraceState } from '../../src/tla/Tla.ts'
+import { FIGURE_3 } from '../proof/Signatures.ts'
 import type { StartCheck } from './Checks.ts'
 import { NOT_RUN } from './Summary.ts'
-
-const FIGURE_3 = [
-  'ElectionSafety',
-  'LeaderAppendOnly',
-  'LogMatching',
-  'LeaderCompleteness',
-  'StateMachineSafety',
-]
 
 interface SafetyModel {
   /** The properties that the model must check, in addition to those of Figure 3. */
