@@ -5,7 +5,8 @@ import type { OptionName } from '../../../src/raft/Constants.ts'
 import type { AdapterEvent } from '../../fuzz/coreAdapter.ts'
 import { basic, fuzzOn, type FuzzOutput, type Responder, savedRun } from './fuzzOn.ts'
 
-const CRASHES = ['--only', 'crashes', '--fail-fast', '--response-timeout', '600']
+const PATIENT = ['--init-timeout', '600', '--response-timeout', '600']
+const CRASHES = ['--only', 'crashes', '--fail-fast', ...PATIENT]
 
 const fuzzStaged = (settings: string, ...flags: readonly string[]) =>
   fuzzOn(
