@@ -10,6 +10,7 @@ import type { SnapshotData } from './StateMachine.ts'
 
 /** The fields that every message has. */
 export interface Envelope {
+  /** The sender. In a request, this is the paper's leaderId or candidateId (Figure 2). */
   readonly source: ServerId
   readonly dest: ServerId
   readonly term: Term

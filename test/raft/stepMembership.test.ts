@@ -46,6 +46,13 @@ test('bug 38: a removed leader steps down in the step that commits its removal',
   ])
 })
 
+test('a leader accepts a command in a joint configuration', (t) => {
+  const log = [configurationEntry(1, joint(['s1', 's2'], ['s1', 's3']))]
+  const s = aLeader({ s2: 2, s3: 2 }, { s2: 0, s3: 0 }, { currentTerm: 1, log })
+  const outcome = on(s, { _tag: 'ClientRequest', value: 'x' }, changing({ JointConsensus: true }))
+  t.deepEqual(outcome.server.log, [...log, { term: 1, value: 'x' }])
+})
+
 test('a leader sends a new configuration to all of its members, including a new one', (t) => {
   const s = aLeader(
     { s2: 2, s3: 1 },
