@@ -28,7 +28,7 @@ test('a bag lists each sent message once, regardless of its number of copies', (
   t.deepEqual([...bags.messagesOf(bag)].toSorted(), [two, three].toSorted())
 })
 
-test('consuming the last copy of a message removes it from the bag', (t) => {
+test('bug 49: consuming the last copy of a message removes it from the bag', (t) => {
   const { bags, empty, two } = started()
   const twice = bags.after(empty, bags.change(-1, [two, two]))
   const take = bags.change(two, [])

@@ -34,13 +34,32 @@ test('no source is a library version, which would disclose a bug that has no pub
   for (const source of catalog.flatMap(({ seenIn }) => seenIn)) t.notRegex(source, / v?\d+\.\d/)
 })
 
-test('every bug number at the start of a test title is in the catalog', (t) => {
-  const numbers = testTitles.flatMap(
-    (title) => /^bugs? \d[^:]*:/.exec(title)?.[0].match(/\d+/g) ?? [],
-  )
-  t.true(numbers.length > 30)
+const testedNumbers = testTitles
+  .flatMap((title) => /^bugs? \d[^:]*:/.exec(title)?.[0].match(/\d+/g) ?? [])
+  .map(Number)
+
+test('the gallery runs and the test titles together cover exactly the bugs in the catalog', (t) => {
   t.deepEqual(
-    numbers.filter((text) => !catalog.some(({ number }) => number === Number(text))),
+    new Set(
+      [...testedNumbers, ...gallery.map(({ catalogNumber }) => catalogNumber)].toSorted(
+        (a, b) => a - b,
+      ),
+    ),
+    new Set(catalog.map(({ number }) => number)),
+  )
+})
+
+test('bug 50: each property of Figure 3 has a mutant that must violate it', (t) => {
+  const violated = new Set<string | undefined>(specMutants.map(({ breaks }) => breaks?.property))
+  const properties = [
+    'ElectionSafety',
+    'LeaderAppendOnly',
+    'LogMatching',
+    'LeaderCompleteness',
+    'StateMachineSafety',
+  ]
+  t.deepEqual(
+    properties.filter((name) => !violated.has(name)),
     [],
   )
 })

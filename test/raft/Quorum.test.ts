@@ -28,7 +28,7 @@ function subsetsOf(all: readonly ServerId[]): readonly (readonly ServerId[])[] {
 const quorumsIntersect = (a: Configuration, b: Configuration): boolean =>
   quorumsOf(a).every((some) => quorumsOf(b).every((others) => intersect(some, others)))
 
-test('a quorum needs strictly more than half of the voters', (t) => {
+test('bug 53: a quorum needs strictly more than half of the voters', (t) => {
   const smallest = [1, 2, 3, 4, 5, 6, 7].map(
     (size) => ids(size).findIndex((_, k) => isQuorum(stable(ids(size)), ids(k + 1))) + 1,
   )

@@ -4,12 +4,14 @@ import type { Event } from '../../src/raft/Event.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import {
+  aCandidate,
   aLeader,
   appendResponse,
   configurationEntry,
   entries,
   joint,
   threeServers,
+  voteResponse,
   withLearners,
 } from './Fixtures.ts'
 import { actions, on, receive } from './Stepping.ts'
@@ -44,6 +46,15 @@ test('bug 38: a removed leader steps down in the step that commits its removal',
     'StepDown',
     'ApplyEntry',
   ])
+})
+
+test('bug 60: a new leader keeps the configuration, and sends its no-op to the learners', (t) => {
+  const log = [configurationEntry(1, withLearners(stable(['s1', 's2']), 's3'))]
+  const s = aCandidate(['s1'], { currentTerm: 2, log })
+  const m = voteResponse({ source: 's2', term: 2 })
+  const outcome = on(s, receive(m), changing({ JointConsensus: true, LeaderNoOp: true }))
+  t.deepEqual(outcome.server.log, [...log, { term: 2, value: null }])
+  t.deepEqual(outcome.labels.at(-1), { action: 'AppendEntries', i: 's1', j: 's3', n: 1 })
 })
 
 test('a leader accepts a command in a joint configuration', (t) => {

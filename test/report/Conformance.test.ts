@@ -62,7 +62,7 @@ test('a conform report for several models has a totals row', (t) => {
   t.regex(shown(two), /\nall +6 +2,000 +40 +14 +8 +1\.5 s\n/)
 })
 
-test('conform fails if a model has a failure or an action never occurs', (t) => {
+test('bug 48: conform fails if a model has a failure or an action never occurs', (t) => {
   const failing: ConformanceReport = {
     ...conformance,
     models: [{ result, seconds: 1, failures: ['depth: 2, expected 3'] }],
