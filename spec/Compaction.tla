@@ -47,11 +47,13 @@ InstallSnapshot(i, j, n) ==
            done              |-> offset + n = Len(data)])
   /\ UNCHANGED serverVars
 
-\* The chunks that server i has already received of the snapshot in request m. A snapshot
-\* is identified by its last index and term, so chunks of different snapshots never mix.
+\* The chunks that server i has already received of the snapshot in request m. They count
+\* only if they came from the same leader, which the term identifies. Two leaders may have
+\* snapshots at the same index and still divide them differently: the first chunk of
+\* <<a, b, c, d>> followed by the second chunk of <<ab, cd>> would install acd.
 ReceivedChunks(m, i) ==
-  IF /\ incoming[i].lastIncludedIndex = m.lastIncludedIndex
-     /\ incoming[i].lastIncludedTerm = m.lastIncludedTerm
+  IF /\ incoming[i].term = m.term
+     /\ incoming[i].lastIncludedIndex = m.lastIncludedIndex
   THEN incoming[i].data ELSE <<>>
 
 \* The log of server i after it installs the snapshot in request m. If the log contains
@@ -64,9 +66,9 @@ LogAfterSnapshot(m, i) ==
 
 \* The recipient of InstallSnapshot request m handles it and replies (Figure 13). It
 \* accepts chunks only in order, and installs the snapshot when the last chunk arrives.
-\* The first chunk of a different snapshot replaces any partially received snapshot. The
-\* response reports the next offset that the recipient expects, so chunks can safely be
-\* lost, duplicated or reordered.
+\* A first chunk from a new leader, or of a different snapshot, replaces any partially
+\* received snapshot (step 2). The response reports the next offset that the recipient
+\* expects, so chunks can safely be lost, duplicated or reordered.
 \*
 \* A snapshot that ends at or before commitIndex is acknowledged but not installed,
 \* because the recipient already has everything that it covers. With AsynchronousStorage,
@@ -88,8 +90,8 @@ HandleInstallSnapshotRequest(m) ==
   /\ IF current THEN HearFromLeader(i) ELSE UNCHANGED roleVars
   /\ incoming' = [incoming EXCEPT ![i] =
        IF complete THEN NoIncomingSnapshot
-       ELSE IF fits THEN [lastIncludedIndex |-> m.lastIncludedIndex,
-                          lastIncludedTerm  |-> m.lastIncludedTerm,
+       ELSE IF fits THEN [term              |-> m.term,
+                          lastIncludedIndex |-> m.lastIncludedIndex,
                           data              |-> data]
        ELSE @]
   /\ snapshot' = [snapshot EXCEPT ![i] =

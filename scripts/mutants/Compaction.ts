@@ -62,6 +62,24 @@ const overrideRequest = (
   }))
 
 /**
+ * Returns an InstallSnapshot handler that continues a partial snapshot even if the request differs
+ * from it in `field`.
+ */
+const withoutComparing =
+  (field: 'term' | 'lastIncludedIndex'): Rule<Received> =>
+  (constants, s, { m }) => {
+    if (s.incoming === null || m.type !== 'InstallSnapshotRequest')
+      return HandleInstallSnapshotRequest(constants, s, { m })
+    const incoming = { ...s.incoming, [field]: m[field] }
+    const handle = mapStep(HandleInstallSnapshotRequest, (step) =>
+      step.server.incoming === incoming
+        ? { ...step, server: { ...step.server, incoming: s.incoming } }
+        : step,
+    )
+    return handle(constants, { ...s, incoming }, { m })
+  }
+
+/**
  * Changes a step so that the log keeps its old entries past the snapshot's last index, even if they
  * conflict with the snapshot.
  */
@@ -190,22 +208,17 @@ const receivers: readonly Mutant[] = [
     describe: 'a follower combines chunks from different snapshots',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: (constants, s, { m }) =>
-        HandleInstallSnapshotRequest(
-          constants,
-          s.incoming === null || m.type !== 'InstallSnapshotRequest'
-            ? s
-            : {
-                ...s,
-                incoming: {
-                  ...s.incoming,
-                  lastIncludedIndex: m.lastIncludedIndex,
-                  lastIncludedTerm: m.lastIncludedTerm,
-                },
-              },
-          { m },
-        ),
+      HandleInstallSnapshotRequest: withoutComparing('lastIncludedIndex'),
     },
+  }),
+  defineMutant({
+    name: 'ChunksOfTwoLeaders',
+    catalogNumber: 32,
+    section: '7',
+    describe:
+      'a follower combines chunks from two leaders whose snapshots have the same last index',
+    options: compaction,
+    replaces: { HandleInstallSnapshotRequest: withoutComparing('term') },
   }),
   defineMutant({
     name: 'StaleSnapshotInstalled',

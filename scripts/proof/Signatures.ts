@@ -36,7 +36,7 @@ export const RECORDS: Readonly<Record<string, LeanTypes>> = {
     configuration: 'Configuration',
     machine: 'Machine',
   },
-  PartialSnapshot: { ...all('Nat', 'lastIncludedIndex lastIncludedTerm'), data: 'List Chunk' },
+  PartialSnapshot: { ...all('Nat', 'term lastIncludedIndex'), data: 'List Chunk' },
   Message: {
     type: 'String',
     ...all('Node', 'source dest'),

@@ -23,6 +23,7 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
     'SentOnInTheMiddle',
     'ChunksOutOfOrder',
     'ChunksOfTwoSnapshots',
+    'ChunksOfTwoLeaders',
     'ChunkCommits',
     'SnapshotOffsetNeverDecreases',
   ],

@@ -66,8 +66,8 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
     /`least <= n` fails at the boundary/,
     /ConflictIndex: (`l < k` holds at the boundary|`\\A l|`TermAt.* too high)/,
   ],
-  'Snapshots contain only committed entries, so equal last indexes imply equal last terms.': [
-    /ReceivedChunks: `incoming\[i\].lastIncludedTerm/,
+  'A server accepts chunks only in its current term, and that term never decreases.': [
+    /ReceivedChunks: `incoming\[i\].term = m.term` fails .* too high/,
   ],
   'The case requires a response to a request that has not been sent yet.': [
     /^Handle\w+Response, .*`(m.term = currentTerm\[i\] \+ 1|m.readRound = readRound\[i\]|m.lastIncludedIndex = LastIncluded\(i\))` fails .* too high/,

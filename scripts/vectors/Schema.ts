@@ -41,7 +41,6 @@ const machine = record('a machine', {
   state: partOf(data, '*', 'state'),
   sessions: partOf(data, '*', 'sessions'),
 })
-const end = { lastIncludedIndex: index, lastIncludedTerm: index }
 
 const stateFields: Forms = {
   ...Object.fromEntries(
@@ -51,11 +50,15 @@ const stateFields: Forms = {
   machine,
   stored: listOf(log),
   snapshot: record('a snapshot', {
-    ...end,
+    lastIncludedIndex: index,
+    lastIncludedTerm: index,
     configuration: partOf(message, 'configuration'),
     machine,
   }),
-  incoming: { _tag: 'Nullable', of: record('an incoming snapshot', { ...end, data }) },
+  incoming: {
+    _tag: 'Nullable',
+    of: record('an incoming snapshot', { term: index, lastIncludedIndex: index, data }),
+  },
 }
 const state = record('a state', {}, stateFields)
 

@@ -117,7 +117,7 @@ const sessionProjection = (
 /**
  * The specification's value for `incoming` when no snapshot is being received. The core uses null.
  */
-const noIncomingSnapshot: IncomingSnapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0, data: [] }
+const noIncomingSnapshot: IncomingSnapshot = { term: 0, lastIncludedIndex: 0, data: [] }
 
 const snapshotProjection = (
   names: Names,
@@ -133,8 +133,11 @@ const snapshotProjection = (
     alpha: (chunk) => ('state' in chunk ? ofState.alpha(chunk) : ofSessions.alpha(chunk)),
     gamma: (value) => (ofState.is(value) ? ofState : ofSessions).gamma(value),
   })
-  const ofLog = { lastIncludedIndex: number, lastIncludedTerm: number }
-  const incomingRecord = recordOf<IncomingSnapshot>(interner, { ...ofLog, data })
+  const incomingRecord = recordOf<IncomingSnapshot>(interner, {
+    term: number,
+    lastIncludedIndex: number,
+    data,
+  })
   const incoming: Bijection<IncomingSnapshot | null> = {
     alpha: (part) => incomingRecord.alpha(part ?? noIncomingSnapshot),
     gamma: (value) => {
@@ -146,7 +149,12 @@ const snapshotProjection = (
     machine,
     data,
     incoming,
-    snapshot: recordOf<Snapshot>(interner, { ...ofLog, configuration, machine }),
+    snapshot: recordOf<Snapshot>(interner, {
+      lastIncludedIndex: number,
+      lastIncludedTerm: number,
+      configuration,
+      machine,
+    }),
   }
 }
 

@@ -95,8 +95,8 @@ const snapshot: fc.Arbitrary<Snapshot> = plain({
 })
 
 const incoming: fc.Arbitrary<IncomingSnapshot> = plain({
+  term: small,
   lastIncludedIndex: fc.integer({ min: 1, max: 5 }),
-  lastIncludedTerm: small,
   data,
 })
 

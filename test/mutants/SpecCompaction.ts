@@ -155,8 +155,8 @@ const chunks: readonly SpecMutant[] = [
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
-    passage: `  IF /\\ incoming[i].lastIncludedIndex = m.lastIncludedIndex
-     /\\ incoming[i].lastIncludedTerm = m.lastIncludedTerm
+    passage: `  IF /\\ incoming[i].term = m.term
+     /\\ incoming[i].lastIncludedIndex = m.lastIncludedIndex
   THEN incoming[i].data ELSE <<>>`,
     replacement: '  incoming[i].data',
   },

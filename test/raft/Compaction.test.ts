@@ -185,7 +185,7 @@ const handleRequest = (s: PlainServer, m: InstallSnapshotRequest) =>
 const followerWithChunks = (data: readonly SnapshotChunk[], fields: Partial<PlainServer> = {}) =>
   aFollower({
     currentTerm: 2,
-    incoming: { lastIncludedIndex: 2, lastIncludedTerm: 1, data },
+    incoming: { term: 2, lastIncludedIndex: 2, data },
     ...fields,
   })
 
@@ -231,11 +231,22 @@ test('chunks of different snapshots never mix, and a new first chunk restarts th
     effects: [resetElectionTimer, response({ lastIncludedIndex: 3, offset: 0 })],
   })
   t.deepEqual(handleRequest(s, firstChunk(other))?.server.incoming, {
-    ...other,
+    term: 2,
+    lastIncludedIndex: 3,
     data: [sessionsChunk],
   })
-  // The same last index with a different term identifies a different snapshot.
-  t.deepEqual(handleRequest(s, lastChunk({ lastIncludedTerm: 2 }))?.server, s)
+})
+
+test('bug 32: a new leader starts its transfer over, even for a snapshot at the same index', (t) => {
+  const s = followerWithChunks([sessionsChunk], { currentTerm: 3 })
+  t.deepEqual(handleRequest(s, lastChunk({ term: 3 })), {
+    server: s,
+    effects: [resetElectionTimer, response({ term: 3, offset: 0 })],
+  })
+  t.deepEqual(handleRequest(s, firstChunk({ term: 3 })), {
+    server: { ...s, incoming: { term: 3, lastIncludedIndex: 2, data: [sessionsChunk] } },
+    effects: [resetElectionTimer, response({ term: 3, offset: 1 })],
+  })
 })
 
 test('bug 27: installing a snapshot of a prefix of the log keeps the later entries', (t) => {

@@ -63,7 +63,7 @@ test('a restarted server resumes from its snapshot and discards any partially re
     commitIndex: 4,
     lastApplied: 3,
     machine: { state: 'y', sessions: [] },
-    incoming: { lastIncludedIndex: 6, lastIncludedTerm: 2, data: [{ sessions: [] }] },
+    incoming: { term: 2, lastIncludedIndex: 6, data: [{ sessions: [] }] },
   })
   t.deepEqual(run(Restart, s, {}), {
     server: aFollower({ ...durable, commitIndex: 2, lastApplied: 2, machine }),

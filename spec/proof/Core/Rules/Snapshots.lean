@@ -86,8 +86,8 @@ theorem Context.handleInstallSnapshotResponse (C : Context w m.dest v c) (receiv
 /-- The chunks that the server already has of the snapshot in request `m`. -/
 private def View.chunks (v : View) (m : Message) : List Chunk :=
   let incoming := v.incoming.getD NoIncomingSnapshot
-  if incoming.lastIncludedIndex = m.lastIncludedIndex ∧
-    incoming.lastIncludedTerm = m.lastIncludedTerm then incoming.data else []
+  if incoming.term = m.term ∧ incoming.lastIncludedIndex = m.lastIncludedIndex
+  then incoming.data else []
 
 private theorem receivedChunks_spec : ReceivedChunks (stateAt w i v c) m i = v.chunks m := by
   simp [ReceivedChunks, View.chunks]
@@ -215,7 +215,7 @@ theorem Context.handleInstallSnapshotRequest (C : Context w m.dest v c) (receive
   case' misplaced => refine C.keepsSnapshot received type v.incoming _ ?_ rfl
   case' more =>
     refine C.keepsSnapshot received type
-      (some ⟨m.lastIncludedIndex, m.lastIncludedTerm, v.chunks m ++ m.data⟩)
+      (some ⟨m.term, m.lastIncludedIndex, v.chunks m ++ m.data⟩)
       ((v.chunks m).length + m.data.length) ?_ (by simp [PartialSnapshot.ts])
   all_goals simp [HandleInstallSnapshotRequest, HearFromLeader, Reply, Body.message,
     receivedChunks_spec, Role.progress_eq, *]
