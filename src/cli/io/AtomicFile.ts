@@ -13,14 +13,11 @@ type Destination = { readonly temporary: string; readonly final: string }
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
 
 /**
- * Installs handlers that delete `temporary` if the process exits or receives a termination signal.
+ * Installs handlers that call `remove` if the process exits or receives a termination signal.
  * Returns a function that removes the handlers. Call it once the file is closed, because a
  * JavaScript signal handler delays Ctrl-C until the current synchronous computation ends.
  */
-const removeOnExit = (temporary: string): (() => void) => {
-  const remove = (): void => {
-    rmSync(temporary, { force: true })
-  }
+export const removeOnExit = (remove: () => void): (() => void) => {
   const listeners = Object.entries(SIGNALS).map(([signal, exitCode]) => {
     const listener = (): void => {
       remove()
@@ -75,7 +72,7 @@ const openSpecial = async (path: string): Promise<OpenFile> => {
 
 const openAtomic = async ({ temporary, final }: Destination): Promise<OpenFile> => {
   const handle = await open(temporary, 'w')
-  const stopListening = removeOnExit(temporary)
+  const stopListening = removeOnExit(() => rmSync(temporary, { force: true }))
   return {
     handle,
     publish: async () => {

@@ -1,7 +1,9 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Problem } from '../Problem.ts'
+import { removeOnExit } from './AtomicFile.ts'
 import { problemOfSystemError, systemErrorCode } from './SystemError.ts'
 
 const problemOf = (file: string, error: unknown): Problem =>
@@ -13,9 +15,23 @@ const problemOf = (file: string, error: unknown): Problem =>
       }
     : problemOfSystemError(file, error)
 
+/** Adds what it creates to `created`. It is synchronous, so that a signal handler finds that list complete. */
+const createFile = (path: string, text: string, created: string[]): void => {
+  const directory = mkdirSync(dirname(path), { recursive: true })
+  if (directory !== undefined) created.push(directory)
+  // The `wx` flag makes the existence check and the creation a single atomic operation.
+  const fd = openSync(path, 'wx')
+  created.push(path)
+  try {
+    writeFileSync(fd, text)
+  } finally {
+    closeSync(fd)
+  }
+}
+
 /**
  * Creates new files and their parent directories. If a file already exists or a write fails,
- * removes everything created so far and returns a `Problem`.
+ * removes everything created so far and returns a `Problem`. An interrupt removes them too.
  *
  * @param base the directory against which relative paths are resolved
  * @param texts the contents of each file, keyed by the path to show in error messages
@@ -25,19 +41,22 @@ export const createFiles = async (
   texts: ReadonlyMap<string, string>,
 ): Promise<E.Either<Problem, void>> => {
   const created: string[] = []
-  for (const [file, text] of texts) {
-    const path = resolve(base, file)
-    try {
-      const directory = await mkdir(dirname(path), { recursive: true })
-      if (directory !== undefined) created.push(directory)
-      // The `wx` flag makes the existence check and the creation a single atomic operation.
-      await writeFile(path, text, { flag: 'wx' })
-      created.push(path)
-    } catch (error) {
-      for (const createdPath of created.toReversed())
-        await rm(createdPath, { recursive: true, force: true })
-      return E.left(problemOf(file, error))
-    }
+  const removeAll = (): void => {
+    for (const path of created.toReversed()) rmSync(path, { recursive: true, force: true })
   }
-  return E.right(undefined)
+  const stopListening = removeOnExit(removeAll)
+  try {
+    for (const [file, text] of texts) {
+      try {
+        createFile(resolve(base, file), text, created)
+      } catch (error) {
+        removeAll()
+        return E.left(problemOf(file, error))
+      }
+      await setImmediate()
+    }
+    return E.right(undefined)
+  } finally {
+    stopListening()
+  }
 }

@@ -166,6 +166,23 @@ for (const [signal, status] of [
     t.deepEqual(readdirSync(root), [])
   })
 
+test('an interrupt removes the new files that have been created so far', (t) => {
+  const root = directory(t)
+  const ended = runScript(
+    root,
+    `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
+     function* endlessFiles() {
+       for (let k = 0; ; k++) {
+         if (k === 3) process.kill(process.pid, 'SIGINT')
+         yield ['runs/' + k, 'text']
+       }
+     }
+     await nodeIo().createFiles(endlessFiles())`,
+  )
+  t.is(ended.status, 130)
+  t.deepEqual(readdirSync(root), [])
+})
+
 test('the program exits silently when its output pipe is closed', (t) => {
   const root = directory(t)
   const script = join(root, 'run.mjs')
