@@ -62,6 +62,11 @@ export const SAFE_DEVIATIONS = {
     summary:
       'A present or former leader sends a snapshot that the follower does not need, an older snapshot, or a chunk without waiting for a response.',
   },
+  'snapshot-resumed': {
+    principle: 1,
+    summary:
+      'A follower completes a snapshot with chunks that it received from an earlier leader, or before a crash.',
+  },
   'timeout-now-sent-early': {
     principle: 1,
     summary: 'A leader sends TimeoutNow before the target of the transfer has its whole log.',

@@ -270,26 +270,36 @@ export const sendFreely = (step: PartialStep, logged: ObservedMessage): PartialS
   return first && named(sent, usualNameOf(step, first) || 'message-unusual')
 }
 
-/**
- * Sends the last chunk of the snapshot that `request` carries whole, if the step's line receives it without
- * an offset. A leader that does not wait for responses sends that chunk where Raft sends the whole snapshot.
- */
-export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
+/** Sends the chunks from `offset` to the end of the snapshot that `request` belongs to. */
+export const restOfSnapshot = (step: PartialStep, request: FunctionValue, offset: number) => {
   const { context, line } = step
-  const isWhole = field(request, 'data') && field(request, 'done') && field(request, 'offset') === 0
-  if (!isWhole || line.message?.offset !== undefined) return undefined
   const [source, term] = [fieldOf(request, 'source'), numberAt(request, 'term')]
+  const { data: _otherChunks, ...logged } = line.message ?? {}
   const m = {
-    ...line.message,
+    ...logged,
     type: 'InstallSnapshotRequest',
     source: textOf(source),
     dest: line.server,
     term,
     lastIncludedIndex: numberAt(request, 'lastIncludedIndex'),
-    offset: 1,
+    offset,
+    done: true,
   } as Addressed
   const leader = pastLeader(context, source, term)
-  const outcome = leader && trueSnapshot(step, m, leader)
+  return leader && trueSnapshot(step, m, leader)
+}
+
+/** Returns true if `m` is a request that carries a snapshot from its first chunk to its last. */
+export const isWholeSnapshot = (m: FunctionValue): boolean =>
+  typeOf(m) === 'InstallSnapshotRequest' && field(m, 'offset') === 0 && field(m, 'done') === true
+
+/**
+ * Sends the last chunk of the snapshot that `request` carries whole, if the step's line receives it without
+ * an offset. A leader that does not wait for responses sends that chunk where Raft sends the whole snapshot.
+ */
+export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
+  if (!isWholeSnapshot(request) || step.line.message?.offset !== undefined) return undefined
+  const outcome = restOfSnapshot(step, request, 1)
   return outcome && named(after(step, outcome), 'snapshot-sent-freely')
 }
 

@@ -33,6 +33,8 @@ export interface TermRecord {
   readonly lastPipelinedIndex: number
   /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
   readonly preVoters: readonly string[]
+  /** The last index of the newest snapshot that the server has partly received, or 0. */
+  readonly partialSnapshot: number
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
   /** The server's latest variables as the leader of the term, if it led the term. */
@@ -95,6 +97,7 @@ type Maximum =
   | 'counted'
   | 'lastSendableIndex'
   | 'lastPipelinedIndex'
+  | 'partialSnapshot'
 
 const EMPTY_RECORD: TermRecord = {
   commitIndex: 0,
@@ -109,6 +112,7 @@ const EMPTY_RECORD: TermRecord = {
   lastPipelinedIndex: 0,
   rejections: [],
   preVoters: [],
+  partialSnapshot: 0,
   snapshots: [],
   asLeader: undefined,
   asCandidate: undefined,
@@ -156,6 +160,11 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
       if (textOf(view.role) === 'Follower') undo.assign(record, 'asFollower', state)
+      raise(
+        record,
+        'partialSnapshot',
+        numberAt(view.incoming as FunctionValue, 'lastIncludedIndex'),
+      )
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))

@@ -52,6 +52,18 @@ const both = append('s2', [0, 0], TWO_ENTRIES)
 const heartbeat = append('s2', [0, 0])
 const rival = voteRequest('s3', 's2', 1)
 const toS3 = snapshot('s3', 2)
+const firstChunk = { ...toS3, done: false }
+const lastChunk = { ...toS3, offset: 1 }
+const needs = (offset: number) => ({ ...installed(toS3), offset, done: false })
+const INSTALLED = { snapshot: { lastIncludedIndex: 2 } }
+/** s1 has sent both chunks of its snapshot to s3, which has received the first one. */
+const HALF_RECEIVED = [
+  ...COMPACTED,
+  sendSnapshot(firstChunk),
+  { ...receive(firstChunk, [needs(1)]), action: 'HandleInstallSnapshotRequest' } as const,
+  receive(needs(1)),
+  sendSnapshot(lastChunk),
+]
 const bothToS3 = append('s3', [0, 0], TWO_ENTRIES)
 const firstToS3 = append('s3', [0, 0], [entry(1)])
 const bothWithCommit = append('s2', [0, 0], TWO_ENTRIES, 1)
@@ -252,6 +264,67 @@ export const REPLICATION_CASES = {
         before: [...COMPACTED, sendSnapshot({ ...toS3, done: false }), sendSnapshot(toS3)],
         benign: [{ ...receive({ ...toS3, done: false }), action: 'HandleInstallSnapshotRequest' }],
         nearMiss: [{ ...receive(toS3), action: 'HandleInstallSnapshotRequest' }],
+      },
+    ],
+  },
+  'snapshot transfer restarted': {
+    benign: ['request-rejected'],
+    suspicious: ['message-unusual'],
+    cases: [
+      {
+        header: COMPACTION,
+        before: HALF_RECEIVED,
+        benign: [receive(lastChunk, [needs(0)]), receive(needs(0))],
+      },
+      {
+        variant: 'without sent',
+        header: COMPACTION,
+        before: omitSends('s3', HALF_RECEIVED),
+        benign: omitSends('s3', [
+          {
+            ...receive(lastChunk, [], { snapshot: { lastIncludedIndex: 0 } }),
+            action: 'HandleInstallSnapshotRequest',
+          },
+          receive(needs(0)),
+        ]),
+      },
+      {
+        variant: 'but not for a whole snapshot',
+        header: COMPACTION,
+        before: [...COMPACTED, sendSnapshot(firstChunk), sendSnapshot(toS3)],
+        benign: [receive(firstChunk, [needs(0)])],
+        nearMiss: [receive(toS3, [needs(0)])],
+      },
+    ],
+  },
+  'snapshot transfer resumed': {
+    benign: ['snapshot-resumed', 'snapshot-sent-freely'],
+    cases: [
+      {
+        variant: 'after a crash',
+        header: COMPACTION,
+        before: [...HALF_RECEIVED, act('s3', 'Restart')],
+        benign: [receive(lastChunk, [installed(toS3)], INSTALLED)],
+      },
+      {
+        variant: 'under a new leader',
+        header: COMPACTION,
+        before: [
+          ...HALF_RECEIVED,
+          act('s1', 'Restart'),
+          ...elect({ ...voteRequest('s1', 's2', 2), lastLogIndex: 2, lastLogTerm: 1 }),
+        ],
+        benign: [
+          sendSnapshot({ ...lastChunk, term: 2 }),
+          receive({ ...lastChunk, term: 2 }, [{ ...installed(toS3), term: 2 }], INSTALLED),
+        ],
+      },
+      {
+        variant: 'but not without the first chunk',
+        header: COMPACTION,
+        before: [...COMPACTED, sendSnapshot(firstChunk)],
+        benign: [sendSnapshot(lastChunk)],
+        nearMiss: [sendSnapshot(lastChunk), receive(lastChunk, [installed(toS3)], INSTALLED)],
       },
     ],
   },
