@@ -3,7 +3,7 @@
  *
  * The stored entries already determine a snapshot that the server takes itself, so a marker with its index
  * makes it durable. From time to time, a checkpoint replaces those entries and markers with the state. The
- * state is immutable, so the server keeps applying commands while an earlier version is being written.
+ * snapshot is a private copy, so the server keeps applying commands while it is being written.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { identity } from 'fp-ts/lib/function.js'
@@ -20,9 +20,10 @@ import {
   type RestartCost,
 } from './RestartCost.ts'
 import { checkSnapshot, type SnapshotContext, splitSnapshot } from './SnapshotCheck.ts'
+import { assertUnmodified } from './SnapshotGuard.ts'
 import type { StableStorage, StoredChange } from './Storage.ts'
 
-/** Resolves to a Left if nothing was stored but the storage is intact. Rejects if the storage has failed. */
+/** Resolves to a Left if nothing was stored but the storage is intact. Rejects if the server must stop. */
 type Attempt = Promise<E.Either<Error, void>>
 
 export interface Checkpointer extends SnapshotContext {
@@ -89,6 +90,8 @@ const writeCheckpoint = async (
     server.snapshot.lastIncludedIndex === 0
       ? 0
       : await checkSnapshot(checkpointer, server.snapshot).catch(E.toError)
+  // This comes after the check above, whose call of `split` could modify the copy.
+  if (server.snapshot.lastIncludedIndex > 0) await assertUnmodified(server.snapshot, isCanceled)
   checkpointer.pendingChanges = null
   if (isCanceled()) return E.left(new Error('the checkpoint was canceled'))
   checkpointer.isStateInvalid = size instanceof Error

@@ -12,9 +12,11 @@ import type { Index } from '../raft/Scalars.ts'
 import type { Disk } from '../raft/Server.ts'
 import { applied } from '../raft/StateMachine.ts'
 import { decode } from './decode.ts'
+import { applyError } from './MachineCheck.ts'
 import { piecesOf } from './Pieces.ts'
 import { addChange, type RestartCost } from './RestartCost.ts'
 import { hasValidChunks } from './SnapshotCheck.ts'
+import { copySnapshot } from './SnapshotGuard.ts'
 import type { StableStorage, StoredChange } from './Storage.ts'
 
 const markerCodec = t.type({ snapshotAt: t.Int })
@@ -34,10 +36,13 @@ const retakeSnapshot = (constants: Constants, disk: Disk, index: Index): E.Eithe
   const first = disk.lastApplied + 1
   const problem = `has a snapshot at index ${index}, expected ${first} to ${disk.log.length}`
   if (index > disk.log.length) return E.left(problem)
-  const machine = slice(disk.log, first, index).reduce(
-    (before, entry, k) => applied(constants, before, entry, first + k).machine,
-    disk.machine,
-  )
+  const machine = slice(disk.log, first, index).reduce((before, entry, k) => {
+    try {
+      return applied(constants, before, entry, first + k).machine
+    } catch (cause) {
+      throw applyError(first + k, cause)
+    }
+  }, disk.machine)
   const server = {
     ...recover(constants, '', disk),
     commitIndex: index,
@@ -55,9 +60,9 @@ const sizeOf = (change: StoredChange): number => {
 }
 
 /**
- * Returns the disk, and the cost of recovering it again.
+ * Returns the disk with a private copy of its snapshot, and the cost of recovering it again.
  *
- * @throws Error if a change is invalid or cannot follow the earlier ones
+ * @throws Error if a change is invalid or cannot follow the earlier ones, or if the state is not JSON
  */
 export const recoverDisk = (
   constants: Constants,
@@ -89,5 +94,8 @@ export const recoverDisk = (
     addChange(cost, change, disk.log)
     disk = after.right
   }
-  return { disk, cost }
+  const snapshot = copySnapshot(disk.snapshot)
+  if (E.isLeft(snapshot))
+    throw new Error(`after entry ${disk.snapshot.lastIncludedIndex}, ${snapshot.left.message}`)
+  return { disk: { ...disk, snapshot: snapshot.right }, cost }
 }

@@ -23,16 +23,12 @@ const state: io.Type<State> = io.recursion('State', () =>
   io.union([io.string, io.number, io.readonlyArray(state)]),
 )
 const nested = (depth: number): State => (depth === 0 ? 0 : [nested(depth - 1)])
-const STATES: Readonly<Record<string, State>> = { deep: nested(520), NaN }
+const STATES: Readonly<Record<string, State>> = { deep: nested(520) }
 
 const machine: StateMachine<State, string, null> = {
   codecs: { state, command: io.string, response: io.null },
   initial: '',
   apply: (_, command) => ({ state: STATES[command] ?? command, response: null }),
-  chunks: {
-    split: (whole) => (whole === 'indivisible' ? assert.fail('cannot split') : [whole]),
-    merge: ([whole = '']) => whole,
-  },
 }
 
 /** Returns a storage that has no space for a snapshot of the state "huge". */
@@ -47,8 +43,6 @@ const smallStorage = (initialVoters: readonly string[]): StableStorage => {
 
 for (const [command, warning] of [
   ['deep', /nested more than 512 levels/],
-  ['NaN', /does not match its codecs as JSON/],
-  ['indivisible', /cannot split/],
   ['huge', /ENOSPC/],
 ] as const)
   test.serial(`a state that is ${command} is not written, and the trace stays valid`, async (t) => {

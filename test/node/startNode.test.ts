@@ -241,33 +241,31 @@ test('a server that cannot persist its vote stops without sending it', async (t)
   t.deepEqual(sent, [])
 })
 
-test('an exception in the state machine stops the server', async (t) => {
-  const node = await startLeader(t, { machine: { ...counter, apply: () => assert.fail(failure) } })
+test('an exception in apply stops the server, and names its entry', async (t) => {
+  const machine = { ...counter, apply: () => assert.fail(failure) }
+  const stored: unknown[] = []
+  const node = await startLeader(t, { machine, storage: storageOf('s1', ['s1'], stored) })
   t.deepEqual(await node.propose(1), outcomeUnknown)
-  await t.throwsAsync(node.stopped, { is: failure })
+  const message = /^apply threw an exception at entry 2: failure/
+  t.is((await t.throwsAsync(node.stopped, { message })).cause, failure)
+  const storage = storageOf('s1', ['s1'], [...stored, { snapshotAt: 2 }])
+  t.is((await t.throwsAsync(start(t, { machine, storage }), { message })).cause, failure)
 })
 
-test('a codec may not convert a state, and a state that JSON changes causes a warning', async (t) => {
-  const orZero = new io.Type('number', io.number.is, (n) => io.success(Number(n)), io.identity)
+test('a codec may not convert a state', async (t) => {
+  const isSmall = (n: unknown): n is number => io.number.is(n) && n < 10
+  const clamped = new io.Type('small', isSmall, () => io.success(9), io.identity)
   const warnings: string[] = []
   const node = await startLeader(t, {
-    machine: {
-      ...counter,
-      codecs: { ...counter.codecs, state: orZero },
-      apply: (_, command) => ({ state: 0 / command, response: 0 }),
-    },
+    machine: { ...counter, codecs: { ...counter.codecs, state: clamped } },
     snapshotEvery: 1,
     warn: (text) => warnings.push(text),
   })
-  for (const command of [1, -1]) {
-    t.deepEqual(warnings, [])
-    await node.propose(command)
-    await node.read()
-  }
-  t.regex(await eventually(() => warnings[0]), /changes when it is stored as JSON/)
-  await node.propose(0)
-  await eventually(() => warnings[1])
-  t.regex(warnings.join(), /could not write a snapshot.*snapshot.machine.state should be number/)
+  await node.propose(10)
+  t.regex(
+    await eventually(() => warnings[0]),
+    /could not write a snapshot.*snapshot.machine.state should be small/,
+  )
 })
 
 test('a membership change uses the lists as they were at the call', async (t) => {

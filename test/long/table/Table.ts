@@ -55,13 +55,17 @@ export const writesIn = (table: Table): readonly number[] =>
 /** Functions that reveal what the runtime is doing with a state. */
 export interface TableListener {
   readonly onCheck: () => void
+  /** Called for the chunks from a leader, but not for those with which a server tests `merge`. */
   readonly onMerge: () => void
 }
 
 export const tableMachine = (listener?: TableListener): StateMachine<Table, TableCommand, null> => {
+  const decoded = new WeakSet<Table>()
   const isTable = (value: unknown): value is Table => {
     listener?.onCheck()
-    return tableCodec.is(value)
+    if (!tableCodec.is(value)) return false
+    decoded.add(value)
+    return true
   }
   return {
     codecs: {
@@ -74,7 +78,7 @@ export const tableMachine = (listener?: TableListener): StateMachine<Table, Tabl
     chunks: {
       split: (table) => table.map((page) => [page]),
       merge: (chunks) => {
-        listener?.onMerge()
+        if (chunks.some((chunk) => decoded.has(chunk))) listener?.onMerge()
         return chunks.flat()
       },
     },

@@ -1,0 +1,181 @@
+/**
+ * Finds mistakes in a state machine by comparing its state with a private copy (ADR 37). Making the copy
+ * reveals a value that JSON cannot store. A later difference reveals a modification in place, and merging
+ * the copy's chunks reveals a faulty `merge`.
+ */
+import { setImmediate } from 'node:timers/promises'
+import * as E from 'fp-ts/lib/Either.js'
+import * as O from 'fp-ts/lib/Option.js'
+import type { Rules } from '../raft/Actions.ts'
+import { ApplyEntry } from '../raft/Commitment.ts'
+import type { Constants } from '../raft/Constants.ts'
+import type { Json } from '../raft/EncodedMachine.ts'
+import type { Step } from '../raft/Rule.ts'
+import type { Index } from '../raft/Scalars.ts'
+import type { Disk } from '../raft/Server.ts'
+import type { AppliedState } from '../raft/StateMachine.ts'
+import { type Copied, copyJson, findDifference, VALUES_PER_STEP } from './JsonCopy.ts'
+
+/** The entries of a new cluster that are checked as they are applied. Later, only snapshots are checked. */
+export const FIRST_ENTRIES = 1000
+/** A check that takes more steps is too expensive to repeat for every entry. */
+const CHEAP_STEPS = 8
+/** The steps of a check that run before the entry's response is sent. The rest run in the background. */
+const IMMEDIATE_STEPS = 200
+const MS_PER_TURN = 5
+
+/** A task that yields between short steps, and returns the mistake that it has found, if any. */
+export type MachineCheck = Generator<void, string | undefined>
+
+/** Checks that a state has not been modified since it was copied. */
+export function* findModification({ original, copy }: Copied<AppliedState>): MachineCheck {
+  const found = yield* findDifference(copy, original)
+  return (
+    found &&
+    `${found.path} was modified in place: it was ${found.expected}, and is now ${found.actual}. ` +
+      'Copy a value before you change it, in apply, in split, and in code that uses a result of read, ' +
+      'status or propose.'
+  )
+}
+
+/** Checks that a follower would rebuild `state`, which must be a copy, from its chunks. */
+export function* findMergeMistake({ machine }: Constants, state: Json): MachineCheck {
+  const chunks = E.tryCatch(() => machine.snapshot(state), E.toError)
+  if (E.isLeft(chunks)) return `chunks.split threw an exception: ${chunks.left.message}`
+  // A follower owns the chunks that it receives, so a `merge` that reuses them must not get the state's parts.
+  // A state that is its own only chunk has nothing to merge, and could be too large to copy in one step.
+  const isWhole = chunks.right.length === 1 && chunks.right[0] === state
+  const whole = isWhole ? { original: { chunk: state }, copy: { chunk: state } } : undefined
+  const received: Json[] = []
+  let values = 0
+  for (const chunk of chunks.right) {
+    const copied = copyJson({ chunk }, whole)
+    if (E.isLeft(copied)) return `chunks.split returned an invalid chunk: ${copied.left.message}`
+    received.push(copied.right.copy.chunk)
+    // Yielding after every chunk would make a small state with many chunks count as expensive.
+    values += copied.right.visited
+    if (values < VALUES_PER_STEP) continue
+    values = 0
+    yield
+  }
+  const merged = E.tryCatch(() => machine.restore(received), E.toError)
+  if (E.isLeft(merged)) return `chunks.merge threw an exception: ${merged.left.message}`
+  const found = yield* findDifference({ state }, { state: merged.right })
+  return (
+    found &&
+    `chunks.merge does not undo chunks.split: ${found.path} is ${found.expected}, ` +
+      `but ${found.actual} after merging. Make merge(split(state)) equal the state.`
+  )
+}
+
+/** Runs a check, and lets I/O run every few milliseconds. Resolves to undefined if it is canceled. */
+export const runInTurns = async (
+  check: MachineCheck,
+  isCanceled: () => boolean,
+): Promise<string | undefined> => {
+  for (;;) {
+    await setImmediate()
+    if (isCanceled()) return undefined
+    const untilMs = performance.now() + MS_PER_TURN
+    do {
+      const next = check.next()
+      if (next.done === true) return next.value
+    } while (performance.now() < untilMs)
+  }
+}
+
+/** Returns the error for an exception from `apply`. */
+export const applyError = (index: Index, cause: unknown): Error =>
+  new Error(
+    `apply threw an exception at entry ${index}: ${E.toError(cause).message}. ` +
+      'Correct the state machine, and start the server again.',
+    { cause },
+  )
+
+/** The server for which a check runs in the background. */
+export interface CheckContext {
+  readonly stop: (error: Error) => void
+  readonly isStopped: () => boolean
+}
+
+/** The state of the checks of a cluster's first entries. */
+interface EntryChecker extends CheckContext {
+  /** The state at the last check, or at the server's start. It is released after the first entries. */
+  previous: Copied<AppliedState> | undefined
+  nextIndex: Index
+  /** The distance to the next check. It doubles with each expensive one, so there are at most ten of those. */
+  gap: number
+}
+
+function* findMistake(
+  constants: Constants,
+  previous: Copied<AppliedState> | undefined,
+  { copy }: Copied<AppliedState>,
+  index: Index,
+): MachineCheck {
+  const modification = previous && (yield* findModification(previous))
+  const mistake = modification ?? (yield* findMergeMistake(constants, copy.state))
+  return mistake && `after entry ${index}, ${mistake}`
+}
+
+const raise = (mistake: string | undefined): void => {
+  if (mistake !== undefined) throw new Error(mistake)
+}
+
+/** Throws if applying an entry has revealed a mistake. */
+const checkEntry = (checker: EntryChecker, constants: Constants, step: Step): void => {
+  const { lastApplied: index, machine } = step.server
+  const { previous } = checker
+  const reply = step.effects.find((effect) => effect._tag === 'Apply')?.reply
+  const copied = E.tap(copyJson(machine, previous), () => copyJson({ ...reply }))
+  if (E.isLeft(copied)) {
+    // Deep nesting is no mistake, because a later command can undo it before the next snapshot.
+    if (copied.left.isTooDeep) return
+    throw new Error(`after entry ${index}, ${copied.left.message}`)
+  }
+  checker.previous = copied.right
+  const check = findMistake(constants, previous, copied.right, index)
+  let next = check.next()
+  let steps = 1
+  for (; next.done !== true && steps < IMMEDIATE_STEPS; steps++) next = check.next()
+  checker.nextIndex = index + checker.gap
+  if (steps > CHEAP_STEPS) checker.gap *= 2
+  if (next.done === true) raise(next.value)
+  else
+    runInTurns(check, checker.isStopped)
+      .then(raise)
+      .catch((error: unknown) => checker.stop(E.toError(error)))
+}
+
+/**
+ * Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception.
+ *
+ * @throws Error if the state with which the server starts is not JSON
+ */
+export const withEntryChecks = (
+  context: CheckContext,
+  { lastApplied, machine }: Disk,
+  rules: Rules | undefined,
+): Rules => {
+  const start = lastApplied < FIRST_ENTRIES ? copyJson(machine) : undefined
+  if (start?._tag === 'Left') throw new Error(`at the start, ${start.left.message}`)
+  const checker: EntryChecker = { ...context, previous: start?.right, nextIndex: 0, gap: 1 }
+  const applyEntry = rules?.ApplyEntry ?? ApplyEntry
+  return {
+    ...rules,
+    ApplyEntry: (constants, server, label) => {
+      const index = server.lastApplied + 1
+      let applied: O.Option<Step>
+      try {
+        applied = applyEntry(constants, server, label)
+      } catch (cause) {
+        throw applyError(index, cause)
+      }
+      if (O.isNone(applied)) return applied
+      if (index > FIRST_ENTRIES) checker.previous = undefined
+      else if (index >= checker.nextIndex && applied.value.server.machine !== server.machine)
+        checkEntry(checker, constants, applied.value)
+      return applied
+    },
+  }
+}

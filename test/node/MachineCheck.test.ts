@@ -1,0 +1,236 @@
+/** A faulty state machine is reported, and damages neither the storage nor a follower. */
+import assert from 'node:assert/strict'
+import test, { type ExecutionContext } from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import * as io from 'io-ts'
+import { FIRST_ENTRIES } from '../../src/node/MachineCheck.ts'
+import { type StableStorage, startNode, type StateMachine } from '../../src/node/Node.ts'
+import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
+
+const bankCodec = io.array(io.array(io.type({ balance: io.number })))
+type Bank = io.TypeOf<typeof bankCodec>
+type Machine = StateMachine<Bank, string, number[]>
+
+const account = (bank: Bank) => bank.at(-1)?.at(-1) ?? assert.fail()
+const withBalance = (bank: Bank, balance: number): Bank =>
+  bank.with(-1, bank.at(-1)?.with(-1, { balance }) ?? [])
+
+/** Returns a correct machine, unless it gets one of the faulty commands. Deposits go to the last account. */
+const bankOf = (accounts = 2): Machine => ({
+  codecs: { state: bankCodec, command: io.string, response: io.array(io.number) },
+  initial: [0, 1].map(() => Array.from({ length: accounts / 2 }, () => ({ balance: 0 }))),
+  apply: (bank, command) => {
+    const response = [command === 'respond with NaN' ? NaN : 0]
+    if (command === 'deposit in place') account(bank).balance++
+    if (command === 'divide') return { state: withBalance(bank, NaN), response }
+    if (command === 'reset') return { state: withBalance(bank, 0), response }
+    if (command !== 'deposit') return { state: bank, response }
+    return { state: withBalance(bank, account(bank).balance + 1), response }
+  },
+  chunks: { split: (bank) => bank.map((page) => [page]), merge: (chunks) => chunks.flat() },
+})
+
+const withChunks = (chunks: Partial<NonNullable<Machine['chunks']>>): Machine => {
+  const machine = bankOf()
+  return { ...machine, chunks: { ...(machine.chunks ?? assert.fail()), ...chunks } }
+}
+
+const storageOf = (id = 's1', stored?: unknown[]) =>
+  memoryStorage({ cluster: 'c', id, initialVoters: ['s1'] }, stored)
+
+/** Returns the storage of a server that is past its first entries, and will take a snapshot of them. */
+const oldStorage = (): StableStorage => {
+  const append = Array.from({ length: FIRST_ENTRIES }, () => ({ term: 1, value: null }))
+  return storageOf('s1', [{ currentTerm: 1, log: { keep: 0, append } }])
+}
+
+const start = async (
+  t: ExecutionContext,
+  machine: Machine,
+  storage = storageOf(),
+  network = memoryNetwork(),
+) => {
+  const { id } = storage.identity
+  const warnings: string[] = []
+  const node = await startNode({
+    id,
+    machine,
+    storage,
+    transport: network.transport(id),
+    electionTimeoutMs: 10,
+    snapshotEvery: 10,
+    trace: '',
+    warn: (text) => warnings.push(text),
+  })
+  node.stopped.catch(() => undefined)
+  t.teardown(() => node.stop().catch(() => undefined))
+  const read = () => onLeader([node], node.read)
+  if (id === 's1') await read()
+  /** Proposes a command often enough for a snapshot. */
+  const repeat = async (command: string): Promise<void> => {
+    for (let k = 0; k < 10; k++) await node.propose(command)
+  }
+  return { node, warnings, read, repeat }
+}
+
+const hasCheckpoint = (storage: StableStorage): boolean =>
+  JSON.stringify(storage.recover()[0]).includes('"snapshot"')
+
+for (const [machine, command, message] of [
+  [
+    bankOf(),
+    'deposit in place',
+    'state[1][0].balance was modified in place: it was 0, and is now 1',
+  ],
+  [bankOf(), 'divide', 'state[1][0].balance is NaN, which JSON cannot store'],
+  [bankOf(), 'respond with NaN', 'response[0] is NaN, which JSON cannot store'],
+  [
+    withChunks({ merge: (chunks) => chunks.toReversed().flat() }),
+    'deposit',
+    'chunks.merge does not undo chunks.split: state[0][0].balance is 0, but 1 after merging',
+  ],
+  [
+    withChunks({ split: () => assert.fail('no') }),
+    'deposit',
+    'chunks.split threw an exception: no',
+  ],
+  [
+    withChunks({ merge: () => assert.fail('no') }),
+    'deposit',
+    'chunks.merge threw an exception: no',
+  ],
+  [
+    withChunks({ split: (bank) => [withBalance(bank, NaN)] }),
+    'deposit',
+    'chunks.split returned an invalid chunk: chunk[1][0].balance is NaN',
+  ],
+] as const)
+  test(`the first command fails if ${message}`, async (t) => {
+    const { node } = await start(t, machine)
+    t.like(await node.propose(command), { left: { _tag: 'OutcomeUnknown' } })
+    const expected = `after entry 2, ${message}`
+    t.is((await t.throwsAsync(node.stopped)).message.slice(0, expected.length), expected)
+  })
+
+test('a server does not start with an initial state that JSON cannot store', async (t) => {
+  const machine = { ...bankOf(), initial: [[{ balance: NaN }]] }
+  await t.throwsAsync(start(t, machine), { message: /state\[0\]\[0\].balance is NaN/ })
+})
+
+test('a modification at the end of a large state is found at the first command', async (t) => {
+  const { node } = await start(t, bankOf(120_000))
+  await node.propose('deposit in place')
+  await t.throwsAsync(node.stopped, { message: /^after entry 2, state\[1\]\[59999\].balance was/ })
+})
+
+test('a modified result of read is found at the next command', async (t) => {
+  const { node, read } = await start(t, bankOf())
+  await node.propose('deposit')
+  account(await read()).balance = 5
+  await node.propose('deposit')
+  await t.throwsAsync(node.stopped, { message: /^after entry 3, .* it was 1, and is now 5/ })
+})
+
+test('a modified response is found if a session has saved it', async (t) => {
+  const { node } = await start(t, bankOf())
+  const clientId = await onLeader([node], node.openSession)
+  const response = await onLeader([node], () => node.propose('', { clientId, sequenceNum: 1 }))
+  response.pop()
+  await node.propose('')
+  await t.throwsAsync(node.stopped, { message: /sessions\[0\].response was modified in place/ })
+})
+
+test('a merge may consume its chunks', async (t) => {
+  const merge = (chunks: readonly Bank[]): Bank => chunks.flat().map((page) => page.splice(0))
+  const machine = withChunks({ merge })
+  const { read, repeat } = await start(t, machine)
+  await repeat('deposit')
+  t.deepEqual(await read(), [[{ balance: 0 }], [{ balance: 10 }]])
+})
+
+test('a late modification does not reach the checkpoint that is being written', async (t) => {
+  const storage = oldStorage()
+  let resume: (() => void) | undefined
+  const replace: StableStorage['replace'] = async (changes) => {
+    await new Promise<void>((resolve) => (resume = resolve))
+    const since = storage.recover().slice(length)
+    return storage.replace([...changes, ...(since as typeof changes)])
+  }
+  const { node } = await start(t, bankOf(), { ...storage, replace })
+  const finish = await eventually(() => resume)
+  const { length } = storage.recover()
+  t.true(E.isRight(await node.propose('deposit in place')))
+  finish()
+  await eventually(() => hasCheckpoint(storage))
+  await node.stop()
+  t.is(account(await (await start(t, bankOf(), storage)).read()).balance, 1)
+})
+
+test('a late modification of old data stops the server before it deletes any entry', async (t) => {
+  const storage = oldStorage()
+  const { node, repeat } = await start(t, bankOf(), storage)
+  await eventually(() => hasCheckpoint(storage))
+  await node.propose('deposit in place')
+  await repeat('')
+  await t.throwsAsync(node.stopped, {
+    message: /^in the snapshot at entry 1011, state\[1\]\[0\].balance was modified in place/,
+  })
+  t.is(account(await (await start(t, bankOf(), storage)).read()).balance, 1)
+})
+
+for (const [command, machine, warning] of [
+  ['divide', bankOf(), /could not take a snapshot.*balance is NaN/],
+  [
+    'deposit',
+    withChunks({ split: (bank) => (account(bank).balance > 0 ? assert.fail('no') : [bank]) }),
+    /could not take a snapshot.*: no$/,
+  ],
+] as const)
+  test(`a late state that fails with ${warning.source} keeps its entries until it is corrected`, async (t) => {
+    const storage = oldStorage()
+    const { warnings, repeat } = await start(t, machine, storage)
+    await eventually(() => hasCheckpoint(storage))
+    const hasCommand = () => JSON.stringify(storage.recover()).includes(command)
+    await repeat(command)
+    t.regex(await eventually(() => warnings[0]), warning)
+    t.true(hasCommand())
+    await repeat('reset')
+    await eventually(() => !hasCommand())
+  })
+
+/** Starts a leader with a snapshot that it never writes, so that only a transfer checks that snapshot. */
+const startTransfer = async (t: ExecutionContext, machine: Machine, command: string) => {
+  const network = memoryNetwork()
+  let isWriting = false
+  const replace = () => new Promise<never>(() => (isWriting = true))
+  const leader = await start(t, machine, { ...oldStorage(), replace }, network)
+  await eventually(() => isWriting)
+  await leader.node.propose(command)
+  const follower = await start(t, machine, storageOf('s2'), network)
+  void leader.node.changeMembership({ voters: ['s1'], learners: ['s2'] })
+  const hasSentState = () => JSON.stringify(network.sent).includes('balance')
+  return { leader, follower, hasSentState }
+}
+
+test('a leader sends no chunks that do not add up to its state', async (t) => {
+  const machine = withChunks({ merge: (chunks) => chunks.at(-1) ?? [] })
+  const { leader, hasSentState } = await startTransfer(t, machine, 'deposit')
+  t.regex(
+    await eventually(() => leader.warnings[0]),
+    /^cannot send the snapshot .* state is an array of length 2, but an array of length 1/,
+  )
+  t.true(E.isRight(await leader.node.propose('deposit')))
+  t.false(hasSentState())
+})
+
+test('a leader sends no chunks of a modified state', async (t) => {
+  const { leader, hasSentState } = await startTransfer(t, bankOf(), 'deposit in place')
+  await t.throwsAsync(leader.node.stopped, { message: /balance was modified in place/ })
+  t.false(hasSentState())
+})
+
+test('a leader sends the chunks of a correct machine', async (t) => {
+  const { follower, hasSentState } = await startTransfer(t, bankOf(), 'deposit')
+  await eventually(async () => account((await follower.node.status()).state).balance === 1)
+  t.true(hasSentState())
+})
