@@ -41,7 +41,12 @@ const withCheck = (machine: Rows, holds: (state: readonly string[]) => boolean):
   return { ...machine, codecs: { ...machine.codecs, state } }
 }
 
-const start = async (t: ExecutionContext, storage: StableStorage, machine = rows) => {
+const start = async (
+  t: ExecutionContext,
+  storage: StableStorage,
+  machine = rows,
+  snapshotEvery = 2,
+) => {
   const warnings: string[] = []
   const node = await startNode({
     id: 's1',
@@ -49,7 +54,7 @@ const start = async (t: ExecutionContext, storage: StableStorage, machine = rows
     storage,
     transport: memoryNetwork().transport('s1'),
     electionTimeoutMs: 10,
-    snapshotEvery: 2,
+    snapshotEvery,
     trace: '',
     warn: (text) => warnings.push(text),
   })
@@ -110,6 +115,26 @@ test('the interval between checkpoints grows with the state, and shrinks with th
   const slow = await writesPerCheckpoint(t, 0.4 * MB, 1)
   t.is(Math.round(large / small), 4)
   t.true(slow < 10)
+})
+
+test('a restart replays only about a second of slow commands', async (t) => {
+  const storage = memoryStorage(identity)
+  const apply: Rows['apply'] = (state, command) => {
+    advance(command)
+    return { state, response: 0 }
+  }
+  const { node } = await start(t, storage, { ...rows, apply }, 10_000)
+  const advance = freezeClock()
+  for (let k = 0; k < 50; k++) await node.propose(50)
+  // Fast commands return the server to the configured interval.
+  for (let k = 0; k < 100; k++) await node.propose(0)
+  t.like(await node.status(), { counters: { snapshotsTaken: 2 } })
+  await node.stop()
+  mock.restoreAll()
+  const replayed: number[] = []
+  const record: Rows['apply'] = (state, command) => ({ state, response: replayed.push(command) })
+  await start(t, storage, { ...rows, apply: record }, 10_000)
+  t.is(replayed.filter((command) => command === 50).length, 10)
 })
 
 test('a large state without chunks causes a warning that names them', async (t) => {
