@@ -119,6 +119,17 @@ interface OpenJournal extends RecordFile {
 const fdatasync = (fd: number): Promise<void> =>
   new Promise((done, fail) => fs.fdatasync(fd, (error) => (error === null ? done() : fail(error))))
 
+/**
+ * Linux can keep the pages of a failed sync in its cache and never write them. A process that starts before
+ * a reboot would read those records, and append to a file that has a hole on the disk.
+ */
+const syncError = (path: string, cause: unknown): Error =>
+  new Error(
+    `${path}: a sync failed: ${E.toError(cause).message}. ` +
+      'Reboot the machine before you start this server again, or replace the server.',
+    { cause },
+  )
+
 /** Resolves once all earlier writes are durable. Writes made during a sync share the next one. */
 const sync = (journal: OpenJournal): Promise<void> => {
   if (journal.isSyncQueued) return journal.lastSync
@@ -127,7 +138,9 @@ const sync = (journal: OpenJournal): Promise<void> => {
     await journal.lastWrite // Writes that were requested together share a sync.
     journal.isSyncQueued = false
     if (journal.installError !== undefined) throw journal.installError
-    const synced = fdatasync(journal.fd)
+    const synced = fdatasync(journal.fd).catch((cause: unknown) => {
+      throw syncError(journal.path, cause)
+    })
     journal.runningSync = synced.catch((cause: unknown) => (journal.error ??= E.toError(cause)))
     return synced
   })
