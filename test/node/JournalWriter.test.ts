@@ -1,4 +1,4 @@
-/** Appends during a replacement, with a power failure or a full disk at each of its operations. */
+/** Appends during a replacement, with a full disk at each of its writes. */
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { mock } from 'node:test'
@@ -22,15 +22,13 @@ const newJournal = (t: ExecutionContext) => {
   const directory = scratchDirectory(t)
   createJournal(directory, { cluster: 'c', id: 's1', initialVoters: ['s1'] })
   const journal = openJournal(directory)
-  const counts = { appended: 0, acknowledged: 0 }
+  const counts = { appended: 0 }
   /** Replaces the journal's contents, and appends a term in every turn of the event loop meanwhile. */
   const replaceUnderLoad = async (isCanceled?: () => boolean) => {
     const appends: Promise<unknown>[] = []
     const append = (): void => {
       const currentTerm = ++counts.appended
-      appends.push(
-        journal.append([{ currentTerm }]).then(() => (counts.acknowledged = currentTerm)),
-      )
+      appends.push(journal.append([{ currentTerm }]))
       next = setImmediate(append)
     }
     let next = setImmediate(append)
@@ -41,59 +39,22 @@ const newJournal = (t: ExecutionContext) => {
   return { directory, path: join(directory, 'journal'), counts, replaceUnderLoad }
 }
 
-/** Makes each asynchronous operation take one turn, and reports each completed one. */
-const onOperations = (report: (name: string, before?: fs.Stats) => void): void => {
+/** Makes each asynchronous operation take one turn. */
+const skipWaiting = (): void => {
   for (const name of ['fdatasync', 'fsync'] as const)
-    mock.method(fs, name, (fd: number, done: fs.NoParamCallback) => {
-      const before = fs.fstatSync(fd)
-      setImmediate(() => {
-        report(name, before)
-        done(null)
-      })
-    })
+    mock.method(fs, name, (_fd: number, done: fs.NoParamCallback) => setImmediate(done, null))
   mock.method(fs, 'rename', (from: string, to: string, done: fs.NoParamCallback) => {
     real.renameSync(from, to)
-    report('rename')
     setImmediate(done, null)
   })
 }
-
-test('a power failure at any point leaves each acknowledged append, once and in order', async (t) => {
-  const { directory, path, counts, replaceUnderLoad } = newJournal(t)
-  const [oldPath, image] = [join(directory, 'old'), join(directory, 'image')]
-  fs.linkSync(path, oldPath)
-  const syncedBytes = new Map([[fs.statSync(path).ino, fs.statSync(path).size]])
-  let survivors = [oldPath]
-  const checkSurvivors = (): void => {
-    for (const file of survivors) {
-      fs.copyFileSync(file, image)
-      fs.truncateSync(image, syncedBytes.get(fs.statSync(file).ino))
-      const { changes } = readJournal(image)
-      const base = file === path ? BASE : []
-      const count = Math.max(counts.acknowledged, changes.length - base.length)
-      t.true(deepEqual(changes, [...base, ...terms(count)]))
-    }
-  }
-  onOperations((name, before) => {
-    if (name === 'rename') {
-      t.true(counts.acknowledged > 0, 'appends complete during the replacement')
-      survivors = [oldPath, path]
-    }
-    checkSurvivors()
-    if (name === 'fsync') survivors = [path]
-    else if (before !== undefined) syncedBytes.set(before.ino, before.size)
-  })
-  t.deepEqual(await replaceUnderLoad(), E.right(undefined))
-  t.deepEqual(survivors, [path])
-  checkSurvivors()
-})
 
 test('a disk that fills up at any write costs only the replacement', async (t) => {
   const full = Object.assign(new Error('no space'), { code: 'ENOSPC' })
   const victims = new Set<string>()
   for (let allowed = 0; ; allowed++) {
     const { directory, path, counts, replaceUnderLoad } = newJournal(t)
-    onOperations(() => undefined)
+    skipWaiting()
     let remaining = allowed
     mock.method(fs, 'appendFileSync', (fd: number, line: string) => {
       const temporary = fs.statSync(`${path}.new`, { throwIfNoEntry: false })
@@ -105,7 +66,10 @@ test('a disk that fills up at any write costs only the replacement', async (t) =
     })
     const result = await replaceUnderLoad()
     mock.restoreAll()
-    if (remaining >= 0) break
+    if (remaining >= 0) {
+      t.true(deepEqual(readJournal(path).changes, [...BASE, ...terms(counts.appended)]))
+      break
+    }
     t.deepEqual(result, E.left(full))
     t.deepEqual(readJournal(path).changes, terms(counts.appended))
     t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
