@@ -13,6 +13,8 @@ const MAX_DEPTH = 512
 export const VALUES_PER_STEP = 1000
 /** The searches for moved elements in one array. Without a limit, a new array would take quadratic time. */
 const MAX_SEARCHES = 64
+/** A larger object does not count as one value in a comparison. */
+const MAX_ROW_KEYS = 8
 const MAX_PATH_KEYS = 20
 
 type Key = string | number
@@ -83,6 +85,11 @@ const copyArray = (walk: Walk, array: unknown[], old: unknown, oldCopy: unknown)
   let searches = 0
   for (let k = 0, at = 0; k < array.length && walk.problem === null; k++, at++) {
     const element = array[k]
+    // Unlike ===, Object.is need not load an element that is unchanged.
+    if (Object.is(element, olds[at]) && oldCopies[at] !== undefined) {
+      copy[k] = oldCopies[at]
+      continue
+    }
     // Removing one row from a list moves all later rows, whose copies can still be used.
     if (hasOld && isObject(element) && element !== olds[at] && searches++ < MAX_SEARCHES) {
       const found = olds.indexOf(element)
@@ -97,9 +104,9 @@ const copyArray = (walk: Walk, array: unknown[], old: unknown, oldCopy: unknown)
 
 const copyObject = (walk: Walk, object: Members, old: unknown, oldCopy: unknown): Members => {
   const copy: Members = {}
-  for (const key of Object.keys(object)) {
+  for (const key in object) {
     const member = object[key]
-    if (member === undefined) continue
+    if (member === undefined || !Object.hasOwn(object, key)) continue
     const value = isObject(member)
       ? copyMember(walk, key, member, memberOf(old, key), memberOf(oldCopy, key))
       : copyMember(walk, key, member, undefined, undefined)
@@ -195,11 +202,21 @@ const frameOf = (expected: unknown, actual: unknown): Frame | undefined => {
   return { expected, actual, keys, count: keys.length, position: -1 }
 }
 
+/** Returns true for two small objects with the same members. Most objects are such rows, and need no frame. */
+const isSameRow = (expected: unknown, actual: unknown): boolean => {
+  if (!isObject(expected) || Array.isArray(expected) || !isPlainObject(actual)) return false
+  let count = 0
+  for (const key in expected)
+    if (++count > MAX_ROW_KEYS || expected[key] !== actual[key]) return false
+  for (const key in actual) if (expected[key] !== actual[key]) return false
+  return true
+}
+
 const keyOf = ({ keys, position }: Frame): Key => keys?.[position] ?? position
 
 /**
  * Returns the first place at which an object differs from a copy, if there is one. Yields after every
- * 1,000 values, so that the caller can let I/O run.
+ * 1,000 values or rows, so that the caller can let I/O run.
  */
 export function* findDifference(
   copy: object,
@@ -216,7 +233,7 @@ export function* findDifference(
     const key = keyOf(frame)
     const expected = frame.keys === null ? frame.expected[key] : memberOf(frame.expected, key)
     const actual = frame.keys === null ? frame.actual[key] : memberOf(frame.actual, key)
-    if (expected === actual) continue
+    if (expected === actual || isSameRow(expected, actual)) continue
     const inner = frameOf(expected, actual)
     if (inner !== undefined) {
       stack.push(inner)

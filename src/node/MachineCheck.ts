@@ -14,7 +14,13 @@ import type { Step } from '../raft/Rule.ts'
 import type { Index } from '../raft/Scalars.ts'
 import type { Disk } from '../raft/Server.ts'
 import type { AppliedState } from '../raft/StateMachine.ts'
-import { type Copied, copyJson, findDifference, VALUES_PER_STEP } from './JsonCopy.ts'
+import {
+  type Copied,
+  type CopyFailure,
+  copyJson,
+  findDifference,
+  VALUES_PER_STEP,
+} from './JsonCopy.ts'
 
 /** The entries of a new cluster that are checked as they are applied. Later, only snapshots are checked. */
 export const FIRST_ENTRIES = 1000
@@ -26,6 +32,20 @@ const MS_PER_TURN = 5
 
 /** A task that yields between short steps, and returns the mistake that it has found, if any. */
 export type MachineCheck = Generator<void, string | undefined>
+
+/** Holds a server's latest copy of its state, whose unchanged parts the next copy reuses. */
+export interface StateCopier {
+  latest: Copied<AppliedState> | undefined
+}
+
+export const copyState = (
+  copier: StateCopier,
+  machine: AppliedState,
+): E.Either<CopyFailure, Copied<AppliedState>> => {
+  const copied = copyJson(machine, copier.latest)
+  if (E.isRight(copied)) copier.latest = copied.right
+  return copied
+}
 
 /** Checks that a state has not been modified since it was copied. */
 export function* findModification({ original, copy }: Copied<AppliedState>): MachineCheck {
@@ -92,8 +112,9 @@ export const applyError = (index: Index, cause: unknown): Error =>
     { cause },
   )
 
-/** The server for which a check runs in the background. */
+/** The server that a check belongs to. */
 export interface CheckContext {
+  readonly copier: StateCopier
   readonly stop: (error: Error) => void
   readonly isStopped: () => boolean
 }
@@ -127,7 +148,7 @@ const checkEntry = (checker: EntryChecker, constants: Constants, step: Step): vo
   const { lastApplied: index, machine } = step.server
   const { previous } = checker
   const reply = step.effects.find((effect) => effect._tag === 'Apply')?.reply
-  const copied = E.tap(copyJson(machine, previous), () => copyJson({ ...reply }))
+  const copied = E.tap(copyState(checker.copier, machine), () => copyJson({ ...reply }))
   if (E.isLeft(copied)) {
     // Deep nesting is no mistake, because a later command can undo it before the next snapshot.
     if (copied.left.isTooDeep) return
@@ -157,7 +178,7 @@ export const withEntryChecks = (
   { lastApplied, machine }: Disk,
   rules: Rules | undefined,
 ): Rules => {
-  const start = lastApplied < FIRST_ENTRIES ? copyJson(machine) : undefined
+  const start = lastApplied < FIRST_ENTRIES ? copyState(context.copier, machine) : undefined
   if (start?._tag === 'Left') throw new Error(`at the start, ${start.left.message}`)
   const checker: EntryChecker = { ...context, previous: start?.right, nextIndex: 0, gap: 1 }
   const applyEntry = rules?.ApplyEntry ?? ApplyEntry

@@ -5,13 +5,15 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Constants } from '../raft/Constants.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import type { InstallSnapshotRequest } from '../raft/Message.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { Snapshot } from '../raft/Server.ts'
 import type { AppliedState } from '../raft/StateMachine.ts'
-import { type Copied, copyJson } from './JsonCopy.ts'
 import {
   type CheckContext,
+  copyState,
+  type StateCopier,
   findMergeMistake,
   findModification,
   runInTurns,
@@ -21,18 +23,12 @@ import type { Transport } from './Transport.ts'
 /** The state from which each copy was made. */
 const originals = new WeakMap<AppliedState, AppliedState>()
 
-/** Returns the state of a snapshot that `copySnapshot` returned, together with its original. */
-const copiedStateOf = ({ machine }: Snapshot): Copied<AppliedState> => ({
-  original: originals.get(machine) ?? machine,
-  copy: machine,
-})
-
 /** Returns a snapshot with a private copy of its state, or a Left if JSON cannot store that state. */
 export const copySnapshot = (
+  copier: StateCopier,
   snapshot: Snapshot,
-  previous?: Snapshot,
 ): E.Either<Error, Snapshot> => {
-  const copied = copyJson(snapshot.machine, previous && copiedStateOf(previous))
+  const copied = copyState(copier, snapshot.machine)
   if (E.isLeft(copied)) return E.left(new Error(copied.left.message))
   originals.set(copied.right.copy, snapshot.machine)
   return E.right({ ...snapshot, machine: copied.right.copy })
@@ -46,7 +42,9 @@ export const assertUnmodified = async (
   snapshot: Snapshot,
   isCanceled: () => boolean,
 ): Promise<void> => {
-  const mistake = await runInTurns(findModification(copiedStateOf(snapshot)), isCanceled)
+  const copy = snapshot.machine
+  const original = originals.get(copy) ?? invariantViolated('a snapshot is not a private copy')
+  const mistake = await runInTurns(findModification({ original, copy }), isCanceled)
   if (mistake !== undefined)
     throw new Error(`in the snapshot at entry ${snapshot.lastIncludedIndex}, ${mistake}`)
 }

@@ -12,7 +12,7 @@ import type { Index } from '../raft/Scalars.ts'
 import type { Disk } from '../raft/Server.ts'
 import { applied } from '../raft/StateMachine.ts'
 import { decode } from './decode.ts'
-import { applyError } from './MachineCheck.ts'
+import { applyError, type StateCopier } from './MachineCheck.ts'
 import { piecesOf } from './Pieces.ts'
 import { addChange, type RestartCost } from './RestartCost.ts'
 import { hasValidChunks } from './SnapshotCheck.ts'
@@ -68,6 +68,7 @@ export const recoverDisk = (
   constants: Constants,
   storage: StableStorage,
   codec: t.Type<DiskChange>,
+  copier: StateCopier,
 ): { readonly disk: Disk; readonly cost: RestartCost } => {
   let disk = emptyDisk(constants)
   const cost = { stateBytes: 0, obsoleteBytes: 0, replayMs: 0, hasNewSnapshot: false }
@@ -94,7 +95,7 @@ export const recoverDisk = (
     addChange(cost, change, disk.log)
     disk = after.right
   }
-  const snapshot = copySnapshot(disk.snapshot)
+  const snapshot = copySnapshot(copier, disk.snapshot)
   if (E.isLeft(snapshot))
     throw new Error(`after entry ${disk.snapshot.lastIncludedIndex}, ${snapshot.left.message}`)
   return { disk: { ...disk, snapshot: snapshot.right }, cost }

@@ -118,9 +118,9 @@ test('a server does not start with an initial state that JSON cannot store', asy
 })
 
 test('a modification at the end of a large state is found at the first command', async (t) => {
-  const { node } = await start(t, bankOf(120_000))
+  const { node } = await start(t, bankOf(240_000))
   await node.propose('deposit in place')
-  await t.throwsAsync(node.stopped, { message: /^after entry 2, state\[1\]\[59999\].balance was/ })
+  await t.throwsAsync(node.stopped, { message: /^after entry 2, state\[1\]\[119999\].balance was/ })
 })
 
 test('a modified result of read is found at the next command', async (t) => {
