@@ -12,7 +12,6 @@ import type { Constants } from '../raft/Constants.ts'
 import type { Json } from '../raft/EncodedMachine.ts'
 import type { Step } from '../raft/Rule.ts'
 import type { Index } from '../raft/Scalars.ts'
-import type { Disk } from '../raft/Server.ts'
 import type { AppliedState } from '../raft/StateMachine.ts'
 import {
   type Copied,
@@ -168,19 +167,10 @@ const checkEntry = (checker: EntryChecker, constants: Constants, step: Step): vo
       .catch((error: unknown) => checker.stop(E.toError(error)))
 }
 
-/**
- * Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception.
- *
- * @throws Error if the state with which the server starts is not JSON
- */
-export const withEntryChecks = (
-  context: CheckContext,
-  { lastApplied, machine }: Disk,
-  rules: Rules | undefined,
-): Rules => {
-  const start = lastApplied < FIRST_ENTRIES ? copyState(context.copier, machine) : undefined
-  if (start?._tag === 'Left') throw new Error(`at the start, ${start.left.message}`)
-  const checker: EntryChecker = { ...context, previous: start?.right, nextIndex: 0, gap: 1 }
+/** Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception. */
+export const withEntryChecks = (context: CheckContext, rules: Rules | undefined): Rules => {
+  const previous = context.copier.latest
+  const checker: EntryChecker = { ...context, previous, nextIndex: 0, gap: 1 }
   const applyEntry = rules?.ApplyEntry ?? ApplyEntry
   return {
     ...rules,

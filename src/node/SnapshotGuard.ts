@@ -77,10 +77,9 @@ export const createChunkSender = (
       const mistake = await runInTurns(merging, isCanceled)
       await assertUnmodified(snapshot, isCanceled)
       if (isCanceled()) return
-      if (mistake !== undefined)
-        return warn(`cannot send the snapshot at entry ${index} to a follower: ${mistake}`)
-      check.isPassed = true
-      for (const request of check.held.values()) transport.send(request)
+      check.isPassed = mistake === undefined
+      if (mistake === undefined) for (const request of check.held.values()) transport.send(request)
+      else warn(`cannot send the snapshot at entry ${index} to a follower: ${mistake}`)
       check.held.clear()
     }
     run().catch((error: unknown) => stop(E.toError(error)))

@@ -96,7 +96,10 @@ export const recoverDisk = (
     disk = after.right
   }
   const snapshot = copySnapshot(copier, disk.snapshot)
-  if (E.isLeft(snapshot))
-    throw new Error(`after entry ${disk.snapshot.lastIncludedIndex}, ${snapshot.left.message}`)
+  if (E.isLeft(snapshot)) {
+    const index = disk.snapshot.lastIncludedIndex
+    const place = index === 0 ? 'in the initial state' : `after entry ${index}`
+    throw new Error(`${place}, ${snapshot.left.message}`)
+  }
   return { disk: { ...disk, snapshot: snapshot.right }, cost }
 }

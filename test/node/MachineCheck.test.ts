@@ -114,7 +114,9 @@ for (const [machine, command, message] of [
 
 test('a server does not start with an initial state that JSON cannot store', async (t) => {
   const machine = { ...bankOf(), initial: [[{ balance: NaN }]] }
-  await t.throwsAsync(start(t, machine), { message: /state\[0\]\[0\].balance is NaN/ })
+  await t.throwsAsync(start(t, machine), {
+    message: /^in the initial state, state\[0\]\[0\].balance is NaN/,
+  })
 })
 
 test('a modification at the end of a large state is found at the first command', async (t) => {
