@@ -183,6 +183,7 @@ export interface Difference {
 interface Frame {
   readonly expected: Members
   readonly actual: Members
+  readonly successor: unknown
   /** The keys to compare, or null for arrays. */
   readonly keys: readonly string[] | null
   readonly count: number
@@ -190,16 +191,16 @@ interface Frame {
 }
 
 /** Returns undefined unless both values are objects, or arrays of the same length. */
-const frameOf = (expected: unknown, actual: unknown): Frame | undefined => {
+const frameOf = (expected: unknown, actual: unknown, successor: unknown): Frame | undefined => {
   if (!isObject(expected) || !isObject(actual)) return undefined
   if (Array.isArray(expected))
     return Array.isArray(actual) && actual.length === expected.length
-      ? { expected, actual, keys: null, count: expected.length, position: -1 }
+      ? { expected, actual, successor, keys: null, count: expected.length, position: -1 }
       : undefined
   if (!isPlainObject(actual)) return undefined
   const keys = Object.keys(expected)
   for (const key of Object.keys(actual)) if (!Object.hasOwn(expected, key)) keys.push(key)
-  return { expected, actual, keys, count: keys.length, position: -1 }
+  return { expected, actual, successor, keys, count: keys.length, position: -1 }
 }
 
 /** Returns true for two small objects with the same members. Most objects are such rows, and need no frame. */
@@ -217,12 +218,15 @@ const keyOf = ({ keys, position }: Frame): Key => keys?.[position] ?? position
 /**
  * Returns the first place at which an object differs from a copy, if there is one. Yields after every
  * 1,000 values or rows, so that the caller can let I/O run.
+ *
+ * @param successor a later version of `other`. The parts that the two share are skipped.
  */
 export function* findDifference(
   copy: object,
   other: object,
+  successor?: object,
 ): Generator<void, Difference | undefined> {
-  const stack = [frameOf(copy, other)].filter((frame) => frame !== undefined)
+  const stack = [frameOf(copy, other, successor)].filter((frame) => frame !== undefined)
   let visited = 0
   for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
     if (++frame.position === frame.count) {
@@ -233,8 +237,11 @@ export function* findDifference(
     const key = keyOf(frame)
     const expected = frame.keys === null ? frame.expected[key] : memberOf(frame.expected, key)
     const actual = frame.keys === null ? frame.actual[key] : memberOf(frame.actual, key)
-    if (expected === actual || isSameRow(expected, actual)) continue
-    const inner = frameOf(expected, actual)
+    if (expected === actual) continue
+    const later = memberOf(frame.successor, key)
+    if (actual === later && isObject(actual) && isObject(expected)) continue
+    if (isSameRow(expected, actual)) continue
+    const inner = frameOf(expected, actual, later)
     if (inner !== undefined) {
       stack.push(inner)
       continue

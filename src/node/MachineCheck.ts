@@ -28,6 +28,9 @@ const CHEAP_STEPS = 8
 /** The steps of a check that run before the entry's response is sent. The rest run in the background. */
 const IMMEDIATE_STEPS = 200
 const MS_PER_TURN = 5
+/** The share of a server's time that may go into copying states for readers, after an initial burst. */
+const READERS_SHARE = 0.02
+const READERS_BURST_MS = 200
 
 /** A task that yields between short steps, and returns the mistake that it has found, if any. */
 export type MachineCheck = Generator<void, string | undefined>
@@ -35,26 +38,55 @@ export type MachineCheck = Generator<void, string | undefined>
 /** Holds a server's latest copy of its state, whose unchanged parts the next copy reuses. */
 export interface StateCopier {
   latest: Copied<AppliedState> | undefined
+  /** True once the application has received a state from `read` or `status`. */
+  hasReaders: boolean
+  /** The time by which the copies for readers will have fallen back to their share of the server's time. */
+  evenAtMs: number
 }
 
+export const newCopier = (): StateCopier => ({ latest: undefined, hasReaders: false, evenAtMs: 0 })
+
+/** Checks that a state has not been modified since it was copied, apart from what `successor` shares. */
+export function* findModification(
+  { original, copy }: Copied<AppliedState>,
+  successor?: AppliedState,
+): MachineCheck {
+  const found = yield* findDifference(copy, original, successor)
+  return (
+    found &&
+    `${found.path} was modified in place: it was ${found.expected}, and is now ${found.actual}. ` +
+      'Copy a value before you change it, in apply, in split, and in code that uses a result of read ' +
+      'or status.'
+  )
+}
+
+const raise = (mistake: string | undefined): void => {
+  if (mistake !== undefined) throw new Error(mistake)
+}
+
+const runToEnd = (check: MachineCheck): string | undefined => {
+  for (;;) {
+    const next = check.next()
+    if (next.done === true) return next.value
+  }
+}
+
+/**
+ * Copies a state, or returns a Left if JSON cannot store it.
+ *
+ * @throws Error if a part of the previous state has been modified, and then replaced
+ */
 export const copyState = (
   copier: StateCopier,
   machine: AppliedState,
 ): E.Either<CopyFailure, Copied<AppliedState>> => {
-  const copied = copyJson(machine, copier.latest)
+  const { latest } = copier
+  // Suppose that a reader truncates a list, and the next command replaces it with an extended copy. The
+  // old list is the only evidence, and this is the last chance to look at it.
+  if (copier.hasReaders && latest !== undefined) raise(runToEnd(findModification(latest, machine)))
+  const copied = copyJson(machine, latest)
   if (E.isRight(copied)) copier.latest = copied.right
   return copied
-}
-
-/** Checks that a state has not been modified since it was copied. */
-export function* findModification({ original, copy }: Copied<AppliedState>): MachineCheck {
-  const found = yield* findDifference(copy, original)
-  return (
-    found &&
-    `${found.path} was modified in place: it was ${found.expected}, and is now ${found.actual}. ` +
-      'Copy a value before you change it, in apply, in split, and in code that uses a result of read, ' +
-      'status or propose.'
-  )
 }
 
 /** Checks that a follower would rebuild `state`, which must be a copy, from its chunks. */
@@ -118,6 +150,21 @@ export interface CheckContext {
   readonly isStopped: () => boolean
 }
 
+/** Copies a state that the application is about to receive, so that a later copy reveals a modification. */
+export const watchState = ({ copier, stop }: CheckContext, machine: AppliedState): void => {
+  copier.hasReaders = true
+  const startMs = performance.now()
+  const excessMs = (copier.evenAtMs - startMs) * READERS_SHARE
+  if (copier.latest?.original === machine || excessMs > READERS_BURST_MS) return
+  try {
+    copyState(copier, machine)
+  } catch (error) {
+    stop(E.toError(error))
+  }
+  const spentMs = performance.now() - startMs
+  copier.evenAtMs = Math.max(copier.evenAtMs, startMs) + spentMs / READERS_SHARE
+}
+
 /** The state of the checks of a cluster's first entries. */
 interface EntryChecker extends CheckContext {
   /** The state at the last check, or at the server's start. It is released after the first entries. */
@@ -136,10 +183,6 @@ function* findMistake(
   const modification = previous && (yield* findModification(previous))
   const mistake = modification ?? (yield* findMergeMistake(constants, copy.state))
   return mistake && `after entry ${index}, ${mistake}`
-}
-
-const raise = (mistake: string | undefined): void => {
-  if (mistake !== undefined) throw new Error(mistake)
 }
 
 /** Throws if applying an entry has revealed a mistake. */

@@ -130,17 +130,31 @@ test('a modified result of read is found at the next command', async (t) => {
   await node.propose('deposit')
   account(await read()).balance = 5
   await node.propose('deposit')
-  await t.throwsAsync(node.stopped, { message: /^after entry 3, .* it was 1, and is now 5/ })
+  await t.throwsAsync(node.stopped, { message: /it was 1, and is now 5/ })
 })
 
-test('a modified response is found if a session has saved it', async (t) => {
+test('a caller may modify a response, even one that a session has saved', async (t) => {
   const { node } = await start(t, bankOf())
   const clientId = await onLeader([node], node.openSession)
-  const response = await onLeader([node], () => node.propose('', { clientId, sequenceNum: 1 }))
+  const propose = () => onLeader([node], () => node.propose('', { clientId, sequenceNum: 1 }))
+  const response = await propose()
   response.pop()
-  await node.propose('')
-  await t.throwsAsync(node.stopped, { message: /sessions\[0\].response was modified in place/ })
+  t.deepEqual(await propose(), [0])
 })
+
+for (const source of ['read', 'status'] as const)
+  test(`a late modification of a result of ${source} is found, although a command replaces it`, async (t) => {
+    const storage = oldStorage()
+    const { node, read, repeat } = await start(t, bankOf(), storage)
+    await eventually(() => hasCheckpoint(storage))
+    await node.propose('deposit')
+    account(source === 'read' ? await read() : (await node.status()).state).balance = 500
+    await repeat('deposit')
+    await t.throwsAsync(node.stopped, {
+      message: /state\[1\]\[0\].balance .* was 1, and is now 500/,
+    })
+    t.true(account(await (await start(t, bankOf(), storage)).read()).balance <= 11)
+  })
 
 test('a merge may consume its chunks', async (t) => {
   const merge = (chunks: readonly Bank[]): Bank => chunks.flat().map((page) => page.splice(0))
