@@ -289,16 +289,13 @@ export const restOfSnapshot = (step: PartialStep, request: FunctionValue, offset
   return leader && trueSnapshot(step, m, leader)
 }
 
-/** Returns true if `m` is a request that carries a snapshot from its first chunk to its last. */
-export const isWholeSnapshot = (m: FunctionValue): boolean =>
-  typeOf(m) === 'InstallSnapshotRequest' && field(m, 'offset') === 0 && field(m, 'done') === true
-
 /**
  * Sends the last chunk of the snapshot that `request` carries whole, if the step's line receives it without
  * an offset. A leader that does not wait for responses sends that chunk where Raft sends the whole snapshot.
  */
 export const lastChunkInstead = (step: PartialStep, request: FunctionValue) => {
-  if (!isWholeSnapshot(request) || step.line.message?.offset !== undefined) return undefined
+  const isWhole = field(request, 'data') && field(request, 'done') && field(request, 'offset') === 0
+  if (!isWhole || step.line.message?.offset !== undefined) return undefined
   const outcome = restOfSnapshot(step, request, 1)
   return outcome && named(after(step, outcome), 'snapshot-sent-freely')
 }

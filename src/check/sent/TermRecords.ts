@@ -33,7 +33,7 @@ export interface TermRecord {
   readonly lastPipelinedIndex: number
   /** The IDs of the servers whose pre-votes, even stale ones, the server received as a pre-candidate. */
   readonly preVoters: readonly string[]
-  /** The last index of the newest snapshot that the server has partly received, or 0. */
+  /** The last index of a snapshot that the server has partly received, or 0 if it has said that it holds no chunk. */
   readonly partialSnapshot: number
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
@@ -160,11 +160,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
       if (textOf(view.role) === 'Follower') undo.assign(record, 'asFollower', state)
-      raise(
-        record,
-        'partialSnapshot',
-        numberAt(view.incoming as FunctionValue, 'lastIncludedIndex'),
-      )
+      const incoming = view.incoming as FunctionValue
+      if (field(incoming, 'term') === view.currentTerm)
+        raise(record, 'partialSnapshot', numberAt(incoming, 'lastIncludedIndex'))
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
@@ -185,7 +183,14 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordCounted: (server, term, matchIndex) => {
       if (matchIndex > 0) raise(recordOf(server, term), 'counted', matchIndex)
     },
-    recordResponse: (server, { message: { term = 0, prevLogIndex } = {}, sent }) => {
+    recordResponse: (server, { message = {}, sent }) => {
+      const { term = 0, prevLogIndex, lastIncludedIndex, lastIncludedTerm } = message
+      const holdsNoChunk =
+        lastIncludedTerm !== undefined &&
+        sent?.some((m) => m.term === term && m.offset === 0 && m.done === false) === true
+      if (holdsNoChunk)
+        for (const each of of(server).values())
+          if (each.partialSnapshot === lastIncludedIndex) undo.assign(each, 'partialSnapshot', 0)
       const record = of(server).get(term)
       if (record === undefined || prevLogIndex === undefined) return
       if (sent?.some(({ success }) => success === false))

@@ -289,11 +289,11 @@ export const REPLICATION_CASES = {
         ]),
       },
       {
-        variant: 'but not for a whole snapshot',
+        variant: 'but not at the first chunk',
         header: COMPACTION,
-        before: [...COMPACTED, sendSnapshot(firstChunk), sendSnapshot(toS3)],
-        benign: [receive(firstChunk, [needs(0)])],
-        nearMiss: [receive(toS3, [needs(0)])],
+        before: HALF_RECEIVED,
+        benign: [receive(lastChunk, [needs(0)])],
+        nearMiss: [receive(lastChunk, [needs(0)]), receive(firstChunk, [needs(0)])],
       },
     ],
   },
@@ -305,6 +305,10 @@ export const REPLICATION_CASES = {
         header: COMPACTION,
         before: [...HALF_RECEIVED, act('s3', 'Restart')],
         benign: [receive(lastChunk, [installed(toS3)], INSTALLED)],
+        nearMiss: [
+          receive(lastChunk, [needs(0)]),
+          receive(lastChunk, [installed(toS3)], INSTALLED),
+        ],
       },
       {
         variant: 'under a new leader',
