@@ -1,4 +1,12 @@
-import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  rmdirSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
@@ -15,10 +23,18 @@ const problemOf = (file: string, error: unknown): Problem =>
       }
     : problemOfSystemError(file, error)
 
+const directoriesBetween = (outer: string, inner: string): readonly string[] =>
+  inner.length <= outer.length ? [inner] : [...directoriesBetween(outer, dirname(inner)), inner]
+
+/** Leaves a directory in place if another process has put something into it. */
+const remove = (path: string): void =>
+  void E.tryCatch(() => (lstatSync(path).isDirectory() ? rmdirSync : unlinkSync)(path), E.toError)
+
 /** Adds what it creates to `created`. It is synchronous, so that a signal handler finds that list complete. */
 const createFile = (path: string, text: string, created: string[]): void => {
-  const directory = mkdirSync(dirname(path), { recursive: true })
-  if (directory !== undefined) created.push(directory)
+  const parent = dirname(path)
+  const outermost = mkdirSync(parent, { recursive: true })
+  if (outermost !== undefined) created.push(...directoriesBetween(outermost, parent))
   // The `wx` flag makes the existence check and the creation a single atomic operation.
   const fd = openSync(path, 'wx')
   created.push(path)
@@ -41,9 +57,7 @@ export const createFiles = async (
   texts: ReadonlyMap<string, string>,
 ): Promise<E.Either<Problem, void>> => {
   const created: string[] = []
-  const removeAll = (): void => {
-    for (const path of created.toReversed()) rmSync(path, { recursive: true, force: true })
-  }
+  const removeAll = (): void => created.toReversed().forEach(remove)
   const stopListening = removeOnExit(removeAll)
   try {
     for (const [file, text] of texts) {

@@ -166,21 +166,23 @@ for (const [signal, status] of [
     t.deepEqual(readdirSync(root), [])
   })
 
-test('an interrupt removes the new files that have been created so far', (t) => {
+test('an interrupt removes the new files, but not those of another process', (t) => {
   const root = directory(t)
   const ended = runScript(
     root,
     `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
+     const { writeFileSync } = await import('node:fs')
      function* endlessFiles() {
        for (let k = 0; ; k++) {
+         if (k === 2) writeFileSync('out/other', '')
          if (k === 3) process.kill(process.pid, 'SIGINT')
-         yield ['runs/' + k, 'text']
+         yield ['out/runs/new/' + k, 'text']
        }
      }
      await nodeIo().createFiles(endlessFiles())`,
   )
   t.is(ended.status, 130)
-  t.deepEqual(readdirSync(root), [])
+  t.deepEqual(readdirSync(join(root, 'out')), ['other'])
 })
 
 test('the program exits silently when its output pipe is closed', (t) => {
