@@ -113,7 +113,7 @@ Counterexample (model Small, 2 steps):
 >   2. s1 requests a vote from s2
 First difference: messages[RequestVoteRequest]
   specification  (absent)
-  core           [type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0,
+  core           [term |-> 1, type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", lastLogIndex |-> 0,
                  lastLogTerm |-> 0, leadershipTransfer |-> FALSE]
 The specification disables the action at spec/LeaderElection.tla:48 (sections 5.2 and 5.4.1 of the paper):
   role[i] = "Leader" is false
