@@ -11,8 +11,8 @@ import * as E from 'fp-ts/lib/Either.js'
 const MAX_DEPTH = 512
 /** The number of values that a comparison visits before it yields. */
 export const VALUES_PER_STEP = 1000
-/** The searches for moved elements in one array. Without a limit, a new array would take quadratic time. */
-const MAX_SEARCHES = 64
+/** The linear searches for moved elements in one array. Further ones use an index, to avoid quadratic time. */
+const MAX_SCANS = 64
 /** A larger object does not count as one value in a comparison. */
 const MAX_ROW_KEYS = 8
 const MAX_PATH_KEYS = 20
@@ -77,12 +77,26 @@ interface Walk {
 
 const TOO_DEEP = `is nested more than ${MAX_DEPTH} levels deep`
 
+/** Returns a function that finds the position of an element. */
+const finderIn = (elements: readonly unknown[]): ((element: unknown) => number | undefined) => {
+  let scans = 0
+  let positions: ReadonlyMap<unknown, number> | undefined
+  return (element) => {
+    if (scans++ < MAX_SCANS) {
+      const position = elements.indexOf(element)
+      return position < 0 ? undefined : position
+    }
+    positions ??= new Map(elements.map((each, k) => [each, k]))
+    return positions.get(element)
+  }
+}
+
 const copyArray = (walk: Walk, array: unknown[], old: unknown, oldCopy: unknown): unknown[] => {
   const hasOld = Array.isArray(old) && Array.isArray(oldCopy)
   const olds: readonly unknown[] = hasOld ? old : []
   const oldCopies: readonly unknown[] = hasOld ? oldCopy : []
   const copy = new Array<unknown>(array.length)
-  let searches = 0
+  const find = hasOld ? finderIn(olds) : undefined
   for (let k = 0, at = 0; k < array.length && walk.problem === null; k++, at++) {
     const element = array[k]
     // Unlike ===, Object.is need not load an element that is unchanged.
@@ -91,13 +105,11 @@ const copyArray = (walk: Walk, array: unknown[], old: unknown, oldCopy: unknown)
       continue
     }
     // Removing one row from a list moves all later rows, whose copies can still be used.
-    if (hasOld && isObject(element) && element !== olds[at] && searches++ < MAX_SEARCHES) {
-      const found = olds.indexOf(element)
-      if (found >= 0) at = found
-    }
+    if (isObject(element) && element !== olds[at]) at = find?.(element) ?? at
     copy[k] = copyMember(walk, k, element, olds[at], oldCopies[at])
   }
-  if (walk.problem === null && Object.values(array).length > array.length)
+  // The result of String.match has named properties too, but nobody expects those to be stored.
+  if (walk.problem === null && !('input' in array) && Object.values(array).length > array.length)
     walk.problem = 'is an array with named properties'
   return copy
 }

@@ -8,8 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as O from 'fp-ts/lib/Option.js'
 import type { Rules } from '../raft/Actions.ts'
 import { ApplyEntry } from '../raft/Commitment.ts'
-import type { Constants } from '../raft/Constants.ts'
-import type { Json } from '../raft/EncodedMachine.ts'
+import type { EncodedMachine, Json } from '../raft/EncodedMachine.ts'
 import type { Step } from '../raft/Rule.ts'
 import type { Index } from '../raft/Scalars.ts'
 import type { AppliedState } from '../raft/StateMachine.ts'
@@ -25,7 +24,7 @@ import {
 export const FIRST_ENTRIES = 1000
 /** A check that takes more steps is too expensive to repeat for every entry. */
 const CHEAP_STEPS = 8
-/** The steps of a check that run before the entry's response is sent. The rest run in the background. */
+/** The steps of a check that run before the server does anything else. The rest run in the background. */
 const IMMEDIATE_STEPS = 200
 const MS_PER_TURN = 5
 /** The share of a server's time that may go into copying states for readers, after an initial burst. */
@@ -64,11 +63,19 @@ const raise = (mistake: string | undefined): void => {
   if (mistake !== undefined) throw new Error(mistake)
 }
 
-const runToEnd = (check: MachineCheck): string | undefined => {
-  for (;;) {
+/**
+ * Runs a check for a limited number of steps, and returns that number if it has finished.
+ *
+ * @throws Error if the check finds a mistake
+ */
+export const runAtOnce = (check: MachineCheck, maxSteps = IMMEDIATE_STEPS): number | undefined => {
+  for (let steps = 1; steps <= maxSteps; steps++) {
     const next = check.next()
-    if (next.done === true) return next.value
+    if (next.done !== true) continue
+    raise(next.value)
+    return steps
   }
+  return undefined
 }
 
 /**
@@ -83,24 +90,23 @@ export const copyState = (
   const { latest } = copier
   // Suppose that a reader truncates a list, and the next command replaces it with an extended copy. The
   // old list is the only evidence, and this is the last chance to look at it.
-  if (copier.hasReaders && latest !== undefined) raise(runToEnd(findModification(latest, machine)))
+  if (copier.hasReaders && latest !== undefined)
+    runAtOnce(findModification(latest, machine), Infinity)
   const copied = copyJson(machine, latest)
   if (E.isRight(copied)) copier.latest = copied.right
   return copied
 }
 
 /** Checks that a follower would rebuild `state`, which must be a copy, from its chunks. */
-export function* findMergeMistake({ machine }: Constants, state: Json): MachineCheck {
-  const chunks = E.tryCatch(() => machine.snapshot(state), E.toError)
+export function* findMergeMistake({ chunked }: CheckedServer, state: Json): MachineCheck {
+  if (chunked === undefined) return undefined
+  const chunks = E.tryCatch(() => chunked.snapshot(state), E.toError)
   if (E.isLeft(chunks)) return `chunks.split threw an exception: ${chunks.left.message}`
   // A follower owns the chunks that it receives, so a `merge` that reuses them must not get the state's parts.
-  // A state that is its own only chunk has nothing to merge, and could be too large to copy in one step.
-  const isWhole = chunks.right.length === 1 && chunks.right[0] === state
-  const whole = isWhole ? { original: { chunk: state }, copy: { chunk: state } } : undefined
   const received: Json[] = []
   let values = 0
   for (const chunk of chunks.right) {
-    const copied = copyJson({ chunk }, whole)
+    const copied = copyJson({ chunk })
     if (E.isLeft(copied)) return `chunks.split returned an invalid chunk: ${copied.left.message}`
     received.push(copied.right.copy.chunk)
     // Yielding after every chunk would make a small state with many chunks count as expensive.
@@ -109,7 +115,7 @@ export function* findMergeMistake({ machine }: Constants, state: Json): MachineC
     values = 0
     yield
   }
-  const merged = E.tryCatch(() => machine.restore(received), E.toError)
+  const merged = E.tryCatch(() => chunked.restore(received), E.toError)
   if (E.isLeft(merged)) return `chunks.merge threw an exception: ${merged.left.message}`
   const found = yield* findDifference({ state }, { state: merged.right })
   return (
@@ -144,14 +150,16 @@ export const applyError = (index: Index, cause: unknown): Error =>
   )
 
 /** The server that a check belongs to. */
-export interface CheckContext {
+export interface CheckedServer {
   readonly copier: StateCopier
+  /** The state machine, if it defines `chunks`. */
+  readonly chunked: EncodedMachine | undefined
   readonly stop: (error: Error) => void
   readonly isStopped: () => boolean
 }
 
 /** Copies a state that the application is about to receive, so that a later copy reveals a modification. */
-export const watchState = ({ copier, stop }: CheckContext, machine: AppliedState): void => {
+export const watchState = ({ copier, stop }: CheckedServer, machine: AppliedState): void => {
   copier.hasReaders = true
   const startMs = performance.now()
   const excessMs = (copier.evenAtMs - startMs) * READERS_SHARE
@@ -166,7 +174,7 @@ export const watchState = ({ copier, stop }: CheckContext, machine: AppliedState
 }
 
 /** The state of the checks of a cluster's first entries. */
-interface EntryChecker extends CheckContext {
+interface EntryChecker extends CheckedServer {
   /** The state at the last check, or at the server's start. It is released after the first entries. */
   previous: Copied<AppliedState> | undefined
   nextIndex: Index
@@ -175,18 +183,18 @@ interface EntryChecker extends CheckContext {
 }
 
 function* findMistake(
-  constants: Constants,
+  context: CheckedServer,
   previous: Copied<AppliedState> | undefined,
   { copy }: Copied<AppliedState>,
   index: Index,
 ): MachineCheck {
   const modification = previous && (yield* findModification(previous))
-  const mistake = modification ?? (yield* findMergeMistake(constants, copy.state))
+  const mistake = modification ?? (yield* findMergeMistake(context, copy.state))
   return mistake && `after entry ${index}, ${mistake}`
 }
 
 /** Throws if applying an entry has revealed a mistake. */
-const checkEntry = (checker: EntryChecker, constants: Constants, step: Step): void => {
+const checkEntry = (checker: EntryChecker, step: Step): void => {
   const { lastApplied: index, machine } = step.server
   const { previous } = checker
   const reply = step.effects.find((effect) => effect._tag === 'Apply')?.reply
@@ -197,21 +205,18 @@ const checkEntry = (checker: EntryChecker, constants: Constants, step: Step): vo
     throw new Error(`after entry ${index}, ${copied.left.message}`)
   }
   checker.previous = copied.right
-  const check = findMistake(constants, previous, copied.right, index)
-  let next = check.next()
-  let steps = 1
-  for (; next.done !== true && steps < IMMEDIATE_STEPS; steps++) next = check.next()
+  const check = findMistake(checker, previous, copied.right, index)
+  const steps = runAtOnce(check)
   checker.nextIndex = index + checker.gap
-  if (steps > CHEAP_STEPS) checker.gap *= 2
-  if (next.done === true) raise(next.value)
-  else
+  if (steps === undefined || steps > CHEAP_STEPS) checker.gap *= 2
+  if (steps === undefined)
     runInTurns(check, checker.isStopped)
       .then(raise)
       .catch((error: unknown) => checker.stop(E.toError(error)))
 }
 
 /** Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception. */
-export const withEntryChecks = (context: CheckContext, rules: Rules | undefined): Rules => {
+export const withEntryChecks = (context: CheckedServer, rules: Rules | undefined): Rules => {
   const previous = context.copier.latest
   const checker: EntryChecker = { ...context, previous, nextIndex: 0, gap: 1 }
   const applyEntry = rules?.ApplyEntry ?? ApplyEntry
@@ -228,7 +233,7 @@ export const withEntryChecks = (context: CheckContext, rules: Rules | undefined)
       if (O.isNone(applied)) return applied
       if (index > FIRST_ENTRIES) checker.previous = undefined
       else if (index >= checker.nextIndex && applied.value.server.machine !== server.machine)
-        checkEntry(checker, constants, applied.value)
+        checkEntry(checker, applied.value)
       return applied
     },
   }

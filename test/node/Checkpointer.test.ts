@@ -125,7 +125,7 @@ test('a restart replays only about a second of slow commands', async (t) => {
   }
   const { node } = await start(t, storage, { ...rows, apply }, 10_000)
   const advance = freezeClock()
-  for (let k = 0; k < 50; k++) await node.propose(50)
+  for (let k = 0; k < 50; k++) await node.propose(60)
   // Fast commands return the server to the configured interval.
   for (let k = 0; k < 100; k++) await node.propose(0)
   t.like(await node.status(), { counters: { snapshotsTaken: 2 } })
@@ -134,7 +134,7 @@ test('a restart replays only about a second of slow commands', async (t) => {
   const replayed: number[] = []
   const record: Rows['apply'] = (state, command) => ({ state, response: replayed.push(command) })
   await start(t, storage, { ...rows, apply: record }, 10_000)
-  t.is(replayed.filter((command) => command === 50).length, 10)
+  t.is(replayed.filter((command) => command === 60).length, 16)
 })
 
 test('a large state without chunks causes a warning that names them', async (t) => {

@@ -57,6 +57,7 @@ test('a copy has the JSON text of its original, and does not differ from it', (t
     Object.assign(Object.create(null) as object, { constructor: [1] }),
     JSON.parse('{"__proto__":{"a":1}}'),
     runInNewContext('({ a: [{}] })'),
+    /(a)-b/.exec('a-b'),
     Object.defineProperty({ [Symbol('cache')]: new Map() }, 'cache', { value: new Map() }),
   ] as unknown[]) {
     const { original, copy } = copied(state)
@@ -87,4 +88,11 @@ test('a copy reuses the unchanged parts of the previous one, even rows that have
   t.deepEqual(second.copy, second.original)
   t.is(second.copy.state.other, first.copy.state.other)
   t.is(new Set([...first.copy.state.rows, ...second.copy.state.rows]).size, 201)
+})
+
+test('a copy reuses rows however many of them have moved', (t) => {
+  const first = copied(Array.from({ length: 200 }, (_, id) => ({ id })))
+  const second = copied(first.original.state.toReversed(), first)
+  t.deepEqual(second.copy, second.original)
+  t.is(new Set([...first.copy.state, ...second.copy.state]).size, 200)
 })

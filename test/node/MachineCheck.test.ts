@@ -22,6 +22,7 @@ const bankOf = (accounts = 2): Machine => ({
   apply: (bank, command) => {
     const response = [command === 'respond with NaN' ? NaN : 0]
     if (command === 'deposit in place') account(bank).balance++
+    if (command === 'withdraw in place') account(bank).balance--
     if (command === 'divide') return { state: withBalance(bank, NaN), response }
     if (command === 'reset') return { state: withBalance(bank, 0), response }
     if (command !== 'deposit') return { state: bank, response }
@@ -29,6 +30,14 @@ const bankOf = (accounts = 2): Machine => ({
   },
   chunks: { split: (bank) => bank.map((page) => [page]), merge: (chunks) => chunks.flat() },
 })
+
+const correctedBank = (): Machine => {
+  const machine = bankOf()
+  return {
+    ...machine,
+    apply: (bank, command) => machine.apply(bank, command.replace(' in place', '')),
+  }
+}
 
 const withChunks = (chunks: Partial<NonNullable<Machine['chunks']>>): Machine => {
   const machine = bankOf()
@@ -153,15 +162,25 @@ for (const source of ['read', 'status'] as const)
     await t.throwsAsync(node.stopped, {
       message: /state\[1\]\[0\].balance .* was 1, and is now 500/,
     })
-    t.true(account(await (await start(t, bankOf(), storage)).read()).balance <= 11)
+    t.true(account(await (await start(t, correctedBank(), storage)).read()).balance <= 11)
   })
 
-test('a merge may consume its chunks', async (t) => {
-  const merge = (chunks: readonly Bank[]): Bank => chunks.flat().map((page) => page.splice(0))
-  const machine = withChunks({ merge })
-  const { read, repeat } = await start(t, machine)
-  await repeat('deposit')
-  t.deepEqual(await read(), [[{ balance: 0 }], [{ balance: 10 }]])
+for (const split of [(bank: Bank) => bank.map((page) => [page]), (bank: Bank) => [bank]])
+  test(`a merge may consume its ${split([[], []]).length === 1 ? 'only chunk' : 'chunks'}`, async (t) => {
+    const merge = (chunks: readonly Bank[]): Bank => chunks.flat().map((page) => page.splice(0))
+    const { read, repeat } = await start(t, withChunks({ split, merge }))
+    await repeat('deposit')
+    t.deepEqual(await read(), [[{ balance: 0 }], [{ balance: 10 }]])
+  })
+
+test('a late modification is found even if the command after the snapshot undoes it', async (t) => {
+  const storage = oldStorage()
+  const { node } = await start(t, bankOf(), storage)
+  await eventually(() => hasCheckpoint(storage))
+  for (let k = 0; k < 9; k++) await node.propose('')
+  await node.propose('deposit in place')
+  await node.propose('withdraw in place')
+  await t.throwsAsync(node.stopped, { message: /^in the snapshot at entry 1011, .* is now 1/ })
 })
 
 test('a late modification does not reach the checkpoint that is being written', async (t) => {
@@ -179,7 +198,7 @@ test('a late modification does not reach the checkpoint that is being written', 
   finish()
   await eventually(() => hasCheckpoint(storage))
   await node.stop()
-  t.is(account(await (await start(t, bankOf(), storage)).read()).balance, 1)
+  t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })
 
 test('a late modification of old data stops the server before it deletes any entry', async (t) => {
@@ -191,7 +210,7 @@ test('a late modification of old data stops the server before it deletes any ent
   await t.throwsAsync(node.stopped, {
     message: /^in the snapshot at entry 1011, state\[1\]\[0\].balance was modified in place/,
   })
-  t.is(account(await (await start(t, bankOf(), storage)).read()).balance, 1)
+  t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })
 
 for (const [command, machine, warning] of [
