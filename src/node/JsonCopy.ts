@@ -196,23 +196,33 @@ interface Frame {
   readonly expected: Members
   readonly actual: Members
   readonly successor: unknown
+  /** The elements of `actual` that `successor` has at another position, if there are any. */
+  readonly moved: ReadonlySet<unknown> | undefined
   /** The keys to compare, or null for arrays. */
   readonly keys: readonly string[] | null
   readonly count: number
   position: number
 }
 
+const findMoved = (array: readonly unknown[], successor: unknown): Frame['moved'] => {
+  if (!Array.isArray(successor)) return undefined
+  const changed = new Set(successor.filter((each, k) => each !== array[k] && isObject(each)))
+  const moved = changed.size === 0 ? [] : array.filter((each) => changed.has(each))
+  return moved.length === 0 ? undefined : new Set(moved)
+}
+
 /** Returns undefined unless both values are objects, or arrays of the same length. */
 const frameOf = (expected: unknown, actual: unknown, successor: unknown): Frame | undefined => {
   if (!isObject(expected) || !isObject(actual)) return undefined
-  if (Array.isArray(expected))
-    return Array.isArray(actual) && actual.length === expected.length
-      ? { expected, actual, successor, keys: null, count: expected.length, position: -1 }
-      : undefined
+  if (Array.isArray(expected)) {
+    if (!Array.isArray(actual) || actual.length !== expected.length) return undefined
+    const moved = findMoved(actual, successor)
+    return { expected, actual, successor, moved, keys: null, count: expected.length, position: -1 }
+  }
   if (!isPlainObject(actual)) return undefined
   const keys = Object.keys(expected)
   for (const key of Object.keys(actual)) if (!Object.hasOwn(expected, key)) keys.push(key)
-  return { expected, actual, successor, keys, count: keys.length, position: -1 }
+  return { expected, actual, successor, moved: undefined, keys, count: keys.length, position: -1 }
 }
 
 /** Returns true for two small objects with the same members. Most objects are such rows, and need no frame. */
@@ -251,9 +261,11 @@ export function* findDifference(
     const actual = frame.keys === null ? frame.actual[key] : memberOf(frame.actual, key)
     if (expected === actual) continue
     const later = memberOf(frame.successor, key)
-    if (actual === later && isObject(actual) && isObject(expected)) continue
+    const isShared = actual === later || frame.moved?.has(actual) === true
+    if (isShared && isObject(actual) && isObject(expected)) continue
     if (isSameRow(expected, actual)) continue
-    const inner = frameOf(expected, actual, later)
+    // Once rows have moved, the next copy may not reuse this row's parts, so none of them can be skipped.
+    const inner = frameOf(expected, actual, frame.moved === undefined ? later : undefined)
     if (inner !== undefined) {
       stack.push(inner)
       continue

@@ -9,8 +9,8 @@ const copied = <A>(state: A, previous?: Copied<{ state: A }>) => {
   return result.right
 }
 
-const differenceOf = (copy: object, other: object) => {
-  const steps = findDifference(copy, other)
+const differenceOf = (copy: object, other: object, successor?: object) => {
+  const steps = findDifference(copy, other, successor)
   for (;;) {
     const next = steps.next()
     if (next.done === true) return next.value
@@ -95,4 +95,23 @@ test('a copy reuses rows however many of them have moved', (t) => {
   const second = copied(first.original.state.toReversed(), first)
   t.deepEqual(second.copy, second.original)
   t.is(new Set([...first.copy.state, ...second.copy.state]).size, 200)
+})
+
+test('a modification is found before the next copy, or else remains visible in it', (t) => {
+  type Row = { readonly tags: number[] }
+  const edits: readonly ((a: Row, b: Row, c: Row) => readonly Row[])[] = [
+    (a, b, c) => [a, b, c],
+    (a, b, c) => [a, { ...b }, c],
+    (a, b, c) => [a, { tags: [...b.tags] }, c],
+    (_a, b, c) => [b, c],
+    (a, b, c) => [c, { ...b }, a],
+  ]
+  for (const edit of edits) {
+    const [a, b, c] = [{ tags: [1] }, { tags: [2] }, { tags: [3] }]
+    const first = copied<readonly Row[]>([a, b, c])
+    b.tags.pop()
+    const second = copied(edit(a, b, c), first)
+    const before = differenceOf(first.copy, first.original, second.original)
+    t.truthy(before ?? differenceOf(second.copy, second.original), String(edit))
+  }
 })
