@@ -124,6 +124,25 @@ const valuesIn = ({ snapshots, unloggedSender, asCandidate, asFollower }: TermRe
   ...[unloggedSender, asCandidate, asFollower].flatMap((state) => state ?? []),
 ]
 
+/** Returns the last index of the snapshot that the server is receiving in its current term, or 0. */
+const partialSnapshotOf = (view: ServerView): number => {
+  const incoming = view.incoming as FunctionValue
+  return field(incoming, 'term') === view.currentTerm ? numberAt(incoming, 'lastIncludedIndex') : 0
+}
+
+/** Forgets a partial snapshot if the line responds to one of its chunks by asking for the first one. */
+const forgetPartialSnapshot = (
+  undo: UndoLog,
+  records: ReadonlyMap<number, TermRecord>,
+  { message: request, sent = [] }: TraceLine,
+): void => {
+  if (request?.lastIncludedTerm === undefined) return
+  if (!sent.some((m) => m.term === request.term && m.offset === 0 && m.done === false)) return
+  for (const record of records.values())
+    if (record.partialSnapshot === request.lastIncludedIndex)
+      undo.assign(record, 'partialSnapshot', 0)
+}
+
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
     servers.map((server) => [server, new Map()]),
@@ -160,9 +179,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
       if (textOf(view.role) === 'Follower') undo.assign(record, 'asFollower', state)
-      const incoming = view.incoming as FunctionValue
-      if (field(incoming, 'term') === view.currentTerm)
-        raise(record, 'partialSnapshot', numberAt(incoming, 'lastIncludedIndex'))
+      raise(record, 'partialSnapshot', partialSnapshotOf(view))
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
         undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
@@ -183,14 +200,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordCounted: (server, term, matchIndex) => {
       if (matchIndex > 0) raise(recordOf(server, term), 'counted', matchIndex)
     },
-    recordResponse: (server, { message = {}, sent }) => {
-      const { term = 0, prevLogIndex, lastIncludedIndex, lastIncludedTerm } = message
-      const holdsNoChunk =
-        lastIncludedTerm !== undefined &&
-        sent?.some((m) => m.term === term && m.offset === 0 && m.done === false) === true
-      if (holdsNoChunk)
-        for (const each of of(server).values())
-          if (each.partialSnapshot === lastIncludedIndex) undo.assign(each, 'partialSnapshot', 0)
+    recordResponse: (server, line) => {
+      forgetPartialSnapshot(undo, of(server), line)
+      const { message: { term = 0, prevLogIndex } = {}, sent } = line
       const record = of(server).get(term)
       if (record === undefined || prevLogIndex === undefined) return
       if (sent?.some(({ success }) => success === false))
