@@ -231,7 +231,7 @@ const membership: readonly Mutant[] = [
   defineMutant({
     name: 'RemovedLeaderAddsLearner',
     section: '6',
-    options: { JointConsensus: true },
+    options: { SingleServerChanges: true },
     describe: 'a leader starts a membership change after its own removal is committed',
     replaces: {
       AddLearner: (constants, s, { j }) => {

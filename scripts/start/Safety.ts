@@ -31,6 +31,7 @@ export const SAFETY_MODELS: Readonly<Record<string, SafetyModel>> = {
   SessionRetries: { properties: ['AppliedOnce'], action: 'SessionRequest' },
   SnapshotToLearner: { properties: ['SnapshotSafety'], action: 'HandleInstallSnapshotRequest' },
   JointQuorums: { properties: [], action: 'AppendNewConfiguration' },
+  AbortedTransfer: { properties: [], action: 'AbortTransfer' },
   ReadsWithLearner: { properties: ['ReadsAreCurrent'], action: 'ServeRead' },
   LeaseHandover: {
     properties: ['LeaseIsExclusive', 'LeaseReadsAreCurrent'],

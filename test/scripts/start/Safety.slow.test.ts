@@ -9,7 +9,6 @@ import { NOT_RUN, showSummary } from '../../../scripts/start/Summary.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { conform } from '../../../src/conform/conform.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
-import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
 import {
   type ConformanceReport,
   conformanceToJson,
@@ -81,6 +80,12 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
     'JointQuorums',
   ],
   [
+    'a transfer skips the up-to-date check',
+    named(specMutants, 'SuccessorTakenOnTrust'),
+    'LeaderCompleteness',
+    'AbortedTransfer',
+  ],
+  [
     'a learner confirms a read round',
     {
       module: 'ReadIndex.tla',
@@ -130,12 +135,8 @@ test.serial('a model fails if it omits a property or never takes its action', as
 })
 
 /** Compares as many random runs of a model as a default `npm start` does. */
-const compareRuns = async (
-  edit?: Edit,
-  rules: Rules = {},
-  name = 'RandomSnapshots',
-): Promise<ConformanceReport> => {
-  const result = conform(await makeModels(edit, DEFAULT_RUNS)(name), { rules })
+const compareRuns = async (edit?: Edit, rules: Rules = {}): Promise<ConformanceReport> => {
+  const result = conform(await makeModels(edit, DEFAULT_RUNS)('RandomSnapshots'), { rules })
   if (E.isLeft(result)) throw new Error(result.left)
   return { ...NO_RUNS, models: [{ result: result.right, seconds: 0, failures: [] }] }
 }
@@ -182,19 +183,3 @@ test.serial(
     t.notRegex(summary, /FAILED/)
   },
 )
-
-test.serial('a transfer that skips the up-to-date check on both sides is unsafe', async (t) => {
-  const edit = editOf(named(specMutants, 'SuccessorTakenOnTrust'))
-  // The core makes the same mistake if such a request claims the best possible log.
-  const rules: Rules = {
-    HandleRequestVoteRequest: (constants, s, { m }) =>
-      HandleRequestVoteRequest(constants, s, {
-        m:
-          m.type === 'RequestVoteRequest' && m.leadershipTransfer
-            ? { ...m, lastLogTerm: Infinity }
-            : m,
-      }),
-  }
-  const report = await compareRuns(edit, rules, 'RandomLeases')
-  t.like(checkSafety(report, []), { status: 'UNSAFE' })
-})
