@@ -143,6 +143,19 @@ const forgetPartialSnapshot = (
       undo.assign(record, 'partialSnapshot', 0)
 }
 
+/** Remembers the position of a request that the line rejects. Any other response ends the series. */
+const recordRejection = (
+  undo: UndoLog,
+  records: ReadonlyMap<number, TermRecord>,
+  { message: { term = 0, prevLogIndex } = {}, sent }: TraceLine,
+): void => {
+  const record = records.get(term)
+  if (record === undefined || prevLogIndex === undefined) return
+  if (sent?.some(({ success }) => success === false))
+    undo.assign(record, 'rejections', [...record.rejections.slice(-1), prevLogIndex])
+  else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
+}
+
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
     servers.map((server) => [server, new Map()]),
@@ -202,12 +215,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     },
     recordResponse: (server, line) => {
       forgetPartialSnapshot(undo, of(server), line)
-      const { message: { term = 0, prevLogIndex } = {}, sent } = line
-      const record = of(server).get(term)
-      if (record === undefined || prevLogIndex === undefined) return
-      if (sent?.some(({ success }) => success === false))
-        undo.assign(record, 'rejections', [...record.rejections.slice(-1), prevLogIndex])
-      else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
+      recordRejection(undo, of(server), line)
     },
     recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)
