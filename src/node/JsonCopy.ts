@@ -108,7 +108,7 @@ const copyArray = (walk: Walk, array: unknown[], old: unknown, oldCopy: unknown)
     if (isObject(element) && element !== olds[at]) at = find?.(element) ?? at
     copy[k] = copyMember(walk, k, element, olds[at], oldCopies[at])
   }
-  // The result of String.match has named properties too, but nobody expects those to be stored.
+  // Allow the result of String.match. JSON drops its `index` and `input`, but stores the matches.
   if (walk.problem === null && !('input' in array) && Object.values(array).length > array.length)
     walk.problem = 'is an array with named properties'
   return copy

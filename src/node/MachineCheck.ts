@@ -20,7 +20,7 @@ import {
   VALUES_PER_STEP,
 } from './JsonCopy.ts'
 
-/** The entries of a new cluster that are checked as they are applied. Later, only snapshots are checked. */
+/** The entries of a new cluster that are checked as they are applied. Later checks wait for a snapshot or a read. */
 export const FIRST_ENTRIES = 1000
 /** A check that takes more steps is too expensive to repeat for every entry. */
 const CHEAP_STEPS = 8
@@ -39,11 +39,15 @@ export interface StateCopier {
   latest: Copied<AppliedState> | undefined
   /** True once the application has received a state from `read` or `status`. */
   hasReaders: boolean
-  /** The time by which the copies for readers will have fallen back to their share of the server's time. */
-  evenAtMs: number
+  /** The time at which the budget for readers' copies will be full again, as in a token bucket. */
+  refilledAtMs: number
 }
 
-export const newCopier = (): StateCopier => ({ latest: undefined, hasReaders: false, evenAtMs: 0 })
+export const newCopier = (): StateCopier => ({
+  latest: undefined,
+  hasReaders: false,
+  refilledAtMs: 0,
+})
 
 /** Checks that a state has not been modified since it was copied, apart from what `successor` shares. */
 export function* findModification(
@@ -162,7 +166,7 @@ export interface CheckedServer {
 export const watchState = ({ copier, stop }: CheckedServer, machine: AppliedState): void => {
   copier.hasReaders = true
   const startMs = performance.now()
-  const excessMs = (copier.evenAtMs - startMs) * READERS_SHARE
+  const excessMs = (copier.refilledAtMs - startMs) * READERS_SHARE
   if (copier.latest?.original === machine || excessMs > READERS_BURST_MS) return
   try {
     copyState(copier, machine)
@@ -170,7 +174,7 @@ export const watchState = ({ copier, stop }: CheckedServer, machine: AppliedStat
     stop(E.toError(error))
   }
   const spentMs = performance.now() - startMs
-  copier.evenAtMs = Math.max(copier.evenAtMs, startMs) + spentMs / READERS_SHARE
+  copier.refilledAtMs = Math.max(copier.refilledAtMs, startMs) + spentMs / READERS_SHARE
 }
 
 /** The state of the checks of a cluster's first entries. */

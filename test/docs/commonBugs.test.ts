@@ -48,18 +48,3 @@ test('the gallery runs and the test titles together cover exactly the bugs in th
     new Set(catalog.map(({ number }) => number)),
   )
 })
-
-test('bug 50: each property of Figure 3 has a mutant that must violate it', (t) => {
-  const violated = new Set<string | undefined>(specMutants.map(({ breaks }) => breaks?.property))
-  const properties = [
-    'ElectionSafety',
-    'LeaderAppendOnly',
-    'LogMatching',
-    'LeaderCompleteness',
-    'StateMachineSafety',
-  ]
-  t.deepEqual(
-    properties.filter((name) => !violated.has(name)),
-    [],
-  )
-})

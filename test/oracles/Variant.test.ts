@@ -35,7 +35,7 @@ specMutants.forEach(({ name, describe, module, passage, replacement, breaks }) =
   })
 })
 
-test('each Figure 3 property and each supporting invariant is violated by some mutant', (t) => {
+test('bug 50: some mutant violates each Figure 3 property and each supporting invariant', (t) => {
   const broken = new Set(specMutants.flatMap(({ breaks }) => breaks?.property ?? []))
   const properties = [
     'ElectionSafety',
