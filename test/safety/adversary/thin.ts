@@ -17,6 +17,9 @@ const isRequired = (parent: string, key: string): boolean =>
 const lacksCompanion = (key: string, kept: object): boolean =>
   (key === 'args' && !('action' in kept)) || (key === 'earlierDigests' && !('digest' in kept))
 
+const isJoint = (value: object): boolean =>
+  'newVoters' in value && Array.isArray(value.newVoters) && value.newVoters.length > 0
+
 /** Drops each path from all lines with one probability, and each remaining field with another. */
 const dropFields = (
   dice: Dice,
@@ -37,6 +40,8 @@ const dropFields = (
       const dropped = child.droppedEverywhere || dice.chance(perLine) || lacksCompanion(key, kept)
       if (!dropped || isRequired(name, key)) kept[key] = visit(Reflect.get(value, key), key, child)
     }
+    // Voters without newVoters would say that a joint configuration is not joint.
+    if (isJoint(value) && !('newVoters' in kept)) delete kept['voters']
     return kept
   }
   return visit(lines, '', { droppedEverywhere: false, children: new Map() }) as TraceLine[]
