@@ -12,7 +12,7 @@ import { showLoggingMistake } from './LoggingMistakes.ts'
 import { situationsToJson } from './Reach.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
-import { conformanceGaps, uncheckedAspects } from './UncheckedAspects.ts'
+import { gapsOf, showFurtherFields, uncheckedAspects } from './UncheckedAspects.ts'
 
 /** The trace that `--cause` was asked to write. */
 export interface WrittenTrace {
@@ -71,20 +71,17 @@ const showCoverage = (coverage: CoverageReport): readonly string[] => {
   ]
 }
 
-/** Returns one sentence for each omission in a run's logging that can hide a bug. */
-export const gapsOf = ({
-  safety,
-  conformance,
-}: Pick<CheckedRun, 'safety' | 'conformance'>): readonly string[] => [
-  ...safety.gaps,
-  ...(conformance === undefined ? [] : conformanceGaps(conformance.coverage)),
+/** Returns the gaps that a run's report lists. A run that does not pass has a more urgent next step. */
+const reportedGaps = (checked: CheckedRun, verbose: boolean): readonly string[] => [
+  ...gapsOf(checked, verbose),
+  ...(!verbose && checked.verdict === 'passed' ? showFurtherFields([checked]) : []),
 ]
 
 /** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
 export const sectionsOf = (
   checked: CheckedRun,
   verbose = false,
-  gaps = gapsOf(checked),
+  gaps = reportedGaps(checked, verbose),
 ): readonly ReportSection[] => {
   const { violations } = checked.safety
   const violation = violations.find((each) => !isWaived(each, checked.policy))
@@ -175,6 +172,7 @@ export const notesByKind = ({
   conformance,
   safety,
   undeclaredOption,
+  assumedUnchanged = [],
   reorderedAt,
   tornLines,
   skipped,
@@ -187,6 +185,11 @@ export const notesByKind = ({
       ? []
       : [
           `Declaring ${undeclaredOption} explains this line. If your servers have that feature, add it to "options" in the header.`,
+        ],
+    assumedUnchanged.length === 0
+      ? []
+      : [
+          `The deviating line omits ${assumedUnchanged.join(', ')}, which "complete":["changes"] declares unchanged. If that is wrong, log each change.`,
         ],
     reorderedAt === undefined || header.order === 'per-server'
       ? []
@@ -243,7 +246,7 @@ export const showCheckedRun = (
   verbose = false,
   { isInSuite = false } = {},
 ): readonly string[] => [
-  ...sectionsOf(checked, verbose, isInSuite ? [] : gapsOf(checked)).flatMap((section) =>
+  ...sectionsOf(checked, verbose, isInSuite ? [] : undefined).flatMap((section) =>
     showSection(locationOf(checked, section), section),
   ),
   ...showNotes(checked, isInSuite),
@@ -273,7 +276,7 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     written,
     seconds,
   } = checked
-  const { safety, violations, ...monitored } = checked.safety
+  const { safety, violations, unlogged: _unlogged, ...monitored } = checked.safety
   return {
     file: run.name,
     verdict,
@@ -284,7 +287,7 @@ export const checkedRunToJson = (checked: ReportedRun) => {
       waived: isWaived(violation, policy),
     })),
     ...monitored,
-    gaps: gapsOf(checked),
+    gaps: gapsOf(checked, true),
     loggingMistake: checked.loggingMistake && {
       ...checked.loggingMistake,
       advice: showLoggingMistake(checked.loggingMistake).join(' '),

@@ -35,6 +35,18 @@ export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): r
       `A compacted log's last term is that of its snapshot, but ${server} logs lastLogTerm = 0.`,
       'Use lastIncludedTerm if no entry follows the snapshot. A server that votes by a lower term can elect a leader that lacks committed entries.',
     ])
+    .with('restart-below-applied', () => [
+      `${server} restarts with a commitIndex below its snapshot or its lastApplied, although applied entries are committed.`,
+      'If it keeps that lower commitIndex by design, and no code relies on it being higher, always log the highest of the three.',
+    ])
+    .with('own-first-entry', () => [
+      `${PREFIX} ${server} appends a command on the line that wins its election.`,
+      'Log each entry with which a leader begins its term as a ClientRequest, after that line. A no-op has "value":null.',
+    ])
+    .with('snapshot-offset', () => [
+      `${PREFIX} "offset" counts the two chunks of the specification's snapshot, not those of the implementation.`,
+      'Omit "offset" and "data" from InstallSnapshot messages, and "snapshotOffset" from the state.',
+    ])
     .with('unlogged-send', () => [
       `${PREFIX} ${server} could have sent this message.${closest ? ` The closest one is on line ${closest.line} of ${closest.file}.` : ''}`,
       'Log every send, including heartbeats. Log nothing for a failed RPC.',

@@ -55,9 +55,9 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
 export const showShortReach = (counts: SituationCounts): readonly string[] => {
   const missed = notReached(counts)
   const total = applicable(counts).length
+  const others = missed.length === 0 ? '' : '. Not reached (--verbose shows how to reach them):'
   return [
-    `Reached: ${total - missed.length} of the ${total} situations in which common bugs show`,
-    ...(missed.length === 0 ? [] : ['Not reached (--verbose shows how to reach them):']),
+    `Reached: ${total - missed.length} of the ${total} situations in which common bugs show${others}`,
     ...wrapList(missed).map((line) => `  ${line}`),
   ]
 }

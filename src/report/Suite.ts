@@ -9,7 +9,6 @@ import {
 } from '../safety/situations/Situations.ts'
 import { ETCD_NOTE } from '../trace/etcd/Header.ts'
 import {
-  gapsOf,
   locationOf,
   notesByKind,
   type ReportedRun,
@@ -39,6 +38,7 @@ import {
 import { mostSeriousFirst } from './ReportSection.ts'
 import { showOutOfOrder } from './Safety.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
+import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
 
 const MAX_NOTES_PER_KIND = 3
 
@@ -236,7 +236,10 @@ export const suiteReport = (
     runs.length === 0
       ? []
       : [
-          ...titled('Logging gaps:', showOnce(runs.map(gapsOf))),
+          ...titled('Logging gaps:', [
+            ...showOnce(runs.map((run) => gapsOf(run, verbose))),
+            ...(verbose ? [] : showFurtherFields(runs).map((line) => `  ${line}`)),
+          ]),
           ...showFullReach(runs, situations, verbose),
         ]
   const unmet = runs.length === 0 ? undefined : findUnmet(runs, situations, options)

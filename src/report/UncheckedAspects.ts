@@ -1,27 +1,137 @@
 /** Describes the aspects of a run that a `conforms` verdict does not cover. */
 import type { CoverageReport } from '../check/observed/Coverage.ts'
+import type { CheckedRun } from '../check/runs/checkRun.ts'
+import type { OptionName } from '../raft/Constants.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 
-/** Returns a sentence for each unlogged field that no safety rule needs, but that conformance does. */
-export const conformanceGaps = ({ actions, fields }: CoverageReport): readonly string[] =>
-  'HandleAppendEntriesResponse' in actions && !('state.matchIndex' in fields)
-    ? ['state.matchIndex is not logged, so stale or miscounted acknowledgments can be missed.']
-    : []
+type RunResults = Pick<CheckedRun, 'run' | 'header' | 'safety' | 'conformance'>
+
+interface Usage {
+  readonly took: (action: string) => boolean
+  readonly has: (...options: readonly OptionName[]) => boolean
+  readonly servesReads: boolean
+}
+
+/** An unlogged field, and the faults that it can hide. */
+interface FieldGap {
+  readonly field: string
+  /** The start of a sentence about the field, if its name followed by "is" does not fit. */
+  readonly subject?: string
+  readonly faults: string
+}
+
+/** A field that no safety rule needs, but without which conformance can miss a bug. */
+interface ConformanceField extends FieldGap {
+  readonly matters: (usage: Usage) => boolean
+}
+
+/** The fields that can hide a bug that loses data or serves stale data. */
+const ESSENTIAL_FIELDS: readonly ConformanceField[] = [
+  {
+    field: 'state.matchIndex',
+    faults: 'stale or miscounted acknowledgments',
+    matters: ({ took }) => took('HandleAppendEntriesResponse'),
+  },
+  {
+    field: 'state.readIndex',
+    faults: 'reads that no quorum has confirmed',
+    matters: ({ servesReads }) => servesReads,
+  },
+]
+
+const FURTHER_FIELDS: readonly ConformanceField[] = [
+  {
+    field: 'state.nextIndex',
+    faults: 'a wrong choice of entries to send',
+    matters: ({ took }) => took('HandleAppendEntriesResponse'),
+  },
+  {
+    field: 'state.configuration',
+    faults: 'configurations that take effect at the wrong time',
+    matters: ({ has }) => has('JointConsensus', 'SingleServerChanges'),
+  },
+  {
+    field: 'state.heardFromLeader',
+    faults: 'faults in leader stickiness',
+    matters: ({ has }) => has('PreVote', 'CheckQuorum'),
+  },
+  {
+    field: 'state.transferTarget',
+    faults: 'leadership transfers that never end',
+    matters: ({ has }) => has('LeadershipTransfer'),
+  },
+  {
+    field: 'state.leaseWindow',
+    faults: 'leases that outlive a leadership transfer',
+    // A lease that heartbeats renew has no window.
+    matters: ({ has, took }) =>
+      has('LeaseRead') && (took('BeginReadRound') || !took('ServeLeaseRead')),
+  },
+]
+
+const EVIDENCE_FIELDS = {
+  durableIndex: { field: 'state.durableIndex', faults: 'acknowledgments before fsync' },
+  reads: { field: 'reads', subject: 'Reads are', faults: 'stale reads' },
+}
+
+const unloggedOf = (
+  candidates: readonly ConformanceField[],
+  { header: { options = [] }, safety, conformance }: RunResults,
+): readonly ConformanceField[] => {
+  if (conformance === undefined) return []
+  const { actions, fields } = conformance.coverage
+  const usage: Usage = {
+    took: (action) => action in actions,
+    has: (...names) => names.some((name) => options.includes(name)),
+    servesReads: safety.rules.ReadFreshness.status !== 'not exercised',
+  }
+  return candidates.filter(({ field, matters }) => !(field in fields) && matters(usage))
+}
+
+const OPTIONS_GAP: FieldGap = {
+  field: 'the header\'s "options"',
+  subject: 'The header\'s "options" are',
+  faults: 'faults in a feature that no line reveals',
+}
+
+const furtherFieldsOf = (checked: RunResults): readonly FieldGap[] => [
+  ...checked.safety.unlogged.map((name) => EVIDENCE_FIELDS[name]),
+  ...unloggedOf(FURTHER_FIELDS, checked),
+  ...(checked.conformance && checked.run.header.options === undefined ? [OPTIONS_GAP] : []),
+]
+
+const describe = ({ field, subject = `${field} is`, faults }: FieldGap): string =>
+  `${subject} not logged, so ${faults} can be missed.`
+
+/**
+ * Returns one sentence for each omission in a run's logging that can hide a bug. Without `verbose`, leaves
+ * out the fields that `showFurtherFields` names.
+ */
+export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => [
+  ...run.safety.gaps,
+  ...unloggedOf(ESSENTIAL_FIELDS, run).map(describe),
+  ...(verbose ? furtherFieldsOf(run).map(describe) : []),
+]
+
+/** Names, on one line, the unlogged fields that not every implementation has or needs to log. */
+export const showFurtherFields = (runs: readonly RunResults[]): readonly string[] => {
+  const fields = [...new Set(runs.flatMap(furtherFieldsOf).map(({ field }) => field))]
+  return fields.length === 0
+    ? []
+    : [`To check more, log ${fields.join(', ')} (--verbose says why).`]
+}
 
 /**
  * Returns one description for each aspect of the run that the checker could not verify, based on
- * the trace's Raft options, actions, and logged fields.
+ * the trace's Raft options and actions.
  */
 export const uncheckedAspects = (
   options: readonly string[],
-  { actions, fields }: CoverageReport,
+  { actions }: CoverageReport,
   { rules }: SafetyResult,
 ): readonly string[] => {
   const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
   return [
-    ...(options.includes('LeaseRead') && fields['state.heardFromLeader'] === undefined
-      ? ['the leader stickiness that leases depend on (log heardFromLeader to check it)']
-      : []),
     ...(ServeRead + ServeLeaseRead > 0
       ? [
           'the values that reads returned (this requires a client history; see docs/internals/conformance.md)',

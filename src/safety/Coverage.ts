@@ -172,3 +172,23 @@ export const describeGaps = (monitor: MonitorState): readonly string[] => {
       : []),
   ]
 }
+
+/** A field that only some implementations have, and that the trace may therefore lack for good reason. */
+export type OptionalEvidence = 'durableIndex' | 'reads'
+
+/**
+ * Returns the unlogged fields whose rules may concern the run, although nothing else shows that they do. A
+ * server that acknowledges entries before its fsync looks just like one that writes synchronously.
+ */
+export const unloggedEvidence = (monitor: MonitorState): readonly OptionalEvidence[] => {
+  const { logged, findings, commits } = monitor
+  const mayWriteLate =
+    usesAsynchronousStorage(monitor) ||
+    findings.counts.AcknowledgedEntriesDurable.gaps.has('durableIndex')
+  const isUnreported = !isExercised(monitor, 'AcknowledgedEntriesDurable')
+  const commitsEntries = commits.identified + commits.unidentified > 0
+  return [
+    ...(mayWriteLate && !logged.durableIndex && isUnreported ? (['durableIndex'] as const) : []),
+    ...(commitsEntries && !logged.reads && !monitor.servesReads ? (['reads'] as const) : []),
+  ]
+}

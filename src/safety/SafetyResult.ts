@@ -1,5 +1,11 @@
 /** The result of monitoring one run. */
-import { describeGaps, outcomeOf, type RuleOutcome } from './Coverage.ts'
+import {
+  describeGaps,
+  type OptionalEvidence,
+  outcomeOf,
+  type RuleOutcome,
+  unloggedEvidence,
+} from './Coverage.ts'
 import {
   type Evidence,
   type FactAssumption,
@@ -35,6 +41,8 @@ export interface SafetyResult {
   readonly rules: Readonly<Record<SafetyRule, RuleOutcome>>
   /** One sentence for each reason that a rule was not fully checked, with its consequence. */
   readonly gaps: readonly string[]
+  /** The fields that would let further rules be checked, if the implementation has them. */
+  readonly unlogged: readonly OptionalEvidence[]
   readonly situations: SituationCounts
   /** The line that disproved the assumed order of lines, if any. */
   readonly outOfOrderAt?: TraceLocation
@@ -123,6 +131,7 @@ export const resultOf = (
       SAFETY_RULE_NAMES.map((rule) => [rule, outcomeOf(monitor, rule)]),
     ) as SafetyResult['rules'],
     gaps: describeGaps(monitor),
+    unlogged: unloggedEvidence(monitor),
     ...(outOfOrderAt && { outOfOrderAt }),
   }
 }

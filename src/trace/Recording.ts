@@ -5,7 +5,6 @@
  */
 import type { Constants } from '../raft/Constants.ts'
 import type { Server } from '../raft/Server.ts'
-import { durableIndex } from '../raft/Storage.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from './Complete.ts'
 import { type LoggedStep, headerWith as partialHeader } from './Observe.ts'
 import type { ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
@@ -51,16 +50,5 @@ export const stepLines = (
   constants: Constants,
   step: LoggedStep,
   reads?: ReadMarks,
-): readonly TraceLine[] => {
-  if (step.labels.length === 0) return []
-  const { role, stored, commitIndex } = step.before
-  const lines = completeStepLines(constants, step, reads).map(inTwoChunks)
-  if (role._tag !== 'Leader' || stored.length < 2) return lines
-  // A leader with writes in progress logs commitIndex and durableIndex even if they are unchanged,
-  // because `check` would otherwise consider every commit that those writes could enable.
-  let durable = durableIndex(step.before)
-  return lines.map((line) => {
-    durable = line.state?.durableIndex ?? durable
-    return { ...line, state: { commitIndex, ...line.state, durableIndex: durable } }
-  })
-}
+): readonly TraceLine[] =>
+  step.labels.length === 0 ? [] : completeStepLines(constants, step, reads).map(inTwoChunks)

@@ -15,6 +15,7 @@ import {
   type TraceLines,
   voteRequest,
 } from '../check/principles/TraceLines.ts'
+import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
 
 const QUICK_START = readFileSync('docs/check/quick-start.md', 'utf8')
 const GUIDE = readFileSync('docs/check/instrument.md', 'utf8')
@@ -44,6 +45,43 @@ test('an empty sent closes the gap that a missing sent leaves', async (t) => {
   t.is(verdict, 'passed')
   t.notRegex(explanation, gap)
 })
+
+test('a report names durableIndex, which reveals an acknowledgment before the write', async (t) => {
+  const trace = read('missing-field-not-named/run')
+  t.regex((await checkTrace(trace)).explanation, /To check more, log state\.durableIndex/)
+  const { explanation } = await checkTrace(trace, { verbose: true })
+  t.regex(explanation, /state\.durableIndex is not logged, so acknowledgments before fsync/)
+  const logged = trace.replaceAll('"lastApplied":0', '$&,"durableIndex":0')
+  t.regex((await checkTrace(logged)).explanation, /violates AcknowledgedEntriesDurable/)
+})
+
+test('a command that changes after a batch is reported on its own line', async (t) => {
+  const run = await checkedRunOf(
+    readFileSync('test/check/cases/batch-without-args/changed-command.ndjson', 'utf8'),
+  )
+  t.like(findingsOf(run), {
+    violations: ['LogMatching at 7'],
+    unexplained: ['AppendEntriesRequest.entries-different at 7'],
+  })
+})
+
+test('a learner that is added early needs the options to tell whether that is a bug', async (t) => {
+  const trace = read('options-not-declared/run')
+  const { verdict, explanation } = await checkTrace(trace)
+  t.is(verdict, 'inconclusive')
+  t.regex(explanation, /the "options" in the header/)
+  const declaring = (option: string) => checkTrace(trace.replace('{', `{"options":["${option}"],`))
+  t.is((await declaring('JointConsensus')).verdict, 'passed')
+  t.is((await declaring('SingleServerChanges')).verdict, 'failed')
+})
+
+for (const name of ['early-change-cascade', 'omitted-new-voters'])
+  test(`a configuration that lists no newVoters has one finding in ${name}`, async (t) => {
+    const trace = readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')
+    const accept = ['entry-appended-without-cause']
+    t.is((await checkTrace(trace)).verdict, 'failed')
+    t.is((await checkTrace(trace, { accept })).verdict, 'passed')
+  })
 
 const silentRejections = (): string => {
   const request = voteRequest('s3', 's2', 1)
@@ -102,6 +140,14 @@ const separateHeartbeats = (): string => {
   )
 }
 
+/** Raises the commitIndex of the last line, a restart, to that of its snapshot or its lastApplied. */
+const raisedCommitIndex = (name: string): string =>
+  read(`restart-below-snapshot/${name}`).replace(/"commitIndex":0(.*\n)$/, '"commitIndex":1$1')
+
+test('a persistent state machine passes with a commitIndex that is raised to lastApplied', async (t) => {
+  t.is((await checkTrace(raisedCommitIndex('persistent-machine'))).verdict, 'passed')
+})
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
@@ -113,6 +159,9 @@ const ROWS = {
     '"votedFor":"s1"',
   ),
   'Starts each server as a cluster of one': joinsLater(),
+  'Appends a batch of commands': read('batch-without-args/batch'),
+  'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
+  'Lets `commitIndex` fall below its snapshot': raisedCommitIndex('run'),
   'Rejects a request by not responding': silentRejections(),
   'Has separate heartbeat messages': separateHeartbeats(),
   'Uses (number, server) pairs as terms': read('pair-terms/run'),

@@ -56,14 +56,24 @@ test('the verbose report lists the options and the compared and unobserved field
 test('the verbose report lists the aspects that were not checked', (t) => {
   const header = { ...conforming.header, options: ['Compaction', 'LeaseRead'] } as const
   const actions = { Restart: 1, ServeLeaseRead: 2 }
-  const countUnchecked = (given: Partial<ReportedRun>, fields = {}) =>
+  const countUnchecked = (given: Partial<ReportedRun>) =>
     shown({
       ...given,
-      conformance: { ...conformance, coverage: { ...coverage, actions, fields } },
+      conformance: { ...conformance, coverage: { ...coverage, actions } },
     }).match(/^ {2}not checked/gm)?.length
-  t.is(countUnchecked({ header }), 3)
+  t.is(countUnchecked({ header }), 2)
   t.is(countUnchecked({}), 1)
-  t.is(countUnchecked({ header }, { 'state.heardFromLeader': 1 }), 2)
+})
+
+test('the report names the state of a lease only where the lease has it', (t) => {
+  const header = { ...conforming.header, options: ['CheckQuorum', 'LeaseRead'] } as const
+  const reportFor = (actions: Readonly<Record<string, number>>) =>
+    shown(
+      { header, conformance: { ...conformance, coverage: { ...coverage, actions, fields: {} } } },
+      false,
+    )
+  t.regex(reportFor({ BeginReadRound: 1 }), /To check more.*heardFromLeader, state\.leaseWindow/)
+  t.notRegex(reportFor({ ServeLeaseRead: 1 }), /leaseWindow/)
 })
 
 test('the report mentions messages sent before the trace, interrupted steps and an incomplete last line', (t) => {

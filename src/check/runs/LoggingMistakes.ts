@@ -150,7 +150,41 @@ const ignoresSnapshotTerm = async (cited: CitedLine): Promise<boolean> => {
   return lastIncludedIndex > 0 && lastIncludedIndex === lastIndex && lastIncludedTerm !== 0
 }
 
+/** Returns true if a server restarts with a commitIndex below its snapshot or its lastApplied. */
+const restartsBelowApplied = async (cited: CitedLine): Promise<boolean> => {
+  const { commitIndex, lastApplied = 0 } = cited.line.state ?? {}
+  if (commitIndex === undefined) return false
+  let snapshot = cited.header.initial?.[cited.line.server]?.snapshot
+  for await (const { line, number } of linesOfServer(cited)) {
+    if (number > cited.number) break
+    snapshot = line.state?.snapshot ?? snapshot
+  }
+  return commitIndex < Math.max(lastApplied, snapshot?.lastIncludedIndex ?? 0)
+}
+
+/** Returns true if the line that wins an election also appends a command. */
+const winsWithCommand = async (cited: CitedLine): Promise<boolean> => {
+  const { role, log, logTail } = cited.line.state ?? {}
+  const last = (logTail?.entries ?? log)?.at(-1)
+  if (role !== 'Leader' || typeof last?.value !== 'string') return false
+  for await (const { line, number, termBefore } of linesOfServer(cited)) {
+    const term = line.state?.currentTerm ?? termBefore
+    if (line.state?.role === 'Leader' && term === last.term) return number === cited.number
+  }
+  return false
+}
+
+const isPartialRequest = (m: ObservedMessage): boolean =>
+  m.type === 'InstallSnapshotRequest' && m.done === false
+
+/** Returns true if a snapshot message has an offset beyond the two chunks of the specification. */
+const countsOwnChunks = ({ line: { message, sent = [] } }: CitedLine): boolean =>
+  [message, ...sent].some((m) => (m?.offset ?? 0) > 1 || (m?.offset === 1 && isPartialRequest(m)))
+
 const FITS = {
+  'restart-below-applied': restartsBelowApplied,
+  'own-first-entry': winsWithCommand,
+  'snapshot-offset': countsOwnChunks,
   'last-term-after-snapshot': ignoresSnapshotTerm,
   'pre-vote-current-term': preVotesInCurrentTerm,
   'starts-alone': startsAlone,
@@ -216,6 +250,13 @@ const mistakesBehind = (rule: SafetyRule): readonly MistakeOnLine[] => {
   return LOG_RULES.includes(rule) ? ['starts-alone', 'last-term-after-snapshot'] : ['starts-alone']
 }
 
+/** Returns the mistakes that can cause only a deviation with this name. */
+const mistakesNamed = (name: string): readonly MistakeOnLine[] => {
+  if (/^Restart\.(commitIndex-lower|lastApplied-higher)$/.test(name))
+    return ['restart-below-applied']
+  return name === 'entry-appended-without-cause' ? ['own-first-entry'] : []
+}
+
 /**
  * Returns the logging mistake that fits a run's most serious violation or, if it has no violation,
  * its first failing deviation. Rereads the files only if the run failed.
@@ -246,6 +287,8 @@ export const findLoggingMistake = async (
       'pre-vote-in-voted-for',
       'pre-vote-current-term',
       'last-term-after-snapshot',
+      'snapshot-offset',
+      ...mistakesNamed(deviation.name),
     ],
   )
 }

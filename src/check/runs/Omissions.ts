@@ -3,6 +3,7 @@
  * Raft can give such a field, but not every value that a benign deviation can. If a leader understates an
  * unlogged leaderCommit, for example, its follower seems not to commit. Such a run is inconclusive.
  */
+import type { OptionName } from '../../raft/Constants.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
@@ -19,6 +20,8 @@ import type { ServerHistory } from './ServerHistory.ts'
 export interface FailingLine {
   readonly checked: CheckedLine
   readonly names: readonly string[]
+  /** The state fields that the line omits, and that the header declares to be unchanged. */
+  readonly omitted: readonly string[]
   /** The lines through the run's first failing line, in the order of checking. A long prefix is cut off. */
   readonly prefix: readonly TraceLine[]
   /** A summary of each server's lines through this one. */
@@ -29,6 +32,8 @@ interface Evidence extends Pick<FailingLine, 'histories'>, Pick<CheckedLine, 'be
   readonly line: TraceLine
   /** Returns true if no line of the run has the field, which is named as in the coverage report. */
   readonly neverLogs: (field: string) => boolean
+  /** True if SingleServerChanges was inferred, although no line names a change of a single voter. */
+  readonly guessesMembership: boolean
 }
 
 interface Omission {
@@ -185,6 +190,13 @@ const OMISSIONS: readonly Omission[] = [
     causes: [/\.votedFor-(set|different)$/],
   },
   {
+    // Only single-server changes wait for the leader's first commit, but both kinds have learners.
+    remedy: 'the "options" in the header',
+    applies: ({ line, guessesMembership }) =>
+      guessesMembership && namesOf(line).some((name) => name.endsWith('Learner')),
+    causes: [/^entry-appended-without-cause$/],
+  },
+  {
     remedy: 'the "action" of each line',
     applies: ({ histories }) =>
       [...histories.values()].every(({ hasNamedAction }) => !hasNamedAction),
@@ -277,17 +289,24 @@ const showsWrongCommit = ({ checked, histories }: FailingLine): boolean =>
 /**
  * Returns an obstacle if omitted fields could have caused every deviation of the first failing line, and the
  * later failures may be its consequences.
+ *
+ * @param inferredOptions the options that were inferred because the header lists none
  */
 export const omissionAt = (
   failing: readonly FailingLine[],
-  { fields }: CoverageReport,
+  { fields, actions }: CoverageReport,
+  inferredOptions: readonly OptionName[] = [],
 ): Obstacle | undefined => {
   const [first] = failing
   if (first === undefined || failing.some(isSelfEvident) || failing.some(showsWrongCommit))
     return undefined
   const { checked, names, histories } = first
   const { line, before } = checked
-  const evidence = { line, before, histories, neverLogs: (field: string) => !(field in fields) }
+  const neverLogs = (field: string): boolean => !(field in fields)
+  const guessesMembership =
+    inferredOptions.includes('SingleServerChanges') &&
+    !('AddServer' in actions || 'RemoveServer' in actions)
+  const evidence = { line, before, histories, neverLogs, guessesMembership }
   const omitted = OMISSIONS.filter(({ applies }) => applies(evidence))
   const explanations = names.map((name) =>
     omitted.filter(({ causes }) => causes.some((pattern) => pattern.test(name))),

@@ -1,4 +1,5 @@
 /** Runs the conformance search on the lines of one run, and collects the requested details. */
+import type { LoggedFields } from '../../safety/LoggedFields.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
@@ -17,6 +18,7 @@ import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 import type { FailingLine } from './Omissions.ts'
 import { extendHistory, type ServerHistory } from './ServerHistory.ts'
+import { createUnchangedVariables } from './UnchangedVariables.ts'
 import { MAX_RECHECKED_LINES } from './UndeclaredOption.ts'
 
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
@@ -81,17 +83,21 @@ const leadershipStepOf = ({ line, number, nodes, stop }: CheckedLine): Leadershi
 /**
  * Creates the search for one run.
  *
+ * @param logged the fields that the run's first lines log
  * @param isViolationAt returns true if the most serious violation so far ends at this line
  */
 export const createRunSearch = (
   spec: CompiledSpec,
   header: TraceHeader,
   options: RunSearchOptions,
+  logged: LoggedFields,
   isViolationAt: (at: LineLocation) => boolean,
 ): RunSearch => {
   const { collect = [], explain, upTo = Infinity, pause } = options
   const checker = createChecker(spec, header, limitsOf(options))
   const tally = createTally(header, options.strict)
+  const unchanged = createUnchangedVariables(header, logged)
+  const completed = ({ line, number }: NumberedLine) => ({ line: unchanged.addTo(line), number })
   const history = collect.includes('recent')
     ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
     : undefined
@@ -116,7 +122,8 @@ export const createRunSearch = (
     const added = tally.failures().slice(knownFailures)
     if (added.length > 0) {
       const names = added.map(({ name }) => name)
-      failing.push({ checked, names, prefix, histories: new Map(histories) })
+      const omitted = unchanged.addedTo(checked.line)
+      failing.push({ checked, names, omitted, prefix, histories: new Map(histories) })
     }
     if (history === undefined) return
     history.add(checked)
@@ -124,17 +131,20 @@ export const createRunSearch = (
     showsViolation ||= violates
     if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
   }
-  const withPauses = (log: ServerLog): ServerLog => ({
+  const forMerge = (log: ServerLog): ServerLog => ({
     ...log,
-    next: () => pause?.()?.then(log.next) ?? log.next(),
+    next: async () => {
+      const line = await (pause?.()?.then(log.next) ?? log.next())
+      return line && completed(line)
+    },
   })
   return {
     tally,
     add: (line) => {
-      if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(line))
+      if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(completed(line)))
     },
     merge: (logs, waitForMore) =>
-      checkLogs(checker, logs.map(withPauses), {
+      checkLogs(checker, logs.map(forMerge), {
         onLine,
         accept: header.accept ?? [],
         strict: options.strict === true,

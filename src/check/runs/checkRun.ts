@@ -3,7 +3,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { OptionName } from '../../raft/Constants.ts'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
-import { createLoggedFields, hasBasicVariables, noteFields } from '../../safety/LoggedFields.ts'
+import {
+  createLoggedFields,
+  hasBasicVariables,
+  type LoggedFields,
+  noteFields,
+} from '../../safety/LoggedFields.ts'
 import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
@@ -77,6 +82,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly reorderedAt?: LineLocation
   /** An option that the header lacks, and with which the first failing line would not fail. */
   readonly undeclaredOption?: OptionName | undefined
+  /** The fields that make the first failing line fail, and that it omits as unchanged. */
+  readonly assumedUnchanged?: readonly string[]
   /** Incomplete last lines, which were ignored. */
   readonly tornLines: readonly TraceLocation[]
   /** The first line with an impossible value, such as a negative index. */
@@ -118,8 +125,8 @@ const resolveHeader = async (
 const PREVIEW_LINES = 2000
 
 /**
- * Returns the fields that the first lines log. If lines show only changes, the monitor needs to know in
- * advance that a variable is logged, or it cannot assume that the variable has its initial value.
+ * Returns the fields that the first lines log. If lines show only changes, the checks need to know in
+ * advance that a variable is logged, or they cannot assume that the variable has its initial value.
  */
 const previewFields = async ({ header, files }: RunFiles) => {
   const logged = createLoggedFields()
@@ -132,10 +139,9 @@ const previewFields = async ({ header, files }: RunFiles) => {
   return logged
 }
 
-const monitorFor = async (run: RunFiles, { waitForMore }: RunOptions) => {
+const monitorFor = (run: RunFiles, { waitForMore }: RunOptions, logged: LoggedFields) => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
-  const logged = await previewFields(run)
   if (files.length === 1)
     return createTolerantMonitor(header, header.order ?? 'causal', headerAt, logged)
   // Files that are still growing do not yet show every server's last steps.
@@ -301,17 +307,23 @@ const reviewFailure = async (
   run: RunFiles,
   { failing, conformance: found, ...details }: Awaited<ReturnType<typeof resultOfSearch>>,
   obstacle: Obstacle | undefined,
-  strict: boolean,
+  { strict, isInferred }: { readonly strict: boolean; readonly isInferred: boolean },
 ) => {
-  const omission = omissionAt(failing, found.coverage)
+  const omission = omissionAt(failing, found.coverage, isInferred ? run.header.options : [])
   const conformance = stopAtObstacle(
     stopAtObstacle(found, run, obstacle, strict),
     run,
     omission,
     strict,
   )
-  const undeclaredOption = failing[0] && (await findUndeclaredOption(run.header, failing[0]))
-  return { ...details, conformance, undeclaredOption }
+  const [first] = failing
+  if (first === undefined) return { ...details, conformance }
+  const undeclaredOption = await findUndeclaredOption(run.header, first)
+  const differing = (first.checked.divergence?.reasons ?? []).flatMap((reason) =>
+    reason._tag === 'OtherState' ? reason.differences.map(({ field }) => field) : [],
+  )
+  const assumedUnchanged = first.omitted.filter((field) => differing.includes(field))
+  return { ...details, conformance, undeclaredOption, assumedUnchanged }
 }
 
 /** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
@@ -353,7 +365,8 @@ export const checkRun = async (
   const { accept = [], waive = [] } = header
   const policy = { accept, waive, strict: options.strict === true, require: options.require ?? [] }
 
-  const monitor = await monitorFor(run, options)
+  const logged = await previewFields(run)
+  const monitor = monitorFor(run, options, { ...logged })
   const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
   const isViolationAt = (at: LineLocation): boolean => {
     const last = violation()?.witness.at(-1)
@@ -361,7 +374,7 @@ export const checkRun = async (
   }
   const spec = options.safetyOnly ? undefined : createSpecCache(await raftSpecification())(header)
   const ordered: TraceHeader = run.files.length > 1 ? { ...header, order: 'per-server' } : header
-  const newSearch = spec && (() => createRunSearch(spec, ordered, options, isViolationAt))
+  const newSearch = spec && (() => createRunSearch(spec, ordered, options, logged, isViolationAt))
   const search = newSearch?.()
   const isDecided = (): boolean =>
     options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
@@ -374,7 +387,8 @@ export const checkRun = async (
   if (safety.events === 0) return E.left({ file: run.name, ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
-  const reviewed = searched && (await reviewFailure(run, searched, obstacle, policy.strict))
+  const review = { strict: policy.strict, isInferred: given.header.options === undefined }
+  const reviewed = searched && (await reviewFailure(run, searched, obstacle, review))
   return E.right({
     run: given,
     header,

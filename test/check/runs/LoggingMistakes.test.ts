@@ -5,9 +5,19 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { showAcceptForAll } from '../../../src/report/Deviations.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRun } from '../../report/checkedRun.ts'
-import { act, campaign, receive, vote, voteRequest } from '../principles/TraceLines.ts'
+import {
+  act,
+  campaign,
+  COMPACTED,
+  receive,
+  sendSnapshot,
+  snapshot,
+  vote,
+  voteRequest,
+} from '../principles/TraceLines.ts'
 
-const read = (name: string): string => readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')
+const read = (name: string, file = 'run'): string =>
+  readFileSync(`test/check/cases/${name}/${file}.ndjson`, 'utf8')
 
 const followedBy = (trace: string, ...lines: readonly TraceLine[]): string =>
   trace + lines.map((line) => `${JSON.stringify(line)}\n`).join('')
@@ -20,6 +30,7 @@ const BEFORE_S2_STARTS = ALONE.replace(/.*"server":"s2".*\n/, '')
 const ROLE_HINT = /logging mistake: s1 starts a pre-vote.*\n.*Log "role":"PreCandidate"/
 const VOTE_HINT = /logging mistake: s\d names itself in votedFor.*\n.*keep logging the real vote/
 const ALONE_HINT = /logging mistake: s2 is not a voter.*\n.*when it joins.*"initial"/
+const RESTART_HINT = /s2 restarts with a commitIndex below.*\n.*log the highest of the three/
 
 const MISTAKES = {
   'a pre-vote as a follower': [AS_FOLLOWER, ROLE_HINT],
@@ -37,6 +48,23 @@ const MISTAKES = {
       act('s2', 'BecomeLeader', { currentTerm: 1, role: 'Leader' }),
     ),
     ALONE_HINT,
+  ],
+  'a first entry on the line that wins the election': [
+    read('own-entry-starts-term'),
+    /logging mistake: s1 appends a command.*\n.*as a ClientRequest/,
+  ],
+  'a restart below the snapshot': [read('restart-below-snapshot'), RESTART_HINT],
+  'a restart below lastApplied': [
+    read('restart-below-snapshot', 'persistent-machine'),
+    RESTART_HINT,
+  ],
+  'an offset in bytes': [
+    followedBy(
+      '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}\n',
+      ...COMPACTED,
+      sendSnapshot({ ...snapshot('s3', 2), offset: 4096, done: false }),
+    ),
+    /logging mistake: "offset".*\n.*Omit "offset" and "data"/,
   ],
 } as const
 

@@ -15,7 +15,7 @@ export const readLines = (file: string, limit = Infinity): HeaderAndLines => {
   ]
 }
 
-const without = <A extends object>(given: A, ...keys: readonly string[]): A =>
+export const without = <A extends object>(given: A, ...keys: readonly string[]): A =>
   Object.fromEntries(Object.entries(given).filter(([key]) => !keys.includes(key))) as A
 
 const fromLines =

@@ -64,15 +64,20 @@ const runOf = (name: string, header: TraceHeader, lines: readonly TraceLine[]): 
   sources: [textSource(name, [headerText(header), ...lines.map(lineText), ''].join('\n'))],
 })
 
-/** Yields two traces for each mutant that affects one of the simulations. */
-export function* mutantRuns(): Generator<PinnedRun> {
+/** Yields a run for each mutant that affects one of the simulations. */
+export function* faultyRuns() {
   for (const mutant of mutants) {
     const run = faultyRun(mutant)
-    if (run === undefined) continue
-    const { header, steps } = run
+    if (run !== undefined) yield { name: mutant.name, ...run }
+  }
+}
+
+/** Yields two traces for each of the faulty runs. */
+export function* mutantRuns(): Generator<PinnedRun> {
+  for (const { name, header, steps } of faultyRuns()) {
     const complete = steps.map(({ line }) => line)
     const basic = steps.map(({ line, server }) => withBasicState(line, server))
-    yield runOf(`${mutant.name}, complete`, header, complete)
-    yield runOf(`${mutant.name}, basic`, { ...header, complete: ['steps', 'received'] }, basic)
+    yield runOf(`${name}, complete`, header, complete)
+    yield runOf(`${name}, basic`, { ...header, complete: ['steps', 'received'] }, basic)
   }
 }

@@ -24,7 +24,7 @@ test('a single run only names the situations that it did not reach', async (t) =
   t.is(code, 0)
   t.regex(
     stdout,
-    /\nReached: \d+ of the 26 .*\nNot reached .*:\n {2}shorter-log,(\s+[a-z-]+,)+\s+conflicting-snapshot\n$/,
+    /\nReached: \d+ of the 26 .*\. Not reached .*:\n {2}shorter-log,(\s+[a-z-]+,)+\s+conflicting-snapshot\n$/,
   )
   t.true(stdout.split('\n').length < 20)
 })
