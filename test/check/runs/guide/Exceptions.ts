@@ -1,0 +1,102 @@
+/** The exceptions to the promises of docs/check/instrument.md, each with its reason. */
+
+interface KnownBreach {
+  readonly styles: readonly string[]
+  /** Each run's name, and its verdict in those styles. */
+  readonly runs: readonly string[]
+}
+
+const SIX_FIELDS = ['six fields', 'six fields, per server']
+const FOUR_ROWS = ['first four rows', 'first four rows, per server']
+const PER_SERVER = ['six fields', 'first four rows', 'every row'].map(
+  (name) => `${name}, per server`,
+)
+const WITHOUT_SUCCESS =
+  "Responds with the follower's last index and term, from which the leader works out the match"
+
+export const KNOWN_BREACHES: readonly KnownBreach[] = [
+  {
+    // The handwritten trace has neither `sent` nor `logTail`, so it does not follow the guide.
+    styles: [...SIX_FIELDS, ...FOUR_ROWS],
+    runs: ['voter-becomes-learner: failed'],
+  },
+  {
+    // The first and the last show nothing but entries. The second needs the options, as its report says.
+    styles: SIX_FIELDS,
+    runs: [
+      'commit-on-pre-vote-response: inconclusive',
+      'scenario LearnerRemoved: inconclusive',
+      'thirteen-voters-become-one: inconclusive',
+    ],
+  },
+  {
+    // These handwritten traces do not declare that every step is logged, so a file may have ended early.
+    styles: PER_SERVER,
+    runs: ['kraft-diverging-fetch: inconclusive', 'missing-entry-acknowledged: inconclusive'],
+  },
+  {
+    // The trace begins during a snapshot transfer, which the header cannot describe.
+    styles: ['Starts with entries or a snapshot'],
+    runs: [
+      'scenario LostRepeatedReplaced: inconclusive',
+      'simulation 3 SingleServerChanges Compaction CatchUp: inconclusive',
+    ],
+  },
+  {
+    // Leases and transfers are unsafe with such terms. A delayed TimeoutNow can start an election with the
+    // same number as the current leader's, and voters then disregard that leader's lease.
+    styles: ['Uses (number, server) pairs as terms, as openraft does'],
+    runs: ['scenario EndsWithTimeoutNow: failed'],
+  },
+  {
+    // The bug is in a field that the response to a separate heartbeat does not have.
+    styles: ['Has separate heartbeat messages, as etcd does'],
+    runs: ['mutant AcknowledgesItsLastIndex: passed'],
+  },
+  {
+    // The first run rejects valid entries, which such a response cannot do. The second one logs too little.
+    styles: [WITHOUT_SUCCESS],
+    runs: ['busy-follower: failed', 'ccf-vote-kept: inconclusive'],
+  },
+  {
+    // The faulty step is one of the lines that are left out.
+    styles: ['no optional lines'],
+    runs: ['mutant VoteErasedWithTheLeader: passed'],
+  },
+  {
+    // An absent list of learners is unknown, because many implementations never log it. Losing one is safe.
+    styles: ['no empty lists in a configuration'],
+    runs: ['mutant LearnersDroppedAfterJoint: passed'],
+  },
+  {
+    // The faulty line changes the server's role, after which an omitted heardFromLeader is unknown.
+    styles: ['only the changed variables'],
+    runs: ['mutant LeaderUnheardWhereLogsDiffer: passed'],
+  },
+]
+
+/** The rows of the guide's mapping that have no style of their own. */
+export const UNTESTED_ROWS: readonly string[] = [
+  // Every style logs these events as the row says.
+  'Starts an election',
+  'Starts an election with PreVote',
+  'Appends a command as leader',
+  'Steps down because it has not heard from a majority',
+  'Takes a snapshot',
+  'Begins each term with a no-op entry',
+  'Broadcasts a message',
+  // These rows translate a design into the terms of the paper, so their result is an ordinary trace.
+  'Forwards a command to the leader',
+  'Counts entries from 0, with -1 for none',
+  'Has binary or large commands',
+  'Sends its current term in a pre-vote, instead of the next one',
+  'Sends messages to itself',
+  'Has extra data, such as timestamps',
+  // test/docs/instrument.test.ts has a trace for each of these.
+  'Lets `commitIndex` fall below its snapshot or `lastApplied` in a restart',
+  'Has no role for a pre-vote',
+  'Names itself in `votedFor` during a pre-vote',
+  'Starts each server as a cluster of one, which later joins the real cluster',
+  // The handwritten runs of every style have such deviations.
+  'Deviates from the paper on purpose',
+]
