@@ -18,7 +18,7 @@ import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 import type { FailingLine } from './Omissions.ts'
 import { extendHistory, type ServerHistory } from './ServerHistory.ts'
-import { createUnchangedVariables } from './UnchangedVariables.ts'
+import { addedFields, createLineCompleter } from './UnchangedVariables.ts'
 import { MAX_RECHECKED_LINES } from './UndeclaredOption.ts'
 
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
@@ -96,8 +96,8 @@ export const createRunSearch = (
   const { collect = [], explain, upTo = Infinity, pause } = options
   const checker = createChecker(spec, header, limitsOf(options))
   const tally = createTally(header, options.strict)
-  const unchanged = createUnchangedVariables(header, logged)
-  const completed = ({ line, number }: NumberedLine) => ({ line: unchanged.addTo(line), number })
+  const complete = createLineCompleter(header, logged)
+  const completed = ({ line, number }: NumberedLine) => ({ line: complete(line), number })
   const history = collect.includes('recent')
     ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
     : undefined
@@ -122,7 +122,7 @@ export const createRunSearch = (
     const added = tally.failures().slice(knownFailures)
     if (added.length > 0) {
       const names = added.map(({ name }) => name)
-      const omitted = unchanged.addedTo(checked.line)
+      const omitted = addedFields(checked.line)
       failing.push({ checked, names, omitted, prefix, histories: new Map(histories) })
     }
     if (history === undefined) return

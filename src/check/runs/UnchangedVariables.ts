@@ -9,28 +9,12 @@ import { endsInCrash } from '../../safety/MonitoredStep.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { roleVariables } from '../../trace/Variables.ts'
-import { observedLastIndex } from '../observed/Observation.ts'
-
-type StateField = keyof ObservedState
-
-/** A server's latest logged values. An absent or undefined value is unknown. */
-type LatestValues = { -readonly [F in StateField]?: ObservedState[F] | undefined }
-
-const SERVER_FIELDS = [
-  'currentTerm',
-  'votedFor',
-  'role',
-  'commitIndex',
-  'lastApplied',
-  'durableIndex',
-  'snapshot',
-  'configuration',
-] as const
+import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 
 /** Implementations log these only in the role that has them, so they are unknown after a change of role. */
-const ROLE_FIELDS = [
-  ...new Set(Object.values(roleVariables).flatMap((kinds) => Object.keys(kinds))),
-] as readonly StateField[]
+const ROLE_FIELDS: ReadonlySet<string> = new Set(
+  Object.values(roleVariables).flatMap((kinds) => Object.keys(kinds)),
+)
 
 /** A line may show these for only some of the peers. */
 const PER_PEER_FIELDS: ReadonlySet<string> = new Set(
@@ -39,105 +23,110 @@ const PER_PEER_FIELDS: ReadonlySet<string> = new Set(
   ),
 )
 
-const TRACKED_FIELDS: readonly StateField[] = [...SERVER_FIELDS, ...ROLE_FIELDS]
+type LogEnd = Pick<ObservedState, 'lastLogIndex' | 'lastLogTerm'>
 
-/** Records a field's value in `latest` if the line shows it, and otherwise copies it to `added`. */
-const track = (
-  field: StateField,
-  latest: Partial<Record<StateField, unknown>>,
-  state: ObservedState,
-  added: Partial<Record<StateField, unknown>>,
-): void => {
-  const [before, shown] = [latest[field], state[field]]
-  if (shown !== undefined)
-    latest[field] = PER_PEER_FIELDS.has(field) ? Object.assign({}, before, shown) : shown
-  else if (before !== undefined) added[field] = before
+/** A server's latest logged values. An absent one is unknown. */
+interface LatestValues {
+  variables: Record<string, unknown> & ObservedState
+  logEnd: LogEnd
 }
 
 /** Returns a server's values before its first line, for the variables that the run is known to log. */
-const initialValues = (given: ObservedState | undefined, logged: LoggedFields): LatestValues => {
-  const start = given ?? { ...INITIAL_STATE, lastLogIndex: 0 }
-  const fields = [...SERVER_FIELDS, 'lastLogIndex'] as const
-  const isLogged = (field: string): boolean => logged[field as keyof LoggedFields]
-  return Object.fromEntries(fields.filter(isLogged).map((field) => [field, start[field]]))
+const initialValues = (given: ObservedState | undefined, logged: LoggedFields): LatestValues => ({
+  variables: Object.fromEntries(
+    Object.entries(given ?? INITIAL_STATE).filter(
+      ([name]) => name in INITIAL_STATE && logged[name as keyof LoggedFields],
+    ),
+  ),
+  logEnd: given === undefined && logged.lastLogIndex ? { lastLogIndex: 0 } : {},
+})
+
+/** Records the variables that a line shows. Returns true if it omits one whose value is known. */
+const recordVariables = (latest: LatestValues, state: ObservedState): boolean => {
+  const role = state.role ?? latest.variables.role
+  if (role !== latest.variables.role)
+    latest.variables = Object.fromEntries(
+      Object.entries(latest.variables).filter(([name]) => !ROLE_FIELDS.has(name)),
+    )
+  const { variables } = latest
+  let shown = 0
+  for (const name in state) {
+    if (LOG_FIELDS.includes(name) || (role === undefined && ROLE_FIELDS.has(name))) continue
+    const value = state[name as keyof ObservedState]
+    variables[name] = PER_PEER_FIELDS.has(name) ? Object.assign({}, variables[name], value) : value
+    shown++
+  }
+  return shown < Object.keys(variables).length
 }
 
 /** Returns the end of the log, as far as a line shows it. */
-const shownLogEnd = (state: ObservedState, snapshotIndex: number | undefined): LatestValues => {
-  const { log, logTail, lastLogIndex = state.logLength, lastLogTerm } = state
+const shownLogEnd = (state: ObservedState, snapshotIndex: number | undefined): LogEnd => {
+  const { log, logTail, lastLogTerm = (log ?? logTail?.entries)?.at(-1)?.term } = state
   // A whole log starts after the snapshot, so its length says nothing while the snapshot is unknown.
-  const isPlaced = log === undefined || snapshotIndex !== undefined
-  return {
-    lastLogIndex: isPlaced ? observedLastIndex(state, snapshotIndex) : lastLogIndex,
-    lastLogTerm: lastLogTerm ?? (log ?? logTail?.entries)?.at(-1)?.term,
-  }
+  const lastLogIndex =
+    log === undefined || snapshotIndex !== undefined
+      ? observedLastIndex(state, snapshotIndex)
+      : (state.lastLogIndex ?? state.logLength)
+  if (lastLogTerm === undefined) return lastLogIndex === undefined ? {} : { lastLogIndex }
+  return lastLogIndex === undefined ? { lastLogTerm } : { lastLogIndex, lastLogTerm }
 }
 
-export interface UnchangedVariables {
-  /** Returns the line with the variables that it omits. Pass each server's lines in their order. */
-  readonly addTo: (line: TraceLine) => TraceLine
-  /** Returns the fields that `addTo` has added to a line that it returned. */
-  readonly addedTo: (line: TraceLine) => readonly string[]
-}
+/** The key under which a completed line keeps the state as it was logged. JSON leaves it out. */
+const AS_LOGGED = Symbol('as logged')
+
+type CompletedLine = TraceLine & { readonly [AS_LOGGED]?: ObservedState }
+
+/** Returns the state fields that have been added to a line because they are unchanged. */
+export const addedFields = ({ state = {}, [AS_LOGGED]: logged = state }: CompletedLine) =>
+  Object.keys(state).filter((name) => !(name in logged))
 
 /**
- * Creates the tracker for one search. It changes no line unless the header has the declaration.
+ * Returns a function that adds the unchanged variables to a line. It must be given each server's lines in
+ * their order, and changes none unless the header has the declaration.
  *
  * @param logged the fields that the run's first lines log. Other variables are unknown until a server logs them.
  */
-export const createUnchangedVariables = (
+export const createLineCompleter = (
   header: TraceHeader,
   logged: LoggedFields,
-): UnchangedVariables => {
-  if (!header.complete?.includes('changes') || header.mayLoseLines === true)
-    return { addTo: (line) => line, addedTo: () => [] }
+): ((line: TraceLine) => CompletedLine) => {
+  if (!header.complete?.includes('changes') || header.mayLoseLines === true) return (line) => line
   const servers = new Map(
     header.servers.map((id) => [id, initialValues(header.initial?.[id], logged)]),
   )
-  const originals = new WeakMap<TraceLine, ObservedState>()
   const mayCompact = header.options?.includes('Compaction') === true
   let logsEntries = logged.logTail
 
-  /** Like `track`, for the end of the log, which a line can show in several ways. */
-  const trackLogEnd = (latest: LatestValues, state: ObservedState, added: LatestValues): void => {
-    const before = latest.snapshot?.lastIncludedIndex
-    const snapshotIndex = (state.snapshot ?? latest.snapshot)?.lastIncludedIndex
-    const showsEntries = (state.log ?? state.logTail) !== undefined
+  /** Records the end of the log. Returns it if the line omits a part of it that is known. */
+  const recordLogEnd = (latest: LatestValues, state: ObservedState): LogEnd | undefined => {
+    const before = latest.variables.snapshot?.lastIncludedIndex
+    const snapshotIndex = state.snapshot ? state.snapshot.lastIncludedIndex : before
     const shown = shownLogEnd(state, snapshotIndex ?? (mayCompact ? undefined : 0))
+    const showsEntries = (state.log ?? state.logTail) !== undefined
+    const showsEnd = (shown.lastLogIndex ?? shown.lastLogTerm) !== undefined
+    const isComplete = shown.lastLogIndex !== undefined && shown.lastLogTerm !== undefined
     logsEntries ||= showsEntries
     // A new snapshot can move the end of a log that has no entries before or after the step.
-    const mayHaveMoved =
-      showsEntries ||
-      snapshotIndex !== before ||
-      (logsEntries && (shown.lastLogIndex ?? shown.lastLogTerm) !== undefined)
-    for (const field of ['lastLogIndex', 'lastLogTerm'] as const)
-      if (mayHaveMoved || shown[field] !== undefined) latest[field] = shown[field]
-      else if (latest[field] !== undefined) added[field] = latest[field]
+    if (isComplete || showsEntries || snapshotIndex !== before || (logsEntries && showsEnd)) {
+      latest.logEnd = shown
+      return undefined
+    }
+    if (showsEnd) latest.logEnd = { ...latest.logEnd, ...shown }
+    return latest.logEnd
   }
 
-  const addTo = (line: TraceLine): TraceLine => {
+  return (line) => {
     const { server, state = {} } = line
     // The steps that a crash interrupts or removes from the file do not log their changes.
     const hidesChanges =
       endsInCrash(line) || (header.logMayLoseTail === true && namesOf(line).includes('Restart'))
-    if (hidesChanges) servers.set(server, {})
-    const latest = servers.get(server) ?? {}
-    const added: LatestValues = {}
-    trackLogEnd(latest, state, added)
-    const keepsRole = latest.role !== undefined && latest.role === (state.role ?? latest.role)
-    if (!keepsRole) for (const field of ROLE_FIELDS) latest[field] = undefined
-    for (const field of TRACKED_FIELDS) track(field, latest, state, added)
-    if (Object.keys(added).length === 0) return line
-    const completed = { ...line, state: Object.assign(added, state) as ObservedState }
-    originals.set(completed, state)
-    return completed
-  }
-
-  return {
-    addTo,
-    addedTo: (line) => {
-      const original = originals.get(line) ?? line.state ?? {}
-      return Object.keys(line.state ?? {}).filter((field) => !(field in original))
-    },
+    const latest = (!hidesChanges && servers.get(server)) || { variables: {}, logEnd: {} }
+    if (hidesChanges) servers.set(server, latest)
+    const logEnd = recordLogEnd(latest, state)
+    const omitsVariable = recordVariables(latest, state)
+    if (!omitsVariable && (logEnd?.lastLogIndex ?? logEnd?.lastLogTerm) === undefined) return line
+    // Object.assign is used because adding properties to an object created by spreading is slow.
+    const completed = Object.assign({}, latest.variables, logEnd, state)
+    return Object.assign({}, line, { state: completed, [AS_LOGGED]: state })
   }
 }

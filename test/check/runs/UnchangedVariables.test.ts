@@ -1,5 +1,5 @@
 import test from 'ava'
-import { createUnchangedVariables } from '../../../src/check/runs/UnchangedVariables.ts'
+import { createLineCompleter } from '../../../src/check/runs/UnchangedVariables.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { createLoggedFields } from '../../../src/safety/LoggedFields.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
@@ -34,12 +34,13 @@ const lastState = (
   header: Partial<TraceHeader> = {},
   logged: object = {},
 ) => {
-  const { addTo } = createUnchangedVariables(
+  const complete = createLineCompleter(
     { ...HEADER, ...header },
     { ...createLoggedFields(), ...logged },
   )
-  return lines.map((each) => addTo('server' in each ? each : { server: 's1', state: each })).at(-1)
-    ?.state
+  return lines
+    .map((each) => complete('server' in each ? each : { server: 's1', state: each }))
+    .at(-1)?.state
 }
 
 test('a variable that the run logs starts with its initial value', (t) => {
