@@ -29,7 +29,7 @@ CONSTANTS
 
 /**
  * The model used for trace validation. It checks one server's action at a time, so it overrides the
- * operators for the network, leases, and the state machine (see `spec/CheckedRaft.tla`).
+ * operators for the network, leases, the state machine and conflict hints (see `spec/CheckedRaft.tla`).
  */
 export const checkedRaft: RaftModel = {
   root: 'CheckedRaft',
@@ -39,6 +39,7 @@ export const checkedRaft: RaftModel = {
   WithoutMessage <- KeepSent
   LeaseMayDependOn <- NoLeaseAssumption
   Execute <- SkipExecution
+  BackOff <- BackOffBySearch
 `,
 }
 
