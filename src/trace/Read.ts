@@ -290,17 +290,10 @@ const openAfter = async (
  * Reads and validates the header of a trace. Returns the header with a stream of the remaining
  * lines, or the first error. If the input has etcd trace events and no header, translates the whole
  * input from etcd's format instead.
- *
- * @param chunks the UTF-8 input, split at arbitrary points
- * @param maxLineLength the maximum line length in UTF-16 code units
- * @param readLines splits the input into the lines to decode
  */
-export const openTrace = async (
-  chunks: AsyncIterable<Uint8Array>,
-  maxLineLength = MAX_LINE_LENGTH,
-  readLines = linesOf,
+export const openLines = async (
+  texts: AsyncGenerator<Lines<NumberedText>, void>,
 ): Promise<E.Either<TraceProblem, OpenTrace>> => {
-  const texts = readLines(chunks, maxLineLength)
   const close = async (): Promise<void> => void (await texts.return())
   const first = await texts.next()
   const opened = await openAfter(first.value ?? empty, texts)
@@ -310,3 +303,14 @@ export const openTrace = async (
     E.map((trace) => ({ ...trace, close })),
   )
 }
+
+/**
+ * Splits bytes into lines, and opens them with `openLines`.
+ *
+ * @param chunks the UTF-8 input, split at arbitrary points
+ * @param maxLineLength the maximum line length in UTF-16 code units
+ */
+export const openTrace = (
+  chunks: AsyncIterable<Uint8Array>,
+  maxLineLength = MAX_LINE_LENGTH,
+): Promise<E.Either<TraceProblem, OpenTrace>> => openLines(linesOf(chunks, maxLineLength))

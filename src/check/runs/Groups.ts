@@ -8,21 +8,29 @@ import { jsonValue } from '../../trace/Json.ts'
 import { linesOf, type Lines, type NumberedText } from '../../trace/Lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import type { NamedRun } from './Grouping.ts'
-import { mapFiles, type RunFile } from './PerServerRun.ts'
+import { mapFiles, type RunFile, type RunFiles } from './PerServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 
-/** The number of Raft groups is limited because the files are reread for every group. */
+/** The number of Raft groups is limited because the result of every run stays in memory. */
 const MAX_GROUPS = 1_000
 const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
+/** Matches a group that no nested object or escape precedes, so it cannot be part of another field. */
+const LEADING_GROUP = /^\{(?:[^{\\]*,)?\s?"group":\s?"([^"\\]*)"/
+
 /**
- * Returns a line's Raft group, or undefined if it has none. Invalid JSON also returns undefined,
- * because the checker reports that error later.
+ * Returns a line's Raft group, or undefined if it has none. Does not validate the line, because the
+ * checker reports invalid JSON later.
  */
 const groupIn = (line: string): string | undefined => {
+  const leading = LEADING_GROUP.exec(line)?.[1]
+  if (leading !== undefined) return leading
   const value = line.includes('"group"') ? jsonValue(line) : undefined
   return isObject(value) && typeof value['group'] === 'string' ? value['group'] : undefined
 }
+
+/** Orders `g2` before `g10`. Groups are checked in this order. */
+const byName = new Intl.Collator('en', { numeric: true }).compare
 
 /**
  * Returns the sorted names of the Raft groups in `files`, or a problem if there are too many or a
@@ -48,7 +56,13 @@ const groupsIn = async (
       if (count > 1 && !hasGroups) break
     }
   }
-  return E.right([...groups].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true })))
+  return E.right([...groups].toSorted(byName))
+}
+
+async function* linesIn({ open }: TraceSource): AsyncGenerator<Lines<NumberedText>, void> {
+  const opened = await open()
+  if (E.isLeft(opened)) yield opened
+  else yield* linesOf(opened.right, MAX_LINE_LENGTH)
 }
 
 async function* filterGroup(
@@ -64,14 +78,104 @@ async function* filterGroup(
   }
 }
 
-/** Returns a source without the lines of any Raft group other than `group`. */
-export const sourceForGroup = (source: TraceSource, group: string): TraceSource => ({
-  ...source,
-  readLines: (chunks, maxLength) => filterGroup(linesOf(chunks, maxLength), group),
-})
+/** The lines of one Raft group, or those without a group, such as the header. */
+interface GroupLines {
+  readonly lines: NumberedText[]
+  size: number
+}
+
+/** The result of one pass over a file. */
+interface SortedLines {
+  /** Has no lines for a group that the file lacks, and is undefined for a group that was left out. */
+  readonly linesOf: (group: string) => readonly NumberedText[] | undefined
+  readonly tornLine?: number | undefined
+}
+
+/** The approximate memory that a line takes in addition to its text. */
+const LINE_OVERHEAD = 80
+
+/**
+ * Reads a file once, and keeps the lines of group `first` and of as many later groups as fit in
+ * `maxSize`. Keeps no group if the file cannot be read.
+ */
+const sortLines = async (
+  source: TraceSource,
+  first: string,
+  maxSize: number,
+): Promise<SortedLines> => {
+  const nothing: SortedLines = { linesOf: () => undefined }
+  const kept = new Map<string | undefined, GroupLines>()
+  let firstDropped: string | undefined
+  let tornLine: number | undefined
+  let size = 0
+  const isKept = (group: string): boolean =>
+    byName(group, first) >= 0 && (firstDropped === undefined || byName(group, firstDropped) < 0)
+  for await (const batch of linesIn(source)) {
+    if (E.isLeft(batch)) return nothing
+    tornLine ??= batch.right.tornLine
+    for (const { number, text } of batch.right.lines) {
+      const group = groupIn(text)
+      if (!kept.has(group) && group !== undefined && !isKept(group)) continue
+      const ofGroup = kept.get(group) ?? { lines: [], size: 0 }
+      kept.set(group, ofGroup)
+      // Without a copy, the line would keep its whole batch in memory, including the other groups.
+      ofGroup.lines.push({ number, text: structuredClone(text) })
+      ofGroup.size += text.length + LINE_OVERHEAD
+      size += text.length + LINE_OVERHEAD
+    }
+    while (size > maxSize) {
+      const names = [...kept.keys()].filter((group) => group !== undefined)
+      firstDropped = names.reduce((a, b) => (byName(a, b) > 0 ? a : b), first)
+      if (firstDropped === first) return nothing
+      size -= (kept.get(firstDropped) as GroupLines).size
+      kept.delete(firstDropped)
+    }
+  }
+  const linesOfGroup = (group: string): readonly NumberedText[] =>
+    [undefined, group]
+      .flatMap((key) => kept.get(key)?.lines ?? [])
+      .sort((a, b) => a.number - b.number)
+  return { linesOf: (group) => (isKept(group) ? linesOfGroup(group) : undefined), tornLine }
+}
+
+/** The number of characters that a thread keeps for the groups that it has yet to check. */
+const MAX_KEPT_SIZE = 64 << 20
+const BATCH_LINES = 100
+
+/** Returns a run that has only the lines of one Raft group. */
+export type SelectGroup = (run: RunFiles, group: string) => RunFiles
+
+/**
+ * Returns a function that selects a Raft group. So that each group does not parse the whole run, the
+ * first group that reads a file also keeps the lines of the next groups. Only the latest run's lines
+ * are kept, and a group that is too large to keep is streamed.
+ */
+export const createGroupSelector = (maxSize = MAX_KEPT_SIZE): SelectGroup => {
+  const passes = new Map<string, SortedLines & { readonly first: string }>()
+  async function* readGroup({ files }: RunFiles, source: TraceSource, group: string) {
+    for (const file of passes.keys())
+      if (files.every((each) => each.source.file !== file)) passes.delete(file)
+    let pass = passes.get(source.file)
+    if (pass === undefined || (pass.first !== group && pass.linesOf(group) === undefined)) {
+      passes.delete(source.file)
+      pass = { first: group, ...(await sortLines(source, group, maxSize / files.length)) }
+      passes.set(source.file, pass)
+    }
+    const lines = pass.linesOf(group)
+    if (lines === undefined) return yield* filterGroup(linesIn(source), group)
+    for (let at = 0; at < lines.length; at += BATCH_LINES)
+      yield E.right({ lines: lines.slice(at, at + BATCH_LINES) })
+    if (pass.tornLine !== undefined) yield E.right({ lines: [], tornLine: pass.tornLine })
+  }
+  return (run, group) =>
+    mapFiles(run, (source) => ({ ...source, readLines: () => readGroup(run, source, group) }))
+}
 
 /** Returns one run per Raft group, or the run itself if its lines name no groups. */
-export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRun[]> => {
+export const splitIntoGroups = async (
+  named: NamedRun,
+  selectGroup: SelectGroup,
+): Promise<readonly NamedRun[]> => {
   if (E.isLeft(named.run)) return [named]
   const run = named.run.right
   const found = await groupsIn(run.files)
@@ -80,7 +184,6 @@ export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRu
   if (groups.length === 0) return [named]
   return groups.map((group) => {
     const name = `${run.name}, group ${group}`
-    const filtered = mapFiles(run, (source) => sourceForGroup(source, group))
-    return { name, run: E.right({ ...filtered, name, group }) }
+    return { name, run: E.right({ ...selectGroup(run, group), name, group }) }
   })
 }

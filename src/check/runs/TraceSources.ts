@@ -1,9 +1,8 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
 import * as E from 'fp-ts/lib/Either.js'
-import { pipe } from 'fp-ts/lib/function.js'
-import type { Lines, linesOf, TraceProblem } from '../../trace/Lines.ts'
+import type { Lines, NumberedText, TraceProblem } from '../../trace/Lines.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
-import { MAX_LINE_LENGTH, openTrace } from '../../trace/Read.ts'
+import { openLines, openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }
@@ -20,8 +19,8 @@ export interface TraceSource {
   readonly open: () => Opened
   /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
   readonly peek?: () => Opened
-  /** Replaces `linesOf` if only some of the file's lines belong to the trace. */
-  readonly readLines?: typeof linesOf
+  /** Replaces `open` if only some of the file's lines belong to the trace. */
+  readonly readLines?: () => AsyncGenerator<Lines<NumberedText>, void>
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
   readonly decoded?: OpenTrace | undefined
 }
@@ -79,12 +78,10 @@ export const openSource = async ({
   decoded,
 }: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
   if (decoded !== undefined) return E.right(decoded)
+  const inFile = E.mapLeft((problem: TraceProblem): InputProblem => ({ file, ...problem }))
+  if (readLines !== undefined) return inFile(await openLines(readLines()))
   const bytes = await open()
-  if (E.isLeft(bytes)) return bytes
-  return pipe(
-    await openTrace(bytes.right, MAX_LINE_LENGTH, readLines),
-    E.mapLeft((problem) => ({ file, ...problem })),
-  )
+  return E.isLeft(bytes) ? bytes : inFile(await openTrace(bytes.right))
 }
 
 /** Returns all bytes of a source, or undefined if it exceeds `maxBytes` or can be read only once. */
@@ -103,7 +100,7 @@ const readIfShort = async (source: TraceSource, maxBytes: number) => {
 
 /**
  * Decodes as many of the sources as fit in `maxBytes` of text, so that the passes of a check do not
- * each parse them. Omits a source that is still growing or has no valid header.
+ * each parse them. Omits a source that is still growing, is only part of a file or has no valid header.
  */
 export const decodeSources = async (
   sources: readonly TraceSource[],
@@ -112,9 +109,10 @@ export const decodeSources = async (
   const decoded = new Map<TraceSource, OpenTrace>()
   let remaining = maxBytes
   for (const source of sources) {
+    if (source.readLines !== undefined) continue
     const bytes = await readIfShort(source, remaining)
     if (bytes === undefined) continue
-    const trace = await openTrace(replay(bytes.chunks), MAX_LINE_LENGTH, source.readLines)
+    const trace = await openTrace(replay(bytes.chunks))
     if (E.isLeft(trace)) continue
     const batches: Lines<NumberedLine>[] = []
     for await (const batch of trace.right.batches) batches.push(batch)

@@ -7,7 +7,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { findPolicyError } from '../Verdict.ts'
 import { type CheckedRun, checkRun, type RunOptions } from './checkRun.ts'
 import { groupIntoRuns, type GroupingOptions, type NamedRun } from './Grouping.ts'
-import { splitIntoGroups } from './Groups.ts'
+import { createGroupSelector, splitIntoGroups } from './Groups.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 
@@ -36,7 +36,8 @@ export const checkRuns = async (
   const grouped = await groupIntoRuns(sources, options)
   if (E.isLeft(grouped)) return grouped
   const runs: NamedRun[] = []
-  for (const named of grouped.right) runs.push(...(await splitIntoGroups(named)))
+  const selectGroup = createGroupSelector()
+  for (const named of grouped.right) runs.push(...(await splitIntoGroups(named, selectGroup)))
   return E.right(
     runs.map(({ name, run }) => ({
       name,

@@ -11,7 +11,7 @@ import {
   type RunOptions,
 } from '../../check/runs/checkRun.ts'
 import type { PendingRun } from '../../check/runs/checkRuns.ts'
-import { sourceForGroup } from '../../check/runs/Groups.ts'
+import { createGroupSelector } from '../../check/runs/Groups.ts'
 import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import type { Io, WorkerThread } from '../io/Io.ts'
@@ -76,12 +76,11 @@ export const checkInWorker = async (
   const onViolation = (violation: EarlyViolation): void => {
     post({ violation })
   }
+  const selectGroup = createGroupSelector()
   for (const [index, posted] of runs.entries()) {
     if (posted === undefined || !claim(owners, index, id)) continue
-    const run = mapFiles(posted, (file) => {
-      const source = { file, open: () => io.openFile(file) }
-      return posted.group === undefined ? source : sourceForGroup(source, posted.group)
-    })
+    const whole = mapFiles(posted, (file) => ({ file, open: () => io.openFile(file) }))
+    const run = posted.group === undefined ? whole : selectGroup(whole, posted.group)
     const checked = await timed(io, () => checkRun(run, { ...options, onViolation }))
     post({
       index,
