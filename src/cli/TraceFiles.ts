@@ -3,16 +3,17 @@ import { sep } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipeSource, type TraceSource } from '../check/runs/TraceSources.ts'
 import { plural } from '../report/Format.ts'
+import { gzipSource, isGzipName } from './Gzip.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 
 export const runsArgument =
-  'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft. A directory stands for all .ndjson and .jsonl files under it, except hidden ones and those in node_modules'
+  'trace files, or - for standard input. Each file is a raft-trace or a trace log of etcd-io/raft, and may be compressed as .gz. A directory stands for all .ndjson and .jsonl files under it, except hidden ones and those in node_modules'
 
 const NOT_A_FILE =
   'expected a regular file; remove it, or name it instead of its directory if it is a pipe'
 
-const isTraceName = (name: string): boolean => /\.(ndjson|jsonl)$/.test(name)
+const isTraceName = (name: string): boolean => /\.(ndjson|jsonl)(\.gz)?$/.test(name)
 
 const isExcluded = (name: string): boolean => name.startsWith('.') || name === 'node_modules'
 
@@ -105,12 +106,18 @@ export const expandDirectories = async (
   return E.right([...new Set(files)])
 }
 
+/** Returns the source for a regular file, which is decompressed if its name ends with .gz. */
+export const fileSource = (io: Io, file: string): TraceSource => {
+  const source = { file, open: () => io.openFile(file) }
+  return isGzipName(file) ? gzipSource(source) : source
+}
+
 /**
  * Returns the source for a file on the command line. A pipe is buffered. Errors are reported when
  * the source is opened.
  */
 export const sourceOf = async (io: Io, file: string): Promise<TraceSource> => {
-  if (await io.isFile(file)) return { file, open: () => io.openFile(file) }
+  if (await io.isFile(file)) return fileSource(io, file)
   const stream = await io.openFile(file)
   return E.isLeft(stream)
     ? { file, open: () => Promise.resolve(stream) }

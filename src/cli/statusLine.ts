@@ -40,18 +40,18 @@ export const statusLine = (
   }
 }
 
-/** The time between lines of progress if standard error is not a terminal. */
+/** The default time between lines of progress if standard error is not a terminal. */
 const LOG_INTERVAL_MS = 5000
 
 /** Returns a status line on a terminal. Elsewhere, as in CI, an update occasionally prints a line. */
-export const statusOrLog = (io: Io): StatusLine => {
+export const statusOrLog = (io: Io, logIntervalMs = LOG_INTERVAL_MS): StatusLine => {
   if (io.stderrIsTerminal) return statusLine(io)
   let lastLoggedMs = io.now()
   return {
     ...silent,
     update: (text) => {
       const now = io.now()
-      if (now - lastLoggedMs < LOG_INTERVAL_MS) return
+      if (now - lastLoggedMs < logIntervalMs) return
       lastLoggedMs = now
       io.stderr([text()])
     },

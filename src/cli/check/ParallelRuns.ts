@@ -16,6 +16,7 @@ import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import type { Io, WorkerThread } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
+import { fileSource } from '../TraceFiles.ts'
 
 /** The time between decisions to start workers, and before the first one. */
 const GROW_INTERVAL_MS = 500
@@ -79,7 +80,7 @@ export const checkInWorker = async (
   const selectGroup = createGroupSelector()
   for (const [index, posted] of runs.entries()) {
     if (posted === undefined || !claim(owners, index, id)) continue
-    const whole = mapFiles(posted, (file) => ({ file, open: () => io.openFile(file) }))
+    const whole = mapFiles(posted, (file) => fileSource(io, file))
     const run = posted.group === undefined ? whole : selectGroup(whole, posted.group)
     const checked = await timed(io, () => checkRun(run, { ...options, onViolation }))
     post({

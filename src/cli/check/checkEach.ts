@@ -8,7 +8,7 @@ import { count, plural } from '../../report/Format.ts'
 import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { type Problem, showProblem } from '../Problem.ts'
-import { statusLine } from '../statusLine.ts'
+import { statusOrLog } from '../statusLine.ts'
 import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../TraceFiles.ts'
 import { validateCauseRuns, writeCauseFile } from './CauseFile.ts'
@@ -84,10 +84,13 @@ const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptio
 const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) =>
   E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
 
+/** The time between lines of progress if standard error is not a terminal. Most checks end sooner. */
+const PROGRESS_LOG_INTERVAL_MS = 30_000
+
 /** Creates the output that precedes the report, and that replaces it if a signal stops the check. */
 const createLiveOutput = (io: Io, options: CheckFilesOptions, presenter: Presenter) => {
   const { exit, showFailure, showViolation } = presenter
-  const status = statusLine(io)
+  const status = statusOrLog(io, PROGRESS_LOG_INTERVAL_MS)
   const finished: RunOutcome[] = []
   let runs: readonly PendingRun[] = []
   const print = (lines: readonly string[]): void => {
@@ -109,6 +112,14 @@ const createLiveOutput = (io: Io, options: CheckFilesOptions, presenter: Present
   const setRuns = (found: readonly PendingRun[]): void => {
     runs = found
   }
+  const showProgress = (events: number): void => {
+    status.update(() => {
+      const read = `${plural(events, 'event')} read`
+      return runs.length > 1
+        ? `${count(finished.length)} of ${plural(runs.length, 'run')} checked, ${read} in the current run`
+        : read
+    })
+  }
   const reportSignal = async (signal: string): Promise<void> => {
     const message =
       runs.length === 0
@@ -119,7 +130,7 @@ const createLiveOutput = (io: Io, options: CheckFilesOptions, presenter: Present
     const documents = finished.map((result) => documentOf(presenter, result))
     await printJson(io, [...documents, { verdict: 'inconclusive', signal, message }])
   }
-  return { status, listener, setRuns, reportSignal }
+  return { status, listener, setRuns, showProgress, reportSignal }
 }
 
 /** Checks the runs and prints their own output. Returns a problem if the check cannot start. */
@@ -129,12 +140,16 @@ const checkAll = async (
   io: Io,
   presenter: Presenter,
 ): Promise<E.Either<Problem, readonly RunOutcome[]>> => {
-  const { status, listener, setRuns, reportSignal } = createLiveOutput(io, options, presenter)
+  const { status, listener, setRuns, showProgress, reportSignal } = createLiveOutput(
+    io,
+    options,
+    presenter,
+  )
   // A signal is the normal end of --follow, which then checks the remaining lines.
   const trap = options.follow ? undefined : io.trapSignals(reportSignal)
   let pool: RunPool | undefined
   const onProgress = (events: number) => {
-    status.update(() => `${plural(events, 'event')} read`)
+    showProgress(events)
     pool?.grow()
   }
   try {

@@ -6,6 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
+import { isGzipName } from '../Gzip.ts'
 import type { Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { expandDirectories } from '../TraceFiles.ts'
@@ -26,6 +27,8 @@ const waitForFirstEvent = async (
       file,
       message: 'no such file; --follow requires existing files and does not support pipes',
     }
+  if (isGzipName(file))
+    return { file, message: '--follow does not support .gz files; run check without --follow' }
   const source = { file, open: () => io.openFile(file) }
   for (let attempt = 0; ; attempt++) {
     const trace = await openSource(source)
@@ -95,7 +98,7 @@ const waitingWith = (io: Io, watch: Watch) => {
 /**
  * Waits until every file has an event, then returns the run that the files form. Its check starts over
  * if a server adds an id to its header, and then includes any new files in the given directories.
- * Returns a problem if a file is missing or is a pipe, if a header omits `options`, or if the trace has
+ * Returns a problem if a file is missing, compressed or a pipe, if a header omits `options`, or if the trace has
  * several Raft groups.
  */
 export const follow = async (

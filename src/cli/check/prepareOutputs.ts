@@ -20,7 +20,7 @@ const isReplaceable = async (file: string, chunks: AsyncIterable<Uint8Array>): P
     start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
     if (start.length >= START_LENGTH) break
   }
-  if (start === '') return !/\.(ndjson|jsonl?)$/.test(file)
+  if (start === '') return !/\.(ndjson|jsonl?)(\.gz)?$/.test(file)
   return JUNIT_START.test(start) || PAGE_START.test(start)
 }
 

@@ -77,8 +77,12 @@ const runWith = async (args: readonly string[], start?: Io['startWorker']) => {
     },
   )
   const code = await main(args, io)
-  // Failures are printed in the order in which the threads find them.
-  const failures = stderr().split('\n').toSorted().join('\n')
+  // Failures are printed in the order in which the threads find them, and progress depends on the threads.
+  const lines = stderr().split('\n')
+  const failures = lines
+    .filter((line) => !/ events? read/.test(line))
+    .toSorted()
+    .join('\n')
   const texts = [stdout(), failures, ...files.values()].map((text) =>
     text.replace(/"seconds": [\d.]+|time="[\d.]+"|[\d,]+ lines\/s/g, ''),
   )

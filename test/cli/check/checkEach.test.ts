@@ -54,3 +54,21 @@ for (const [name, files, flags] of sweep(
       { verdict: 'inconclusive', signal: 'SIGTERM' },
     ])
   })
+
+/** Returns the standard error of a check in which each look at the clock takes `stepMs`. */
+const progressOf = async (stepMs: number, ...paths: readonly string[]): Promise<string> => {
+  let now = 0
+  const trace = traceOf(Array.from({ length: 100 }, () => ({ server: 's3', action: 'Restart' })))
+  const { io, stderr } = memoryIo({ a: trace, b: trace }, { now: () => (now += stepMs) })
+  await main(['check', '--safety-only', ...paths], io)
+  return stderr()
+}
+
+test('without a terminal, only a long check prints an occasional line of progress', async (t) => {
+  t.is(await progressOf(200, 'a'), '')
+  t.regex(await progressOf(1000, 'a'), /^(\d+ events read\n){3}$/)
+  t.regex(
+    await progressOf(200, 'a', 'b', '--separate-runs'),
+    /^1 of 2 runs checked, \d+ events read in the current run\n$/,
+  )
+})

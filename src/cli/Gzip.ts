@@ -1,0 +1,49 @@
+/** Reads traces that are compressed with gzip, without holding them in memory. */
+import { pipeline, Readable } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
+import * as E from 'fp-ts/lib/Either.js'
+import type { InputProblem, TraceSource } from '../check/runs/TraceSources.ts'
+
+export const isGzipName = (file: string): boolean => file.endsWith('.gz')
+
+const CHUNK_BYTES = 1 << 16
+
+/** Returns a stream of the decompressed bytes. Errors reach its reader, so the callback ignores them. */
+const decompress = (chunks: AsyncIterable<Uint8Array>): Readable =>
+  pipeline(Readable.from(chunks), createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
+
+const isZlibError = (error: unknown): error is Error =>
+  error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
+
+/** Decompresses a whole file. Returns a problem if it cannot be opened or is not valid gzip data. */
+const findProblem = async ({ file, open }: TraceSource): Promise<InputProblem | undefined> => {
+  const opened = await open()
+  if (E.isLeft(opened)) return opened.left
+  try {
+    await finished(decompress(opened.right).resume())
+    return undefined
+  } catch (error) {
+    if (!isZlibError(error)) throw error
+    return {
+      file,
+      message: `cannot decompress the file (${error.message}), expected complete gzip data; compress the trace again, or remove .gz from its name if it is not compressed`,
+    }
+  }
+}
+
+/**
+ * Returns a source for the decompressed contents of a file. The whole file is validated when it is
+ * first opened, because gzip has its checksum at the end. Otherwise, a damaged line could be reported
+ * as a mistake of the program that wrote the trace.
+ */
+export const gzipSource = (compressed: TraceSource): TraceSource => {
+  let validation: Promise<InputProblem | undefined> | undefined
+  return {
+    file: compressed.file,
+    open: async () => {
+      const problem = await (validation ??= findProblem(compressed))
+      return problem === undefined ? E.map(decompress)(await compressed.open()) : E.left(problem)
+    },
+  }
+}
