@@ -35,10 +35,11 @@ export interface MergeHeuristic {
   /**
    * Returns the line's priority. Lower ranks are tried first:
    *
-   * - 0: receives an outstanding response, or no message with a known sender and type.
+   * - 0: receives an outstanding response, a request from an unknown sender, or no message of a known type.
    * - 1: receives a request whose sender is waiting for this server's response.
    * - 2: receives any other request.
-   * - 3: receives a response although none is outstanding.
+   * - 3: receives a response although none is outstanding, or from an unknown sender. An old
+   *   response would match that line, before the other servers have sent the real one.
    *
    * @param next Returns a server's next unchecked line.
    */
@@ -63,7 +64,7 @@ export const createMergeHeuristic = (): MergeHeuristic => {
     },
     rank: (line, next) => {
       const receive = receiveOf(line)
-      if (receive === undefined) return 0
+      if (receive === undefined) return receivedBy(line)?.type?.endsWith('Response') ? 3 : 0
       if (receive.isResponse) return (outstanding.get(receive.pair) ?? 0) > 0 ? 0 : 3
       const nextOfSender = next(receive.source)
       const awaited = nextOfSender && receiveOf(nextOfSender)

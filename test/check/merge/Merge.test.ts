@@ -111,7 +111,7 @@ test('splitting a corrupted trace into per-server logs adds no deviations and pr
  * A trace whose received messages omit their term and source, so that the merge first matches one
  * of them with the wrong sent message.
  */
-const ambiguous = without(validTrace(5), ['term', 'source'])
+const ambiguous = without(validTrace(16), ['term', 'source'])
 
 test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {
   const { checker, count } = counting(ambiguous)

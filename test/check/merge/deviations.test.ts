@@ -104,7 +104,7 @@ test('a benign deviation is not inconclusive even if no other interleaving may b
 
 test('a line is reported once and in the order of its log, even after backtracking', async (t) => {
   let restored = 0
-  for (const full of [validTrace(5), ...corruptedTraces(12)]) {
+  for (const full of [validTrace(16), ...corruptedTraces(12)]) {
     const trace = without(full, ['term', 'source'])
     const { checker, count } = counting(trace)
     const { lines, stop } = await merged(trace, {
