@@ -14,7 +14,7 @@ import type { CheckContext } from './CheckContext.ts'
  * Returns the matchIndex that a response from `source` must exceed to give the receiver new
  * information. Returns Infinity if the receiver is a follower or is in a different term.
  */
-const knownMatchIndex = (view: ServerView, source: string, term: number): number => {
+export const knownMatchIndex = (view: ServerView, source: string, term: number): number => {
   const role = textOf(view.role)
   if (role === 'Follower' || view.currentTerm !== term) return Infinity
   return role === 'Leader' ? ((field(view.matchIndex as FunctionValue, source) ?? 0) as number) : 0
@@ -25,7 +25,7 @@ const knownMatchIndex = (view: ServerView, source: string, term: number): number
  * states. Returns undefined unless `observed` is a possibly successful AppendEntries response that
  * has a source and a term but no matchIndex.
  */
-export const staleAckThreshold = (
+const staleAckThreshold = (
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): number | undefined => {

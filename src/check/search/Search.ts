@@ -22,6 +22,7 @@ import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { ServerView } from '../observed/ServerView.ts'
 import {
   heartbeatInstead,
   lastChunkInstead,
@@ -30,7 +31,13 @@ import {
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
-import { type CandidateMessage, candidateMessages, mayOmitMessage, receivedBy } from './Received.ts'
+import {
+  type CandidateMessage,
+  candidateMessages,
+  deliverableMessages,
+  mayOmitMessage,
+  receivedBy,
+} from './Received.ts'
 import {
   createLineSearch,
   type LineSearch,
@@ -144,14 +151,18 @@ const needsUnlistedCommit = (line: TraceLine, node: SearchNode): boolean => {
   )
 }
 
-/** Returns every message sent to the server, if the line may have omitted a received message. */
+/** Returns the messages that the server may have received, if the line may have omitted one. */
 const unloggedMessages = (
-  context: CheckContext,
-  line: TraceLine,
+  { context, line, tolerates }: LineSearch,
+  views: readonly ServerView[],
   limit: number,
 ): readonly CandidateMessage[] =>
   mayOmitMessage(context, line)
-    ? candidateMessages(createLineSearch(context, line, limit), { dest: line.server }, [])
+    ? deliverableMessages(
+        createLineSearch(context, line, limit, tolerates),
+        { dest: line.server },
+        views,
+      )
     : []
 
 /** Adds the last chunk of each candidate that is a whole snapshot, if the line shows no offset. */
@@ -235,7 +246,7 @@ export const searchLine = (
   const found = tolerates === 'nothing' ? sent : withLastChunks(search, starts, sent)
   const messages: readonly (CandidateMessage | undefined)[] =
     observed === undefined
-      ? [undefined, ...(unlogged?.messages ?? unloggedMessages(context, line, limit))]
+      ? [undefined, ...(unlogged?.messages ?? unloggedMessages(search, views, limit))]
       : found
   const isAmbiguous = starts.length > 1 && found.length > 1
   const failed: (readonly [SearchNode, Message])[] = []

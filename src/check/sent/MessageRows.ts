@@ -12,6 +12,7 @@ import {
   type MessageType,
 } from '../../trace/Variables.ts'
 import { textOf, typeOf } from '../observed/Records.ts'
+import type { RowFilter } from './Rows.ts'
 
 /** For each message type, the fields that follow the term in a row. */
 const ownFields: ReadonlyMap<string | undefined, readonly string[]> = new Map(
@@ -39,8 +40,6 @@ export const prevLogIndexSlot = slotOf('AppendEntriesRequest', 'prevLogIndex')
 export const prevLogTermSlot = slotOf('AppendEntriesRequest', 'prevLogTerm')
 export const entriesSlot = slotOf('AppendEntriesRequest', 'entries')
 const successSlot = slotOf('AppendEntriesResponse', 'success')
-const matchIndexSlot = slotOf('AppendEntriesResponse', 'matchIndex')
-const readRoundSlot = slotOf('AppendEntriesResponse', 'readRound')
 const responseType = messageTypes.indexOf('AppendEntriesResponse')
 
 /** Flags a heartbeat row that also represents the same request with any number of entries. */
@@ -53,7 +52,21 @@ export const anyIndexFlag = 1 << 29
 export const wildcardFlags = anyEntriesFlag | anyIndexFlag
 
 /** Returns the number that encodes a row's source, destination and message type, without flags. */
-export const kindOf = (row: Int32Array): number => (row[0] as number) & ~wildcardFlags
+const kindOf = (row: Int32Array): number => (row[0] as number) & ~wildcardFlags
+
+const rejectionFlag = 1 << 28
+
+/**
+ * Returns the key of the list that holds a row. Wildcards and rejections have lists of their own,
+ * because the zeros in their unused fields would make the bounds of every block too wide to skip it.
+ */
+export const listOf = (row: Int32Array): number => {
+  const isRejection = kindOf(row) % messageTypes.length === responseType && row[successSlot] === 0
+  return (row[0] as number) | (isRejection ? rejectionFlag : 0)
+}
+
+/** The flags in the keys of the lists that share a source, a destination and a message type. */
+const listFlags = [0, rejectionFlag, anyEntriesFlag, wildcardFlags]
 
 /** Returns the value for a key that the caller knows to be in the map. */
 export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
@@ -65,44 +78,65 @@ const createLayout = (message: FunctionValue): readonly number[] => {
   return ['type', 'source', 'dest', 'term', ...own].map((name) => names.indexOf(name))
 }
 
+/** The bounds of some messages with the same type, source and destination. */
+export interface MessageRange {
+  readonly type: MessageType
+  readonly source: string
+  /** Returns the lowest value of a field. A boolean is 0 or 1, and `entries` is a count. */
+  readonly low: (field: string) => number
+  readonly high: (field: string) => number
+}
+
+const slots = new Map(
+  messageTypes.map((type) => [
+    type,
+    new Map(['term', ...mustGet(ownFields, type)].map((name, k) => [name, 1 + k])),
+  ]),
+)
+
+/** Returns the highest value in a slot, which is unbounded if the rows are wildcards for it. */
+const highestIn = (high: Int32Array, slot: number): number => {
+  const head = high[0] as number
+  const isAnyIndex = slot === prevLogIndexSlot || slot === prevLogTermSlot
+  const flag = isAnyIndex ? anyIndexFlag : slot === entriesSlot ? anyEntriesFlag : 0
+  return (head & flag) === 0 ? (high[slot] as number) : Infinity
+}
+
 /**
- * Returns a filter that accepts the rows whose integer and boolean fields match a partially logged
- * message. The caller must select rows of the right type, source and destination.
+ * Returns a filter for the rows whose integers, booleans and number of entries match a partially
+ * logged message. The caller must select rows of the right type, source and destination.
  */
-export const rowFilter = (observed: ObservedMessage): ((row: Int32Array) => boolean) => {
+export const rowFilter = (observed: ObservedMessage): RowFilter => {
   const { type } = observed
   const own = type === undefined ? [] : mustGet(ownFields, type)
-  const given: Readonly<Record<string, unknown>> = { ...observed }
+  const given: Readonly<Record<string, unknown>> = {
+    ...observed,
+    entries: observed.entries?.length,
+  }
   const numbers = ['term', ...own].flatMap((name, k) => {
     const value = given[name]
     return typeof value === 'number' || typeof value === 'boolean'
       ? [[1 + k, Number(value)] as const]
       : []
   })
-  return (row) => {
-    const isAnyIndex = ((row[0] as number) & anyIndexFlag) !== 0
-    for (const [slot, value] of numbers) {
-      const isFree = isAnyIndex && (slot === prevLogIndexSlot || slot === prevLogTermSlot)
-      if (!isFree && row[slot] !== value) return false
-    }
-    return true
-  }
+  return (low, high) =>
+    numbers.every(([slot, n]) => (low[slot] as number) <= n && n <= highestIn(high, slot))
 }
 
-/**
- * Returns a stateful predicate that identifies redundant AppendEntries responses. Successful
- * responses with a matchIndex of at most `index` all have the same effect on the leader, so only
- * the first one visited for each readRound is needed.
- */
-export const redundantResponses = (index: number): ((row: Int32Array) => boolean) => {
-  const rounds = new Set<number>()
-  return (row) => {
-    if (kindOf(row) % messageTypes.length !== responseType || row[successSlot] !== 1) return false
-    if ((row[matchIndexSlot] as number) > index) return false
-    const round = row[readRoundSlot] as number
-    const isRepeated = rounds.has(round)
-    rounds.add(round)
-    return isRepeated
+/** Returns the bounds of the messages in some rows of one list, given the bounds of those rows. */
+export const rangeOfRows = (
+  servers: readonly Value[],
+  low: Int32Array,
+  high: Int32Array,
+): MessageRange => {
+  const kind = kindOf(low)
+  const type = messageTypes[kind % messageTypes.length] as MessageType
+  const slotByName = mustGet(slots, type)
+  return {
+    type,
+    source: textOf(servers[Math.floor(kind / messageTypes.length) % servers.length]) as string,
+    low: (name) => low[mustGet(slotByName, name)] as number,
+    high: (name) => highestIn(high, mustGet(slotByName, name)),
   }
 }
 
@@ -167,21 +201,21 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
     ]) as FunctionValue
   }
   /**
-   * Returns the `kindOf` key (source, destination and type) of every row that could hold a message
-   * to `dest` matching the logged type and source.
+   * Returns the key of every list that could hold a message to `dest` with the logged type and source.
    */
-  const kindsOf = (dest: Value, observed: ObservedMessage): readonly number[] => {
+  const listsOf = (dest: Value, observed: ObservedMessage): readonly number[] => {
     const { type } = observed
     const sources = servers.filter(
       (server) => observed.source === undefined || textOf(server) === observed.source,
     )
-    return messageTypes.flatMap((one, number) =>
+    const kinds = messageTypes.flatMap((one, number) =>
       type === undefined || type === one
         ? sources.map((source) => number + messageTypes.length * routeOf(source, dest))
         : [],
     )
+    return kinds.flatMap((kind) => listFlags.map((flags) => kind | flags))
   }
-  return { encode, decode, kindsOf }
+  return { encode, decode, listsOf }
 }
 
 export type MessageCodec = ReturnType<typeof createCodec>

@@ -1,18 +1,29 @@
 /**
  * A set of fixed-width integer rows, stored in typed arrays. An open-addressing hash table with
- * linear probing finds a row, and a linked list per key supports iteration.
+ * linear probing finds a row, and a linked list per key supports iteration. An iteration can skip
+ * a block of a list by looking only at the block's lowest and highest values, as with a zone map.
  */
 import type { UndoLog } from '../UndoLog.ts'
 
 const initialCapacity = 16
+
+/** Returns false only if no row is wanted whose integers all lie between `low` and `high`. */
+export type RowFilter = (low: Int32Array, high: Int32Array) => boolean
 
 export interface Rows {
   readonly has: (row: Int32Array) => boolean
   /** Returns the row's zero-based insertion index, or -1 if the row is not in the set. */
   readonly numberOf: (row: Int32Array) => number
   readonly add: (row: Int32Array) => void
-  /** Visits the rows that have any of the given keys, newest first, until `visit` returns false. */
-  readonly each: (keys: readonly number[], visit: (row: Int32Array) => boolean) => void
+  /**
+   * Visits the rows that have any of the given keys and pass the filter, newest first, until `visit`
+   * returns false.
+   */
+  readonly each: (
+    keys: readonly number[],
+    filter: RowFilter,
+    visit: (row: Int32Array) => boolean,
+  ) => void
   readonly size: () => number
   /** Returns the allocated size in bytes, including unused capacity. */
   readonly bytes: () => number
@@ -24,6 +35,72 @@ const copied = (from: Int32Array, length: number): Int32Array<ArrayBuffer> => {
   return copy
 }
 
+/** Consecutive rows of one list. A link to a row is its insertion index plus 1, and 0 ends a list. */
+interface Block {
+  readonly low: Int32Array
+  readonly high: Int32Array
+  /** The link to the row that precedes the block. */
+  readonly before: number
+}
+
+/** The oldest `length` rows of a list, of which `link` is the newest. */
+interface RowList {
+  link: number
+  length: number
+}
+
+/** A block consists of this many rows, or of this many smaller blocks. */
+const FAN_OUT = 16
+
+/** Creates the iteration over linked lists of rows. Blocks are summarized when it first needs them. */
+const createScanner = (rowAt: (link: number) => Block) => {
+  /** For the newest row of each block, the blocks that end there, by their number of rows. */
+  const blocks = new Map<number, Map<number, Block>>()
+  const blockAt = (link: number, length: number): Block => {
+    if (length === 1) return rowAt(link)
+    const known = blocks.get(link)?.get(length)
+    if (known !== undefined) return known
+    const newest = blockAt(link, length / FAN_OUT)
+    const block = { low: newest.low.slice(), high: newest.high.slice(), before: newest.before }
+    for (let k = 1; k < FAN_OUT; k++) {
+      const { low, high, before } = blockAt(block.before, length / FAN_OUT)
+      low.forEach((value, slot) => (block.low[slot] = Math.min(block.low[slot] as number, value)))
+      high.forEach(
+        (value, slot) => (block.high[slot] = Math.max(block.high[slot] as number, value)),
+      )
+      block.before = before
+    }
+    blocks.set(link, (blocks.get(link) ?? new Map<number, Block>()).set(length, block))
+    return block
+  }
+  /**
+   * Shortens a list by the largest block at its end that the filter rejects. If there is none, removes
+   * the newest row and returns it.
+   */
+  const shorten = (list: RowList, filter: RowFilter): Int32Array | undefined => {
+    let length = 1
+    while (list.length % (length * FAN_OUT) === 0) length *= FAN_OUT
+    for (; ; length /= FAN_OUT) {
+      const { low, high, before } = blockAt(list.link, length)
+      const passes = filter(low, high)
+      if (passes && length > 1) continue
+      list.link = before
+      list.length -= length
+      return passes ? low : undefined
+    }
+  }
+  return {
+    forget: (link: number): void => void blocks.delete(link),
+    scan: (lists: readonly RowList[], filter: RowFilter, visit: (row: Int32Array) => boolean) => {
+      while (lists.some(({ length }) => length > 0)) {
+        const newest = lists.reduce((a, b) => (a.link > b.link ? a : b))
+        const row = shorten(newest, filter)
+        if (row !== undefined && !visit(row)) return
+      }
+    },
+  }
+}
+
 /** Creates an empty set of rows with `width` integers each. */
 export const createRows = (
   undo: UndoLog,
@@ -33,8 +110,12 @@ export const createRows = (
   let rows = new Int32Array(initialCapacity * width)
   let previous = new Int32Array(initialCapacity)
   let slots = new Int32Array(initialCapacity * 2)
-  const latest: ReadonlyMap<number, number> = new Map()
+  const lists: ReadonlyMap<number, Readonly<RowList>> = new Map()
   let size = 0
+  const scanner = createScanner((link) => {
+    const row = rows.subarray((link - 1) * width, link * width)
+    return { low: row, high: row, before: previous[link - 1] as number }
+  })
 
   const hash = (from: Int32Array, offset: number): number => {
     let h = 0
@@ -70,6 +151,7 @@ export const createRows = (
   }
   /** Removing rows from newest to oldest never breaks a probe sequence. */
   const removeNewest = (): void => {
+    scanner.forget(size)
     size--
     slots[find(rows.slice(size * width, (size + 1) * width))] = 0
   }
@@ -83,19 +165,17 @@ export const createRows = (
       if (size === previous.length) growRows()
       const key = keyOf(row)
       rows.set(row, size * width)
-      previous[size] = latest.get(key) ?? 0
-      undo.set(latest, key, size + 1)
+      const list = lists.get(key)
+      previous[size] = list?.link ?? 0
+      undo.set(lists, key, { link: size + 1, length: (list?.length ?? 0) + 1 })
       undo.record(removeNewest)
       slots[slot] = size + 1
       size++
       if (2 * size > slots.length) growSlots()
     },
-    each: (keys, visit) => {
-      const next = keys.map((key) => latest.get(key) ?? 0).filter((at) => at > 0)
-      for (let at = Math.max(...next); at > 0; at = Math.max(...next)) {
-        if (!visit(rows.subarray((at - 1) * width, at * width))) return
-        next[next.indexOf(at)] = previous[at - 1] ?? 0
-      }
+    each: (keys, filter, visit) => {
+      const copies = keys.flatMap((key) => lists.get(key) ?? []).map((list) => ({ ...list }))
+      scanner.scan(copies, filter, visit)
     },
     size: () => size,
     bytes: () => rows.byteLength + previous.byteLength + slots.byteLength,

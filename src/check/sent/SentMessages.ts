@@ -20,18 +20,19 @@ import {
   rowFilter,
   createCodec,
   entriesSlot,
-  kindOf,
+  listOf,
   mustGet,
   anyIndexFlag,
   wildcardFlags,
-  redundantResponses,
+  rangeOfRows,
   anyEntriesFlag,
   prevLogTermSlot,
   width,
   type MessageCodec,
+  type MessageRange,
 } from './MessageRows.ts'
 import { field, fieldOf, numberAt, termAt, typeOf } from '../observed/Records.ts'
-import { createRows, type Rows } from './Rows.ts'
+import { createRows, type RowFilter, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
 export interface SentMessages {
@@ -64,14 +65,14 @@ export interface SentMessages {
    *
    * @param observed A partially logged message, used as a cheap filter. Visited messages may still
    *   fail to match it.
-   * @param acknowledged Of the successful AppendEntries responses with a matchIndex up to this
-   *   index, only one per readRound is visited. `observed` must then specify the source and term.
+   * @param isNeeded Returns false if no message in a range needs a visit. It is not asked about the
+   *   messages from divergent lines.
    */
   readonly forEachTo: (
     dest: Value,
     visit: (message: FunctionValue) => boolean,
     observed?: ObservedMessage,
-    acknowledged?: number,
+    isNeeded?: (range: MessageRange) => boolean,
   ) => void
   /** Returns the InstallSnapshot requests sent to `dest`, newest first. */
   readonly snapshotsTo: (dest: Value) => readonly FunctionValue[]
@@ -169,6 +170,21 @@ const lastIndexAtCommit = (log: SequenceValue, leaderCommit: number, end: number
   return end
 }
 
+/** Changes a request's row into the wildcard for the same request with any number of entries. */
+const withAnyEntries = (row: Int32Array): Int32Array => {
+  row[0] = (row[0] as number) | anyEntriesFlag
+  row[entriesSlot] = 0
+  return row
+}
+
+/** Widens a wildcard row to any prevLogIndex above a lower bound, which is stored separately. */
+const withAnyIndex = (row: Int32Array): Int32Array => {
+  row[0] = (row[0] as number) | anyIndexFlag
+  row[prevLogIndexSlot] = 0
+  row[prevLogTermSlot] = 0
+  return row
+}
+
 /**
  * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
  */
@@ -189,24 +205,8 @@ const createWildcards = (
     const log = logs.logOf(fieldOf(request, 'source'), termOf(request)) as SequenceValue
     return lastIndexAtCommit(log, numberAt(request, 'leaderCommit'), end)
   }
-  /** Returns the wildcard row that represents the request with any number of entries. */
-  const anyEntriesRow = (message: FunctionValue): Int32Array => {
-    const row = encode(message)
-    row[0] = (row[0] as number) | anyEntriesFlag
-    row[entriesSlot] = 0
-    return row
-  }
-  /**
-   * Returns the wildcard row that represents the request with any entries and any prevLogIndex
-   * above the lower bound stored in `earliest`.
-   */
-  const anyIndexRow = (message: FunctionValue): Int32Array => {
-    const row = anyEntriesRow(message)
-    row[0] = (row[0] as number) | anyIndexFlag
-    row[prevLogIndexSlot] = 0
-    row[prevLogTermSlot] = 0
-    return row
-  }
+  const anyEntriesRow = (message: FunctionValue): Int32Array => withAnyEntries(encode(message))
+  const anyIndexRow = (message: FunctionValue): Int32Array => withAnyIndex(anyEntriesRow(message))
   /**
    * Maps the row number of each `anyIndexRow` to the lowest prevLogIndex recorded for that row.
    */
@@ -221,25 +221,31 @@ const createWildcards = (
       return logs.part(source, term as number, before as number, row[entriesSlot] as number)
     })
   /**
-   * Visits a row, or each row that a wildcard row represents. Returns false as soon as `visit`
-   * does.
+   * Visits a row, or each row that a wildcard row represents and the filter accepts. Returns false as
+   * soon as `visit` does.
    */
-  const everyRow = (row: Int32Array, visit: (row: Int32Array) => boolean): boolean => {
+  const everyRow = (
+    row: Int32Array,
+    filter: RowFilter,
+    visit: (row: Int32Array) => boolean,
+  ): boolean => {
     const head = row[0] as number
     if ((head & anyEntriesFlag) === 0) return visit(row)
+    const expand = (one: Int32Array): boolean => !filter(one, one) || everyRow(one, filter, visit)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
     const last = lastCovered(heartbeat, log.length)
     if ((head & anyIndexFlag) === 0) {
       const maxEntries = last - (row[prevLogIndexSlot] as number)
-      for (let n = 0; n <= maxEntries; n++) if (!visit(row.with(entriesSlot, n))) return false
+      const plain = row.with(0, head & ~anyEntriesFlag)
+      for (let n = 0; n <= maxEntries; n++) if (!expand(plain.with(entriesSlot, n))) return false
       return true
     }
     const first = mustGet(earliest, rows.numberOf(row)) + 1
     for (let before = first; before <= last; before++) {
       const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
       following[prevLogTermSlot] = termAt(log, before)
-      if (!everyRow(following, visit)) return false
+      if (!expand(following)) return false
     }
     return true
   }
@@ -276,9 +282,9 @@ export const createSentMessages = (
   servers: readonly Value[],
   isAppliedLate = false,
 ): SentMessages => {
-  const rows = createRows(undo, width, kindOf)
+  const rows = createRows(undo, width, listOf)
   const codec = createCodec(interner, servers)
-  const { encode, kindsOf } = codec
+  const { encode, listsOf } = codec
   const logs = createLeaderLogs(undo, interner)
   const wildcards = createWildcards(undo, rows, codec, logs, isAppliedLate)
   /** The messages that are not stored as rows: InstallSnapshot requests and divergent messages. */
@@ -317,17 +323,17 @@ export const createSentMessages = (
       const message = wildcards.decodeRow(row)
       return has(message) ? message : undefined
     },
-    forEachTo: (dest, visit, observed = {}, acknowledged = -1) => {
+    forEachTo: (dest, visit, observed = {}, isNeeded) => {
       for (const message of verbatimTo(dest)) if (!isSnapshot(message) && !visit(message)) return
       const fits = rowFilter(observed)
-      const repeats = redundantResponses(acknowledged)
+      const filter: RowFilter = (low, high) =>
+        fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high)) !== false
       rows.each(
-        kindsOf(dest, observed),
+        listsOf(dest, observed),
+        filter,
         (row) =>
-          !fits(row) ||
-          repeats(row) ||
           wildcards.isRepeated(row) ||
-          wildcards.everyRow(row, (one) => !fits(one) || visit(wildcards.decodeRow(one))),
+          wildcards.everyRow(row, filter, (one) => visit(wildcards.decodeRow(one))),
       )
     },
     numberOf: (message) => {
