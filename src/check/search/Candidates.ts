@@ -9,7 +9,7 @@ import { fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { lastIncluded, type ServerView, termOfEntry } from '../observed/ServerView.ts'
 import type { MessageRange } from '../sent/MessageRows.ts'
 import type { LineSearch } from './CheckContext.ts'
-import { acknowledgesLostEntries, knownMatchIndex } from './Responses.ts'
+import { knownMatchIndex } from './Responses.ts'
 
 const rangeOf = (message: FunctionValue): MessageRange => {
   const valueOf = (name: string): number => {
@@ -79,7 +79,6 @@ export const createRepeatFilter = (
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): RepeatFilter => {
-  const { context } = search
   const isOrdinary = isOrdinaryReceive(search)
   const hasSourceAndTerm = observed.source !== undefined && observed.term !== undefined
   const effectOf = (range: MessageRange): string | undefined => {
@@ -99,10 +98,8 @@ export const createRepeatFilter = (
   const effects = new Set<string | undefined>()
   return {
     add: (candidate) => {
-      // A divergent request can have other entries than the requests that it would stand for, and an
-      // acknowledgment of lost entries is later removed from the candidates.
-      if (context.sent.isDivergent(candidate)) return
-      if (context.options.AsynchronousStorage && acknowledgesLostEntries(context, candidate)) return
+      // A divergent request can have other entries than the requests that it would stand for.
+      if (search.context.sent.isDivergent(candidate)) return
       const effect = effectOf(rangeOf(candidate))
       if (effect !== undefined) effects.add(effect)
     },

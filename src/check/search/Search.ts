@@ -273,15 +273,14 @@ export const searchLine = (
       ? matchingPaths(search, start, m, true)
       : [],
   )
-  const unchecked = found.filter((received) => received.unchecked)
   const nodes = exhaustive.length === 0 ? directed : [...directed, ...exhaustive]
   return {
     nodes: tolerates === 'anything' ? nodes : distinct(context, nodes),
-    unchecked: unchecked.length > 0,
+    unchecked: found.some(({ unchecked }) => unchecked),
     mismatches,
     limitReached: budget.left <= 0,
     left: budget.left,
     received: found.map(({ message }) => message),
-    messages: messages.length - (observed === undefined ? 1 : unchecked.length),
+    messages: messages.filter((one) => one && !one.unchecked && !one.isRedundant).length,
   }
 }

@@ -27,6 +27,8 @@ export interface Links {
    * Returns evidence that the message can no longer be delivered, or undefined if there is none.
    */
   readonly overtaken: (message: FunctionValue) => Overtaken | undefined
+  /** Returns true if no message with a number of at most `highest` can still be delivered on a link. */
+  readonly areOvertaken: (source: Value, dest: Value, highest: number) => boolean
   /**
    * Records that a line received one of `messages`. Earlier sends become undeliverable only if
    * there is exactly one candidate and its position in the send order is known.
@@ -70,6 +72,18 @@ const firstDeliverable = (link: Link, message: number): number => {
   for (let at = link.next; at < link.size; at++)
     if (messageAt(link, at) === message && !link.arrived.includes(at)) return at
   return -1
+}
+
+/** Searches from the newest send, because the link keeps its old sends until a delivery is certain. */
+const isDeliverable = (link: Link, message: number): boolean => {
+  for (let at = link.size - 1; at >= link.next; at--)
+    if (messageAt(link, at) === message && !link.arrived.includes(at)) return true
+  return false
+}
+
+const hasDeliverableUpTo = (link: Link, highest: number): boolean => {
+  for (let at = link.next; at < link.size; at++) if (messageAt(link, at) <= highest) return true
+  return false
 }
 
 const deliver = (undo: UndoLog, link: Link, at: number, line: number): void => {
@@ -116,8 +130,8 @@ export const createLinks = (
    * that delivery order cannot be checked. This is the case if it omitted its sends on or after the
    * line that sent the link's last delivered message.
    */
-  const hasUnloggedSends = (message: FunctionValue, { last }: Link): boolean =>
-    (lastUnloggedSend.get(fieldOf(message, 'source')) ?? -1) >= (last?.sentAt ?? 0)
+  const hasUnloggedSends = (source: Value, { last }: Link): boolean =>
+    (lastUnloggedSend.get(source) ?? -1) >= (last?.sentAt ?? 0)
   const all = () => [...links.values()].flatMap((ofSource) => [...ofSource.values()])
   return {
     sent: (message, line) => {
@@ -129,9 +143,10 @@ export const createLinks = (
     markUnlogged: (server, line) => undo.set(lastUnloggedSend, server, line),
     overtaken: (message) => {
       const link = linkOf(message)
-      if (link.last === undefined || hasUnloggedSends(message, link)) return undefined
+      if (link.last === undefined || hasUnloggedSends(fieldOf(message, 'source'), link))
+        return undefined
       const number = numberOf(message)
-      if (number >= 0 && firstDeliverable(link, number) >= 0) return undefined
+      if (number >= 0 && isDeliverable(link, number)) return undefined
       const line = number < 0 ? undefined : lastSend(link, number)
       const source = textOf(fieldOf(message, 'source')) ?? ''
       const dest = textOf(fieldOf(message, 'dest')) ?? ''
@@ -143,12 +158,18 @@ export const createLinks = (
         },
       }
     },
+    areOvertaken: (source, dest, highest) => {
+      const link = links.get(source)?.get(dest)
+      if (link?.last === undefined || hasUnloggedSends(source, link)) return false
+      return !hasDeliverableUpTo(link, highest)
+    },
     received: (messages, line) => {
       const [only, another] = messages
       if (only === undefined) return
       const link = linkOf(only)
       const isSentInTrace = link.last !== undefined || !mayPredateTrace(only)
-      const isCertain = another === undefined && isSentInTrace && !hasUnloggedSends(only, link)
+      const isCertain =
+        another === undefined && isSentInTrace && !hasUnloggedSends(fieldOf(only, 'source'), link)
       const at = isCertain ? firstDeliverable(link, numberOf(only)) : -1
       if (at < 0) undo.assign(counts, 'notCompared', counts.notCompared + 1)
       else {

@@ -12,7 +12,6 @@ import {
   type MessageType,
 } from '../../trace/Variables.ts'
 import { textOf, typeOf } from '../observed/Records.ts'
-import type { RowFilter } from './Rows.ts'
 
 /** For each message type, the fields that follow the term in a row. */
 const ownFields: ReadonlyMap<string | undefined, readonly string[]> = new Map(
@@ -106,7 +105,7 @@ const highestIn = (high: Int32Array, slot: number): number => {
  * Returns a filter for the rows whose integers, booleans and number of entries match a partially
  * logged message. The caller must select rows of the right type, source and destination.
  */
-export const rowFilter = (observed: ObservedMessage): RowFilter => {
+export const rowFilter = (observed: ObservedMessage) => {
   const { type } = observed
   const own = type === undefined ? [] : mustGet(ownFields, type)
   const given: Readonly<Record<string, unknown>> = {
@@ -119,7 +118,7 @@ export const rowFilter = (observed: ObservedMessage): RowFilter => {
       ? [[1 + k, Number(value)] as const]
       : []
   })
-  return (low, high) =>
+  return (low: Int32Array, high: Int32Array): boolean =>
     numbers.every(([slot, n]) => (low[slot] as number) <= n && n <= highestIn(high, slot))
 }
 

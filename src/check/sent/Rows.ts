@@ -7,8 +7,11 @@ import type { UndoLog } from '../UndoLog.ts'
 
 const initialCapacity = 16
 
-/** Returns false only if no row is wanted whose integers all lie between `low` and `high`. */
-export type RowFilter = (low: Int32Array, high: Int32Array) => boolean
+/**
+ * Returns false only if no row is wanted whose integers all lie between `low` and `high`, and whose
+ * insertion index is at most `newest`.
+ */
+export type RowFilter = (low: Int32Array, high: Int32Array, newest: number) => boolean
 
 export interface Rows {
   readonly has: (row: Int32Array) => boolean
@@ -82,7 +85,7 @@ const createScanner = (rowAt: (link: number) => Block) => {
     while (list.length % (length * FAN_OUT) === 0) length *= FAN_OUT
     for (; ; length /= FAN_OUT) {
       const { low, high, before } = blockAt(list.link, length)
-      const passes = filter(low, high)
+      const passes = filter(low, high, list.link - 1)
       if (passes && length > 1) continue
       list.link = before
       list.length -= length

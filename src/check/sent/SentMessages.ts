@@ -65,14 +65,14 @@ export interface SentMessages {
    *
    * @param observed A partially logged message, used as a cheap filter. Visited messages may still
    *   fail to match it.
-   * @param isNeeded Returns false if no message in a range needs a visit. It is not asked about the
-   *   messages from divergent lines.
+   * @param isNeeded Returns false if no message in a range needs a visit. It also gets an upper bound
+   *   for their `numberOf`. It is not asked about the messages from divergent lines.
    */
   readonly forEachTo: (
     dest: Value,
     visit: (message: FunctionValue) => boolean,
     observed?: ObservedMessage,
-    isNeeded?: (range: MessageRange) => boolean,
+    isNeeded?: (range: MessageRange, highestNumber: number) => boolean,
   ) => void
   /** Returns the InstallSnapshot requests sent to `dest`, newest first. */
   readonly snapshotsTo: (dest: Value) => readonly FunctionValue[]
@@ -231,7 +231,8 @@ const createWildcards = (
   ): boolean => {
     const head = row[0] as number
     if ((head & anyEntriesFlag) === 0) return visit(row)
-    const expand = (one: Int32Array): boolean => !filter(one, one) || everyRow(one, filter, visit)
+    const expand = (one: Int32Array): boolean =>
+      !filter(one, one, Infinity) || everyRow(one, filter, visit)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
     const last = lastCovered(heartbeat, log.length)
@@ -326,8 +327,13 @@ export const createSentMessages = (
     forEachTo: (dest, visit, observed = {}, isNeeded) => {
       for (const message of verbatimTo(dest)) if (!isSnapshot(message) && !visit(message)) return
       const fits = rowFilter(observed)
-      const filter: RowFilter = (low, high) =>
-        fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high)) !== false
+      const filter: RowFilter = (low, high, newest) => {
+        // A message that a wildcard represents may also have been added later.
+        const highestNumber = ((low[0] as number) & anyEntriesFlag) === 0 ? newest : Infinity
+        return (
+          fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high), highestNumber) !== false
+        )
+      }
       rows.each(
         listsOf(dest, observed),
         filter,

@@ -100,6 +100,13 @@ for (const names of [
     t.like(conformance, { deviations: [], stop: undefined })
   })
 
+for (const names of [['message'], ['matchIndex']])
+  test(`on an ordered network, a line without ${names.join(', ')} tries only a few messages`, async (t) => {
+    const lines = [{ ...header, network: 'ordered' }, ...run.map((line) => omit(line, names))]
+    const { conformance } = await checkedRunOf(lines, { perLine })
+    t.like(conformance, { deviations: [], stop: undefined })
+  })
+
 test('a line without its message can receive a request from long ago', async (t) => {
   const late = omit(receive(request(2, 1, 2), {}, response(3)), ['message'])
   t.like(await checkedRunOf([header, ...run, late], { perLine }), { verdict: 'passed' })
