@@ -70,6 +70,7 @@ const FURTHER_FIELDS: readonly ConformanceField[] = [
 ]
 
 const EVIDENCE_FIELDS = {
+  digest: { field: 'digest', subject: 'Digests are', faults: 'state machines that diverge' },
   durableIndex: { field: 'state.durableIndex', faults: 'acknowledgments before fsync' },
   reads: { field: 'reads', subject: 'Reads are', faults: 'stale reads' },
 }

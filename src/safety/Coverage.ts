@@ -174,7 +174,7 @@ export const describeGaps = (monitor: MonitorState): readonly string[] => {
 }
 
 /** A field that only some implementations have, and that the trace may therefore lack for good reason. */
-export type OptionalEvidence = 'durableIndex' | 'reads'
+export type OptionalEvidence = 'digest' | 'durableIndex' | 'reads'
 
 /**
  * Returns the unlogged fields whose rules may concern the run, although nothing else shows that they do. A
@@ -188,6 +188,8 @@ export const unloggedEvidence = (monitor: MonitorState): readonly OptionalEviden
   const isUnreported = !isExercised(monitor, 'AcknowledgedEntriesDurable')
   const commitsEntries = commits.identified + commits.unidentified > 0
   return [
+    // Once lastApplied is logged, missing digests are an ordinary gap.
+    ...(commitsEntries && !logged.lastApplied ? (['digest'] as const) : []),
     ...(mayWriteLate && !logged.durableIndex && isUnreported ? (['durableIndex'] as const) : []),
     ...(commitsEntries && !logged.reads && !monitor.servesReads ? (['reads'] as const) : []),
   ]

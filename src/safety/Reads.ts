@@ -70,9 +70,10 @@ const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
 /** Returns true if a line without an action may be a lease read, which needs no ID. */
 const mayHideLeaseRead = (
   { header }: MonitorState,
-  { actions, message, state }: MonitoredStep,
+  { actions, message, state, line }: MonitoredStep,
 ): boolean =>
   actions.length === 0 &&
+  line.reads === undefined &&
   message === undefined &&
   state.role === 'Leader' &&
   header.options?.includes('LeaseRead') === true

@@ -13,6 +13,7 @@ import {
   preVoteRequest,
   receive,
   type TraceLines,
+  vote,
   voteRequest,
 } from '../check/principles/TraceLines.ts'
 import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
@@ -82,6 +83,28 @@ for (const name of ['early-change-cascade', 'omitted-new-voters'])
     t.is((await checkTrace(trace)).verdict, 'failed')
     t.is((await checkTrace(trace, { accept })).verdict, 'passed')
   })
+
+test('a vote that is denied just after a restart points to leases', async (t) => {
+  const request = voteRequest('s1', 's2', 1)
+  const denial = receive(request, [vote(request, false, 0)], { currentTerm: 0 })
+  const lines = [act('s2', 'Restart', { currentTerm: 0 }), campaign(request), denial]
+  const { explanation } = await checkTrace(
+    traceOf(lines, { options: ['CheckQuorum'], complete: [] }),
+  )
+  t.regex(explanation, /Declaring LeaseRead explains/)
+})
+
+const electionAfterPreVote = (): string => {
+  const poll = preVoteRequest('s1', 's2', 1)
+  const grant = preVote(poll, true)
+  const lines = [
+    preCampaign(poll),
+    receive(poll, [grant]),
+    receive(grant, [], { currentTerm: 0, role: 'PreCandidate' }),
+    act('s1', 'BecomeCandidate', { currentTerm: 1, role: 'Candidate' }),
+  ]
+  return traceOf(lines, { complete: [] })
+}
 
 const silentRejections = (): string => {
   const request = voteRequest('s3', 's2', 1)
@@ -159,6 +182,7 @@ const ROWS = {
     '"votedFor":"s1"',
   ),
   'Starts each server as a cluster of one': joinsLater(),
+  'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
   'Lets `commitIndex` fall below its snapshot': raisedCommitIndex('run'),

@@ -17,6 +17,8 @@ const SYMPTOMS: Readonly<Partial<Record<OptionName, RegExp>>> = {
   AsynchronousStorage: /^(response-missing|Restart\.log-shorter)$/,
   PreVote: /^campaigned-without-cause$/,
   CheckQuorum: /^message-ignored$/,
+  // With leases, a server denies votes for a while after it restarts.
+  LeaseRead: /^message-ignored$/,
   LeaderNoOp: /\.(log-longer|entries-longer|prevLogIndex-higher)$/,
 }
 
@@ -42,7 +44,9 @@ export const findUndeclaredOption = async (
       return false
     if (option === 'AsynchronousStorage' && options.includes('ConfigurationAppliedLate'))
       return false
-    const extended = { ...header, options: [...options, option] }
+    const required: readonly OptionName[] =
+      option === 'LeaseRead' ? ['CheckQuorum', 'ReadIndex'] : []
+    const extended = { ...header, options: [...new Set([...options, ...required, option])] }
     return checkInitialStates(extended) === undefined && passes(specFor(extended), extended, prefix)
   })
 }

@@ -89,11 +89,11 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Forwards a command to the leader',
   'Counts entries from 0, with -1 for none',
   'Has binary or large commands',
-  'Sends its current term in a pre-vote, instead of the next one',
+  'Sends its current term in a pre-vote request or grant',
   'Sends messages to itself',
   'Has extra data, such as timestamps',
   // test/docs/instrument.test.ts has a trace for each of these.
-  'Lets `commitIndex` fall below its snapshot or `lastApplied` in a restart',
+  'Lets `commitIndex` fall below its snapshot or `lastApplied`',
   'Has no role for a pre-vote',
   'Names itself in `votedFor` during a pre-vote',
   'Starts each server as a cluster of one, which later joins the real cluster',
