@@ -1,5 +1,5 @@
 /** Chooses the faults that last through a phase of a recovery, and decides whether Raft tolerates them. */
-import { membersOf } from '../raft/Configuration.ts'
+import { type Configuration, membersOf } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import {
@@ -7,6 +7,7 @@ import {
   electionAction,
   isRequestable,
   mayRequest,
+  reportedEntriesAfter,
   reportedState,
   type ScheduleView,
 } from './Schedule.ts'
@@ -88,6 +89,39 @@ export const canSpecificationProgress = (view: ScheduleView, outage: Outage): bo
 }
 
 /**
+ * Returns the configurations that a leader may come to use: those of the servers whose logs reach the
+ * highest applied index, and those in their later entries.
+ */
+const liveConfigurations = (view: ScheduleView): readonly Configuration[] => {
+  const states = view.servers.map((server) => reportedState(view, server))
+  const applied = Math.max(...states.map((state) => state.lastApplied ?? state.commitIndex ?? 0))
+  return view.servers
+    .filter((server) => view.statusOf(server).end[1] >= applied)
+    .flatMap((server) => {
+      const { configuration } = view.statusOf(server)
+      const later = reportedEntriesAfter(view, server, applied).flatMap(
+        ({ entry }) => entry.configuration ?? [],
+      )
+      return [
+        configuration,
+        ...later.map(({ voters = configuration.voters, newVoters = [] }) => ({
+          voters,
+          newVoters,
+          learners: [],
+        })),
+      ]
+    })
+}
+
+/**
+ * Returns true if the cluster can spare the servers that are down. An election is not enough: a server that
+ * has not applied its own removal can win one, and then leave the remaining voters without a quorum.
+ */
+const isTolerated = (view: ScheduleView, outage: Outage): boolean =>
+  liveConfigurations(view).every((each) => isQuorum(each, runningServers(view, outage))) &&
+  canSpecificationProgress(view, outage)
+
+/**
  * Takes down as many more servers as the specification tolerates. The leader and the most up-to-date
  * logs go first, so that the rest need an election and have the most to repair.
  */
@@ -98,7 +132,7 @@ const worsen = (view: ScheduleView, outage: Outage): Outage => {
     .toSorted((a, b) => leads(b) - leads(a) || compareLogs(view, b, a))
     .reduce((tolerated, server) => {
       const worse = { ...tolerated, down: [...tolerated.down, server].toSorted() }
-      return canSpecificationProgress(view, worse) ? worse : tolerated
+      return isTolerated(view, worse) ? worse : tolerated
     }, outage)
 }
 
@@ -123,7 +157,7 @@ const partialPartition = (view: ScheduleView): Outage | undefined => {
   const bridge = quorum
     .filter((server) => membersOf(configuration).includes(server))
     .toSorted((a, b) => compareLogs(view, b, a))[0]
-  if (bridge === undefined || !canSpecificationProgress(view, withoutLeader)) return undefined
+  if (bridge === undefined || !isTolerated(view, withoutLeader)) return undefined
   const others = quorum.filter((server) => server !== bridge)
   const unheard = isQuorum(configuration, [leader, bridge]) ? quorum : others
   return {

@@ -2,7 +2,7 @@
 import type { ElectionView } from '../progress/ElectionView.ts'
 import { isPossible } from '../mapping/Correspondence.ts'
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Scalars.ts'
+import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { Options } from '../raft/Constants.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
@@ -128,6 +128,14 @@ export const compareLogs = ({ statusOf }: ScheduleView, a: ServerId, b: ServerId
 /** Returns the state that a server reported last. */
 export const reportedState = (view: ScheduleView, server: ServerId): ObservedState =>
   view.latest(server)?.state ?? {}
+
+/** Returns the entries after index `after` that a server reported last, with their indexes. */
+export const reportedEntriesAfter = (view: ScheduleView, server: ServerId, after: Index) => {
+  const { logTail, log = logTail?.entries ?? [] } = reportedState(view, server)
+  // A state can omit its snapshot, so only the end of the log gives the indexes.
+  const first = view.statusOf(server).end[1] + 1 - log.length
+  return log.map((entry, k) => ({ entry, index: first + k })).filter(({ index }) => index > after)
+}
 
 /**
  * Actions that a schedule may request even if the implementation takes them automatically. Such an

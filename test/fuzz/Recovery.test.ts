@@ -1,14 +1,15 @@
 /** Tests each phase of the recovery on the core, with and without a liveness bug. */
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { recover } from '../../src/fuzz/Recovery.ts'
-import { handlerOf } from '../../src/fuzz/Schedule.ts'
+import { finishStep, recover } from '../../src/fuzz/Recovery.ts'
+import { handlerOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { BecomeLeader, HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import { serverIds } from '../../src/sim/Config.ts'
 import type { AdapterInput } from '../../src/trace/Adapter.ts'
+import { onlyIf } from '../../scripts/mutants/Patch.ts'
 import { uncheckedCore } from './uncheckedCore.ts'
 
 type Cluster = ReturnType<typeof uncheckedCore>
@@ -122,4 +123,67 @@ test('a deadlock of the specification is not a stuck cluster', (t) => {
       for (const envelope of view.network.history().slice(-1)) yield handlerOf(envelope)
   })
   t.is(outcomeOf(cluster), 'unknown')
+})
+
+const dropsStaleRequests: Rules = {
+  HandleRequestVoteRequest: onlyIf(HandleRequestVoteRequest, (s, { m }) => m.term >= s.currentTerm),
+}
+
+/** Has a leader send `n` entries to `j`, and delivers the response. */
+function* sendEntries(view: ScheduleView, server: string, j: string, n: number) {
+  yield { server, action: 'AppendEntries', args: { j, n } } as const
+  for (const recipient of [j, server]) {
+    for (const envelope of view.network.history().slice(-1)) yield handlerOf(envelope)
+    yield* finishStep(view, recipient)
+  }
+}
+
+for (const [when, steps] of [
+  [
+    'the others have applied',
+    [
+      ['s1', 1],
+      ['s3', 1],
+      ['s3', 0],
+    ],
+  ],
+  ['is not committed', []],
+] as const)
+  test(`a recovery keeps the quorum of a late configuration that ${when}`, (t) => {
+    const options = ['SingleServerChanges', 'ConfigurationAppliedLate'] as const
+    const cluster = withLeaderInputs(clusterOf(3, options, dropsStaleRequests), [
+      { action: 'RemoveServer', args: { j: 's1' } },
+    ])
+    cluster.run(function* (view) {
+      for (const [j, n] of steps) yield* sendEntries(view, 's2', j, n)
+    })
+    const since = cluster.lines.length
+    t.is(outcomeOf(cluster), 'recovered')
+    // Leader s2 would be the first to go down, but s3 is no quorum without it.
+    t.like(
+      cluster.lines.slice(since).find(({ action }) => action === 'ClientRequest'),
+      { server: 's2', state: { currentTerm: 1 } },
+    )
+  })
+
+test('a candidate keeps timing out until it overtakes a voter that drops its stale requests', (t) => {
+  // s1 restarts with the only copy of the entry that adds s2, which does not campaign until it has that entry.
+  const cluster = withLeaderInputs(
+    uncheckedCore(
+      { servers: serverIds(2), initialVoters: ['s1'], options: ['SingleServerChanges'] },
+      dropsStaleRequests,
+    ),
+    [{ action: 'AddServer', args: { j: 's2' } }, { action: 'Restart' }],
+  )
+  cluster.run(function* () {
+    const message = {
+      type: 'RequestVoteResponse',
+      source: 's1',
+      dest: 's2',
+      term: 30,
+      voteGranted: false,
+    } as const
+    yield { server: 's2', action: 'UpdateTerm', received: { message, note: message } }
+  })
+  t.is(outcomeOf(cluster), 'recovered')
 })
