@@ -4,6 +4,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { AdapterTimer } from '../trace/Adapter.ts'
 import { crashSignature } from './CrashReport.ts'
+import type { WrongExecution } from './ExecutedCommands.ts'
 import type { Recovery } from './Recovery.ts'
 import type { ResetMistake } from './TimerResets.ts'
 
@@ -11,6 +12,8 @@ import type { ResetMistake } from './TimerResets.ts'
 export type ResponseFailure =
   /** `names` has the violated safety rules and then the deviations, as the run's results describe them. */
   | { readonly kind: 'checked'; readonly names: readonly string[] }
+  /** The server's state machine executed a command that it had to skip, or skipped one that it had to execute. */
+  | ({ readonly kind: 'execution'; readonly server: ServerId } & WrongExecution)
   /** The server rejected an input that the specification enables. */
   | {
       readonly kind: 'rejected'
@@ -55,7 +58,7 @@ export const failureKey = (failure: RunFailure): string =>
     .with({ kind: 'hang' }, ({ during = 'init' }) => `hang in ${during}`)
     .with({ kind: 'timer' }, ({ timer }) => `${timer}-timer`)
     .with({ kind: 'stuck' }, ({ symptom }) => `stuck: ${symptom}`)
-    .with({ kind: P.union('checked', 'rejected', 'omitted', 'reset') }, failureName)
+    .with({ kind: P.union('checked', 'execution', 'rejected', 'omitted', 'reset') }, failureName)
     .exhaustive()
 
 /** Returns the keys of everything that a failure shows. One step can violate a rule and also deviate. */

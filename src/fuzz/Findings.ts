@@ -41,6 +41,7 @@ export const severityOf = ({ failure, results }: RunResult): Severity =>
     .returnType<Severity>()
     .with(undefined, () => 'known bug')
     .with({ kind: P.union('crash', 'hang') }, () => 'crash')
+    .with({ kind: 'execution' }, () => 'property')
     .with({ kind: 'stuck' }, () => 'stuck')
     .with({ kind: P.union('rejected', 'omitted', 'timer', 'reset') }, () => 'unexplained')
     .with({ kind: 'checked' }, ({ names: [first] }) => {

@@ -20,6 +20,7 @@ import {
   receive,
   savedRun,
   traceOf,
+  withoutCommands,
   searchOnly,
 } from './fuzzOn.ts'
 
@@ -103,8 +104,9 @@ test('the gallery names a known bug', async (t) => {
 test('a symptom that no single step shows is replayed by its gallery test, and can be accepted', async (t) => {
   const name = 'AppliedSurvivesTheStateMachine'
   const losesState = (): Responder =>
-    withFields((_response, request) => ({
-      executed: request.includes('"server":"s2"') ? null : 'x',
+    withFields(({ state }, request) => ({
+      state: withoutCommands(state),
+      executed: request.includes('"server":"s2"') || state.lastApplied === 0 ? null : 'x',
     }))
   const { code, stdout, files } = await fuzzOn(losesState(), ['--only', 'gallery'])
   t.is(code, 1)

@@ -1,5 +1,6 @@
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 
@@ -19,6 +20,12 @@ export const staged =
     const timer = response.includes('"role":"Leader"') ? 'heartbeat' : 'election'
     return response.replace('"sent":', `"timers":["${timer}"],$&`)
   }
+
+/** Returns a state whose log shows only terms, so that `executed` cannot be compared with it. */
+export const withoutCommands = (state: ObservedState): ObservedState => ({
+  ...state,
+  log: (state.log ?? []).map(({ term = 0 }) => ({ term })),
+})
 
 /** Returns the text of the first file that a command saved, as a file to replay. */
 export const savedRun = (files: ReadonlyMap<string, string>) => ({

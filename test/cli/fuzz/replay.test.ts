@@ -5,7 +5,16 @@ import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import { type AdapterEvent, coreAdapter } from '../../fuzz/coreAdapter.ts'
 import { slowTest } from '../../Sweep.ts'
 import { specIo } from '../specIo.ts'
-import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
+import {
+  basic,
+  firstIn,
+  fuzzOn,
+  type Responder,
+  savedRun,
+  searchOnly,
+  traceOf,
+  withoutCommands,
+} from './fuzzOn.ts'
 
 interface NotedMessage {
   readonly type: string
@@ -60,8 +69,13 @@ test('a run that is saved from a gallery test has no timeout that the specificat
     const response = JSON.parse(core(line)) as { state?: object }
     if (event === undefined) states.clear()
     else if (response.state !== undefined) {
-      states.set(event.server, response.state)
-      return JSON.stringify({ ...response, executed: event.server === 's2' ? null : 'x' })
+      const state = withoutCommands(response.state)
+      states.set(event.server, state)
+      return JSON.stringify({
+        ...response,
+        state,
+        executed: event.server === 's2' || state.lastApplied === 0 ? null : 'x',
+      })
     } else if (event.action === 'LeaderContactLapsed') {
       idleTimeouts++
       return JSON.stringify({ state: states.get(event.server) ?? {}, sent: [] })
