@@ -337,7 +337,7 @@ func (s *etcdServer) observe() etcdState {
 	// ApplyConfChange changes the configuration immediately, but the library does not update its
 	// applied index until Advance.
 	if now.snapshotIndex == prev.snapshotIndex && !reflect.DeepEqual(prev.members, now.members) {
-		now.applied = s.nextConfChange(now.applied)
+		now.applied = s.nextConfChange(now.applied, prev.members)
 	}
 	now.replaying = now.applied < s.restartCommit
 	now.joining = prev.joining && !slices.Contains(now.members.all(), raft.at("id").number())
@@ -458,13 +458,14 @@ func (s *etcdServer) newEntries(prev etcdState) (uint64, []view) {
 	return from, entries.from(int(from - first))
 }
 
-// nextConfChange returns the index of the first configuration change in Storage after index. If
-// there is none, it returns index.
-func (s *etcdServer) nextConfChange(index uint64) uint64 {
+// nextConfChange returns the index of the first entry in Storage after index that changes current,
+// which adding a voter again does not. If there is none, it returns index.
+func (s *etcdServer) nextConfChange(index uint64, current members) uint64 {
 	last, err := s.storage.LastIndex()
 	must(err)
 	for next := max(index+1, s.firstIndex()); next <= last; next++ {
-		if isConfChange(s.entryAt(next)) {
+		entry := s.entryAt(next)
+		if isConfChange(entry) && !reflect.DeepEqual(current.apply(entry).encode(), current.encode()) {
 			return next
 		}
 	}
