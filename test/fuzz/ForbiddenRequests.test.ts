@@ -1,9 +1,13 @@
 /** Tests which requests count as forbidden. */
 import test from 'ava'
-import { isForbidden } from '../../src/fuzz/ForbiddenRequests.ts'
+import { isForbidden, isRedundant } from '../../src/fuzz/ForbiddenRequests.ts'
 import type { ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createTranscript, headerOf } from '../../src/fuzz/Transcript.ts'
+import type { Rules } from '../../src/raft/Actions.ts'
+import { appendConfiguration } from '../../src/raft/Membership.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
+import { coreAdapter } from './coreAdapter.ts'
+import { replayOf, runOn } from './Runs.ts'
 
 /** Returns the view of a leader in term 2 whose entries have the given terms. */
 const leaderWith = (terms: readonly number[], commitIndex: number): ScheduleView => {
@@ -51,4 +55,40 @@ test('a membership change is forbidden during a transfer only if the leader repo
   t.true(isForbiddenWith({ transferTarget: 's2' }))
   // A leader may end a transfer as soon as it has sent TimeoutNow.
   t.false(isForbiddenWith({}))
+})
+
+test('a request is redundant only if it adds a server in its present role, or removes a non-member', (t) => {
+  const leader = leaderWith([2], 1)
+  const configuration = { voters: ['s1'], newVoters: [], learners: ['s2'] }
+  const view: ScheduleView = {
+    ...leader,
+    statusOf: (id) => ({ ...leader.statusOf(id), configuration }),
+  }
+  t.deepEqual(
+    (['AddServer', 'AddLearner', 'RemoveServer', 'RemoveLearner'] as const).map((action) =>
+      view.servers.filter((j) => isRedundant(view, { server: 's1', action, args: { j } })),
+    ),
+    [['s1'], ['s2'], ['s3'], ['s3']],
+  )
+})
+
+test('a leader that is asked to add a voter again may repeat its configuration, but not list the voter twice', async (t) => {
+  const outcomeWith = async (voters: readonly string[]) => {
+    const rules: Rules = {
+      AddServer: (constants, s) =>
+        appendConfiguration(constants, s, { voters, newVoters: [], learners: [] }),
+    }
+    const options = ['LeaderNoOp', 'SingleServerChanges'] as const
+    const plan = replayOf(options, [
+      { server: 's1', action: 'Timeout' },
+      { server: 's1', action: 'AddServer', args: { j: 's1' }, note: { forbidden: true } },
+    ])
+    const run = await runOn(coreAdapter({ grain: 'step', rules }), {
+      ...plan,
+      cluster: { servers: ['s1'], options },
+    })
+    return [run.lines.length, run.failure?.kind]
+  }
+  t.deepEqual(await outcomeWith(['s1']), [2, undefined])
+  t.deepEqual(await outcomeWith(['s1', 's1']), [2, 'checked'])
 })

@@ -3,9 +3,16 @@ import test from 'ava'
 import type { RunResult } from '../../src/fuzz/AdapterRun.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { searchPlans } from '../../src/fuzz/search/Plans.ts'
+import type { Rules } from '../../src/raft/Actions.ts'
+import { InstallSnapshot } from '../../src/raft/Compaction.ts'
+import { HandleRequestVoteRequest, upToDate } from '../../src/raft/LeaderElection.ts'
+import { appendConfiguration, mayChange } from '../../src/raft/Membership.ts'
+import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
+import { AddServer } from '../../src/raft/SingleServerChanges.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { mutants } from '../../scripts/mutants/mutants.ts'
+import { withAlteredState } from '../../scripts/mutants/Patch.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
 import { replayOf, runOn } from './Runs.ts'
 
@@ -43,6 +50,95 @@ for (const [name, options, size] of [
     t.deepEqual(replay.lines, run.lines)
     t.deepEqual(replay.failure, run.failure)
   })
+
+const failureFoundIn = async (
+  respond: (line: string) => string,
+  ...options: readonly OptionName[]
+) => {
+  const { failure } = await search(respond, options, 3)
+  return failure && failureName(failure)
+}
+
+test('the search asks a leader to add a voter again', async (t) => {
+  const rules: Rules = {
+    AddServer: (constants, s, { j }) => {
+      const configuration = configurationOf(constants, s)
+      return configuration.voters.includes(j) && mayChange(constants, s) !== null
+        ? appendConfiguration(constants, s, {
+            ...configuration,
+            voters: [...configuration.voters, j],
+          })
+        : AddServer(constants, s, { j })
+    },
+  }
+  const respond = coreAdapter({ grain: 'step', rules })
+  t.is(
+    await failureFoundIn(respond, 'LeaderNoOp', 'SingleServerChanges'),
+    'AddServer.log-different',
+  )
+})
+
+test('the search delays TimeoutNow until a rival has votes', async (t) => {
+  const rules: Rules = {
+    HandleRequestVoteRequest: (constants, s, { m }) => {
+      const overridesVote =
+        m.type === 'RequestVoteRequest' &&
+        m.leadershipTransfer &&
+        m.term === s.currentTerm &&
+        upToDate(m, s.log)
+      return HandleRequestVoteRequest(constants, overridesVote ? { ...s, votedFor: null } : s, {
+        m,
+      })
+    },
+  }
+  t.is(
+    await failureFoundIn(coreAdapter({ grain: 'step', rules }), 'PreVote', 'LeadershipTransfer'),
+    'SingleVote',
+  )
+})
+
+test('the search changes the sessions between taking a snapshot and sending it', async (t) => {
+  const rules: Rules = {
+    InstallSnapshot: withAlteredState(
+      InstallSnapshot,
+      (s) => ({
+        ...s,
+        snapshot: {
+          ...s.snapshot,
+          machine: { ...s.snapshot.machine, sessions: s.machine.sessions },
+        },
+      }),
+      ({ snapshot }) => ({ snapshot }),
+    ),
+  }
+  const core = coreAdapter({ grain: 'step', rules })
+  const { failure, lines } = await search(core, ['Compaction', 'ClientSessions'], 3)
+  t.is(failure?.kind, 'checked')
+  t.true(lines.at(-1)?.sent?.some(({ type }) => type === 'InstallSnapshotRequest'))
+})
+
+test('the search reelects a leader whose membership change was overwritten', async (t) => {
+  const core = coreAdapter({ grain: 'step' })
+  /** The index of each server's last change, until it applies a change at that index or restarts. */
+  const pending = new Map<string, number>()
+  const waitsForever = (line: string): string => {
+    const { event } = JSON.parse(line) as { event?: AdapterEvent }
+    if (event === undefined) pending.clear()
+    const { server = '', action = '', crash } = event ?? {}
+    const isChange = /^(Add|Remove|Change)/.test(action)
+    if (isChange && pending.has(server)) return '{"refused":"a change is pending"}'
+    const response = core(line)
+    const { log = [], lastApplied = 0 } =
+      (JSON.parse(response) as { state?: ObservedState }).state ?? {}
+    if (isChange && log.length > 0) pending.set(server, log.length)
+    const isApplied = log
+      .slice((pending.get(server) ?? 1) - 1, lastApplied)
+      .some((it) => it.configuration)
+    if (isApplied || action === 'Restart' || crash !== undefined) pending.delete(server)
+    return response
+  }
+  t.regex((await failureFoundIn(waitsForever, 'JointConsensus')) ?? '', /^rejected-/)
+})
 
 type Numbered = ObservedMessage & { readonly note?: number }
 

@@ -4,7 +4,7 @@ import type { ServerId } from '../../raft/Scalars.ts'
 import { newRng, type Rng } from '../../sim/Rng.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../../trace/RaftTrace.ts'
-import { give, isForbidden } from '../ForbiddenRequests.ts'
+import { give, isForbidden, isRedundant } from '../ForbiddenRequests.ts'
 import {
   asSent,
   handlerOf,
@@ -149,9 +149,10 @@ export const instantiate = (
   const input = { server, action, ...(args && { args }) }
   if (args?.newVoters?.length === 0) return undefined
   if (view.isEnabled(input)) return input
-  return rng.happens(mix.impatience) && isForbidden(view, input)
-    ? { ...input, isForbidden: true }
-    : undefined
+  const forbidden = { ...input, isForbidden: true }
+  // Most random membership requests are redundant, so at a fixed rate they would crowd out real changes.
+  const rate = isRedundant(view, input) ? 1 / (1 + timesSeen(chooser, forbidden)) : mix.impatience
+  return rng.happens(rate) && isForbidden(view, input) ? forbidden : undefined
 }
 
 /** Returns the message, or sometimes a request without its last entries. */
