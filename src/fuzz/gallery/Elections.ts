@@ -21,6 +21,7 @@ import {
 } from './GalleryCluster.ts'
 import {
   appends,
+  asHeartbeat,
   voteRequest,
   sendHeartbeat,
   requestWithEntry,
@@ -32,11 +33,9 @@ import {
   isSuccess,
   expireLeaderContact,
   deliverVoteRequest,
-  prevLogIndexOf,
   propose,
   interceptLatest,
   bootstrap,
-  shortenRequest,
   proposeAndReplicate,
   campaign,
   timeOut,
@@ -123,7 +122,7 @@ export const electionBugs: readonly GalleryBug[] = [
       const request = interceptLatest(c, 's2', 'AppendEntriesRequest', 's1')
       await requireInput(c, {
         ...command(c, 's1'),
-        meanwhile: shortenRequest(c, request, prevLogIndexOf(request)),
+        meanwhile: asHeartbeat(c, request),
       })
       return lastIndexOf(c, 's1') > shared && lastTermOf(c, 's1') === termOf(c, 's2')
     },

@@ -20,11 +20,12 @@ import {
 } from './GalleryCluster.ts'
 import {
   ackOfEntry,
+  asHeartbeat,
   requestVotes,
   requestWithEntry,
   divergeLogs,
   elect,
-  isAppendEntries,
+  isLogRequest,
   isSuccess,
   prevLogIndexOf,
   propose,
@@ -52,7 +53,7 @@ export const deliverHigherCommit = async (
     pair,
     `request with prevLogIndex ${index} and a higher leaderCommit`,
     (envelope) =>
-      isAppendEntries(envelope) &&
+      isLogRequest(envelope) &&
       prevLogIndexOf(envelope) === index &&
       messageField(envelope, 'leaderCommit') > index,
   )
@@ -70,7 +71,7 @@ const requestPastLogEnd = async (c: GalleryCluster): Promise<AdapterEnvelope> =>
     c,
     ['s2', 's3'],
     'request with prevLogIndex past the end of the follower’s log',
-    (envelope) => isAppendEntries(envelope) && prevLogIndexOf(envelope) > lastIndexOf(c, 's3'),
+    (envelope) => isLogRequest(envelope) && prevLogIndexOf(envelope) > lastIndexOf(c, 's3'),
   )
 }
 
@@ -108,7 +109,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       const request = await requestPastLogEnd(c)
-      return (await deliver(c, shortenRequest(c, request, prevLogIndexOf(request)))).some(isSuccess)
+      return (await deliver(c, asHeartbeat(c, request))).some(isSuccess)
     },
   },
   {

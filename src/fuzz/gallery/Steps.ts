@@ -33,6 +33,12 @@ const MAX_ATTEMPTS = 8
 
 export const isAppendEntries = ({ message }: AdapterEnvelope): boolean =>
   message.type === 'AppendEntriesRequest'
+/** Returns true for a heartbeat without a consistency check, as in etcd. */
+const isSeparateHeartbeat = ({ message }: AdapterEnvelope): boolean =>
+  message.prevLogIndex === undefined && message.entries?.length === 0
+/** Returns true for an AppendEntries request that names a position in the log. */
+export const isLogRequest = (envelope: AdapterEnvelope): boolean =>
+  isAppendEntries(envelope) && !isSeparateHeartbeat(envelope)
 export const isGrant = ({ message }: AdapterEnvelope): boolean => message.voteGranted === true
 export const isSuccess = ({ message }: AdapterEnvelope): boolean => message.success === true
 export const prevLogIndexOf = (request: AdapterEnvelope): Index =>
@@ -267,7 +273,7 @@ export const requestWithEntry = (
     [leader, peer],
     `request with entry ${index}`,
     (envelope) =>
-      isAppendEntries(envelope) &&
+      isLogRequest(envelope) &&
       prevLogIndexOf(envelope) < index &&
       index <= lastEntryIndexOf(envelope),
   )
@@ -295,6 +301,10 @@ export const shortenRequest = (
   )
   return shorten(request, index - prevLogIndexOf(request))
 }
+
+/** Returns the request as a heartbeat, without any entries. */
+export const asHeartbeat = (c: GalleryCluster, request: AdapterEnvelope): AdapterEnvelope =>
+  isSeparateHeartbeat(request) ? request : shortenRequest(c, request, prevLogIndexOf(request))
 
 /**
  * Exchanges messages between the leader and `peers` until their last indexes and commit indexes
