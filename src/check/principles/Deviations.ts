@@ -97,6 +97,13 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a follower that reports the end of its log. That loses committed entries as soon as the log ends with entries that the leader lacks',
   },
+  'heartbeat-uncapped': {
+    principle: 1,
+    summary:
+      'A leader sends a separate heartbeat, which has no prevLogIndex, with a leaderCommit above the follower’s matchIndex.',
+    suggests:
+      'a leaderCommit that is not capped at matchIndex. Without a consistency check, the follower commits wrong entries as soon as its log differs from the leader’s',
+  },
   'message-unusual': {
     principle: 1,
     summary:

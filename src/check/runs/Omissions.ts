@@ -90,7 +90,7 @@ const WRONG_FOLLOWER_COMMIT = [/^commit-index-(behind|unverified)$/]
 const WRONG_LEADER_COMMIT = [
   /^(HandleAppendEntriesResponse|CompleteWrite|Server)\.(commitIndex|matchIndex)-higher$/,
   /^AdvanceCommitIndex\.disabled/,
-  /^match-index-inferred$/,
+  /^(match-index-inferred|heartbeat-uncapped)$/,
 ]
 
 const WRONG_ENTRIES = [

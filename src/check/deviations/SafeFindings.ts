@@ -1,0 +1,46 @@
+/** Reports the safe deviations of a line that the search has matched. */
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
+import { isSuspicious, type SafeDeviation } from '../principles/Deviations.ts'
+import { HEARTBEAT_UNCAPPED, uncappedHeartbeats } from '../principles/Heartbeats.ts'
+import type { Divergence } from '../reasons/Divergence.ts'
+import type { Mismatch, SearchNode } from '../search/Path.ts'
+import type { CheckerState } from '../state/CheckerState.ts'
+import { compareWithClosest, divergenceAt } from './ClosestStep.ts'
+
+interface SafeFindings {
+  readonly benign: readonly SafeDeviation[]
+  readonly suspicious?: readonly SafeDeviation[]
+  readonly mismatches?: readonly Mismatch[]
+  readonly divergence?: Divergence
+}
+
+interface MatchedLine {
+  readonly nodes: readonly SearchNode[]
+  readonly deviations: readonly SafeDeviation[]
+  /** The reasons why the search with Raft alone failed. */
+  readonly mismatches: readonly Mismatch[]
+}
+
+/** Sorts a line's safe deviations by kind. A suspicious line also gets its differences from Raft. */
+export const safeFindingsOf = (
+  checkerState: CheckerState,
+  numbered: NumberedLine,
+  { nodes, deviations, mismatches }: MatchedLine,
+): SafeFindings => {
+  const { line, number } = numbered
+  const uncapped = uncappedHeartbeats(checkerState.context, line, nodes)
+  const onPath = deviations.filter(isSuspicious)
+  if (onPath.length === 0 && uncapped.length === 0) return { benign: deviations }
+  const at = { server: line.server, line: number, event: checkerState.events }
+  const divergence =
+    onPath.length > 0
+      ? compareWithClosest(checkerState, numbered, mismatches).divergence
+      : divergenceAt(checkerState, at, [], [])
+  const reasons = [...new Set(divergence.unexplained.map(({ reason }) => reason)), ...uncapped]
+  return {
+    benign: deviations.filter((name) => !isSuspicious(name)),
+    suspicious: uncapped.length > 0 ? [...onPath, HEARTBEAT_UNCAPPED] : onPath,
+    mismatches,
+    divergence: { ...divergence, reasons, unexplained: [] },
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Checks the leaderCommit of separate heartbeats, which have no consistency check. A follower commits
+ * whatever such a heartbeat says, so the leader must cap leaderCommit at the follower's matchIndex. The
+ * search cannot notice a missing cap, because an ordinary empty request fits the same logged fields.
+ */
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { textOf } from '../observed/Records.ts'
+import { peerIndex, type ServerView } from '../observed/ServerView.ts'
+import type { Reason } from '../reasons/Divergence.ts'
+import type { CheckContext } from '../search/CheckContext.ts'
+import type { SearchNode } from '../search/Path.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { mayBeSeparateHeartbeat } from './Messages.ts'
+
+export const HEARTBEAT_UNCAPPED: SafeDeviation = 'heartbeat-uncapped'
+
+/** Records whether a line shows the prevLogIndex of the requests that it sends or receives. */
+export const trackPrevLogIndex = (
+  { logsPrevLogIndex, undo }: CheckContext,
+  { server, message, sent = [] }: TraceLine,
+): void => {
+  const note = (known: ReadonlyMap<string, boolean>, leader: string, m: ObservedMessage): void => {
+    if (m.type !== 'AppendEntriesRequest') return
+    // Only a request without entries can lack a consistency check, so any other one omits the field.
+    const isShown = m.prevLogIndex !== undefined
+    const isNews = isShown ? !known.has(leader) : !mayBeSeparateHeartbeat(m)
+    if (isNews) undo.set(known, leader, isShown)
+  }
+  for (const m of sent) note(logsPrevLogIndex.sent, server, m)
+  if (message?.source !== undefined) note(logsPrevLogIndex.received, message.source, message)
+}
+
+const isSeparateHeartbeat = (m: ObservedMessage): boolean =>
+  m.entries !== undefined && mayBeSeparateHeartbeat(m)
+
+/** Returns the last index that `follower` has acknowledged in `term`, even in a response that was lost. */
+const acknowledgedIn = ({ terms, vocabulary }: CheckContext, follower: string, term: number) =>
+  Math.max(0, terms.get(vocabulary.server(follower), term)?.acknowledged ?? 0)
+
+const exceeding = (cap: number, { leaderCommit = 0 }: ObservedMessage) =>
+  leaderCommit > cap &&
+  ([
+    { field: 'leaderCommit', expected: `${cap}`, observed: `${leaderCommit}`, direction: 'higher' },
+  ] as const)
+
+const uncappedSend = (
+  context: CheckContext,
+  line: TraceLine,
+  nodes: readonly SearchNode[],
+  m: ObservedMessage,
+): Reason | false => {
+  const { dest, term = nodes[0]?.view.currentTerm ?? 0 } = m
+  if (dest === undefined || !isSeparateHeartbeat(m)) return false
+  const leads = ({ role, currentTerm }: ServerView): boolean =>
+    textOf(role) === 'Leader' && currentTerm === term
+  // A leader may send the heartbeat and then lower matchIndex or step down, in the same step.
+  const views = nodes
+    .flatMap(({ server, start, view }) => [context.viewOf(start, server), view])
+    .filter(leads)
+  const isKnown =
+    views.length > 0 &&
+    (line.state?.matchIndex?.[dest] !== undefined || context.logsMessages.has(line.server))
+  const j = context.vocabulary.server(dest)
+  const cap = isKnown
+    ? Math.max(...views.map(({ matchIndex }) => peerIndex(matchIndex, j)))
+    : acknowledgedIn(context, dest, term)
+  const differences = exceeding(cap, m)
+  return (
+    differences && {
+      _tag: 'SendsOther',
+      action: 'AppendEntries',
+      type: 'AppendEntriesRequest',
+      message: `a heartbeat to ${dest} whose leaderCommit is at most matchIndex`,
+      differences,
+      because: [],
+    }
+  )
+}
+
+/** Checks a received heartbeat, unless its sender logs its sends and has therefore been checked. */
+const uncappedReceive = (context: CheckContext, { server, message }: TraceLine): Reason | false => {
+  const { source, term } = message ?? {}
+  if (!message || source === undefined || term === undefined) return false
+  if (!isSeparateHeartbeat(message) || !context.logsPrevLogIndex.received.get(source)) return false
+  if (!context.terms.get(context.vocabulary.server(source), term)?.unloggedSender) return false
+  const differences = exceeding(acknowledgedIn(context, server, term), message)
+  return differences && { _tag: 'NeverSent', message, differences }
+}
+
+/**
+ * Returns a reason for each separate heartbeat on a line whose leaderCommit is too high on all of the
+ * paths that match the line. A request counts as one only if its leader's other requests show prevLogIndex.
+ */
+export const uncappedHeartbeats = (
+  context: CheckContext,
+  line: TraceLine,
+  nodes: readonly SearchNode[],
+): readonly Reason[] => {
+  const sent = context.logsPrevLogIndex.sent.get(line.server) ? (line.sent ?? []) : []
+  return [
+    uncappedReceive(context, line),
+    ...sent.map((m) => uncappedSend(context, line, nodes, m)),
+  ].filter((reason) => reason !== false)
+}
