@@ -158,6 +158,11 @@ const describeReason = (reason: Reason): string =>
         `took ${named.join(', ')}, which does not handle ${withArticle(typeOf(message))}`,
     )
     .with(
+      { _tag: 'Unconfirmed' },
+      ({ read, begunAt, responders }) =>
+        `served read ${read} before a quorum of voters confirmed it: ${responders.length === 0 ? 'no server' : `only ${responders.join(' and ')}`} responded after the read began at line ${begunAt}`,
+    )
+    .with(
       { _tag: 'Circle' },
       ({ waits }) =>
         `and its peers each received a message before it was sent (${waits.map(({ server, line }) => `line ${line} of ${server}`).join(', ')})`,

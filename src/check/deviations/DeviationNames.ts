@@ -33,6 +33,7 @@ const CONDITIONS = [
   'sent-unexpectedly',
   'never-sent',
   'received-before-sent',
+  'unconfirmed',
 ] as const
 
 /** Returns a logged message's type, or "Message" if the type was not logged. */
@@ -135,6 +136,8 @@ export const deviationNamesOf = (reason: Reason): readonly string[] => {
       return namesFor(typeOf(reason.message), 'wrong-recipient')
     case 'NotHandled':
       return namesFor(reason.actions[0] ?? 'Server', 'wrong-message')
+    case 'Unconfirmed':
+      return namesFor('ServeRead', 'unconfirmed')
     case 'Circle':
       return namesFor(typeOf(reason.waits[0]?.message), 'received-before-sent')
   }

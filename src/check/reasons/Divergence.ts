@@ -59,6 +59,15 @@ export type Reason =
        */
       readonly because: readonly ExplainedConjunct[]
     }
+  /** The line serves a read that no quorum confirmed, and the header declares no lease. */
+  | {
+      readonly _tag: 'Unconfirmed'
+      readonly read: string
+      /** The number of the line on which the read began. */
+      readonly begunAt: number
+      /** The other servers that have responded since then. */
+      readonly responders: readonly string[]
+    }
   /** The per-server trace files cannot be merged, because their receives depend on each other. */
   | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
   | {

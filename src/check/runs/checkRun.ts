@@ -19,6 +19,7 @@ import type { ProgressResult } from '../../progress/ProgressResult.ts'
 import { createProgressTracker } from '../../progress/ProgressTracker.ts'
 import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
+import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
 import {
@@ -373,7 +374,9 @@ export const checkRun = async (
     return last?.line === at.line && last.file === locate(run, at).file
   }
   const spec = options.safetyOnly ? undefined : createSpecCache(await raftSpecification())(header)
-  const ordered: TraceHeader = run.files.length > 1 ? { ...header, order: 'per-server' } : header
+  const searchHeader = searchHeaderOf(given.header, header)
+  const ordered: TraceHeader =
+    run.files.length > 1 ? { ...searchHeader, order: 'per-server' } : searchHeader
   const newSearch = spec && (() => createRunSearch(spec, ordered, options, logged, isViolationAt))
   const search = newSearch?.()
   const isDecided = (): boolean =>
@@ -388,7 +391,8 @@ export const checkRun = async (
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
   const review = { strict: policy.strict, isInferred: given.header.options === undefined }
-  const reviewed = searched && (await reviewFailure(run, searched, obstacle, review))
+  const reviewed =
+    searched && (await reviewFailure({ ...run, header: searchHeader }, searched, obstacle, review))
   return E.right({
     run: given,
     header,

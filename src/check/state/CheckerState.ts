@@ -17,6 +17,7 @@ import {
   type UnknownCommands,
 } from './UnknownCommands.ts'
 import { createPlaceholderLogs, type ViewWithFullLog, reconstructFullLog } from './FullLogs.ts'
+import { type ReadsByLeader, showsConfirmations } from './PendingReads.ts'
 
 export interface CheckLimits {
   /** The maximum number of action instances to evaluate for one trace line. */
@@ -48,6 +49,8 @@ export interface CheckerState {
   readonly fallbackStates: ReadonlyMap<ServerId, State>
   /** The interrupted steps whose Restart is on their server's next line. */
   readonly interruptedSteps: ReadonlyMap<ServerId, InterruptedStep>
+  /** Undefined unless the header shows that every read needs a quorum whose responses are logged. */
+  readonly pendingReads: ReadsByLeader | undefined
   /** Each server's variables and full log in each state that was possible after its last line. */
   readonly fullLogs: ReadonlyMap<Value, readonly ViewWithFullLog[]>
   readonly unknownCommands: UnknownCommands
@@ -102,6 +105,7 @@ export const createCheckerState = (
     states: new Map(vocabulary.servers.map((i) => [i, initial])),
     fallbackStates: new Map(),
     interruptedSteps: new Map(),
+    pendingReads: showsConfirmations(header) ? new Map() : undefined,
     fullLogs: new Map(),
     unknownCommands: createUnknownCommands(context.undo, vocabulary, logsStartAtOne(header)),
     withPlaceholderPrefix: createPlaceholderLogs(interner, vocabulary),

@@ -8,6 +8,7 @@ import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { limitsOf, MAX_PREFIX_LINES, type RunSearchOptions } from '../../check/runs/SearchRun.ts'
 import { createTolerantMonitor } from '../../check/runs/TolerantMonitor.ts'
 import { shrink, shrinkLimits, type ShrinkResult } from '../../check/shrink/Shrink.ts'
+import { searchHeaderOf } from '../../check/state/PendingReads.ts'
 import type { WrittenTrace } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
@@ -24,7 +25,8 @@ export const validateCauseRuns = (runs: number): Problem | undefined =>
     : undefined
 
 /** Returns the header for one file. The order of a merge says nothing about the real order of steps. */
-const singleFileHeader = ({ run, header }: CheckedRun): TraceHeader => {
+const singleFileHeader = ({ run, header: resolved }: CheckedRun): TraceHeader => {
+  const header = searchHeaderOf(run.header, resolved)
   if (run.files.length === 1) return header
   const complete = (header.complete ?? []).filter((kind) => kind !== 'steps')
   return { ...header, order: 'per-server', complete }
