@@ -1,5 +1,5 @@
 /** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
-import { assuming, check, count, recordGap, type Witness } from './Findings.ts'
+import { assuming, check, count, type FactAssumption, recordGap, type Witness } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import {
   type EntryFact,
@@ -25,7 +25,7 @@ import {
   termFacts,
   type VoteFact,
 } from './MonitorState.ts'
-import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import { allStepsRead, type Assumptions, checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { logGapOf } from './ServerLog.ts'
 import type { SafetyRule } from './Rules.ts'
 import { knownLess } from './Unknown.ts'
@@ -251,13 +251,13 @@ const logEndOfVoter = ({ logs }: MonitorState, { server, at }: MonitoredStep) =>
 /**
  * Checks that the candidate's log is at least as up to date as the voter's (§5.4.1).
  *
- * @param isNew false if the voter may be repeating a vote after the term's leader extended its log
+ * @param ifNew undefined if the voter may be repeating a vote after a leader extended its log
  */
 const checkElectionRestriction = (
   monitor: MonitorState,
   step: MonitoredStep,
   vote: VoteFact,
-  isNew: boolean,
+  ifNew: Assumptions,
 ): void => {
   const { findings } = monitor
   const { server } = step
@@ -268,12 +268,14 @@ const checkElectionRestriction = (
   if (ours === undefined) return count(findings, 'ElectionRestriction', logGapOf(server))
   // Acknowledged entries give only a lower bound on the voter's log.
   const isExact = server.logLength !== undefined && server.logOwner !== undefined
-  const holds = isBehind(theirs, ours) ? !isNew && 'lateVote' : isExact || logGapOf(server)
+  const holds = isBehind(theirs, ours)
+    ? ifNew === undefined && 'lateVote'
+    : isExact || logGapOf(server)
   check(findings, 'ElectionRestriction', holds, () => [
     `${server.id} has entry ${ours.index} from term ${ours.term}, but it voted for ${vote.candidate}, which has only ${showLogEnd(theirs)}.`,
     ours.at,
     theirs.at,
-    step.at,
+    assuming(step.at, ifNew ?? []),
   ])
 }
 
@@ -309,6 +311,29 @@ const countHiddenSends = (
   if (gap !== undefined) recordGap(findings, rules, gap)
 }
 
+/**
+ * Returns the assumptions under which no leader of `term` or a later one has reached the step's server, or
+ * undefined if one may have. A step that was lost in a crash may have handled any request, but only one that
+ * another server has sent.
+ */
+const noLeaderContact = (
+  monitor: MonitorState,
+  { server }: MonitoredStep,
+  term: number,
+): Assumptions => {
+  if (server.maxLeaderTerm < term) return []
+  if (monitor.header.logMayLoseTail !== true || monitor.latestLeaderTerm >= term) return undefined
+  const assumed: FactAssumption[] = []
+  for (const other of monitor.servers.values()) {
+    if (other === server) continue
+    const read = allStepsRead(monitor, other, term, false)
+    const mayHaveSent = other.minTerm > term || boundOf(other.may.requestsSent, term, server.id) > 0
+    if (read === undefined || mayHaveSent) return undefined
+    assumed.push(...read)
+  }
+  return assumed
+}
+
 const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, message } = step
   // A faulty server can grant a vote without recording it, so votedFor cannot rule a vote out.
@@ -324,8 +349,9 @@ const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
     step.sent.some(grantsVote) ||
     (message?.type === 'RequestVoteRequest' &&
       (isFirst || (message.source === vote.candidate && message.term === vote.term)))
-  const isNew = server.maxLeaderTerm < vote.term
-  if (wasAsked && (isNew || isFirst)) checkElectionRestriction(monitor, step, vote, isNew)
+  const ifNew = noLeaderContact(monitor, step, vote.term)
+  if (wasAsked && (ifNew !== undefined || isFirst))
+    checkElectionRestriction(monitor, step, vote, ifNew)
   else if (isFirst) count(monitor.findings, 'ElectionRestriction', 'message')
 }
 
