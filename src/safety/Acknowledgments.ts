@@ -270,18 +270,15 @@ const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMess
     requireKept(server, entries)
 }
 
-/** Checks the acknowledgments that a step sends, and that earlier ones are still true. */
-export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep): void => {
+/** Checks that a server still has the entries that it acknowledged, or counted for a commit as leader. */
+export const checkKept = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
-  releaseReplaced(monitor, step)
-  if (!step.showsSent && mayReceiveEntries(step))
-    recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
-  for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
   const { acknowledged } = server
   if (acknowledged === undefined || endsInCrash(step.line)) return
   const { holds, witness } = contains(monitor, server, acknowledged)
+  const wasLeader = monitor.terms.get(acknowledged.term)?.leader?.id === server.id
   const evidence = (): Evidence => [
-    `${server.id} no longer has entry ${acknowledged.index}, although it acknowledged that entry and no later leader has replaced it.`,
+    `${server.id} no longer has entry ${acknowledged.index}, although it ${wasLeader ? 'counted its own copy to commit' : 'acknowledged'} that entry and no later leader has replaced it.`,
     acknowledged.at,
     ...witness,
     at,
@@ -305,4 +302,13 @@ export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep)
   }
   if (monitor.order === 'per-server') monitor.missingEntries.push(missing)
   else checkLoss(monitor, missing)
+}
+
+/** Checks the acknowledgments that a step sends, and that earlier ones are still true. */
+export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep): void => {
+  releaseReplaced(monitor, step)
+  if (!step.showsSent && mayReceiveEntries(step))
+    recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, 'sent')
+  for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
+  checkKept(monitor, step)
 }
