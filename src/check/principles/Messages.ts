@@ -17,7 +17,14 @@ import {
 } from '../observed/ServerView.ts'
 import { acknowledgedBy, type TermRecord } from '../sent/TermRecords.ts'
 import type { SafeDeviation } from './Deviations.ts'
-import { asArgument, isUnknownAt, type LeaderState, ownLeadership, pastLeader } from './History.ts'
+import {
+  asArgument,
+  isUnknownAt,
+  type LeaderState,
+  ownLeadership,
+  pastLeader,
+  replayed,
+} from './History.ts'
 import {
   after,
   hasRole,
@@ -109,6 +116,14 @@ const CHUNK_RANGES = [
   [0, 2],
 ] as const
 
+/** Returns the snapshot that `m` sends, if its server may have taken it on a line that did not show it. */
+const hiddenSnapshot = (step: PartialStep, { lastIncludedIndex: n = 0 }: Addressed) => {
+  const { context, server, state, view, line } = step
+  if (!context.mayHideSnapshots.get(line.server) || n > view.lastApplied) return []
+  const taken = context.run('SnapshotAt', [server, n, replayed(step, n)], state)
+  return taken ? [context.viewOf(taken.state, server).snapshot as FunctionValue] : []
+}
+
 /** Tries the snapshots that the leader has had, starting with the newest. */
 const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
   const { context, server, state, view } = step
@@ -116,7 +131,7 @@ const trueSnapshot = (step: PartialStep, m: Addressed, leader: LeaderState) => {
   const found = [
     ...(terms.get(leader.server, leader.term)?.snapshots ?? []),
     ...(server === leader.server && view.currentTerm === leader.term
-      ? [view.snapshot as FunctionValue]
+      ? [...hiddenSnapshot(step, m), view.snapshot as FunctionValue]
       : []),
   ]
     .filter((taken) => numberAt(taken, 'lastIncludedIndex') > 0)

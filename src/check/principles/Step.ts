@@ -69,6 +69,8 @@ export interface PrincipleContext {
   readonly committed: () => SequenceValue
   /** The servers that have logged lastApplied. Undefined unless the header has `"complete":["changes"]`. */
   readonly logsApplied: ReadonlySet<string> | undefined
+  /** True for a server that has a line with neither an action nor a message, and has never logged a snapshot. */
+  readonly mayHideSnapshots: ReadonlyMap<string, boolean>
 }
 
 /** A step under construction, which is to match `line`. */

@@ -22,6 +22,7 @@ import {
 } from './Moves.ts'
 import { coversUnwrittenCommits } from '../principles/Handlers.ts'
 import { underLease } from './HeartbeatLeases.ts'
+import { isUnlikelyInput } from './GuessedInputs.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
@@ -304,11 +305,12 @@ const rulesOutRestart = (search: LineSearch, node: SearchNode): boolean =>
 
 /**
  * Returns the successors for a line that names no action and receives no message: the node itself
- * (a stuttering step) and the result of every possible input.
+ * (a stuttering step) and the result of each input that it may have taken.
  */
 export const anyInput: SearchMove = (search, node) => [
   node,
   ...chain(allowedInputs(search.context.options), (name) => {
+    if (isUnlikelyInput(search, node, name)) return []
     if (name === 'Restart' && rulesOutRestart(search, node)) return []
     if (anyRoleInputs.includes(name)) return takeNamedAction(search, node, name, undefined)
     return isLeader(node) ? takeLeaderInput(search, node, name) : []

@@ -191,13 +191,21 @@ export const mayEndChange = ({ context, line }: LineSearch, node: SearchNode): b
  * Returns true if the line's outcome can depend on which pending writes have completed. This
  * applies to a possible restart, and to an AppendEntries response whose matchIndex is not logged.
  */
-const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
+const dependsOnWrites = (
+  { line, tolerates }: LineSearch,
+  node: SearchNode,
+  m: Message,
+): boolean => {
   const { sent } = line
   const isHidden = sent === undefined || sent.some((one) => !('matchIndex' in one))
   if (m !== undefined) return typeOf(m) === 'AppendEntriesRequest' && isHidden
   const names = namesOf(line)
   const acknowledges = isHidden && sent?.some((one) => one.success) === true
-  return acknowledges || names.length === 0 || names.includes('Restart')
+  // In Raft, a restart forgets all commits after the snapshot, so a line that applies such entries has none.
+  const { commitIndex = 0, lastApplied = 0 } = line.state ?? {}
+  const mayRestart =
+    tolerates !== 'nothing' || Math.max(commitIndex, lastApplied) <= lastIncluded(node.view)
+  return acknowledges || (names.length === 0 ? mayRestart : names.includes('Restart'))
 }
 
 /**
@@ -223,7 +231,7 @@ export const beforeInput = (
   // A leader may commit without logging it, and show the new commitIndex only after it is deposed.
   if (endsRole(search, node, m) || changesQuorums(search)) return closure(search, node)
   // A follower that restarts with two pending writes may recover neither, the first, or both.
-  return dependsOnWrites(search, m) ? completions(search, node) : [node]
+  return dependsOnWrites(search, node, m) ? completions(search, node) : [node]
 }
 
 /**

@@ -28,6 +28,7 @@ import {
   lastChunkInstead,
   mayBeSeparateHeartbeat,
 } from '../principles/Messages.ts'
+import { FEW_STATES } from './GuessedInputs.ts'
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
@@ -234,7 +235,14 @@ export const searchLine = (
   line: TraceLine,
   { limit, tolerates = 'nothing', unlogged }: LineSearchOptions,
 ): LineSearchResult => {
-  const search = createLineSearch(context, line, limit, tolerates, unlogged?.commandSource)
+  const search = createLineSearch(
+    context,
+    line,
+    limit,
+    tolerates,
+    unlogged?.commandSource,
+    states.length > FEW_STATES,
+  )
   const { budget } = search
   const observed = receivedBy(line)
   const starts = states.map((state) => rootNode(search, state))
