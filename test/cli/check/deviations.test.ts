@@ -57,6 +57,32 @@ test('an unaccepted deviation after an accepted deviation fails the check', asyn
   t.regex(stdout, /pass --accept Restart\.role-Candidate\n/)
 })
 
+const CASCADE: Parameters<typeof traceOf>[0] = [
+  { server: 's1', action: 'Timeout', state: { currentTerm: 1, votedFor: null } },
+  { server: 's1', action: 'Restart', state: { role: 'Candidate' } },
+]
+
+test('a report does not offer to accept a possible consequence of a deviation', async (t) => {
+  const { stdout } = await check(traceOf(CASCADE))
+  t.regex(stdout, /Other failing deviations:\n {4}run\.ndjson:3: Restart\.role-Candidate\n/)
+  t.true(stdout.includes(`pass --accept ${name}\n`))
+  const accepted = await check(traceOf(CASCADE), '--accept', name)
+  t.true(accepted.stdout.includes(`Next: fix the accepted deviation ${name} first`))
+  t.notRegex(accepted.stdout, /--accept/)
+})
+
+test('a report offers to accept a deviation that is unrelated to an earlier one', async (t) => {
+  const otherServer = await check(traceOf(CASCADE.slice(0, 1)) + restart)
+  t.true(otherServer.stdout.includes(`pass --accept ${name},Restart.role-Candidate\n`))
+  const recovered = CASCADE.toSpliced(1, 0, {
+    server: 's1',
+    action: 'Restart',
+    state: { role: 'Follower' },
+  })
+  const { stdout } = await check(traceOf(recovered), '--accept', name)
+  t.regex(stdout, /pass --accept Restart\.role-Candidate\n/)
+})
+
 test('a safety violation after a deviation is reported and minimized', async (t) => {
   const benign = readFileSync('traces/deviations/lower-leader-commit.ndjson', 'utf8')
   const acknowledged =
