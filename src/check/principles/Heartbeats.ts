@@ -8,31 +8,32 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { textOf } from '../observed/Records.ts'
 import { peerIndex, type ServerView } from '../observed/ServerView.ts'
 import type { Reason } from '../reasons/Divergence.ts'
-import type { CheckContext } from '../search/CheckContext.ts'
+import type { CheckContext, LoggedRequests } from '../search/CheckContext.ts'
 import type { SearchNode } from '../search/Path.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { mayBeSeparateHeartbeat } from './Messages.ts'
 
 export const HEARTBEAT_UNCAPPED: SafeDeviation = 'heartbeat-uncapped'
 
-/** Records whether a line shows the prevLogIndex of the requests that it sends or receives. */
-export const trackPrevLogIndex = (
-  { logsPrevLogIndex, undo }: CheckContext,
+/** Records how completely a line shows the requests that it sends or receives. */
+export const trackLoggedRequests = (
+  { loggedRequests, undo }: CheckContext,
   { server, message, sent = [] }: TraceLine,
 ): void => {
-  const note = (known: ReadonlyMap<string, boolean>, leader: string, m: ObservedMessage): void => {
-    if (m.type !== 'AppendEntriesRequest') return
-    // Only a request without entries can lack a consistency check, so any other one omits the field.
-    const isShown = m.prevLogIndex !== undefined
-    const isNews = isShown ? !known.has(leader) : !mayBeSeparateHeartbeat(m)
-    if (isNews) undo.set(known, leader, isShown)
+  const note = (logged: LoggedRequests, leader: string, m: ObservedMessage): void => {
+    if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
+    const position = mayBeSeparateHeartbeat(m) ? [] : [m.prevLogIndex, m.prevLogTerm]
+    if ([...position, m.entries, m.leaderCommit].includes(undefined))
+      undo.assign(logged, 'omitsFields', true)
+    else if (position.length > 0) undo.add(logged.leaders, leader)
   }
-  for (const m of sent) note(logsPrevLogIndex.sent, server, m)
-  if (message?.source !== undefined) note(logsPrevLogIndex.received, message.source, message)
+  for (const m of sent) note(loggedRequests.sent, server, m)
+  if (message?.source !== undefined) note(loggedRequests.received, message.source, message)
 }
 
-const isSeparateHeartbeat = (m: ObservedMessage): boolean =>
-  m.entries !== undefined && mayBeSeparateHeartbeat(m)
+/** Returns true if a request of `leader` that shows no prevLogIndex has none, rather than omitting it. */
+const showsPositions = ({ leaders, omitsFields }: LoggedRequests, leader: string): boolean =>
+  !omitsFields && leaders.has(leader)
 
 /** Returns the last index that `follower` has acknowledged in `term`, even in a response that was lost. */
 const acknowledgedIn = ({ terms, vocabulary }: CheckContext, follower: string, term: number) =>
@@ -51,7 +52,7 @@ const uncappedSend = (
   m: ObservedMessage,
 ): Reason | false => {
   const { dest, term = nodes[0]?.view.currentTerm ?? 0 } = m
-  if (dest === undefined || !isSeparateHeartbeat(m)) return false
+  if (dest === undefined || !mayBeSeparateHeartbeat(m)) return false
   const leads = ({ role, currentTerm }: ServerView): boolean =>
     textOf(role) === 'Leader' && currentTerm === term
   // A leader may send the heartbeat and then lower matchIndex or step down, in the same step.
@@ -82,7 +83,8 @@ const uncappedSend = (
 const uncappedReceive = (context: CheckContext, { server, message }: TraceLine): Reason | false => {
   const { source, term } = message ?? {}
   if (!message || source === undefined || term === undefined) return false
-  if (!isSeparateHeartbeat(message) || !context.logsPrevLogIndex.received.get(source)) return false
+  if (!mayBeSeparateHeartbeat(message) || !showsPositions(context.loggedRequests.received, source))
+    return false
   if (!context.terms.get(context.vocabulary.server(source), term)?.unloggedSender) return false
   const differences = exceeding(acknowledgedIn(context, server, term), message)
   return differences && { _tag: 'NeverSent', message, differences }
@@ -90,14 +92,14 @@ const uncappedReceive = (context: CheckContext, { server, message }: TraceLine):
 
 /**
  * Returns a reason for each separate heartbeat on a line whose leaderCommit is too high on all of the
- * paths that match the line. A request counts as one only if its leader's other requests show prevLogIndex.
+ * paths that match the line. A request counts as one only if the other requests are logged in full.
  */
 export const uncappedHeartbeats = (
   context: CheckContext,
   line: TraceLine,
   nodes: readonly SearchNode[],
 ): readonly Reason[] => {
-  const sent = context.logsPrevLogIndex.sent.get(line.server) ? (line.sent ?? []) : []
+  const sent = showsPositions(context.loggedRequests.sent, line.server) ? (line.sent ?? []) : []
   return [
     uncappedReceive(context, line),
     ...sent.map((m) => uncappedSend(context, line, nodes, m)),
