@@ -205,7 +205,7 @@ export const hashicorp: Library = {
         'A deposed leader that still reaches a nonvoter passes the check until its lease expires. We observed a stale read after a leadership transfer and a partition.',
       code: 'raft.go:971-987',
       status: 'No report found',
-      pattern: /^ReadFreshness$/,
+      pattern: /^(ServeRead\.unconfirmed|ReadFreshness)$/,
       report: 'hashicorp-nonvoter-read',
       reproduce: reproducer('NonvoterRead', 'nonvoter-read'),
     },

@@ -134,8 +134,11 @@ export const sofaJraft: Library = {
       'A leader that has removed itself tells a follower to start an election. Voters still apply the election restriction.',
     'stepped-down-without-cause':
       'A leader adopts the term of a TimeoutNow response, which the specification lacks. A server may move to a later term at any time.',
+    'ServeRead.unconfirmed':
+      'A lease read needs no responses. The proof does not cover leases, and the header cannot declare this one.',
   },
   acceptedIf: {
+    'ServeRead.unconfirmed': isLeaseRead,
     'message-unusual': sendsTimeoutNow,
     'stepped-down-without-cause': (lines) => lines.at(-1)?.action === 'UpdateTerm',
   },
@@ -150,7 +153,7 @@ export const sofaJraft: Library = {
         'In a joint configuration, a leader confirms a `ReadOnlySafe` read with the new voters alone. It also counts itself when it is not one of them. If the old voters have elected another leader, the read misses acknowledged writes (observed).',
       code: 'NodeImpl.java:1590-1596, 1613-1621, 1655-1665',
       status: 'No report found',
-      pattern: /^(ServeRead\.disabled|ReadFreshness)$/,
+      pattern: /^(ServeRead\.(disabled|unconfirmed)|ReadFreshness)$/,
       traceCondition: readsDuringChange,
       report: 'sofa-jraft-stale-read',
       reproduce: reproducer('StaleRead'),
