@@ -58,6 +58,6 @@ test('of the mutants that only apply entries or respond incorrectly, traces reve
   t.deepEqual(killed, {
     AppliesAnotherEntry: 'violates StateMachineDigest',
     AppliesAtAnotherIndex: 'violates StateMachineDigest',
-    AnswersWhenTheRoundBegins: 'violates ReadFreshness',
+    AnswersWhenTheRoundBegins: 'deviates (ServeRead.unconfirmed)',
   })
 })
