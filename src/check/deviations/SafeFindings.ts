@@ -1,11 +1,11 @@
 /** Reports the safe deviations of a line that the search has matched. */
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { isSuspicious, type SafeDeviation } from '../principles/Deviations.ts'
-import { HEARTBEAT_UNCAPPED, uncappedHeartbeats } from '../principles/Heartbeats.ts'
+import { HEARTBEAT_UNCAPPED, isSuspicious, type SafeDeviation } from '../principles/Deviations.ts'
 import type { Divergence } from '../reasons/Divergence.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import { compareWithClosest, divergenceAt } from './ClosestStep.ts'
+import { uncappedHeartbeats } from './Heartbeats.ts'
 
 interface SafeFindings {
   readonly benign: readonly SafeDeviation[]

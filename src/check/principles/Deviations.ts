@@ -279,6 +279,9 @@ export type SafeDeviation = keyof typeof SAFE_DEVIATIONS
 /** The deviation after which the search lets leaders choose nextIndex without a second attempt. */
 export const NEXT_INDEX_MOVED: SafeDeviation = 'next-index-moved'
 
+/** The deviation that is found after the search, because a request of Raft fits the same fields. */
+export const HEARTBEAT_UNCAPPED: SafeDeviation = 'heartbeat-uncapped'
+
 export const isSafeDeviation = (name: string): name is SafeDeviation =>
   Object.hasOwn(SAFE_DEVIATIONS, name)
 

@@ -14,6 +14,7 @@ import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
 import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
+import type { UnconfirmedRead } from '../state/PendingReads.ts'
 
 /** The reason why one attempt to match a trace line failed. */
 export type Reason =
@@ -59,15 +60,7 @@ export type Reason =
        */
       readonly because: readonly ExplainedConjunct[]
     }
-  /** The line serves a read that no quorum confirmed, and the header declares no lease. */
-  | {
-      readonly _tag: 'Unconfirmed'
-      readonly read: string
-      /** The number of the line on which the read began. */
-      readonly begunAt: number
-      /** The other servers that have responded since then. */
-      readonly responders: readonly string[]
-    }
+  | UnconfirmedRead
   /** The per-server trace files cannot be merged, because their receives depend on each other. */
   | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
   | {

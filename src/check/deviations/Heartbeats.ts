@@ -7,13 +7,10 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { textOf } from '../observed/Records.ts'
 import { peerIndex, type ServerView } from '../observed/ServerView.ts'
+import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
 import type { Reason } from '../reasons/Divergence.ts'
 import type { CheckContext, LoggedRequests } from '../search/CheckContext.ts'
 import type { SearchNode } from '../search/Path.ts'
-import type { SafeDeviation } from './Deviations.ts'
-import { mayBeSeparateHeartbeat } from './Messages.ts'
-
-export const HEARTBEAT_UNCAPPED: SafeDeviation = 'heartbeat-uncapped'
 
 /** Records how completely a line shows the requests that it sends or receives. */
 export const trackLoggedRequests = (
