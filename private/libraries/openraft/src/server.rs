@@ -213,7 +213,7 @@ impl Server {
         // A response without effect counts as lost, because openraft discards the responses to its
         // earlier elections and replication streams. A vote or a snapshot can take effect later.
         let may_count = line["message"]["voteGranted"] == true || line["message"]["done"] == true;
-        if !has_effect && !is_restart && !may_count {
+        if !has_effect && !is_restart && !may_count && !may_confirm_read(&line["message"], &state) {
             return sent;
         }
         let has_input = is_restart || line.get("message").is_some();
@@ -328,4 +328,14 @@ impl Server {
         let entries = Vec::from_iter(disk.log.range(from..).map(|(_, it)| translate::entry(it)));
         json!({"logTail": {"from": from, "entries": entries}})
     }
+}
+
+/// Returns true if a message can confirm a read, which leaves no trace in the leader's state. A read's
+/// heartbeat starts at matchIndex, so its response acknowledges no new entry.
+fn may_confirm_read(message: &Value, state: &Value) -> bool {
+    let source = message["source"].as_str().unwrap_or_default();
+    let matched = state["matchIndex"][source].as_u64().unwrap_or(0);
+    message["success"] == true
+        && message["term"] == state["currentTerm"]
+        && message["matchIndex"].as_u64() <= Some(matched)
 }
