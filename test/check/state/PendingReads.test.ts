@@ -84,6 +84,10 @@ const CONFIRMED: Readonly<Record<string, Case>> = {
     [...LEAVING_S2, begin('r1'), ...fromS3, serve('r1')],
     JOINT,
   ],
+  'after responses from the voters that it began with': [
+    [begin('r1'), ...LEAVING_S2, ...fromS2, serve('r1')],
+    JOINT,
+  ],
   'by a follower that can have asked the leader': [
     [mark({ begun: ['r1'] }, 's2'), mark({ served: ['r1'] }, 's2')],
   ],
