@@ -3,6 +3,7 @@ import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
+import { ETCD_NOTE } from '../trace/etcd/Header.ts'
 
 type RunResults = Pick<CheckedRun, 'run' | 'header' | 'safety' | 'conformance'>
 
@@ -116,7 +117,9 @@ export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => 
 
 /** Names, on one line, the unlogged fields that not every implementation has or needs to log. */
 export const showFurtherFields = (runs: readonly RunResults[]): readonly string[] => {
-  const fields = [...new Set(runs.flatMap(furtherFieldsOf).map(({ field }) => field))]
+  // A user cannot add fields to etcd's trace log.
+  const extensible = runs.filter(({ header }) => header.note !== ETCD_NOTE)
+  const fields = [...new Set(extensible.flatMap(furtherFieldsOf).map(({ field }) => field))]
   return fields.length === 0
     ? []
     : [`To check more, log ${fields.join(', ')} (--verbose says why).`]
