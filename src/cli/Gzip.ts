@@ -1,7 +1,7 @@
 /** Reads traces that are compressed with gzip, without holding them in memory. */
 import { pipeline, Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
-import { createGunzip } from 'node:zlib'
+import { createGunzip, type Gunzip } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import type { InputProblem, TraceSource } from '../check/runs/TraceSources.ts'
 
@@ -10,25 +10,41 @@ export const isGzipName = (file: string): boolean => file.endsWith('.gz')
 const CHUNK_BYTES = 1 << 16
 
 /** Returns a stream of the decompressed bytes. Errors reach its reader, so the callback ignores them. */
-const decompress = (chunks: AsyncIterable<Uint8Array>): Readable =>
+const decompress = (chunks: AsyncIterable<Uint8Array>): Gunzip =>
   pipeline(Readable.from(chunks), createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
 
 const isZlibError = (error: unknown): error is Error =>
   error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
 
+/** Returns the reason why the chunks are not complete gzip data, or undefined if they are. */
+const findDamage = async (chunks: AsyncIterable<Uint8Array>): Promise<string | undefined> => {
+  let size = 0
+  async function* counted() {
+    for await (const chunk of chunks) {
+      size += chunk.length
+      yield chunk
+    }
+  }
+  const gunzip = decompress(counted())
+  try {
+    await finished(gunzip.resume())
+  } catch (error) {
+    if (isZlibError(error)) return error.message
+    throw error
+  }
+  // zlib stops silently at zeros after a member. A crash can leave such a hole before further events.
+  return gunzip.bytesWritten < size ? 'data after its end' : undefined
+}
+
 /** Decompresses a whole file. Returns a problem if it cannot be opened or is not valid gzip data. */
 const findProblem = async ({ file, open }: TraceSource): Promise<InputProblem | undefined> => {
   const opened = await open()
   if (E.isLeft(opened)) return opened.left
-  try {
-    await finished(decompress(opened.right).resume())
-    return undefined
-  } catch (error) {
-    if (!isZlibError(error)) throw error
-    return {
-      file,
-      message: `cannot decompress the file (${error.message}), expected complete gzip data; compress the trace again, or remove .gz from its name if it is not compressed`,
-    }
+  const damage = await findDamage(opened.right)
+  if (damage === undefined) return undefined
+  return {
+    file,
+    message: `cannot decompress the file (${damage}), expected complete gzip data; compress the trace again, or remove .gz from its name if it is not compressed`,
   }
 }
 

@@ -47,6 +47,7 @@ const tracesUnder = async (io: Io, root: string): Promise<E.Either<Problem, Foun
     const listed = await io.listDirectory(directory)
     if (E.isLeft(listed)) return listed
     const subdirectories: string[] = []
+    const names = new Set(listed.right)
     for (const name of listed.right) {
       const path = `${directory.replace(/\/+$/, '')}/${name}`
       const isDirectory = await io.isDirectory(path)
@@ -63,7 +64,9 @@ const tracesUnder = async (io: Io, root: string): Promise<E.Either<Problem, Foun
         // A link to an ancestor would add everything that surrounds the suite.
         else if (!contains(target, real)) links.push(path)
         else notes.push(`${path}: ignored because it links to a directory that contains it`)
-      } else if (isTraceName(name)) {
+      } else if (isTraceName(name) && isGzipName(name) && names.has(name.slice(0, -3)))
+        notes.push(`${path}: ignored because its uncompressed file exists`)
+      else if (isTraceName(name)) {
         // Opening a named pipe would block until it has a writer.
         if (!(await io.isFile(path))) return E.left({ file: path, message: NOT_A_FILE })
         files.push(path)

@@ -35,9 +35,9 @@ export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): r
       `A compacted log's last term is that of its snapshot, but ${server} logs lastLogTerm = 0.`,
       'Use lastIncludedTerm if no entry follows the snapshot. A server that votes by a lower term can elect a leader that lacks committed entries.',
     ])
-    .with('restart-below-applied', () => [
-      `${server} restarts with a commitIndex below its snapshot or its lastApplied, although applied entries are committed.`,
-      'If it keeps that lower commitIndex by design, and no code relies on it being higher, always log the highest of the three.',
+    .with('lagging-index', () => [
+      `In Raft, the snapshot's index <= lastApplied <= commitIndex, but ${server} logs them in another order.`,
+      'If lastApplied or commitIndex lags by design, and no code relies on this order, raise the logged value to fit it.',
     ])
     .with('own-first-entry', () => [
       `${PREFIX} ${server} appends a command on the line that wins its election.`,

@@ -42,6 +42,7 @@ const valid = gzipSync(traceOf(RUNS.conforming))
 for (const [name, bytes, cause] of [
   ['truncated', valid.subarray(0, -10), 'unexpected end of file'],
   ['corrupt', Buffer.concat([valid.subarray(0, -8), Buffer.alloc(8)]), 'incorrect data check'],
+  ['padded', Buffer.concat([valid, Buffer.alloc(8), valid]), 'data after its end'],
   ['plain', Buffer.from(traceOf(RUNS.conforming)), 'incorrect header check'],
 ] as const)
   test(`a ${name} file with the extension .gz is bad input`, async (t) => {
@@ -50,6 +51,21 @@ for (const [name, bytes, cause] of [
       stderr: `run.gz: cannot decompress the file (${cause}), expected complete gzip data; compress the trace again, or remove .gz from its name if it is not compressed\n`,
     })
   })
+
+test('a compressed copy of a trace in a directory is ignored', async (t) => {
+  const files = { 'run/a.ndjson': Buffer.from(traceOf(RUNS.conforming)), 'run/a.ndjson.gz': valid }
+  t.like(await check(files, 'run'), {
+    code: 0,
+    stderr: 'run/a.ndjson.gz: ignored because its uncompressed file exists\n',
+  })
+})
+
+test('an output cannot be named .gz', async (t) => {
+  t.like(await check({ 'run.gz': valid }, 'run.gz', '--cause', 'small.gz'), {
+    code: 2,
+    stderr: 'small.gz: --cause does not compress its output; remove .gz from the name\n',
+  })
+})
 
 test('--follow rejects a compressed file', async (t) => {
   t.like(await check({ 'run.gz': valid }, 'run.gz', '--follow'), {

@@ -185,7 +185,7 @@ const ROWS = {
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
-  'Lets `commitIndex` fall below its snapshot': raisedCommitIndex('run'),
+  'Lets `commitIndex` or `lastApplied` lag': raisedCommitIndex('run'),
   'Rejects a request by not responding': silentRejections(),
   'Has separate heartbeat messages': separateHeartbeats(),
   'Uses (number, server) pairs as terms': read('pair-terms/run'),

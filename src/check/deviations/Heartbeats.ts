@@ -15,22 +15,25 @@ import type { SearchNode } from '../search/Path.ts'
 /** Records how completely a line shows the requests that it sends or receives. */
 export const trackLoggedRequests = (
   { loggedRequests, undo }: CheckContext,
-  { server, message, sent = [] }: TraceLine,
+  { message, sent = [] }: TraceLine,
 ): void => {
-  const note = (logged: LoggedRequests, leader: string, m: ObservedMessage): void => {
+  const note = (logged: LoggedRequests, m: ObservedMessage): void => {
     if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
     const position = mayBeSeparateHeartbeat(m) ? [] : [m.prevLogIndex, m.prevLogTerm]
     if ([...position, m.entries, m.leaderCommit].includes(undefined))
       undo.assign(logged, 'omitsFields', true)
-    else if (position.length > 0) undo.add(logged.leaders, leader)
+    else if (position.length > 0 && !logged.hasPosition) undo.assign(logged, 'hasPosition', true)
   }
-  for (const m of sent) note(loggedRequests.sent, server, m)
-  if (message?.source !== undefined) note(loggedRequests.received, message.source, message)
+  for (const m of sent) note(loggedRequests.sent, m)
+  if (message !== undefined) note(loggedRequests.received, message)
 }
 
-/** Returns true if a request of `leader` that shows no prevLogIndex has none, rather than omitting it. */
-const showsPositions = ({ leaders, omitsFields }: LoggedRequests, leader: string): boolean =>
-  !omitsFields && leaders.has(leader)
+/**
+ * Returns true if a request that shows no prevLogIndex has none, rather than omitting it. An earlier leader's
+ * requests are evidence too, because a new leader often sends heartbeats before its first entries.
+ */
+const showsPositions = ({ hasPosition, omitsFields }: LoggedRequests): boolean =>
+  hasPosition && !omitsFields
 
 /** Returns the last index that `follower` has acknowledged in `term`, even in a response that was lost. */
 const acknowledgedIn = ({ terms, vocabulary }: CheckContext, follower: string, term: number) =>
@@ -80,7 +83,7 @@ const uncappedSend = (
 const uncappedReceive = (context: CheckContext, { server, message }: TraceLine): Reason | false => {
   const { source, term } = message ?? {}
   if (!message || source === undefined || term === undefined) return false
-  if (!mayBeSeparateHeartbeat(message) || !showsPositions(context.loggedRequests.received, source))
+  if (!mayBeSeparateHeartbeat(message) || !showsPositions(context.loggedRequests.received))
     return false
   if (!context.terms.get(context.vocabulary.server(source), term)?.unloggedSender) return false
   const differences = exceeding(acknowledgedIn(context, server, term), message)
@@ -96,7 +99,7 @@ export const uncappedHeartbeats = (
   line: TraceLine,
   nodes: readonly SearchNode[],
 ): readonly Reason[] => {
-  const sent = showsPositions(context.loggedRequests.sent, line.server) ? (line.sent ?? []) : []
+  const sent = showsPositions(context.loggedRequests.sent) ? (line.sent ?? []) : []
   return [
     uncappedReceive(context, line),
     ...sent.map((m) => uncappedSend(context, line, nodes, m)),

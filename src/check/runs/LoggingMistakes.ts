@@ -150,16 +150,16 @@ const ignoresSnapshotTerm = async (cited: CitedLine): Promise<boolean> => {
   return lastIncludedIndex > 0 && lastIncludedIndex === lastIndex && lastIncludedTerm !== 0
 }
 
-/** Returns true if a server restarts with a commitIndex below its snapshot or its lastApplied. */
-const restartsBelowApplied = async (cited: CitedLine): Promise<boolean> => {
-  const { commitIndex, lastApplied = 0 } = cited.line.state ?? {}
-  if (commitIndex === undefined) return false
+/** Returns true if commitIndex or lastApplied is below the snapshot, or commitIndex is below lastApplied. */
+const hasLaggingIndex = async (cited: CitedLine): Promise<boolean> => {
+  const { commitIndex = Infinity, lastApplied } = cited.line.state ?? {}
   let snapshot = cited.header.initial?.[cited.line.server]?.snapshot
   for await (const { line, number } of linesOfServer(cited)) {
     if (number > cited.number) break
     snapshot = line.state?.snapshot ?? snapshot
   }
-  return commitIndex < Math.max(lastApplied, snapshot?.lastIncludedIndex ?? 0)
+  const covered = snapshot?.lastIncludedIndex ?? 0
+  return (lastApplied ?? covered) < covered || commitIndex < (lastApplied ?? covered)
 }
 
 /** Returns true if the line that wins an election also appends a command. */
@@ -182,7 +182,7 @@ const countsOwnChunks = ({ line: { message, sent = [] } }: CitedLine): boolean =
   [message, ...sent].some((m) => (m?.offset ?? 0) > 1 || (m?.offset === 1 && isPartialRequest(m)))
 
 const FITS = {
-  'restart-below-applied': restartsBelowApplied,
+  'lagging-index': hasLaggingIndex,
   'own-first-entry': winsWithCommand,
   'snapshot-offset': countsOwnChunks,
   'last-term-after-snapshot': ignoresSnapshotTerm,
@@ -252,9 +252,8 @@ const mistakesBehind = (rule: SafetyRule): readonly MistakeOnLine[] => {
 
 /** Returns the mistakes that can cause only a deviation with this name. */
 const mistakesNamed = (name: string): readonly MistakeOnLine[] => {
-  if (/^Restart\.(commitIndex-lower|lastApplied-higher)$/.test(name))
-    return ['restart-below-applied']
-  return name === 'entry-appended-without-cause' ? ['own-first-entry'] : []
+  if (/\.(commitIndex-lower|lastApplied-(higher|lower))$/.test(name)) return ['lagging-index']
+  return /^entry-appended-without-cause$/.test(name) ? ['own-first-entry'] : []
 }
 
 /**

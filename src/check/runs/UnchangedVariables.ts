@@ -10,6 +10,7 @@ import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { roleVariables } from '../../trace/Variables.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
+import { receivedBy } from '../search/Received.ts'
 
 /** Implementations log these only in the role that has them, so they are unknown after a change of role. */
 const ROLE_FIELDS: ReadonlySet<string> = new Set(
@@ -22,6 +23,9 @@ const PER_PEER_FIELDS: ReadonlySet<string> = new Set(
     kind === 'perPeer' ? [name] : [],
   ),
 )
+
+/** The variables that survive a restart, apart from the log. */
+const PERSISTENT_FIELDS: ReadonlySet<string> = new Set(['currentTerm', 'votedFor', 'snapshot'])
 
 type LogEnd = Pick<ObservedState, 'lastLogIndex' | 'lastLogTerm'>
 
@@ -41,13 +45,31 @@ const initialValues = (given: ObservedState | undefined, logged: LoggedFields): 
   logEnd: given === undefined && logged.lastLogIndex ? { lastLogIndex: 0 } : {},
 })
 
+const forget = (latest: LatestValues, isForgotten: (name: string) => boolean): void => {
+  latest.variables = Object.fromEntries(
+    Object.entries(latest.variables).filter(([name]) => !isForgotten(name)),
+  )
+}
+
+/** Forgets the variables that a step can change without the implementation being in a position to log it. */
+const forgetHiddenChanges = (latest: LatestValues, line: TraceLine, mayLoseTail: boolean): void => {
+  const restarts = namesOf(line).includes('Restart')
+  // The steps that a crash interrupts or removes from the file do not log their changes.
+  if (endsInCrash(line) || (restarts && mayLoseTail)) {
+    latest.variables = {}
+    latest.logEnd = {}
+  }
+  // A restarted server logs the state that it has recovered, and cannot know what it has lost.
+  else if (restarts) forget(latest, (name) => !PERSISTENT_FIELDS.has(name))
+  // An apply thread restores a received snapshot, and logs lastApplied, only after this step.
+  else if (receivedBy(line)?.type === 'InstallSnapshotRequest')
+    forget(latest, (name) => name === 'lastApplied')
+}
+
 /** Records the variables that a line shows. Returns true if it omits one whose value is known. */
 const recordVariables = (latest: LatestValues, state: ObservedState): boolean => {
   const role = state.role ?? latest.variables.role
-  if (role !== latest.variables.role)
-    latest.variables = Object.fromEntries(
-      Object.entries(latest.variables).filter(([name]) => !ROLE_FIELDS.has(name)),
-    )
+  if (role !== latest.variables.role) forget(latest, (name) => ROLE_FIELDS.has(name))
   const { variables } = latest
   let shown = 0
   for (const name in state) {
@@ -117,11 +139,9 @@ export const createLineCompleter = (
 
   return (line) => {
     const { server, state = {} } = line
-    // The steps that a crash interrupts or removes from the file do not log their changes.
-    const hidesChanges =
-      endsInCrash(line) || (header.logMayLoseTail === true && namesOf(line).includes('Restart'))
-    const latest = (!hidesChanges && servers.get(server)) || { variables: {}, logEnd: {} }
-    if (hidesChanges) servers.set(server, latest)
+    const latest = servers.get(server)
+    if (latest === undefined) return line
+    forgetHiddenChanges(latest, line, header.logMayLoseTail === true)
     const logEnd = recordLogEnd(latest, state)
     const omitsVariable = recordVariables(latest, state)
     if (!omitsVariable && (logEnd?.lastLogIndex ?? logEnd?.lastLogTerm) === undefined) return line

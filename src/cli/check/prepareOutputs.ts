@@ -1,6 +1,7 @@
 /** Validates the output paths of `check`, and removes old reports, before any trace is read. */
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
+import { isGzipName } from '../Gzip.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { findSharedOutput } from '../SharedOutput.ts'
@@ -20,7 +21,7 @@ const isReplaceable = async (file: string, chunks: AsyncIterable<Uint8Array>): P
     start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
     if (start.length >= START_LENGTH) break
   }
-  if (start === '') return !/\.(ndjson|jsonl?)(\.gz)?$/.test(file)
+  if (start === '') return !/\.(ndjson|jsonl?)$/.test(file)
   return JUNIT_START.test(start) || PAGE_START.test(start)
 }
 
@@ -33,6 +34,8 @@ const findProtectedFile = async (
   option: string,
   file: string,
 ): Promise<Problem | undefined> => {
+  if (isGzipName(file))
+    return { file, message: `${option} does not compress its output; remove .gz from the name` }
   if (!(await io.isFile(file))) return undefined
   if (option === '--cause')
     return { file, message: 'the file already exists; remove it or choose another name' }

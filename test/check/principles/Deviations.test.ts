@@ -9,6 +9,7 @@ import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.
 import { type Behavior, type TraceLines } from './TraceLines.ts'
 import { COMMIT_CASES } from './CommitCases.ts'
 import { ELECTION_CASES } from './ElectionCases.ts'
+import { HEARTBEAT_CASES } from './HeartbeatCases.ts'
 import { ROLE_CASES } from './RoleCases.ts'
 import { JOINT_CASES } from './JointCases.ts'
 import { PROGRESS_CASES } from './ProgressCases.ts'
@@ -19,6 +20,7 @@ const BEHAVIORS: Readonly<Record<string, Behavior>> = {
   ...ELECTION_CASES,
   ...ROLE_CASES,
   ...REQUEST_CASES,
+  ...HEARTBEAT_CASES,
   ...JOINT_CASES,
   ...REPLICATION_CASES,
   ...COMMIT_CASES,

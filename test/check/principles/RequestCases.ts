@@ -101,51 +101,7 @@ const TRANSFERRING_TO_REMOVED: Pick<DeviationCase, 'header' | 'before'> = {
   ],
 }
 
-/** Returns a heartbeat without a consistency check, as etcd sends it. */
-const heartbeat = (dest: string, leaderCommit: number) =>
-  ({
-    type: 'AppendEntriesRequest',
-    source: 's1',
-    dest,
-    term: 1,
-    entries: [],
-    leaderCommit,
-  }) as const
-const toS3 = append('s3', [0, 0], TWO_ENTRIES, 2)
-/** s3 has acknowledged the committed entries, but s1 has not received the response. */
-const ACKNOWLEDGED = [...COMMITTED, send(toS3), receive(toS3, [accepted(toS3, 2)])]
-const withoutPositions = (lines: TraceLines): TraceLines =>
-  JSON.parse(JSON.stringify(lines).replaceAll(/"prevLog\w+":\d+,/g, '')) as TraceLines
-
 export const REQUEST_CASES = {
-  'separate heartbeat': {
-    benign: ['entries-sent-freely'],
-    suspicious: ['heartbeat-uncapped'],
-    cases: [
-      {
-        before: ACKNOWLEDGED,
-        benign: [send(heartbeat('s2', 2)), send(heartbeat('s3', 0))],
-        nearMiss: [send(heartbeat('s3', 2))],
-      },
-      {
-        variant: 'with matchIndex',
-        before: COMMITTED,
-        benign: [send(heartbeat('s3', 0))],
-        nearMiss: [act('s1', 'AppendEntries', { matchIndex: { s3: 0 } }, [heartbeat('s3', 1)])],
-      },
-      {
-        variant: 'without sent',
-        before: omitSends('s1', COMMITTED),
-        benign: [receive(heartbeat('s2', 1), [{ source: 's2', dest: 's1', term: 1 }])],
-        nearMiss: [{ server: 's3', message: heartbeat('s3', 2) }],
-      },
-      {
-        variant: 'no request shows prevLogIndex',
-        before: withoutPositions(COMMITTED),
-        benign: [send(heartbeat('s3', 2)), send(heartbeat('s3', 0))],
-      },
-    ],
-  },
   'pipelined append': {
     benign: ['next-index-moved'],
     cases: onBothSides(
@@ -324,6 +280,7 @@ export const REQUEST_CASES = {
   },
   'voter added after catch-up': {
     benign: ['change-postponed', 'entry-appended'],
+    suspicious: ['entry-appended-without-cause'],
     cases: [
       {
         header: GROWING,
@@ -367,6 +324,7 @@ export const REQUEST_CASES = {
   },
   'server registered first': {
     benign: ['entry-appended'],
+    suspicious: ['entry-appended-without-cause'],
     cases: [
       {
         header: GROWING,

@@ -30,7 +30,7 @@ const BEFORE_S2_STARTS = ALONE.replace(/.*"server":"s2".*\n/, '')
 const ROLE_HINT = /logging mistake: s1 starts a pre-vote.*\n.*Log "role":"PreCandidate"/
 const VOTE_HINT = /logging mistake: s\d names itself in votedFor.*\n.*keep logging the real vote/
 const ALONE_HINT = /logging mistake: s2 is not a voter.*\n.*when it joins.*"initial"/
-const RESTART_HINT = /s2 restarts with a commitIndex below.*\n.*log the highest of the three/
+const RESTART_HINT = /s2 logs them in another order.*\n.*raise the logged value/
 
 const MISTAKES = {
   'a pre-vote as a follower': [AS_FOLLOWER, ROLE_HINT],

@@ -70,9 +70,14 @@ test('the end of the log follows from the entries, until a snapshot may have mov
   t.deepEqual(lastState([{ log: [entry(2)] }, {}], { options: ['Compaction'] }), { lastLogTerm: 2 })
 })
 
-test('a crash can hide changes', (t) => {
-  const [before, restart] = [{ commitIndex: 1 }, act('s1', 'Restart')]
-  t.deepEqual(lastState([before, restart]), before)
+test('a received snapshot may be applied by another thread', (t) => {
+  const installs = act('s1', 'HandleInstallSnapshotRequest')
+  t.deepEqual(lastState([{ commitIndex: 1, lastApplied: 1 }, installs]), { commitIndex: 1 })
+})
+
+test('a restart keeps only the persistent variables, unless the crash may have hidden changes', (t) => {
+  const [before, restart] = [{ currentTerm: 1, commitIndex: 1 }, act('s1', 'Restart')]
+  t.deepEqual(lastState([before, restart]), { currentTerm: 1 })
   t.deepEqual(lastState([before, restart], { logMayLoseTail: true }), {})
   t.deepEqual(lastState([before, { server: 's1', interrupted: true }, restart]), {})
 })

@@ -60,6 +60,13 @@ const UNCONFIRMED: Readonly<Record<string, Case>> = {
     [...LEAVING_S2, begin('r1'), ...fromS2, serve('r1')],
     JOINT,
   ],
+  'while the leader steps down': [
+    [
+      begin('r1'),
+      { ...act('s1', 'QuorumContactLapsed', { role: 'Follower' }), reads: { served: ['r1'] } },
+    ],
+    { options: ['CheckQuorum'] },
+  ],
   'by a follower in one step': [[atOnce('s2')]],
 }
 

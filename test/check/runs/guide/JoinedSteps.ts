@@ -8,7 +8,7 @@ import {
   inOrder,
   nextOf,
   previousOf,
-  type Rewrite,
+  type RunRewrite,
 } from './LoggedRun.ts'
 
 const INTERNAL = [
@@ -62,7 +62,7 @@ const joined = (a: FullLine, b: FullLine, named: FullLine): FullLine => ({
 
 /** Joins each line that `isJoined` selects to the same server's previous or next line. */
 export const joinLines =
-  (side: 'previous' | 'next', isJoined: (line: FullLine, other: FullLine) => boolean): Rewrite =>
+  (side: 'previous' | 'next', isJoined: (line: FullLine, other: FullLine) => boolean): RunRewrite =>
   (run) => {
     const lines: (FullLine | undefined)[] = [...run.lines]
     for (const [k, line] of lines.entries()) {

@@ -26,7 +26,7 @@ export interface LoggedRun {
 }
 
 /** Returns the run in another style, or undefined if the style does not apply to it. */
-export type Rewrite = (run: LoggedRun) => LoggedRun | undefined
+export type RunRewrite = (run: LoggedRun) => LoggedRun | undefined
 
 export const actionsOf = ({ action, actions }: FullLine): readonly string[] =>
   actions ?? (action === undefined ? [] : [action])
@@ -35,12 +35,12 @@ export const uses = ({ header }: LoggedRun, option: string): boolean =>
   header.options?.some((name) => name === option) === true
 
 export const inOrder =
-  (...rewrites: readonly Rewrite[]): Rewrite =>
+  (...rewrites: readonly RunRewrite[]): RunRewrite =>
   (run) =>
     rewrites.reduce<LoggedRun | undefined>((result, rewrite) => result && rewrite(result), run)
 
 export const onlyIf =
-  (applies: (run: LoggedRun) => boolean, rewrite: Rewrite): Rewrite =>
+  (applies: (run: LoggedRun) => boolean, rewrite: RunRewrite): RunRewrite =>
   (run) =>
     applies(run) ? rewrite(run) : undefined
 
@@ -48,10 +48,10 @@ export const onlyIf =
 export const eachLine =
   (
     change: (line: FullLine, k: number, run: LoggedRun) => FullLine | readonly FullLine[],
-  ): Rewrite =>
+  ): RunRewrite =>
   (run) => ({ ...run, lines: run.lines.flatMap((line, k) => change(line, k, run)) })
 
-export const eachMessage = (change: (message: ObservedMessage) => ObservedMessage): Rewrite =>
+export const eachMessage = (change: (message: ObservedMessage) => ObservedMessage): RunRewrite =>
   eachLine((line) => ({
     ...line,
     message: line.message && change(line.message),
@@ -59,7 +59,7 @@ export const eachMessage = (change: (message: ObservedMessage) => ObservedMessag
   }))
 
 export const inHeader =
-  (change: (header: LoggedRun['header']) => Partial<LoggedRun['header']>): Rewrite =>
+  (change: (header: LoggedRun['header']) => Partial<LoggedRun['header']>): RunRewrite =>
   (run) => ({ ...run, header: { ...run.header, ...change(run.header) } })
 
 type JsonObject = Readonly<Record<string, unknown>>

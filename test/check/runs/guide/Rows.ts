@@ -17,18 +17,19 @@ import {
   nextOf,
   onlyIf,
   previousOf,
-  type Rewrite,
+  type RunRewrite,
   uses,
 } from './LoggedRun.ts'
 import { DETAILS, type LoggingStyle, withoutState } from './Profiles.ts'
 
-const generated = (rewrite: Rewrite): Rewrite => onlyIf(({ isGenerated }) => isGenerated, rewrite)
+const generated = (rewrite: RunRewrite): RunRewrite =>
+  onlyIf(({ isGenerated }) => isGenerated, rewrite)
 
 /** Limits a rewrite that changes every run to the longer ones, which saves time. */
-const long = (rewrite: Rewrite): Rewrite =>
+const long = (rewrite: RunRewrite): RunRewrite =>
   generated(onlyIf(({ lines }) => lines.length > 40, rewrite))
 
-const undeclare = (...names: readonly string[]): Rewrite =>
+const undeclare = (...names: readonly string[]): RunRewrite =>
   inHeader(({ options }) => ({ options: options?.filter((name) => !names.includes(name)) }))
 
 const isRequest = (m?: ObservedMessage): boolean => m?.type === 'AppendEntriesRequest'
@@ -45,7 +46,7 @@ const changesNothing = (line: FullLine, k: number, run: LoggedRun): boolean => {
   return isSame === true && line.sent?.length === 0 && line.reads === undefined
 }
 
-const sendLater = (type: ObservedMessage['type'], action: FullLine['action']): Rewrite =>
+const sendLater = (type: ObservedMessage['type'], action: FullLine['action']): RunRewrite =>
   eachLine((line) => {
     const { server, state, sent = [] } = line
     const later = sent.filter((m) => m.type === type)
@@ -79,7 +80,7 @@ const rejectedChanges = eachLine((line, _, run) => {
 })
 
 /** Starts the trace in the middle of the run. */
-const secondHalf: Rewrite = (run) => {
+const secondHalf: RunRewrite = (run) => {
   if (uses(run, 'ClientSessions') || uses(run, 'AsynchronousStorage')) return undefined
   const { header, lines } = run
   const half = Math.floor(lines.length / 2)
@@ -103,7 +104,7 @@ const secondHalf: Rewrite = (run) => {
 }
 
 /** Replaces each no-op with a command of the leader's own, which has a line after the election. */
-const ownFirstEntries: Rewrite = (run) =>
+const ownFirstEntries: RunRewrite = (run) =>
   inOrder(
     undeclare('LeaderNoOp'),
     eachLine((line, k) => {
@@ -126,7 +127,7 @@ const ownFirstEntries: Rewrite = (run) =>
   )
 
 /** Removes the commands from the lines of a server that never leads, and from the messages to it. */
-const witness: Rewrite = (run) => {
+const witness: RunRewrite = (run) => {
   const leaders = run.lines.filter(({ state }) => state.role === 'Leader')
   const id = run.header.servers.findLast((each) => leaders.every(({ server }) => server !== each))
   const strip = <A>(value: A): A =>
@@ -142,7 +143,7 @@ const witness: Rewrite = (run) => {
 }
 
 /** Pairs each term with its candidate. This applies only if every term has exactly one. */
-const pairTerms: Rewrite = (run) => {
+const pairTerms: RunRewrite = (run) => {
   const { servers } = run.header
   const owners = new Map([[0, 0]])
   for (const { server, state } of run.lines) {
@@ -169,7 +170,7 @@ const pairTerms: Rewrite = (run) => {
  * Turns an empty request into a heartbeat in etcd's style, if it starts at the follower's matchIndex and is
  * never rejected. The two then have the same effect.
  */
-const separateHeartbeats: Rewrite = (run) => {
+const separateHeartbeats: RunRewrite = (run) => {
   const key = (m?: ObservedMessage): string => JSON.stringify(m)
   const heartbeats = new Map<string, boolean>()
   for (const { state, message, sent = [] } of run.lines) {
@@ -203,7 +204,7 @@ const separateHeartbeats: Rewrite = (run) => {
 }
 
 /** Removes the rejections that have no effect on their recipient. */
-const silentRejections: Rewrite = (run) => {
+const silentRejections: RunRewrite = (run) => {
   const isSilent = (m: ObservedMessage): boolean =>
     (m.voteGranted === false || m.success === false) &&
     run.lines.every((line, k) => !deepEqual(line.message, m) || changesNothing(line, k, run))
@@ -242,7 +243,7 @@ const readsWithoutRounds = inOrder(
   }),
 )
 
-const withFirstRestart: Rewrite = (run) => {
+const withFirstRestart: RunRewrite = (run) => {
   const state = {
     currentTerm: 0,
     votedFor: null,
