@@ -18,8 +18,9 @@ export interface WrongExecution {
 }
 
 interface OpenSession {
+  readonly used: Set<number>
   /** The highest sequence number that the session has used. */
-  sequenceNum: number
+  highest: number
   mayHaveExpired: boolean
 }
 
@@ -34,20 +35,23 @@ const createSessions = (maxSessions: number) => {
     if (registration) {
       if (sessions.size >= maxSessions)
         for (const session of sessions.values()) session.mayHaveExpired = true
-      sessions.set(index, { sequenceNum: 0, mayHaveExpired: false })
+      sessions.set(index, { used: new Set([0]), highest: 0, mayHaveExpired: false })
     }
     if (typeof value !== 'string') return 'no'
     if (clientId === undefined) return 'yes'
     const session = sessions.get(clientId)
-    if (session === undefined || sequenceNum <= session.sequenceNum) return 'no'
-    session.sequenceNum = sequenceNum
-    return session.mayHaveExpired ? 'maybe' : 'yes'
+    if (session === undefined || session.used.has(sequenceNum)) return 'no'
+    session.used.add(sequenceNum)
+    // A session that allows concurrent requests executes one that a later request has overtaken.
+    const isOvertaken = sequenceNum < session.highest
+    session.highest = Math.max(session.highest, sequenceNum)
+    return session.mayHaveExpired || isOvertaken ? 'maybe' : 'yes'
   }
 }
 
 /**
- * Returns a function that takes each step of a run, and returns the mistake in its `executed` field, if
- * any. After an applied entry that the server did not report in full, it checks only earlier indexes.
+ * Returns the check of one run. After an applied entry that the server did not report in full, it checks only
+ * earlier indexes.
  */
 export const createExecutionCheck = (view: ScheduleView, maxSessions = defaultMaxSessions) => {
   const executes = createSessions(maxSessions)
@@ -55,6 +59,7 @@ export const createExecutionCheck = (view: ScheduleView, maxSessions = defaultMa
   const sessionCommands = new Set<string | undefined>()
   /** The correct values of `executed` for each value of lastApplied. */
   const expectations: LastCommands[] = [[null]]
+  let lacksEntries = false
   const isComplete = ({ value, clientId, sequenceNum, ...entry }: ObservedEntry): boolean => {
     if (value === undefined) return (entry.registration ?? entry.configuration) !== undefined
     if (value === null || !sessionCommands.has(value)) return true
@@ -63,20 +68,29 @@ export const createExecutionCheck = (view: ScheduleView, maxSessions = defaultMa
   const learn = (server: ServerId, lastApplied: Index): void => {
     if (lastApplied < expectations.length || !view.isStatusKnown(server)) return
     for (const { entry, index } of reportedEntriesAfter(view, server, expectations.length - 1)) {
-      if (index !== expectations.length || index > lastApplied || !isComplete(entry)) return
+      if (index !== expectations.length || index > lastApplied) return
+      lacksEntries ||= !isComplete(entry)
+      if (!isComplete(entry)) return
       const [before = [], command = null] = [expectations.at(-1), entry.value]
       const outcomes = { yes: [command], no: before, maybe: [...before, command] }
       expectations.push(outcomes[executes(entry, index)])
     }
   }
-  return (input: AdapterInput, { state, executed }: StepResponse): WrongExecution | undefined => {
+  /** Returns the mistake in the `executed` field of a step, if any. */
+  const add = (
+    input: AdapterInput,
+    { state, executed }: StepResponse,
+  ): WrongExecution | undefined => {
     if (input.action === 'SessionRequest') sessionCommands.add(input.args?.v)
     const { lastApplied } = state
     if (executed === undefined || lastApplied === undefined) return undefined
     learn(input.server, lastApplied)
     const expected = expectations[lastApplied]
-    return expected === undefined || expected.includes(executed)
-      ? undefined
-      : { lastApplied, executed, expected }
+    if (expected === undefined) return undefined
+    if (!expected.includes(executed)) return { lastApplied, executed, expected }
+    // Where the rules leave a choice, the first server to make it decides for the others and for later entries.
+    expectations[lastApplied] = [executed]
+    return undefined
   }
+  return { add, lacksEntries: () => lacksEntries }
 }

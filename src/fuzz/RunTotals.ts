@@ -20,6 +20,8 @@ export interface RunTotals {
   stopReason?: string
   /** The number of runs that showed enough for the safety monitor to reach a result. */
   monitored: number
+  /** The number of runs in which an incomplete entry kept `executed` from being checked. */
+  lackingEntries: number
   /** The number of runs by cluster size, and by option. */
   readonly sizes: Counts
   readonly options: Counts
@@ -43,6 +45,7 @@ export const emptyTotals = (): RunTotals => ({
   recovered: 0,
   stopped: 0,
   monitored: 0,
+  lackingEntries: 0,
   sizes: {},
   options: {},
   actions: {},
@@ -72,8 +75,9 @@ const addDeviations = ({ deviations }: RunTotals, groups: readonly DeviationGrou
 /** Adds the steps and checks of a run to the totals, without counting the run itself. */
 export const addCoverage = (
   totals: RunTotals,
-  { header, resets = [], results, tolerated }: RunResult,
+  { header, resets = [], results, tolerated, lacksEntries }: RunResult,
 ): void => {
+  if (lacksEntries === true) totals.lackingEntries++
   for (const { action, outcome } of resets) {
     add(totals.resets, outcome)
     if (outcome === 'extra') add(totals.extraResets, action)
@@ -118,7 +122,14 @@ export const addSituation = (totals: RunTotals, situation: Situation): void => {
 
 /** Adds the totals of other runs to `totals`. */
 export const addTotals = (totals: RunTotals, others: RunTotals): void => {
-  for (const key of ['runs', 'events', 'recovered', 'stopped', 'monitored'] as const)
+  for (const key of [
+    'runs',
+    'events',
+    'recovered',
+    'stopped',
+    'monitored',
+    'lackingEntries',
+  ] as const)
     totals[key] += others[key]
   if (others.stopReason !== undefined) totals.stopReason ??= others.stopReason
   const counted = [

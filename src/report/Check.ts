@@ -12,7 +12,12 @@ import { showLoggingMistake } from './LoggingMistakes.ts'
 import { situationsToJson } from './Reach.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
-import { gapsOf, showFurtherFields, uncheckedAspects } from './UncheckedAspects.ts'
+import {
+  furtherFieldNames,
+  gapsOf,
+  showFurtherFields,
+  uncheckedAspects,
+} from './UncheckedAspects.ts'
 
 /** The trace that `--cause` was asked to write. */
 export interface WrittenTrace {
@@ -287,7 +292,8 @@ export const checkedRunToJson = (checked: ReportedRun) => {
       waived: isWaived(violation, policy),
     })),
     ...monitored,
-    gaps: gapsOf(checked, true),
+    gaps: gapsOf(checked, false),
+    furtherFields: furtherFieldNames(checked),
     loggingMistake: checked.loggingMistake && {
       ...checked.loggingMistake,
       advice: showLoggingMistake(checked.loggingMistake).join(' '),

@@ -91,8 +91,7 @@ const unloggedOf = (
 }
 
 const OPTIONS_GAP: FieldGap = {
-  field: 'the header\'s "options"',
-  subject: 'The header\'s "options" are',
+  field: 'header.options',
   faults: 'faults in a feature that no line reveals',
 }
 
@@ -115,11 +114,15 @@ export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => 
   ...(verbose ? furtherFieldsOf(run).map(describe) : []),
 ]
 
-/** Names, on one line, the unlogged fields that not every implementation has or needs to log. */
+/** Returns the unlogged fields that not every implementation has or needs to log. */
+export const furtherFieldNames = (run: RunResults): readonly string[] =>
+  furtherFieldsOf(run).map(({ field }) => field)
+
+/** Names the further fields of all runs on one line. */
 export const showFurtherFields = (runs: readonly RunResults[]): readonly string[] => {
   // A user cannot add fields to etcd's trace log.
   const extensible = runs.filter(({ header }) => header.note !== ETCD_NOTE)
-  const fields = [...new Set(extensible.flatMap(furtherFieldsOf).map(({ field }) => field))]
+  const fields = [...new Set(extensible.flatMap(furtherFieldNames))]
   return fields.length === 0
     ? []
     : [`To check more, log ${fields.join(', ')} (--verbose says why).`]

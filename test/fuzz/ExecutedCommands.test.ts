@@ -94,3 +94,11 @@ test('a correct server passes, whichever session expires and whichever fields it
   const withoutClientIds = (line: string) => core(line).replaceAll(/,"clientId":\d+/g, '')
   t.is(await failureOf(withoutClientIds, ...inputs), undefined)
 })
+
+test('a request that a later one has overtaken may be executed, but only once', async (t) => {
+  const concurrent = mutant('OnlyTheLastIsRepeated')
+  const overtaken = [request(1, 2, 'y'), request(1, 1, 'x')]
+  t.is(await failureOf(concurrent, ...overtaken), undefined)
+  t.is(await failureOf(coreWith(), ...overtaken), undefined)
+  t.like(await failureOf(concurrent, ...overtaken, request(1, 2, 'y')), { kind: 'execution' })
+})

@@ -106,6 +106,14 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     })
   }
   const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
+  /** Applies the entries whose commit survived a crash, although their application did not. */
+  const applyCommitted = (server: string, by: Rules): void => {
+    const applied = byRule(constants, serverOf(server), { server, action: 'ApplyEntry' }, by)
+    if (applied === undefined || applied.server.lastApplied <= serverOf(server).lastApplied) return
+    cluster.set(server, applied.server)
+    disks.set(server, diskAfter(disks.get(server) ?? emptyDisk(constants), applied.effects))
+    applyCommitted(server, by)
+  }
   /**
    * Runs one input. Returns the effects that took place, or undefined if no rule is
    * enabled for the input.
@@ -119,10 +127,13 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
         : action === 'CompleteWrite'
           ? afterWrite(known)
           : known
-    const { currentTerm, votedFor, log, snapshot } = disk
+    const { currentTerm, votedFor, log, snapshot, commitIndex, lastApplied, machine } = disk
+    // A crash within a step can leave these variables ahead of the disk, where they are persistent too.
+    const recoversProgress = action === 'Restart' && constants.options.ConfigurationAppliedLate
     const before = {
       ...serverOf(server),
       ...(action === 'Restart' && { currentTerm, votedFor, log, snapshot }),
+      ...(recoversProgress && { commitIndex, lastApplied, machine }),
     }
     const taken =
       grain === 'step' && !waitsFor.includes(action)
@@ -138,6 +149,7 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     cluster.set(server, taken.server)
     disks.set(server, diskAfter(disk, effects))
     if (crash !== undefined) take({ server, action: 'Restart' })
+    if (recoversProgress && does.includes('ApplyEntry')) applyCommitted(server, by)
     return effects
   }
   const takeBoth = (request: AdapterEvent, message: Message): readonly Effect[] => {

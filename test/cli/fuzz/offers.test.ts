@@ -22,3 +22,18 @@ test('the report asks for the fields of an option only if the implementation use
   t.regex(stdout, /report "digest", "executed", "reads", /)
   t.notRegex(await reportWith(), /readIndex|leaseWindow|durableIndex|"reads"/)
 })
+
+test('the report says so if incomplete entries keep "executed" from being checked', async (t) => {
+  const core = basic({ options: ['LeaderNoOp'], executes: true })
+  const bare = (line: string) => {
+    const response = JSON.parse(core(line)) as { readonly state?: object }
+    const state = JSON.stringify(response.state ?? null).replaceAll(',"value":null', '')
+    return JSON.stringify({
+      ...response,
+      ...(response.state && { state: JSON.parse(state) as object }),
+    })
+  }
+  const hint = /report every field of each entry/
+  t.regex((await fuzzOn(bare, searchOnly(2))).stdout, hint)
+  t.notRegex((await fuzzOn(core, searchOnly(2))).stdout, hint)
+})

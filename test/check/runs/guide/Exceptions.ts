@@ -43,9 +43,9 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     ],
   },
   {
-    // Leases and transfers are unsafe with such terms. A delayed TimeoutNow can start an election with the
-    // same number as the current leader's, and voters then disregard that leader's lease.
-    styles: ['Uses (number, server) pairs as terms, as openraft does'],
+    // The step is not proved safe. With leases, an election that TimeoutNow starts may not skip terms,
+    // because voters disregard the lease of any leader in between.
+    styles: ['Uses (number, server) pairs as terms'],
     runs: ['scenario EndsWithTimeoutNow: failed'],
   },
   {

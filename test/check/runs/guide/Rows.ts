@@ -311,7 +311,7 @@ export const TABLE_ROWS: Readonly<Record<string, LoggingStyle>> = {
     rewrite: generated(witness),
     undoneBy: /entries have no value/,
   },
-  'Uses (number, server) pairs as terms, as openraft does': { rewrite: generated(pairTerms) },
+  'Uses (number, server) pairs as terms': { rewrite: generated(pairTerms) },
   'Has separate heartbeat messages, as etcd does': { rewrite: generated(separateHeartbeats) },
   'Rejects a request by not responding': { rewrite: generated(silentRejections) },
   'Has its own kind of hint in a rejection': {
