@@ -13,8 +13,10 @@ const CHUNK_BYTES = 1 << 16
 const decompress = (chunks: AsyncIterable<Uint8Array>): Gunzip =>
   pipeline(Readable.from(chunks), createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
 
-const isZlibError = (error: unknown): error is Error =>
-  error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
+const hasCode = (error: unknown, prefix: string): error is Error =>
+  error instanceof Error && 'code' in error && String(error.code).startsWith(prefix)
+
+const EXTRA_DATA = 'data after its end'
 
 /** Returns the reason why the chunks are not complete gzip data, or undefined if they are. */
 const findDamage = async (chunks: AsyncIterable<Uint8Array>): Promise<string | undefined> => {
@@ -29,11 +31,13 @@ const findDamage = async (chunks: AsyncIterable<Uint8Array>): Promise<string | u
   try {
     await finished(gunzip.resume())
   } catch (error) {
-    if (isZlibError(error)) return error.message
+    if (hasCode(error, 'Z_')) return error.message
+    // This happens instead of a silent stop if the data resumes exactly at the start of a chunk.
+    if (hasCode(error, 'ERR_STREAM_PUSH_AFTER_EOF')) return EXTRA_DATA
     throw error
   }
   // zlib stops silently at zeros after a member. A crash can leave such a hole before further events.
-  return gunzip.bytesWritten < size ? 'data after its end' : undefined
+  return gunzip.bytesWritten < size ? EXTRA_DATA : undefined
 }
 
 /** Decompresses a whole file. Returns a problem if it cannot be opened or is not valid gzip data. */

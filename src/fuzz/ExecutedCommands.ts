@@ -68,13 +68,12 @@ export const createExecutionCheck = (view: ScheduleView, maxSessions = defaultMa
   const learn = (server: ServerId, lastApplied: Index): void => {
     if (lastApplied < expectations.length || !view.isStatusKnown(server)) return
     for (const { entry, index } of reportedEntriesAfter(view, server, expectations.length - 1)) {
-      if (index !== expectations.length || index > lastApplied) return
-      lacksEntries ||= !isComplete(entry)
-      if (!isComplete(entry)) return
+      if (index !== expectations.length || index > lastApplied || !isComplete(entry)) break
       const [before = [], command = null] = [expectations.at(-1), entry.value]
       const outcomes = { yes: [command], no: before, maybe: [...before, command] }
       expectations.push(outcomes[executes(entry, index)])
     }
+    lacksEntries ||= expectations.length <= lastApplied
   }
   /** Returns the mistake in the `executed` field of a step, if any. */
   const add = (

@@ -37,7 +37,7 @@ export const showLoggingMistake = ({ kind, server, closest }: LoggingMistake): r
     ])
     .with('lagging-index', () => [
       `In Raft, the snapshot's index <= lastApplied <= commitIndex, but ${server} logs them in another order.`,
-      'If lastApplied or commitIndex lags by design, and no code relies on this order, raise the logged value to fit it.',
+      'If lastApplied or commitIndex lags by design, and no code relies on this order, raise the logged value to fit it. Omit the digest while lastApplied is raised.',
     ])
     .with('own-first-entry', () => [
       `${PREFIX} ${server} appends a command on the line that wins its election.`,

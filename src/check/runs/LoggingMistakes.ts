@@ -250,9 +250,16 @@ const mistakesBehind = (rule: SafetyRule): readonly MistakeOnLine[] => {
   return LOG_RULES.includes(rule) ? ['starts-alone', 'last-term-after-snapshot'] : ['starts-alone']
 }
 
+/**
+ * The deviations of a server that restores its state late. In any other step, the same order of indexes is a
+ * real bug, such as a snapshot of entries that were never applied.
+ */
+const LATE_RESTORE =
+  /^((Restart|HandleInstallSnapshotRequest)\.(commitIndex|lastApplied)-lower|Restart\.lastApplied-higher)$/
+
 /** Returns the mistakes that can cause only a deviation with this name. */
 const mistakesNamed = (name: string): readonly MistakeOnLine[] => {
-  if (/\.(commitIndex-lower|lastApplied-(higher|lower))$/.test(name)) return ['lagging-index']
+  if (LATE_RESTORE.test(name)) return ['lagging-index']
   return /^entry-appended-without-cause$/.test(name) ? ['own-first-entry'] : []
 }
 

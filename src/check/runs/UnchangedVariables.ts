@@ -24,8 +24,11 @@ const PER_PEER_FIELDS: ReadonlySet<string> = new Set(
   ),
 )
 
-/** The variables that survive a restart, apart from the log. */
-const PERSISTENT_FIELDS: ReadonlySet<string> = new Set(['currentTerm', 'votedFor', 'snapshot'])
+/** Returns true if a restart cannot change a variable. The configuration follows the log or lastApplied. */
+const survivesRestart = ({ options = [] }: TraceHeader, name: string): boolean =>
+  name === 'configuration'
+    ? !options.includes('AsynchronousStorage') && !options.includes('ConfigurationAppliedLate')
+    : ['currentTerm', 'votedFor', 'snapshot'].includes(name)
 
 type LogEnd = Pick<ObservedState, 'lastLogIndex' | 'lastLogTerm'>
 
@@ -52,15 +55,15 @@ const forget = (latest: LatestValues, isForgotten: (name: string) => boolean): v
 }
 
 /** Forgets the variables that a step can change without the implementation being in a position to log it. */
-const forgetHiddenChanges = (latest: LatestValues, line: TraceLine, mayLoseTail: boolean): void => {
+const forgetHiddenChanges = (latest: LatestValues, line: TraceLine, header: TraceHeader): void => {
   const restarts = namesOf(line).includes('Restart')
   // The steps that a crash interrupts or removes from the file do not log their changes.
-  if (endsInCrash(line) || (restarts && mayLoseTail)) {
+  if (endsInCrash(line) || (restarts && header.logMayLoseTail === true)) {
     latest.variables = {}
     latest.logEnd = {}
   }
   // A restarted server logs the state that it has recovered, and cannot know what it has lost.
-  else if (restarts) forget(latest, (name) => !PERSISTENT_FIELDS.has(name))
+  else if (restarts) forget(latest, (name) => !survivesRestart(header, name))
   // An apply thread restores a received snapshot, and logs lastApplied, only after this step.
   else if (receivedBy(line)?.type === 'InstallSnapshotRequest')
     forget(latest, (name) => name === 'lastApplied')
@@ -141,7 +144,7 @@ export const createLineCompleter = (
     const { server, state = {} } = line
     const latest = servers.get(server)
     if (latest === undefined) return line
-    forgetHiddenChanges(latest, line, header.logMayLoseTail === true)
+    forgetHiddenChanges(latest, line, header)
     const logEnd = recordLogEnd(latest, state)
     const omitsVariable = recordVariables(latest, state)
     if (!omitsVariable && (logEnd?.lastLogIndex ?? logEnd?.lastLogTerm) === undefined) return line

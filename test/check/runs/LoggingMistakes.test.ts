@@ -8,6 +8,7 @@ import { checkedRun } from '../../report/checkedRun.ts'
 import {
   act,
   campaign,
+  COMMITTED,
   COMPACTED,
   receive,
   sendSnapshot,
@@ -98,6 +99,11 @@ const FROM_S2 = voteRequest('s2', 's3', 1)
 const FROM_S3 = voteRequest('s3', 's2', 1)
 
 const BUGS = {
+  'a snapshot of entries that are not applied': followedBy(
+    '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}\n',
+    ...COMMITTED,
+    act('s1', 'TakeSnapshot', { snapshot: { lastIncludedIndex: 2 }, lastApplied: 1 }),
+  ),
   'a pre-vote that raises the term': AS_FOLLOWER.replace('"currentTerm":0', '"currentTerm":1'),
   'a wrong role on a server that has the PreCandidate role': followedBy(
     AS_FOLLOWER,

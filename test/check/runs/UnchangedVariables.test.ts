@@ -78,6 +78,9 @@ test('a received snapshot may be applied by another thread', (t) => {
 test('a restart keeps only the persistent variables, unless the crash may have hidden changes', (t) => {
   const [before, restart] = [{ currentTerm: 1, commitIndex: 1 }, act('s1', 'Restart')]
   t.deepEqual(lastState([before, restart]), { currentTerm: 1 })
+  const configured = { configuration: { voters: ['s1'] } }
+  t.deepEqual(lastState([configured, restart]), configured)
+  t.deepEqual(lastState([configured, restart], { options: ['AsynchronousStorage'] }), {})
   t.deepEqual(lastState([before, restart], { logMayLoseTail: true }), {})
   t.deepEqual(lastState([before, { server: 's1', interrupted: true }, restart]), {})
 })

@@ -7,12 +7,15 @@ import {
   act,
   ANNOUNCED,
   append,
+  elect,
   entry,
   propose,
   receive,
   replicate,
   send,
   type TraceLines,
+  TWO_ENTRIES,
+  voteRequest,
 } from '../principles/TraceLines.ts'
 import { checkedRunOf, failuresOf } from '../TestTraces.ts'
 
@@ -72,7 +75,31 @@ const UNCONFIRMED: Readonly<Record<string, Case>> = {
 
 const heartbeat = append('s2', [2, 1], [], 2)
 
+const fromNewLeader = (...args: Parameters<typeof append>) => ({
+  ...append(...args),
+  source: 's2',
+  term: 2,
+})
+
 const CONFIRMED: Readonly<Record<string, Case>> = {
+  'from the log, as a new leader commits it': [
+    [
+      { ...propose('s1'), reads: { begun: ['r1'] } },
+      ...replicate(append('s2', [2, 1], [entry(1)], 2)).slice(0, -1),
+      ...elect(voteRequest('s2', 's3', 2, [3, 1])),
+      propose('s2'),
+      ...replicate(fromNewLeader('s3', [0, 0], [...TWO_ENTRIES, entry(1), entry(2)], 2), {
+        commitIndex: 4,
+      }),
+      send(fromNewLeader('s1', [3, 1], [entry(2)], 4)),
+      {
+        server: 's1',
+        message: fromNewLeader('s1', [3, 1], [entry(2)], 4),
+        state: { role: 'Follower', commitIndex: 4 },
+        reads: { served: ['r1'] },
+      },
+    ],
+  ],
   'after a round': [[begin('r1'), ...fromS2, serve('r1')]],
   'in a batch whose heartbeats are already built': [
     [
