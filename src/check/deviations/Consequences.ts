@@ -13,6 +13,7 @@ import type { CheckedLine } from '../Checker.ts'
 export const createCauseTracker = (accept: ReadonlySet<string>) => {
   const causes = new Map<string, string>()
   return ({ line: { server, message }, divergence }: CheckedLine): string | undefined => {
+    if (causes.size === 0 && divergence === undefined) return undefined
     const isFailing = (name: string): boolean => !accept.has(name)
     const earlier = [server, message?.source ?? server].flatMap((id) => causes.get(id) ?? [])
     const own = (divergence?.unexplained ?? []).map(({ name }) => name)

@@ -12,20 +12,22 @@ import type { Reason } from '../reasons/Divergence.ts'
 import type { CheckContext, LoggedRequests } from '../search/CheckContext.ts'
 import type { SearchNode } from '../search/Path.ts'
 
+const noteRequest = ({ undo }: CheckContext, logged: LoggedRequests, m: ObservedMessage): void => {
+  if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
+  const hasPosition = m.prevLogIndex !== undefined && m.prevLogTerm !== undefined
+  const hasContents = m.entries !== undefined && m.leaderCommit !== undefined
+  if (!hasContents || !(hasPosition || mayBeSeparateHeartbeat(m)))
+    undo.assign(logged, 'omitsFields', true)
+  else if (hasPosition && !logged.hasPosition) undo.assign(logged, 'hasPosition', true)
+}
+
 /** Records how completely a line shows the requests that it sends or receives. */
 export const trackLoggedRequests = (
-  { loggedRequests, undo }: CheckContext,
+  context: CheckContext,
   { message, sent = [] }: TraceLine,
 ): void => {
-  const note = (logged: LoggedRequests, m: ObservedMessage): void => {
-    if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
-    const position = mayBeSeparateHeartbeat(m) ? [] : [m.prevLogIndex, m.prevLogTerm]
-    if ([...position, m.entries, m.leaderCommit].includes(undefined))
-      undo.assign(logged, 'omitsFields', true)
-    else if (position.length > 0 && !logged.hasPosition) undo.assign(logged, 'hasPosition', true)
-  }
-  for (const m of sent) note(loggedRequests.sent, m)
-  if (message !== undefined) note(loggedRequests.received, message)
+  for (const m of sent) noteRequest(context, context.loggedRequests.sent, m)
+  if (message !== undefined) noteRequest(context, context.loggedRequests.received, message)
 }
 
 /**
@@ -99,6 +101,9 @@ export const uncappedHeartbeats = (
   line: TraceLine,
   nodes: readonly SearchNode[],
 ): readonly Reason[] => {
+  const { message } = line
+  if (!line.sent?.some(mayBeSeparateHeartbeat) && !(message && mayBeSeparateHeartbeat(message)))
+    return []
   const sent = showsPositions(context.loggedRequests.sent) ? (line.sent ?? []) : []
   return [
     uncappedReceive(context, line),

@@ -21,14 +21,18 @@ interface MatchedLine {
   readonly mismatches: readonly Mismatch[]
 }
 
-/** Sorts a line's safe deviations by kind. A suspicious line also gets its differences from Raft. */
+/**
+ * Sorts a line's safe deviations by kind, or returns undefined if it has none. A suspicious line also gets
+ * its differences from Raft.
+ */
 export const safeFindingsOf = (
   checkerState: CheckerState,
   numbered: NumberedLine,
   { nodes, deviations, mismatches }: MatchedLine,
-): SafeFindings => {
+): SafeFindings | undefined => {
   const { line, number } = numbered
   const uncapped = uncappedHeartbeats(checkerState.context, line, nodes)
+  if (deviations.length === 0 && uncapped.length === 0) return undefined
   const onPath = deviations.filter(isSuspicious)
   if (onPath.length === 0 && uncapped.length === 0) return { benign: deviations }
   const at = { server: line.server, line: number, event: checkerState.events }

@@ -74,9 +74,10 @@ const recordVariables = (latest: LatestValues, state: ObservedState): boolean =>
   const role = state.role ?? latest.variables.role
   if (role !== latest.variables.role) forget(latest, (name) => ROLE_FIELDS.has(name))
   const { variables } = latest
+  const ofRole = role === undefined ? {} : roleVariables[role]
   let shown = 0
   for (const name in state) {
-    if (LOG_FIELDS.includes(name) || (role === undefined && ROLE_FIELDS.has(name))) continue
+    if (ROLE_FIELDS.has(name) ? !(name in ofRole) : LOG_FIELDS.includes(name)) continue
     const value = state[name as keyof ObservedState]
     variables[name] = PER_PEER_FIELDS.has(name) ? Object.assign({}, variables[name], value) : value
     shown++
