@@ -112,7 +112,10 @@ for (const [seed, options] of sweep(OPTION_SETS.entries(), 3)) {
     ]
     for (const trace of traces) {
       const { explanation } = await checkTrace(trace, { safetyOnly: true })
-      t.regex(explanation, /^[^\n]*: safety: no violation found in 600 events\n( {2}To check more.*\n)?Reached/)
+      t.regex(
+        explanation,
+        /^[^\n]*: safety: no violation found in 600 events\n( {2}To check more.*\n)?Reached/,
+      )
     }
   })
 
