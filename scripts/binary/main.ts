@@ -2,7 +2,7 @@
 import { getAsset } from 'node:sea'
 import { isMainThread } from 'node:worker_threads'
 import type { Io } from '../../src/cli/io/Io.ts'
-import { nodeIo } from '../../src/cli/io/nodeIo.ts'
+import { exitOnWriteErrors, nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { workerStarter } from '../../src/cli/io/WorkerThread.ts'
 import { main, workerMain } from '../../src/cli/program.ts'
 import { setV8Flags } from '../../src/cli/V8Flags.ts'
@@ -17,6 +17,7 @@ const io: Io = {
 
 if (isMainThread) {
   setV8Flags()
+  exitOnWriteErrors()
   void main(process.argv.slice(2), io).then((code) => {
     process.exitCode = code
   })

@@ -30,7 +30,7 @@ rmSync(directory, { recursive: true, force: true })
 const { metafile } = await build({
   stdin: {
     contents:
-      "export { main, workerMain } from './program.js'; export { nodeIo } from './io/nodeIo.js'",
+      "export { main, workerMain } from './program.js'; export { exitOnWriteErrors, nodeIo } from './io/nodeIo.js'",
     resolveDir: 'build/src/cli',
   },
   outfile,

@@ -6,13 +6,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { Script } from 'node:vm'
-import type { nodeIo } from './io/nodeIo.ts'
+import type { exitOnWriteErrors, nodeIo } from './io/nodeIo.ts'
 import type { main, workerMain } from './program.ts'
 
 export interface Program {
   readonly main: typeof main
   readonly workerMain: typeof workerMain
   readonly nodeIo: typeof nodeIo
+  readonly exitOnWriteErrors: typeof exitOnWriteErrors
 }
 
 export const BUNDLE = new URL('../../bundle/program.js', import.meta.url)

@@ -33,9 +33,10 @@ const needsModules =
   Boolean(process.env['NODE_V8_COVERAGE']) ||
   args[0] === 'conform'
 
-const { main, nodeIo }: Program = needsModules
+const { main, nodeIo, exitOnWriteErrors }: Program = needsModules
   ? { ...(await import('./program.ts')), ...(await import('./io/nodeIo.ts')) }
   : loadBundle()
 
 setV8Flags()
+exitOnWriteErrors()
 process.exitCode = await main(args, nodeIo())

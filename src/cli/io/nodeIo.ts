@@ -130,10 +130,14 @@ const fileOperations = (cwd: string) => {
   } satisfies Partial<Io>
 }
 
-/** Returns the `Io` of the current Node.js process, and installs error handlers on its output. */
-export const nodeIo = (): Io => {
+/** Installs the error handlers of the process's output. A program calls this once, when it starts. */
+export const exitOnWriteErrors = (): void => {
   exitOnWriteError('standard output', process.stdout)
   exitOnWriteError('standard error', process.stderr)
+}
+
+/** Returns the `Io` of the current Node.js process. */
+export const nodeIo = (): Io => {
   return {
     ...fileOperations(process.cwd()),
     spawnAdapter,
