@@ -55,9 +55,8 @@ export interface Options {
   /** A server keeps running while its log writes are in progress (dissertation §10.2.1). */
   readonly AsynchronousStorage: boolean
   /**
-   * A configuration takes effect when it is applied, rather than when it is appended, as in the
-   * paper. In this variant of etcd's design, commitIndex, lastApplied and the state machine are
-   * persistent.
+   * A configuration takes effect when it is applied. In the paper, it does so when it is appended.
+   * In this variant of etcd's design, commitIndex, lastApplied and the state machine are persistent.
    */
   readonly ConfigurationAppliedLate: boolean
   /**
