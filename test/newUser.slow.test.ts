@@ -89,7 +89,7 @@ test('the example host runs against the installed package and loses no entry in 
     t.true(afterwards.includes(`${id} applies "x"\n${id} applies "y"\n`), stdout)
 })
 
-test("the README's call of step runs against the installed package and prints what it says", (t) => {
+test("the README's fold over events runs against the installed package and prints what it says", (t) => {
   copyFileSync('examples/step.mjs', join(directory, 'step.mjs'))
   const { stdout, output } = runIn(directory, 'node step.mjs')
   const [, shown] = /^console\.log.* \/\/ (.+\n)/m.exec(readFileSync('README.md', 'utf8')) ?? []

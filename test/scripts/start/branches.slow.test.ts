@@ -102,6 +102,9 @@ test('the default run passes on one screen, and takes every reachable branch of 
   const { status, stdout } = spawnSync(process.execPath, [...c8, ...start], { encoding: 'utf8' })
   t.is(status, 0, stdout)
   t.true(stdout.split('\n').length <= 24, stdout)
+  const [, quoted] =
+    /ends with:\n\n```text\n([^`]+)```/.exec(readFileSync('README.md', 'utf8')) ?? []
+  t.is(quoted, stdout.split('\n\n').at(-1), 'the README quotes the closing lines')
 
   const report = readFileSync(join(directory, 'coverage-final.json'), 'utf8')
   const files = JSON.parse(report) as Readonly<Record<string, FileCoverage>>
