@@ -42,3 +42,11 @@ test('the site omits the lines that say how to open it', (t) => {
   t.is(withoutMarkdownOnly('a\n> b <!-- markdown only -->\nc'), 'a\n\nc')
   for (const page of lessons) t.false(withoutMarkdownOnly(textOf(page)).includes(SITE), page)
 })
+
+test('the commands in the lessons run in a clone, where raft-conformance is not on the PATH', (t) => {
+  for (const page of lessons) {
+    const visible = textOf(page).replace(/^<!-- run unseen: .*$/gm, '')
+    t.notRegex(visible, /(?<!npx )\braft-conformance [a-z-]/, `${page} needs npx`)
+    t.notRegex(visible, /^\$ cd /m, `${page} leaves the reader in another directory`)
+  }
+})
