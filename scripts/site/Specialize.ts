@@ -33,9 +33,10 @@ const playScenario = (name: string, text: string): readonly [string, ScenarioRun
   return [name, run.right]
 }
 
-/** Returns all scenarios and exercises, and the counterexamples that lessons link to, by path. */
+/** Returns the scenarios, the exercises and the counterexamples of lessons and options. */
 export const lessonRuns = (): ReadonlyMap<string, ScenarioRun> => {
-  const counterexamples = [...filesIn('docs/learn', '.md'), ...filesIn('docs/practice', '.md')]
+  const lessons = [...filesIn('docs/learn', '.md'), ...filesIn('docs/practice', '.md')]
+  const counterexamples = [...lessons, 'docs/reference/options.md']
     .flatMap((page) => textOf(page).match(/site\/counterexamples\/\w+\.ndjson/g) ?? [])
     .map((link) => `docs/${link}`)
   return new Map([
