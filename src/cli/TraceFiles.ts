@@ -15,6 +15,10 @@ const NOT_A_FILE =
 
 const isTraceName = (name: string): boolean => /\.(ndjson|jsonl)(\.gz)?$/.test(name)
 
+/** Returns true for a file such as the one that `gzip --keep` leaves next to a trace. */
+const isCompressedCopy = (name: string, names: ReadonlySet<string>): boolean =>
+  isTraceName(name) && isGzipName(name) && names.has(name.slice(0, -'.gz'.length))
+
 const isExcluded = (name: string): boolean => name.startsWith('.') || name === 'node_modules'
 
 /** Orders `run2` before `run10`. */
@@ -64,7 +68,7 @@ const tracesUnder = async (io: Io, root: string): Promise<E.Either<Problem, Foun
         // A link to an ancestor would add everything that surrounds the suite.
         else if (!contains(target, real)) links.push(path)
         else notes.push(`${path}: ignored because it links to a directory that contains it`)
-      } else if (isTraceName(name) && isGzipName(name) && names.has(name.slice(0, -3)))
+      } else if (isCompressedCopy(name, names))
         notes.push(`${path}: ignored because its uncompressed file exists`)
       else if (isTraceName(name)) {
         // Opening a named pipe would block until it has a writer.
