@@ -190,7 +190,8 @@ test('the program exits silently when its output pipe is closed', (t) => {
   const script = join(root, 'run.mjs')
   writeFileSync(
     script,
-    `const { nodeIo } = await import(${moduleAt('nodeIo.ts')})
+    `const { exitOnWriteErrors, nodeIo } = await import(${moduleAt('nodeIo.ts')})
+     exitOnWriteErrors()
      const io = nodeIo()
      for (let n = 0; n < 100000; n++) await io.stdout(['line'])`,
   )
