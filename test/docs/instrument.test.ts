@@ -8,6 +8,7 @@ import {
   append,
   campaign,
   ELECTED,
+  heartbeat,
   preCampaign,
   preVote,
   preVoteRequest,
@@ -142,14 +143,7 @@ const joinsLater = (): string => {
 /** s2 has the committed entry, and s3 does not. Each heartbeat commits only what its recipient has. */
 const separateHeartbeats = (): string => {
   const exchange = (dest: string, leaderCommit: number): TraceLines => {
-    const request = {
-      type: 'AppendEntriesRequest',
-      source: 's1',
-      dest,
-      term: 1,
-      entries: [],
-      leaderCommit,
-    } as const
+    const request = heartbeat(dest, leaderCommit)
     const response = { type: 'AppendEntriesResponse', source: dest, dest: 's1', term: 1 } as const
     return [
       act('s1', 'AppendEntries', {}, [request]),
@@ -185,7 +179,7 @@ const ROWS = {
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
-  'Lets `commitIndex` or `lastApplied` lag': raisedCommitIndex('run'),
+  'Restores a snapshot before it raises': raisedCommitIndex('run'),
   'Rejects a request by not responding': silentRejections(),
   'Has separate heartbeat messages': separateHeartbeats(),
   'Uses (number, server) pairs as terms': read('pair-terms/run'),

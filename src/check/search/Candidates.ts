@@ -1,7 +1,7 @@
 /**
  * Limits the candidates for a partially logged AppendEntries request or response. In a long run,
  * thousands of earlier messages can match such a line, so trying each would take quadratic time. Both
- * filters judge a whole range of messages at once, which lets the scan skip that range.
+ * filters work on the bounds of a range of messages, so the scan can skip that range without reading it.
  */
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'

@@ -7,6 +7,7 @@ import {
   type Behavior,
   COMMITTED,
   elect,
+  heartbeat,
   omitSends,
   receive,
   send,
@@ -15,16 +16,6 @@ import {
   voteRequest,
 } from './TraceLines.ts'
 
-/** Returns a heartbeat without a consistency check, as etcd sends it. */
-const heartbeat = (dest: string, leaderCommit: number) =>
-  ({
-    type: 'AppendEntriesRequest',
-    source: 's1',
-    dest,
-    term: 1,
-    entries: [],
-    leaderCommit,
-  }) as const
 const toS3 = append('s3', [0, 0], TWO_ENTRIES, 2)
 /** s3 has acknowledged the committed entries, but s1 has not received the response. */
 const ACKNOWLEDGED = [...COMMITTED, send(toS3), receive(toS3, [accepted(toS3, 2)])]

@@ -74,6 +74,17 @@ export const append = (
     leaderCommit,
   }) as const
 
+/** Returns a heartbeat without a consistency check, as etcd sends it. */
+export const heartbeat = (dest: string, leaderCommit: number) =>
+  ({
+    type: 'AppendEntriesRequest',
+    source: 's1',
+    dest,
+    term: 1,
+    entries: [],
+    leaderCommit,
+  }) as const
+
 export const accepted = (request: Message, matchIndex: number) =>
   ({ ...responseTo(request), type: 'AppendEntriesResponse', success: true, matchIndex }) as const
 

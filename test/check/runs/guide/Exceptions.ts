@@ -93,7 +93,7 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Sends messages to itself',
   'Has extra data, such as timestamps',
   // test/docs/instrument.test.ts has a trace for each of these.
-  'Lets `commitIndex` or `lastApplied` lag behind a snapshot that it restores',
+  'Restores a snapshot before it raises `commitIndex` or `lastApplied`',
   'Has no role for a pre-vote',
   'Names itself in `votedFor` during a pre-vote',
   'Starts each server as a cluster of one, which later joins the real cluster',

@@ -1,5 +1,6 @@
 /** Turns the specification's small steps into the larger ones that an implementation logs. */
 import deepEqual from 'deep-eql'
+import { internalActions } from '../../../../src/raft/step.ts'
 import type { LogTail } from '../../../../src/trace/Observed.ts'
 import {
   actionsOf,
@@ -11,16 +12,7 @@ import {
   type RunRewrite,
 } from './LoggedRun.ts'
 
-const INTERNAL = [
-  'UpdateTerm',
-  'BecomeCandidate',
-  'BecomeLeader',
-  'AdvanceCommitIndex',
-  'AppendNewConfiguration',
-  'StepDown',
-  'ApplyEntry',
-  'ServeRead',
-]
+const INTERNAL: readonly string[] = internalActions
 
 const joinedTail = (first: FullLine, second: FullLine): LogTail | undefined => {
   const [a, b] = [first.state.logTail, second.state.logTail]
