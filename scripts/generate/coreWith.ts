@@ -2,8 +2,9 @@
  * Specializes the core to a set of options. The core and the specification use the same variable
  * names, so a variable that is constant in the specialized specification is also removed here.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { actions } from '../../src/raft/Actions.ts'
+import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { specializeCore } from './fold/Core.ts'
 import type { SpecializedSpec } from './fold/Specification.ts'
 import type { CoreAssumptions } from './fold/Values.ts'
@@ -19,8 +20,7 @@ const OTHER_EXPORTS = ['initialServer', 'Constants', 'Message', 'Server', 'Step'
 const MEMBERSHIP = ['JointConsensus', 'SingleServerChanges']
 
 /** The options that have a module of the same name. */
-const OPTION_MODULES = `AsynchronousStorage CheckQuorum ClientSessions Compaction JointConsensus
-  LeadershipTransfer LeaseRead PreVote ReadIndex SingleServerChanges`.split(/\s+/)
+const OPTION_MODULES = OPTIONS.filter((name) => existsSync(`src/raft/${name}.ts`)).toSorted()
 
 /** The TypeScript equivalents of TLA+ constant values. */
 const VALUES: Readonly<Record<string, string>> = {

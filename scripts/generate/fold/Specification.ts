@@ -2,6 +2,7 @@
  * Specializes the specification to a set of options and merges its modules into one. The models are
  * specialized too, so that the result can be model checked.
  */
+import { standardModules } from '../../../src/tla/Embedding.ts'
 import type { Grammar } from '../../../src/tla/Tla.ts'
 import { constantOf, type Definition } from './Facts.ts'
 import { filterDeclarations } from './Declarations.ts'
@@ -17,18 +18,24 @@ import {
 } from './Comments.ts'
 import { childIn, inPlaceOf, readUnits, replacedIn, showUnit, type Unit } from './Tree.ts'
 
-/** The modules that are merged into Raft.tla, in output order. */
-const RAFT = `RaftState Log Configuration Storage AsynchronousStorage Network Terms LeaderElection
-  PreVote ReadIndex CheckQuorum LeaseRead LeadershipTransfer LogReplication StateMachine
-  ClientSessions Commitment Compaction Membership JointConsensus SingleServerChanges Restart Raft`
+/** Returns the names of the modules in `spec` that a module extends, dependencies first, and its own. */
+export const withDependencies = (
+  name: string,
+  read: (file: string) => string,
+): readonly string[] => {
+  if (standardModules.has(name)) return []
+  const [, list = ''] = /^EXTENDS\s+(\w+(?:\s*,\s*\w+)*)/m.exec(read(`spec/${name}.tla`)) ?? []
+  const extended = list.match(/\w+/g) ?? []
+  return [...new Set([...extended.flatMap((each) => withDependencies(each, read)), name])]
+}
 
-/** Maps each output module to its source files. */
-const MODULES: Readonly<Record<string, readonly string[]>> = {
-  Raft: RAFT.split(/\s+/).map((name) => `spec/${name}.tla`),
+/** Maps each output module to the source files that are merged into it. */
+const sourcesOf = (read: (file: string) => string) => ({
+  Raft: withDependencies('Raft', read).map((name) => `spec/${name}.tla`),
   Safety: ['spec/Safety.tla'],
   MCRaft: ['spec/models/MCRaft.tla'],
   MCSafety: ['spec/models/MCSafety.tla'],
-}
+})
 
 /**
  * Returns the values of the TLA+ constants that `options` determines. Without membership changes,
@@ -181,7 +188,7 @@ export const specializeSpec = (
   models: ReadonlyMap<string, string>,
   options: readonly string[] = [],
 ): SpecializedSpec => {
-  const modules = Object.entries(MODULES).map(([name, files]): Module => {
+  const modules = Object.entries(sourcesOf(read)).map(([name, files]): Module => {
     const texts = files.map((file) => ({ file, text: read(file) }))
     const parts = texts.map(({ file, text }) => ({ text, units: readUnits(grammar, file, text) }))
     return { name, parts }
