@@ -3,12 +3,13 @@
  * input.
  */
 import { observedLastIndex } from '../observed/Observation.ts'
-import { type ActionName, actions } from '../../raft/Actions.ts'
+import { type ActionName, actions, type Label } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Constants.ts'
+import type { internalActions } from '../../raft/step.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
-import { ACTIONS, isSend } from '../../trace/RaftTrace.ts'
-import { isPossible, kindOf } from '../../mapping/Correspondence.ts'
+import { isSend, type SendName } from '../../trace/RaftTrace.ts'
+import { isPossible } from '../../mapping/Correspondence.ts'
+import { attemptWithArguments } from './Arguments.ts'
 import {
   advanceCommitIndex,
   applyEntries,
@@ -27,36 +28,9 @@ import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
-import type { Vocabulary } from '../observed/Vocabulary.ts'
-import {
-  observedCommands,
-  observedSessionRequests,
-  type ObservedSessionRequest,
-} from '../observed/Commands.ts'
+import { observedSessionRequests, type ObservedSessionRequest } from '../observed/Commands.ts'
 
-/**
- * Returns the commands that a ClientRequest could have appended, based on the line's arguments, log
- * and sent entries. A command logged without an index may belong to an earlier entry, so the result
- * includes the unknown-command placeholder unless the new entry's command is certain.
- */
-const possibleCommands = (
-  { context, line, commandSource }: LineSearch,
-  { view }: SearchNode,
-): readonly Value[] => {
-  const { command, unknownCommand } = context.vocabulary
-  if (line.args?.v !== undefined) return [command(line.args.v)]
-  const index = lastIndex(view) + 1
-  const observed = observedCommands(commandSource, lastIncluded(view))
-  const here = observed.find(
-    (one) => one.index === index && (one.term ?? view.currentTerm) === view.currentTerm,
-  )
-  if (here !== undefined) return [command(here.value)]
-  const unindexed = observed.filter((one) => one.index === undefined).map(({ value }) => value)
-  return [...[...new Set(unindexed)].map(command), unknownCommand(view.currentTerm, index)]
-}
-
-const oneRequest: SearchMove = (search, node) =>
-  chain(possibleCommands(search, node), (v) => attempt(search, node, 'ClientRequest', v))
+const oneRequest: SearchMove = (search, node) => attemptWithArguments(search, node, 'ClientRequest')
 
 /** Returns the last log index after the line, or undefined if the line does not reveal it. */
 const lastIndexAfter = ({ line }: LineSearch, { view }: SearchNode): number | undefined =>
@@ -106,40 +80,6 @@ const sessionRequest: SearchMove = (search, node) =>
       search.context.vocabulary.command(value),
     ),
   )
-
-/** Takes an action with the line's argument `j`, or with every server if `j` was not logged. */
-const withServer = (
-  search: LineSearch,
-  node: SearchNode,
-  name: ActionName,
-): readonly SearchNode[] => {
-  const { context, line } = search
-  const { vocabulary } = context
-  const j = line.args?.j
-  const servers = j === undefined ? vocabulary.servers : [vocabulary.server(j)]
-  return chain(servers, (server) => attempt(search, node, name, server))
-}
-
-/** Yields every nonempty set of servers. A generator, because there are exponentially many. */
-function* serverSets({ interner, servers }: Vocabulary): Iterable<Value> {
-  for (let members = 1; members < 2 ** servers.length; members++)
-    yield interner.set(servers.filter((_, k) => Math.floor(members / 2 ** k) % 2 === 1))
-}
-
-/** Takes ChangeConfiguration with the logged newVoters, or with every possible set of voters. */
-const changeConfiguration: SearchMove = (search, node) => {
-  const { context, line, budget } = search
-  const { vocabulary } = context
-  const logged = line.args?.newVoters
-  const reached: SearchNode[] = []
-  for (const voters of logged === undefined
-    ? serverSets(vocabulary)
-    : [vocabulary.serverSet(logged)]) {
-    if (budget.left <= 0) break
-    reached.push(...attempt(search, node, 'ChangeConfiguration', voters))
-  }
-  return reached
-}
 
 /**
  * Serves a read, first applying any entries that the read needs, because ApplyEntry may not have
@@ -227,47 +167,46 @@ export const takeNamedAction = (
       return clientRequest(search, node)
     case 'SessionRequest':
       return sessionRequest(search, node)
-    case 'ChangeConfiguration':
-      return changeConfiguration(search, node)
     case 'AdvanceCommitIndex':
       return advanceCommitIndex(search, node)
-    default: {
-      const { parameters } = actions[name]
-      if (parameters.includes('m')) return m === undefined ? [] : receive(search, node, name, m)
-      if (parameters.includes('j')) return withServer(search, node, name)
-      return attempt(search, node, name)
-    }
+    default:
+      if (!actions[name].parameters.includes('m')) return attemptWithArguments(search, node, name)
+      return m === undefined ? [] : receive(search, node, name, m)
   }
 }
 
-/** The actions that the search tries for a line that names none, whatever the server's role. */
-const anyRoleInputs: readonly ActionName[] = [
-  'Timeout',
-  'BecomePreCandidate',
-  'ClientRequest',
-  'Restart',
-  'TakeSnapshot',
-  'CompleteWrite',
-]
+/** The actions that a client, an administrator or a timer triggers. */
+type InputName = Exclude<
+  Extract<Label, { readonly i: unknown }>['action'],
+  SendName | (typeof internalActions)[number]
+>
 
-/**
- * Actions that are never guessed as inputs. LeaderContactLapsed is tried separately for every line
- * that depends on it, and ServeLeaseRead does not change the state.
- */
-const excludedInputs: readonly ActionName[] = ['LeaderContactLapsed', 'ServeLeaseRead']
-
-/**
- * The additional actions that the search tries for a line that names none, if the server is leader.
- * Clients, administrators or timers trigger them.
- */
-const leaderInputs = ACTIONS.filter(
-  (name) =>
-    kindOf(name) === 'rule' &&
-    !isSend(name) &&
-    !actions[name].parameters.includes('m') &&
-    !anyRoleInputs.includes(name) &&
-    !excludedInputs.includes(name),
-)
+/** The servers on which the search tries each input for a line that names no action, in this order. */
+const triedOn: Readonly<Record<InputName, 'any server' | 'leader' | 'no server'>> = {
+  Timeout: 'any server',
+  BecomePreCandidate: 'any server',
+  ClientRequest: 'any server',
+  Restart: 'any server',
+  TakeSnapshot: 'any server',
+  CompleteWrite: 'any server',
+  QuorumContactLapsed: 'leader',
+  TransferLeadership: 'leader',
+  AbortTransfer: 'leader',
+  RegisterClient: 'leader',
+  SessionRequest: 'leader',
+  BeginReadRound: 'leader',
+  LeaseLapsed: 'leader',
+  AddLearner: 'leader',
+  RemoveLearner: 'leader',
+  StartRound: 'leader',
+  ChangeConfiguration: 'leader',
+  AddServer: 'leader',
+  RemoveServer: 'leader',
+  // The search tries this action separately, for every line that depends on it.
+  LeaderContactLapsed: 'no server',
+  // This action does not change the state.
+  ServeLeaseRead: 'no server',
+}
 
 /**
  * Takes an input on a leader. If the input is not enabled, retries after advancing commitIndex as
@@ -284,13 +223,15 @@ const takeLeaderInput = (
   return committed === undefined ? [] : takeNamedAction(search, committed, name, undefined)
 }
 
-const byOptions = new WeakMap<Options, readonly ActionName[]>()
+const byOptions = new WeakMap<Options, readonly InputName[]>()
 
 /** Returns the inputs, other than messages, that the given options allow. */
-const allowedInputs = (options: Options): readonly ActionName[] => {
+const allowedInputs = (options: Options): readonly InputName[] => {
   const known = byOptions.get(options)
   if (known !== undefined) return known
-  const possible = [...anyRoleInputs, ...leaderInputs].filter((name) => isPossible(name, options))
+  const possible = (Object.keys(triedOn) as readonly InputName[]).filter(
+    (name) => triedOn[name] !== 'no server' && isPossible(name, options),
+  )
   byOptions.set(options, possible)
   return possible
 }
@@ -312,7 +253,7 @@ export const anyInput: SearchMove = (search, node) => [
   ...chain(allowedInputs(search.context.options), (name) => {
     if (isUnlikelyInput(search, node, name)) return []
     if (name === 'Restart' && rulesOutRestart(search, node)) return []
-    if (anyRoleInputs.includes(name)) return takeNamedAction(search, node, name, undefined)
+    if (triedOn[name] === 'any server') return takeNamedAction(search, node, name, undefined)
     return isLeader(node) ? takeLeaderInput(search, node, name) : []
   }),
 ]

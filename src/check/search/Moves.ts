@@ -2,7 +2,7 @@
  * The moves of the search for action sequences that match a trace line. Each move takes an action
  * with parameters inferred from the line.
  */
-import type { ActionName } from '../../raft/Actions.ts'
+import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -17,6 +17,7 @@ import {
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/ReadValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
+import { attemptWithArguments } from './Arguments.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { afterEntries, beforeEntries, beforeSnapshot, withNextIndexOf } from './NextIndex.ts'
 import { mergeEquivalent, type SearchNode } from './Path.ts'
@@ -92,8 +93,10 @@ export const commitEachIndex: SearchMove = (search, node) => {
  * Returns true if the line lists an action more than once. The logged values then do not describe
  * every occurrence of the action.
  */
-export const isListedTwice = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
-  actions.indexOf(name) < actions.lastIndexOf(name)
+export const isListedTwice = (
+  { line: { actions: listed = [] } }: LineSearch,
+  name: ActionName,
+): boolean => listed.indexOf(name) < listed.lastIndexOf(name)
 
 /** Advances commitIndex to the logged value, or to every possible value if that is unknown. */
 export const advanceCommitIndex: SearchMove = (search, node) => {
@@ -270,7 +273,7 @@ const takeSend = (
   name: SendName,
   to: ObservedMessage,
 ): readonly SearchNode[] => {
-  if (name === 'TimeoutNow') return attempt(search, node, name)
+  if (!actions[name].parameters.includes('j')) return attemptWithArguments(search, node, name)
   return chain(destinations(search, to), (j) => {
     switch (name) {
       case 'AppendEntries':
@@ -280,7 +283,7 @@ const takeSend = (
           chain(chunkCounts(search, to), (n) => attempt(search, before, name, j, n)),
         )
       default:
-        return attempt(search, node, name, j)
+        return attemptWithArguments(search, node, name, j)
     }
   })
 }

@@ -1,12 +1,21 @@
-/**
- * Tests that the checker compares every action argument in the trace format. For each action, it
- * takes the shortest generated trace that ends in that action and changes one argument at a time.
- */
 import test from 'ava'
 import { type ActionName, actions } from '../../../src/raft/Actions.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
-import { ACTIONS, TraceLine, type ObservedArguments } from '../../../src/trace/RaftTrace.ts'
+import { attemptWithArguments } from '../../../src/check/search/Arguments.ts'
+import {
+  createCheckContext,
+  createLineSearch,
+  rootNode,
+} from '../../../src/check/search/CheckContext.ts'
+import { chain } from '../../../src/check/search/Moves.ts'
+import type { SearchNode } from '../../../src/check/search/Path.ts'
+import {
+  ACTIONS,
+  type TraceHeader,
+  TraceLine,
+  type ObservedArguments,
+} from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { firstFinding } from '../TestTraces.ts'
 import type { GeneratedTrace } from '../../../src/generate/GeneratedTrace.ts'
@@ -40,6 +49,7 @@ const others = ({ args = {} }: TraceLine, servers: readonly string[]): ObservedA
   return { j: other, n: n + 1, v: 'other', c: c + 1, N: N + 1, newVoters: otherVoters }
 }
 
+// For each action, this takes the shortest generated trace that ends in it.
 test('a line no longer matches if any one of its action arguments is changed', async (t) => {
   const machineFor = createSpecCache(await raftSpecification())
   const traces = await tracesWithAllOptions(sweepSize(RUNS_FOR_EVERY_ACTION, 1))
@@ -62,4 +72,41 @@ test('a line no longer matches if any one of its action arguments is changed', a
         t.false(checker.lookAhead(changed).explained, `${action} with a different ${name}`)
       }
   }
+})
+
+/**
+ * Takes `actions` in a cluster of two, in which only s1 votes, and returns the numeric argument of each
+ * way to take the last one. `args` are the arguments that the line logs.
+ */
+const numbersTried = async (args: ObservedArguments, ...actions: readonly ActionName[]) => {
+  const header: TraceHeader = {
+    format: 'raft-trace',
+    version: 1,
+    servers: ['s1', 's2'],
+    initialVoters: ['s1'],
+    options: ['SingleServerChanges'],
+  }
+  const spec = createSpecCache(await raftSpecification())(header)
+  const context = createCheckContext(spec, header, {
+    fullLogOf: ({ view }) => view.log,
+    committed: () => spec.interner.empty,
+  })
+  const search = createLineSearch(context, { server: 's1', args }, 100)
+  const reached = actions.reduce<readonly SearchNode[]>(
+    (nodes, name) => chain(nodes, (node) => attemptWithArguments(search, node, name)),
+    [rootNode(search, spec.initialStates()[0] ?? [])],
+  )
+  return reached.map(({ last }) => last?.args.at(-1))
+}
+
+const TWO_ENTRIES = ['Timeout', 'BecomeLeader', 'ClientRequest', 'ClientRequest'] as const
+
+test('a numeric argument has its logged value, or else every value that enables the action', async (t) => {
+  t.deepEqual(await numbersTried({ N: 1 }, ...TWO_ENTRIES, 'AdvanceCommitIndex'), [1])
+  t.deepEqual(await numbersTried({}, ...TWO_ENTRIES, 'AdvanceCommitIndex'), [1, 2])
+})
+
+test('an action with two parameters besides the server gets both arguments', async (t) => {
+  const steps = [...TWO_ENTRIES, 'AdvanceCommitIndex', 'AddLearner', 'AppendEntries'] as const
+  t.deepEqual(await numbersTried({ N: 2, j: 's2', n: 0 }, ...steps), [0])
 })

@@ -1,0 +1,84 @@
+/** Chooses the arguments of an action: the values that the line logs, or else every possible value. */
+import { type ActionName, actions } from '../../raft/Actions.ts'
+import type { Value } from '../../tla/Tla.ts'
+import type { ObservedArguments } from '../../trace/RaftTrace.ts'
+import { observedCommands } from '../observed/Commands.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
+import type { Vocabulary } from '../observed/Vocabulary.ts'
+import type { LineSearch } from './CheckContext.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt } from './Take.ts'
+
+type PossibleValues = (search: LineSearch, node: SearchNode) => Iterable<Value>
+
+/**
+ * Returns the commands that the server could have accepted, based on the line's arguments, log
+ * and sent entries. A command logged without an index may belong to an earlier entry, so the result
+ * includes the unknown-command placeholder unless the new entry's command is certain.
+ */
+const possibleCommands: PossibleValues = ({ context, line, commandSource }, { view }) => {
+  const { command, unknownCommand } = context.vocabulary
+  if (line.args?.v !== undefined) return [command(line.args.v)]
+  const index = lastIndex(view) + 1
+  const observed = observedCommands(commandSource, lastIncluded(view))
+  const here = observed.find(
+    (one) => one.index === index && (one.term ?? view.currentTerm) === view.currentTerm,
+  )
+  if (here !== undefined) return [command(here.value)]
+  const unindexed = observed.filter((one) => one.index === undefined).map(({ value }) => value)
+  return [...[...new Set(unindexed)].map(command), unknownCommand(view.currentTerm, index)]
+}
+
+/** Yields every nonempty set of servers. A generator, because there are exponentially many. */
+function* serverSets({ interner, servers }: Vocabulary): Iterable<Value> {
+  for (let members = 1; members < 2 ** servers.length; members++)
+    yield interner.set(servers.filter((_, k) => Math.floor(members / 2 ** k) % 2 === 1))
+}
+
+/** Returns the logged number, or else every number from zero through the server's last log index. */
+const possibleNumbers =
+  (parameter: 'c' | 'n' | 'N'): PossibleValues =>
+  ({ line }, { view }) => {
+    const logged = line.args?.[parameter]
+    return logged === undefined ? Array(lastIndex(view) + 1).keys() : [logged]
+  }
+
+const possibleValues: Readonly<Record<keyof ObservedArguments, PossibleValues>> = {
+  j: ({ context: { vocabulary }, line: { args } }) =>
+    args?.j === undefined ? vocabulary.servers : [vocabulary.server(args.j)],
+  v: possibleCommands,
+  c: possibleNumbers('c'),
+  n: possibleNumbers('n'),
+  N: possibleNumbers('N'),
+  newVoters: ({ context: { vocabulary }, line: { args } }) =>
+    args?.newVoters === undefined ? serverSets(vocabulary) : [vocabulary.serverSet(args.newVoters)],
+}
+
+/**
+ * Takes an action with every combination of arguments that the line allows, and returns the successors.
+ * The action's first parameter must be the server `i`.
+ *
+ * @param recipient the value of `j`, if a logged message determines it
+ */
+export const attemptWithArguments = (
+  search: LineSearch,
+  node: SearchNode,
+  name: ActionName,
+  recipient?: Value,
+): readonly SearchNode[] => {
+  const { parameters } = actions[name]
+  const complete = (args: readonly Value[]): readonly SearchNode[] => {
+    const parameter = parameters[args.length + 1]
+    if (parameter === undefined) return attempt(search, node, name, ...args)
+    if (parameter === 'i' || parameter === 'm')
+      throw new Error(`${parameter} must be the first parameter of ${name} in src/raft/Actions.ts`)
+    if (parameter === 'j' && recipient !== undefined) return complete([...args, recipient])
+    const reached: SearchNode[] = []
+    for (const value of possibleValues[parameter](search, node)) {
+      if (search.budget.left <= 0) break
+      reached.push(...complete([...args, value]))
+    }
+    return reached
+  }
+  return complete([])
+}
