@@ -15,8 +15,6 @@ const MODULE_DIRECTORIES = ['spec', join('spec', 'models', 'rules'), PROOF_DIREC
 export const specificationSource = async (): Promise<ModuleSource> => ({
   grammar: await readGrammar(),
   read: (name) => {
-    // Like the model checker, the translation has its own version of this module.
-    if (name === 'SequencesExt') return undefined
     const file = MODULE_DIRECTORIES.map((each) => join(each, `${name}.tla`)).find(existsSync)
     return file === undefined ? undefined : { file, text: readFileSync(file, 'utf8') }
   },

@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { withTemporaryDirectory, run, type ProcessResult } from '../../scripts/running/Process.ts'
+import { tlcClassPath } from '../../src/cli/explore/Tlc.ts'
 
 /** The paths of a model's configuration file, root module, and library directories. */
 export interface OracleTlcJob {
@@ -29,7 +30,7 @@ export const runTlc = (jar: string, job: OracleTlcJob): Promise<ProcessResult> =
       `-Djava.io.tmpdir=${temporary}`,
       `-DTLA-Library=${job.libraries.join(delimiter)}`,
       '-cp',
-      jar,
+      tlcClassPath(jar),
       'tlc2.TLC',
       '-tool',
       '-metadir',

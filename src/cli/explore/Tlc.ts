@@ -3,10 +3,12 @@ import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ExplorationOutcome } from '../../tla/Tla.ts'
 import type { Io } from '../io/Io.ts'
+import { PACKAGE_ROOT } from '../io/PackagePaths.ts'
 import type { Problem } from '../Problem.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
 import { systemErrorCode } from '../io/SystemError.ts'
@@ -84,6 +86,13 @@ const runJava = (
   })
 
 /**
+ * Returns the class path for TLC. `spec/tlc` comes last, so that its stand-in for a community module
+ * is used only if the jar does not provide the real one. A library directory would take precedence.
+ */
+export const tlcClassPath = (jar: string): string =>
+  [jar, fileURLToPath(new URL('spec/tlc', PACKAGE_ROOT))].join(delimiter)
+
+/**
  * Returns the JVM arguments. Each process needs its own temporary directory, because TLC extracts
  * its standard modules there under fixed names.
  */
@@ -99,7 +108,7 @@ const javaArguments = (
     ? []
     : [`-DTLA-Library=${libraries.map((path) => resolve(cwd, path)).join(delimiter)}`]),
   '-cp',
-  resolve(cwd, jar),
+  tlcClassPath(resolve(cwd, jar)),
 ]
 
 const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): readonly string[] => [

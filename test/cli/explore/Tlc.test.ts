@@ -1,6 +1,6 @@
 import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import test from 'ava'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { findTlcJar, runTlc, type TlcRequest } from '../../../src/cli/explore/Tlc.ts'
@@ -68,7 +68,7 @@ test.serial(
     t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
     t.deepEqual(given.slice(given.indexOf('-cp'), given.indexOf('-metadir')), [
       '-cp',
-      '/project/t.jar',
+      ['/project/t.jar', resolve('spec/tlc')].join(delimiter),
       'tlc2.TLC',
       '-tool',
     ])

@@ -1,4 +1,4 @@
-/** Checks the built-in SelectLastInSeq against spec/SequencesExt.tla, and tests its caching. */
+/** Checks the built-in SelectLastInSeq against spec/tlc/SequencesExt.tla, and tests its caching. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import fc from 'fast-check'
@@ -8,7 +8,7 @@ import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
 import { load, parse } from '../Support.ts'
 
-const file = readFileSync('spec/SequencesExt.tla', 'utf8')
+const file = readFileSync('spec/tlc/SequencesExt.tla', 'utf8')
 
 /** The module is renamed so that its TLA+ definition is used instead of the built-in operator. */
 const plain = file.replace('MODULE SequencesExt', 'MODULE Plain')

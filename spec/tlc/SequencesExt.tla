@@ -1,8 +1,7 @@
 ---------------------------- MODULE SequencesExt ----------------------------
-(* The one operator that this specification needs from the SequencesExt        *)
-(* community module, for TLC installations that lack the community modules.    *)
-(* The built-in model checker has a faster native version and does not read    *)
-(* this file.                                                                  *)
+(* The one operator that the specification needs from the SequencesExt         *)
+(* community module, for a TLC that lacks the community modules. Put this      *)
+(* directory last on TLC's class path, so that it does not hide the real one.  *)
 LOCAL INSTANCE Naturals
 LOCAL INSTANCE Sequences
 
