@@ -26,8 +26,9 @@ const memoize = <K extends object, V>(make: (key: K) => V): ((key: K) => V) => {
   }
 }
 
-const compileFor = ({ servers, initialVoters, maxSessions }: Constants) =>
-  singleServerModel(compileRaftSpec(faulty.specification, { servers, initialVoters, maxSessions }))
+/** Compiles the model for a cluster. Its options are a variable, so they are left out here. */
+const compileFor = (constants: Constants) =>
+  singleServerModel(compileRaftSpec(faulty.specification, { ...constants, options: [] }))
 
 const models = new Map<string, ReturnType<typeof compileFor>>()
 

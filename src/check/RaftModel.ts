@@ -1,10 +1,13 @@
 /** Compiles the Raft specification for the cluster that a trace header describes. */
+import {
+  type ClusterSettings,
+  constantsSection,
+  modelConstants,
+} from '../mapping/ModelConstants.ts'
 import { compileSpecification } from '../tla/Embedding.ts'
-import type { ConfigValue, CompiledSpec, Specification } from '../tla/Tla.ts'
-import { defaultMaxSessions } from '../raft/Server.ts'
-import type { TraceHeader } from '../trace/RaftTrace.ts'
+import type { CompiledSpec, Specification } from '../tla/Tla.ts'
 
-/** A root TLA+ module and a TLC configuration whose constants `withHeader` fills in. */
+/** A root TLA+ module and a TLC configuration whose constants `compileRaftSpec` fills in. */
 export interface RaftModel {
   readonly root: string
   readonly configuration: string
@@ -14,16 +17,7 @@ export interface RaftModel {
 export const fullRaft: RaftModel = {
   root: 'Raft',
   configuration: `SPECIFICATION Spec
-CONSTANTS
-  Server = {}
-  InitialVoters = {}
-  Value = {}
-  VoterSets = {}
-  ClientId = {}
-  SequenceNum = {}
-  MaxSessions = 1
-  Nil = Nil
-  Options = {}
+${constantsSection({ servers: [] })}
 `,
 }
 
@@ -43,42 +37,20 @@ export const checkedRaft: RaftModel = {
 `,
 }
 
-const strings = (values: readonly string[]): ConfigValue => ({
-  kind: 'Set',
-  items: values.map((value) => ({ kind: 'String', value })),
-})
-
-/** The trace header fields that determine the specification's constants. */
-export type ClusterSettings = Pick<
-  TraceHeader,
-  'servers' | 'initialVoters' | 'maxSessions' | 'options'
->
-
-/**
- * Sets the specification's constants from a trace header. Server IDs become TLA+ strings instead of
- * model values, so a trace can use any name for a server.
- */
-const withHeader = (specification: Specification, header: ClusterSettings): Specification => {
-  const given = new Map<string, ConfigValue>([
-    ['Server', strings(header.servers)],
-    ['InitialVoters', strings(header.initialVoters ?? header.servers)],
-    ['MaxSessions', { kind: 'Number', value: header.maxSessions ?? defaultMaxSessions }],
-    ['Options', strings(header.options ?? [])],
-  ])
-  return {
-    ...specification,
-    constants: specification.constants.map((constant) => ({
-      ...constant,
-      value: given.get(constant.name) ?? constant.value,
-    })),
-  }
-}
-
-/** Compiles the specification with the header's servers, initial voters, and options. */
+/** Compiles the specification with the constants of a trace header. */
 export const compileRaftSpec = (
   specification: Specification,
   header: ClusterSettings,
-): CompiledSpec => compileSpecification(withHeader(specification, header))
+): CompiledSpec => {
+  const given = modelConstants(header)
+  return compileSpecification({
+    ...specification,
+    constants: specification.constants.map((constant) => ({
+      ...constant,
+      value: given[constant.name] ?? constant.value,
+    })),
+  })
+}
 
 /** Bounds the cache for a suite in which every run has new server IDs, such as random ports. */
 export const MAX_COMPILED_SPECS = 64
@@ -95,13 +67,7 @@ export const createSpecCache = (
   const cache = compiledSpecs.get(specification) ?? new Map<string, CompiledSpec>()
   compiledSpecs.set(specification, cache)
   return (header) => {
-    const { servers, initialVoters, maxSessions, options } = header
-    const key = JSON.stringify([
-      servers,
-      initialVoters ?? servers,
-      maxSessions ?? defaultMaxSessions,
-      options ?? [],
-    ])
+    const key = JSON.stringify(modelConstants(header))
     const spec = cache.get(key) ?? compileRaftSpec(specification, header)
     if (!cache.has(key) && cache.size >= MAX_COMPILED_SPECS) cache.clear()
     cache.set(key, spec)

@@ -1,4 +1,5 @@
-import { loadSpecification, standardModules } from '../tla/Embedding.ts'
+import { MODEL_CONSTANTS_FILE } from '../mapping/ModelConstants.ts'
+import { loadSpecification } from '../tla/Embedding.ts'
 import type { ModuleText, Specification } from '../tla/Tla.ts'
 import { checkedRaft, type RaftModel } from './RaftModel.ts'
 
@@ -6,11 +7,9 @@ const load = async ({ root, configuration }: RaftModel): Promise<Specification> 
   const { default: parsed } = await import('#specification', { with: { type: 'json' } })
   const modules = new Map((parsed as readonly ModuleText[]).map((module) => [module.file, module]))
   return loadSpecification({
-    // Skip the copies of standard modules that `spec/` ships for TLC. They would override the model
-    // checker's faster built-in versions.
-    read: (name) => (standardModules.has(name) ? undefined : modules.get(`spec/${name}.tla`)),
+    read: (name) => modules.get(`spec/${name}.tla`),
     root,
-    config: { file: `${root}.cfg`, text: configuration },
+    config: { file: MODEL_CONSTANTS_FILE, text: configuration },
   })
 }
 

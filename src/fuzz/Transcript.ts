@@ -10,6 +10,7 @@ import type {
   ReadyResponse,
   StepResponse,
 } from '../trace/Adapter.ts'
+import { nondefaultConstants } from '../trace/NumericConstants.ts'
 import { isObject } from '../trace/Codec.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { FORMAT, type TraceHeader, TraceLine, VERSION } from '../trace/RaftTrace.ts'
@@ -40,11 +41,11 @@ export const headerOf = (cluster: InitRequest, ready?: ReadyResponse): TraceHead
 
 /** Returns the `init` request for the cluster of a trace. */
 export const clusterOf = (header: TraceHeader): InitRequest => {
-  const { servers, initialVoters, maxSessions, options = [] } = header
+  const { servers, initialVoters, options = [] } = header
   return {
     servers,
     ...(initialVoters && { initialVoters }),
-    ...(maxSessions && { maxSessions }),
+    ...nondefaultConstants(header),
     options,
   }
 }

@@ -1,7 +1,10 @@
 /** Builds the model that `generate` runs, so that its user needs no .tla or .cfg file. */
+import { pipe } from 'fp-ts/lib/function.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import { constantsSection } from '../mapping/ModelConstants.ts'
+import { sameServers } from '../raft/Configuration.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import type { ServerId } from '../raft/Scalars.ts'
-import { defaultMaxSessions } from '../raft/Server.ts'
 import { serverIds } from '../sim/Config.ts'
 import type { ReadModule, SourceText, SpecificationText } from '../tla/Tla.ts'
 
@@ -49,9 +52,6 @@ const stepsPerEntry = (servers: number): number => [5, 20][servers - 1] ?? 40
 export const maxLogOf = ({ servers, steps }: ModelSettings): number =>
   Math.max(MIN_LOG_BOUND, Math.ceil(steps / stepsPerEntry(servers)))
 
-const setOf = (items: readonly (string | number)[]): string =>
-  `{${items.map((item) => JSON.stringify(item)).join(', ')}}`
-
 /**
  * Returns the voter sets that a joint consensus change can request: all servers, the initial voters,
  * the initial voters without the first or the last one, and the last two servers.
@@ -60,8 +60,10 @@ const voterSetsOf = (
   servers: readonly ServerId[],
   voters: readonly ServerId[],
 ): readonly (readonly ServerId[])[] =>
-  [servers, voters, voters.slice(1), voters.slice(0, -1), servers.slice(-2)].filter(
-    (set) => set.length > 0,
+  pipe(
+    [servers, voters, voters.slice(1), voters.slice(0, -1), servers.slice(-2)],
+    RA.filter((set) => set.length > 0),
+    RA.uniq({ equals: sameServers }),
   )
 
 /** Returns the TLC configuration. No run reaches the bounds on terms and read rounds. */
@@ -69,20 +71,18 @@ const configText = (settings: ModelSettings): string => {
   const { options, steps } = settings
   const servers = serverIds(settings.servers)
   const initialVoters = servers.slice(0, settings.voters)
-  const voterSets = options.includes('JointConsensus') ? voterSetsOf(servers, initialVoters) : []
   const hasSessions = options.includes('ClientSessions')
+  const constants = constantsSection(
+    { servers, initialVoters, options, ...(hasSessions && { maxSessions: MAX_SESSIONS }) },
+    {
+      commands: COMMANDS,
+      ...(options.includes('JointConsensus') && { voterSets: voterSetsOf(servers, initialVoters) }),
+      ...(hasSessions && { clientIds: CLIENT_IDS, sequenceNums: SEQUENCE_NUMS }),
+    },
+  )
   return `SPECIFICATION Spec
 CONSTRAINT Bounded
-CONSTANTS
-  Server = ${setOf(servers)}
-  InitialVoters = ${setOf(initialVoters)}
-  Value = ${setOf(COMMANDS)}
-  VoterSets = {${[...new Set(voterSets.map(setOf))].join(', ')}}
-  ClientId = ${setOf(hasSessions ? CLIENT_IDS : [])}
-  SequenceNum = ${setOf(hasSessions ? SEQUENCE_NUMS : [])}
-  MaxSessions = ${hasSessions ? MAX_SESSIONS : defaultMaxSessions}
-  Nil = Nil
-  Options = ${setOf(options)}
+${constants}
   MaxTerm = ${steps}
   MaxReadRound = ${steps}
   MaxLog = ${maxLogOf(settings)}

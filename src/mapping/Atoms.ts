@@ -8,7 +8,9 @@ import type { Constants } from '../raft/Constants.ts'
 import { constantsOf } from '../raft/Server.ts'
 import type { Interner, SetValue } from '../tla/Embedding.ts'
 import type { ConfigValue, Specification, Value } from '../tla/Tla.ts'
+import { NUMERIC_CONSTANTS, type NumericConstants } from '../trace/NumericConstants.ts'
 import type { Bijection } from './Bijection.ts'
+import { specificationName } from './ModelConstants.ts'
 import { setItemsOf, textOf } from './ReadValue.ts'
 
 /** Converters for server IDs and commands, and the specification's Nil value. */
@@ -71,6 +73,14 @@ export const numberConstant = (specification: Specification, name: string): numb
   return found?.value.kind === 'Number' ? found.value.value : undefined
 }
 
+const numericConstantsIn = (specification: Specification): Partial<NumericConstants> =>
+  Object.fromEntries(
+    NUMERIC_CONSTANTS.flatMap((name) => {
+      const value = numberConstant(specification, specificationName(name))
+      return value === undefined ? [] : [[name, value]]
+    }),
+  )
+
 const itemsOf = (specification: Specification, name: string): readonly ConfigValue[] => {
   const value = constantOf(specification, name)
   if (value.kind !== 'Set') throw new Error(`the constant ${name} must be a set`)
@@ -128,7 +138,6 @@ export const atomsOf = (specification: Specification, interner: Interner): Atoms
     itemsOf(specification, name).map((item) => [nameOf(item), valueOf(interner, item)])
   const servers = pairsOf('Server')
   const commands = pairsOf('Value')
-  const maxSessions = numberConstant(specification, 'MaxSessions')
   const server = bijection('server', servers)
   const serverSet = interner.set(servers.map(([, value]) => value))
   return {
@@ -137,7 +146,7 @@ export const atomsOf = (specification: Specification, interner: Interner): Atoms
       {
         options: namesIn(specification, 'Options'),
         initialVoters: namesIn(specification, 'InitialVoters'),
-        ...(maxSessions !== undefined && { maxSessions }),
+        ...numericConstantsIn(specification),
       },
     ),
     voterSets: voterSetsOf(specification),

@@ -5,14 +5,19 @@
 import { defaultTuning, type HostSettings, type RangeMs } from '../host/HostSettings.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { Constants, Options } from '../raft/Constants.ts'
-import { constantsOf as clusterOf, defaultMaxSessions, optionsNamed } from '../raft/Server.ts'
+import { constantsOf as clusterOf, optionsNamed } from '../raft/Server.ts'
+import {
+  defaultNumericConstants,
+  type NumericConstants,
+  numericConstantsOf,
+} from '../trace/NumericConstants.ts'
 import { register } from '../raft/StateMachine.ts'
 import { keyValueStore } from './KeyValueStore.ts'
 import type { Policy } from '../raft/Policy.ts'
 
 type Milliseconds = number
 
-export interface SimulationConfig {
+export interface SimulationConfig extends NumericConstants {
   /** The total number of servers, including those that may join later. */
   readonly servers: number
   /** The number of voters in the initial configuration, which consists of the first servers. */
@@ -41,8 +46,6 @@ export interface SimulationConfig {
   readonly clientTimeout: Milliseconds
   /** How long a client waits between requests. */
   readonly think: RangeMs
-  /** The maximum number of client sessions that a server keeps. */
-  readonly maxSessions: number
   /** With Compaction, the number of entries that a server applies between snapshots. */
   readonly snapshotEvery: number
   /** With ReadIndex, the average number of reads per second that are submitted to a leader. */
@@ -92,7 +95,7 @@ export const defaultConfig: SimulationConfig = {
   clients: 0,
   clientTimeout: 200,
   think: { least: 5, most: 50 },
-  maxSessions: defaultMaxSessions,
+  ...defaultNumericConstants,
   snapshotEvery: 100,
   reads: 20,
   transfers: 0,
@@ -116,11 +119,11 @@ export const serverIds = (count: number): readonly ServerId[] => {
 
 /** Returns the core's constants for a simulation, including its state machine. */
 export const constantsOf = (config: SimulationConfig): Constants => {
-  const { servers, voters, clients, maxSessions, options } = config
+  const { servers, voters, clients, options } = config
   const ids = serverIds(servers)
   const initialVoters = ids.slice(0, voters)
   const machine = clients > 0 ? keyValueStore : register
-  return { ...clusterOf(ids, { initialVoters, machine, maxSessions }), options }
+  return { ...clusterOf(ids, { initialVoters, machine, ...numericConstantsOf(config) }), options }
 }
 
 /** Returns the settings of every host in a simulation. */

@@ -22,6 +22,7 @@ import {
   text,
 } from './Codec.ts'
 import { decodeReported, decodeValue, show } from './explain.ts'
+import type { NumericConstantName } from './NumericConstants.ts'
 import { ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
@@ -34,7 +35,7 @@ import {
 } from './RaftTrace.ts'
 
 /** The cluster to create at the start of a run. Every server begins in its initial state. */
-export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &
+export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | NumericConstantName> &
   Required<Pick<TraceHeader, 'options'>>
 
 const CAPABILITIES = ['crash', 'meanwhile', 'shorten'] as const

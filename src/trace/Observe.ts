@@ -6,7 +6,8 @@ import { append, lastTerm, slice, toEntries } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Command, Index } from '../raft/Scalars.ts'
 import type { Constants } from '../raft/Constants.ts'
-import { defaultMaxSessions, peersOf, type Server } from '../raft/Server.ts'
+import { peersOf, type Server } from '../raft/Server.ts'
+import { nondefaultConstants } from './NumericConstants.ts'
 import { isObject } from './Codec.ts'
 import type {
   ObservedMessage,
@@ -280,16 +281,18 @@ export const restartLine = (
  * implementation's name and a random seed.
  */
 export const headerWith = (
-  { servers, initialVoters, maxSessions, options }: Constants,
+  constants: Constants,
   origin: Pick<TraceHeader, 'implementation' | 'seed'> = {},
 ): TraceHeader => ({
   format: FORMAT,
   version: VERSION,
-  servers,
-  ...(!sameServers(servers, initialVoters) && { initialVoters }),
+  servers: constants.servers,
+  ...(!sameServers(constants.servers, constants.initialVoters) && {
+    initialVoters: constants.initialVoters,
+  }),
   ...(origin.implementation !== undefined && { implementation: origin.implementation }),
-  options: OPTIONS.filter((name) => options[name]),
-  ...(maxSessions !== defaultMaxSessions && { maxSessions }),
+  options: OPTIONS.filter((name) => constants.options[name]),
+  ...nondefaultConstants(constants),
   network: 'unordered',
   ...(origin.seed !== undefined && { seed: origin.seed }),
 })

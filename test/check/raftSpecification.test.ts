@@ -1,10 +1,13 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import test from 'ava'
 import deepEqual from 'deep-eql'
 import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { checkedRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { MODEL_CONSTANTS_FILE } from '../../src/mapping/ModelConstants.ts'
 import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'
+import { standardModules } from '../../src/tla/names/Standard.ts'
 import { slowTest } from '../Sweep.ts'
 
 const { root, configuration } = checkedRaft
@@ -15,21 +18,22 @@ slowTest('the pre-parsed specification equals the one parsed from the TLA+ sourc
     grammar: await readGrammar(),
     read: (name) => {
       const file = `spec/${name}.tla`
-      return existsSync(file) && name !== 'SequencesExt'
-        ? { file, text: readFileSync(file, 'utf8') }
-        : undefined
+      return existsSync(file) ? { file, text: readFileSync(file, 'utf8') } : undefined
     },
     root,
-    config: { file: `${root}.cfg`, text: configuration },
+    config: { file: MODEL_CONSTANTS_FILE, text: configuration },
   })
   t.true(fromBuild.definitions.size > 50)
   t.true(deepEqual(fromBuild, fromText))
 })
 
-test('SequencesExt resolves to the faster built-in module instead of the copy in spec', async (t) => {
-  const { definitions } = await raftSpecification()
-  t.true(definitions.has('EntriesUpTo'))
-  t.false(definitions.has('SelectLastInSeq'))
+test('no module in spec hides a standard or community module', (t) => {
+  const files = ['spec', 'spec/models'].flatMap((directory) => readdirSync(directory))
+  t.true(files.includes('Raft.tla'))
+  t.deepEqual(
+    files.filter((file) => standardModules.has(basename(file, '.tla'))),
+    [],
+  )
 })
 
 test('loading a module that was not pre-parsed fails without a grammar', (t) => {

@@ -1,20 +1,11 @@
 /** The constants of a small model, for tests that do not need to load a specification. */
 import { type Atoms, atomsOf } from '../../src/mapping/Atoms.ts'
+import { modelConstants } from '../../src/mapping/ModelConstants.ts'
 import { type SpecProjection, projectionOf } from '../../src/mapping/Projection.ts'
 import { createInterner, type Interner } from '../../src/tla/Embedding.ts'
 import type { ConfigValue, Specification } from '../../src/tla/Tla.ts'
 
 const span = { file: 'Raft.tla', line: 1, column: 1, endLine: 1, endColumn: 1 }
-
-const strings = (...texts: readonly string[]): ConfigValue => ({
-  kind: 'Set',
-  items: texts.map((value) => ({ kind: 'String', value })),
-})
-
-const numbers = (...values: readonly number[]): ConfigValue => ({
-  kind: 'Set',
-  items: values.map((value) => ({ kind: 'Number', value })),
-})
 
 const modelValues = (...names: readonly string[]): ConfigValue => ({
   kind: 'Set',
@@ -52,15 +43,11 @@ export const constantsOnly = (values: Readonly<Record<string, ConfigValue>>): Sp
  * values, so that both representations are tested.
  */
 export const threeServers = constantsOnly({
-  Server: strings('s1', 's2', 's3'),
-  InitialVoters: strings('s1', 's2', 's3'),
-  VoterSets: { kind: 'Set', items: [strings('s1', 's2')] },
-  ClientId: numbers(1, 2),
-  SequenceNum: numbers(1),
-  MaxSessions: { kind: 'Number', value: 2 },
+  ...modelConstants(
+    { servers: ['s1', 's2', 's3'], maxSessions: 2, options: ['LeaderNoOp'] },
+    { voterSets: [['s1', 's2']], clientIds: [1, 2], sequenceNums: [1] },
+  ),
   Value: modelValues('x', 'y'),
-  Nil: { kind: 'ModelValue', name: 'Nil' },
-  Options: strings('LeaderNoOp'),
   MaxLog: { kind: 'Number', value: 3 },
 })
 

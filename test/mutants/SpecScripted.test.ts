@@ -1,4 +1,6 @@
 import test from 'ava'
+import { type ClusterSettings, constantsSection } from '../../src/mapping/ModelConstants.ts'
+import { serverIds } from '../../src/sim/Config.ts'
 import type { State } from '../../src/tla/Tla.ts'
 import { type Edit, loadSafetyModel } from '../spec/loadModel.ts'
 import { sweep } from '../Sweep.ts'
@@ -8,7 +10,7 @@ import { largeClusterMutant, scriptedSpecMutants } from './SpecScripted.ts'
 interface Script {
   readonly options: string
   /** The servers and the voters. By default, there are three servers, and all of them vote. */
-  readonly cluster?: string
+  readonly cluster?: ClusterSettings
   /** TLA+ actions, in which the name of a server needs no quotes. */
   readonly steps: readonly (readonly string[])[]
 }
@@ -80,7 +82,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
   },
   ChangeFromJoint: {
     options: 'JointConsensus',
-    cluster: 'Server = {s1, s2, s3, s4}  InitialVoters = {s1}',
+    cluster: { servers: serverIds(4), initialVoters: ['s1'] },
     steps: [
       [...elect('s1'), 'ChangeConfiguration(s1, {s2, s3, s4})'],
       replicate('s1', 1, 's2', 's3', 's4'),
@@ -101,7 +103,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
   },
   LargeChangeSkipsOldVoters: {
     options: 'JointConsensus',
-    cluster: 'Server = {s1, s2, s3, s4, s5, s6, s7, s8, s9}  InitialVoters = {s1, s2, s3}',
+    cluster: { servers: serverIds(9), initialVoters: serverIds(3) },
     steps: [
       [...elect('s1', 's2'), 'ChangeConfiguration(s1, Server \\ {s3})'],
       [...replicate('s1', 1, 's4', 's5', 's6', 's7'), ...commit(1)],
@@ -114,16 +116,17 @@ const quoteServers = (text: string): string => text.replace(/\bs\d\b/g, '"$&"')
 
 /** Returns true if every step of a script is enabled, and the last state violates the property. */
 const violatesLeaderCompleteness = async (script: Script, edit?: Edit): Promise<boolean> => {
-  const { options, cluster = 'Server = {s1, s2, s3}  InitialVoters = {s1, s2, s3}' } = script
+  const { options, cluster = { servers: serverIds(3) } } = script
   const steps = script.steps
     .flat()
     .map((step, k) => `Step${k} == (${quoteServers(step)}) /\\ Record`)
   const module = ['---- MODULE MCSafety ----', 'EXTENDS Safety', ...steps, '===='].join('\n')
-  const model = await loadSafetyModel(
-    `INIT SafetyInit  NEXT Step0  CONSTANTS ${quoteServers(cluster)}
-     Nil = Nil  Value = {"x", "y"}  VoterSets = {}  ClientId = {}  SequenceNum = {}  MaxSessions = 1
-     Options = {${options.replace(/\w+/g, '"$&"')}}`,
-    (file, text) => (file === 'MCSafety.tla' ? module : (edit?.(file, text) ?? text)),
+  const constants = constantsSection(
+    { ...cluster, options: options.split(', ') },
+    { commands: ['x', 'y'] },
+  )
+  const model = await loadSafetyModel(`INIT SafetyInit  NEXT Step0  ${constants}`, (file, text) =>
+    file === 'MCSafety.tla' ? module : (edit?.(file, text) ?? text),
   )
   return steps
     .reduce<readonly State[]>(

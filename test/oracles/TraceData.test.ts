@@ -1,5 +1,5 @@
 import test from 'ava'
-import { acceptedLines, constantsOf, traceData } from './TraceData.ts'
+import { acceptedLines, traceData } from './TraceData.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
@@ -75,13 +75,6 @@ test('a message that may predate the trace counts as sent only if all its fields
   t.false(record({ server: 's1', message: full }).includes('older'))
   const started: TraceHeader = { ...cut, initial: { s2: { currentTerm: 0 } } }
   t.false(record({ server: 's1', message: full }, started).includes('older'))
-})
-
-test('traces with the same servers and options have the same constants', (t) => {
-  const one = constantsOf({ header, lines: [] })
-  t.is(one, constantsOf({ header: { ...header, options: [], seed: 4 }, lines: [] }))
-  t.not(one, constantsOf({ header: { ...header, options: ['LeaderNoOp'] }, lines: [] }))
-  t.not(one, constantsOf({ header: { ...header, servers: ['s1'] }, lines: [] }))
 })
 
 test('acceptedLines counts the accepted lines that TLC printed for each trace', (t) => {

@@ -2,13 +2,14 @@
  * Converts traces into a TLA+ module, so that TLC can validate them with spec/TraceRaft.tla. The
  * TLC version in use cannot read JSON, so each line becomes a record literal of its logged fields.
  */
+import { constantsSection } from '../../src/mapping/ModelConstants.ts'
 import { observedSessionRequests } from '../../src/check/observed/Commands.ts'
 import { withImpliedFields } from '../../src/check/observed/ImpliedFields.ts'
 import { observedLastIndex } from '../../src/check/observed/Observation.ts'
 import { isComplete } from '../../src/check/observed/Vocabulary.ts'
 import { actions } from '../../src/raft/Actions.ts'
 import type { ServerId } from '../../src/raft/Scalars.ts'
-import { defaultMaxSessions, optionsNamed } from '../../src/raft/Server.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
 import { ACTIONS, namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { literal, record, set } from './Literal.ts'
 import { NEVER_MENTIONED, startLines } from './Start.ts'
@@ -124,24 +125,9 @@ const traceOf = ({ header, lines }: OracleTrace): string => {
   return `[ordered |-> ${ordered}, lines |-> <<\n    ${records.join(',\n    ')}\n  >>]`
 }
 
-/** Returns a trace's TLC constants. Only traces with equal constants can share a TLC run. */
-export const constantsOf = ({ header }: OracleTrace): string =>
-  [
-    `Server = ${set(header.servers)}`,
-    `InitialVoters = ${set(header.initialVoters ?? header.servers)}`,
-    'Value = {}',
-    'VoterSets = {}',
-    'ClientId = {}',
-    'SequenceNum = {}',
-    `MaxSessions = ${String(header.maxSessions ?? defaultMaxSessions)}`,
-    'Nil = Nil',
-    `Options = ${set(header.options ?? [])}`,
-  ].join('\n  ')
-
 const config = (constants: string): string => `SPECIFICATION TraceSpec
 CHECK_DEADLOCK FALSE
-CONSTANTS
-  ${constants}
+${constants}
   NoMessages <- NothingSent
   WithMessage <- AddSent
   WithoutMessage <- KeepSent
@@ -177,7 +163,7 @@ Traces == <<
 >>
 ====
 `,
-  config: config(constantsOf(traces[0])),
+  config: config(constantsSection(traces[0].header)),
 })
 
 /**

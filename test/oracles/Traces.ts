@@ -4,6 +4,7 @@
  */
 import { copyFileSync, createReadStream, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { constantsSection } from '../../src/mapping/ModelConstants.ts'
 import { createTraceChecker, corruptedTraces, validTrace } from '../check/TestTraces.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { openTrace } from '../../src/trace/Read.ts'
@@ -13,7 +14,7 @@ import { incompleteTraceCases } from './IncompleteTraces.ts'
 import type { OracleComparison, Task } from './Task.ts'
 import { removeRandomFields } from './PartialLogging.ts'
 import { runTlc } from './Tlc.ts'
-import { acceptedLines, constantsOf, TRACE_DATA, traceData } from './TraceData.ts'
+import { acceptedLines, TRACE_DATA, traceData } from './TraceData.ts'
 import type { OracleTrace } from './TraceData.ts'
 
 const VALID = 24
@@ -95,7 +96,7 @@ const batches = (cases: readonly Case[]): readonly (readonly [Case, ...Case[]])[
   const open = new Map<string, [Case, ...Case[]]>()
   const full: [Case, ...Case[]][] = []
   for (const each of cases) {
-    const key = constantsOf(each)
+    const key = constantsSection(each.header)
     const batch = open.get(key)
     if (batch === undefined) open.set(key, [each])
     else if (batch.push(each) === BATCH_SIZE) {

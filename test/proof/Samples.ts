@@ -123,7 +123,7 @@ export const compileModel = (
   constants: string,
 ): CompiledSpec => {
   const root = moduleNameOf(subject)
-  const text = `INIT ${subject.init} NEXT ${subject.next} CONSTANTS Server = {"s1", "s2", "s3"} Nil = Nil ${constants}`
+  const text = `INIT ${subject.init} NEXT ${subject.next} ${constants}`
   return compileSpecification(
     loadSpecification({ ...source, root, config: { file: `${root}.cfg`, text } }),
   )

@@ -2,10 +2,11 @@
  * Scripts for behaviors that together take every action. The model checker computes their states,
  * and `WitnessTheorems.ts` turns them into Lean theorems.
  */
+import { constantsSection } from '../../src/mapping/ModelConstants.ts'
 
 export interface ScriptedBehavior {
   readonly name: string
-  /** The constants of the model, in the syntax of a configuration file. */
+  /** The CONSTANTS section of the model's configuration. */
   readonly constants: string
   /** The TLA+ action of each step, starting from the initial state. */
   readonly steps: readonly string[]
@@ -89,42 +90,41 @@ const LOST_WRITE = [
   'Restart("s1")',
 ]
 
+/** The servers of every model in which the translation is tested. */
+export const SERVERS = ['s1', 's2', 's3']
+
 const raftBehavior = (
   name: string,
-  voters: string,
+  initialVoters: readonly string[],
   options: string,
   steps: readonly string[],
 ): ScriptedBehavior => ({
   name,
-  constants: `
-    Value = {"x"}  ClientId = {2}  SequenceNum = {1}  MaxSessions = 1  VoterSets = {{"s2"}}
-    InitialVoters = ${voters}  Options = {${options.replace(/\w+/g, '"$&"')}}
+  constants: `${constantsSection(
+    { servers: SERVERS, initialVoters, options: options.split(/,\s+/), maxSessions: 1 },
+    { commands: ['x'], clientIds: [2], sequenceNums: [1], voterSets: [['s2']] },
+  )}
     AnyMachine = {}  AnyMessage = {}  AnyEntry = {}  AnyNumber = {}`,
   steps: steps.map((step) => String.raw`${step} /\ Record /\ UNCHANGED pastLeaders`),
 })
 
 /** Behaviors of `SafetySpec` that take every action of `Next`. */
 export const RAFT_WITNESSES = [
-  raftBehavior(
-    'Handover',
-    '{"s1"}',
-    'JointConsensus, CatchUp, ClientSessions, Compaction',
-    HANDOVER,
-  ),
+  raftBehavior('Handover', ['s1'], 'JointConsensus, CatchUp, ClientSessions, Compaction', HANDOVER),
   raftBehavior(
     'Reads',
-    '{"s1", "s2", "s3"}',
+    SERVERS,
     `PreVote, CheckQuorum, LeadershipTransfer, ReadIndex, LeaseRead, SingleServerChanges,
      ConfigurationAppliedLate`,
     READS,
   ),
-  raftBehavior('LostWrite', '{"s1"}', 'AsynchronousStorage, JointConsensus', LOST_WRITE),
+  raftBehavior('LostWrite', ['s1'], 'AsynchronousStorage, JointConsensus', LOST_WRITE),
 ]
 
 /** A behavior of `AnySpec` in which s1 is elected and commits an entry, with the help of s2. */
 export const RULES_WITNESS: ScriptedBehavior = {
   name: 'FirstCommit',
-  constants: `
+  constants: `CONSTANTS Server = {"s1", "s2", "s3"}  Nil = Nil
     Term = {1}  MaxLog = 1  InitialConfiguration <- Everyone  Configurations <- NoValues
     ConfigurationAppliedLate = FALSE  MembershipIsFixed = FALSE  Campaigners <- OddOrEven`,
   steps: [
@@ -195,11 +195,13 @@ const LOST_ELECTION = [
   'ResumeCampaign("s2", StateOf("s1"))',
 ]
 
-const behavior = (name: string, options: string, steps: readonly string[]): ScriptedBehavior => ({
+const behavior = (
+  name: string,
+  options: readonly string[],
+  steps: readonly string[],
+): ScriptedBehavior => ({
   name,
-  constants: `
-    Value = {"x", "y"}  ClientId = {}  SequenceNum = {}  MaxSessions = 1  VoterSets = {}
-    InitialVoters = {"s1", "s2", "s3"}  Options = {${options}}
+  constants: `${constantsSection({ servers: SERVERS, options, maxSessions: 1 }, { commands: ['x', 'y'] })}
     AnyMessage <- WitnessMessages  AnyEntry <- WitnessEntries  AnyNumber = {0, 1, 2}
     AnyMachine = {}`,
   steps: steps.map((step) => String.raw`(${step}) /\ Record /\ RecordLeaders`),
@@ -207,8 +209,8 @@ const behavior = (name: string, options: string, steps: readonly string[]): Scri
 
 /** Behaviors of `PrinciplesSpec` that take every action of `Principles.tla`. */
 export const PRINCIPLES_WITNESSES = [
-  behavior('TwoTerms', '"SingleServerChanges", "Compaction"', TWO_TERMS),
-  behavior('LostElection', '', LOST_ELECTION),
+  behavior('TwoTerms', ['SingleServerChanges', 'Compaction'], TWO_TERMS),
+  behavior('LostElection', [], LOST_ELECTION),
 ]
 
 /** The definitions that the constants and the steps refer to. */

@@ -1,3 +1,5 @@
+import { constantsSection } from '../../src/mapping/ModelConstants.ts'
+
 /**
  * Returns the contents of a .cfg file for a minimal model of basic Raft: two servers and, by
  * default, one term and one entry.
@@ -7,16 +9,7 @@ export const smallModel = (
   rest = '',
 ) => `SPECIFICATION Spec
 CONSTRAINT Bounded
-CONSTANTS
-  Server = {"s1", "s2"}
-  InitialVoters = {"s1", "s2"}
-  VoterSets = {}
-  ClientId = {}
-  SequenceNum = {}
-  MaxSessions = 1
-  Value = {"x"}
-  Nil = Nil
-  Options = {}
+${constantsSection({ servers: ['s1', 's2'] }, { commands: ['x'] })}
   ${bounds}
   ${rest}
 `

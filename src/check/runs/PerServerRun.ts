@@ -1,7 +1,7 @@
 /** Recognizes trace files that are parts of one run, and combines them (ADR 0009). */
 import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
-import { defaultMaxSessions } from '../../raft/Server.ts'
+import { numericConstantsOf } from '../../trace/NumericConstants.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/etcd/Header.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import {
@@ -84,7 +84,7 @@ const sharedFields = (header: TraceHeader) => ({
   servers: header.servers.toSorted(),
   initialVoters: (header.initialVoters ?? header.servers).toSorted(),
   options: (header.options ?? []).toSorted(),
-  maxSessions: header.maxSessions ?? defaultMaxSessions,
+  ...numericConstantsOf(header),
   network: header.network ?? 'unordered',
   inFlight: header.inFlight ?? 'none',
   logMayLoseTail: header.logMayLoseTail ?? false,

@@ -19,6 +19,7 @@ import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { configure } from '../../raft/Settings.ts'
 import { toPlainState } from '../../raft/toPlainState.ts'
 import { sentIn } from '../../trace/Observe.ts'
+import { numericConstantsOf } from '../../trace/NumericConstants.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { deepFreeze } from '../deepFreeze.ts'
 import { differingData } from '../DifferingField.ts'
@@ -168,7 +169,7 @@ const configureLike = (specified: Constants, savesResponses: boolean): Constants
     initialVoters: specified.initialVoters.toReversed(),
     machine: application,
     options: new Set(OPTIONS.filter((name) => specified.options[name])),
-    maxSessions: specified.maxSessions,
+    ...numericConstantsOf(specified),
     maxResponseBytes: savesResponses ? RESPONSE_BYTES : RESPONSE_BYTES - 1,
   })
   if (E.isLeft(configured)) throw new Error(`configure rejects valid settings: ${configured.left}`)
