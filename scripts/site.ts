@@ -6,9 +6,12 @@ import { spawnSync } from 'node:child_process'
 
 /** Runs a VitePress command and returns its exit code, or 2 if it did not exit normally. */
 export const main = async ([command = 'build', ...rest]: readonly string[]): Promise<number> => {
-  // `npm test` imports this module, and should not have to load the TypeScript compiler.
-  const { writeSpecializedRaft } = await import('./site/Specialize.ts')
-  await writeSpecializedRaft()
+  // The development server specializes Raft on demand.
+  if (command === 'build') {
+    // `npm test` imports this module, and should not have to load the TypeScript compiler.
+    const { writeSpecializedRaft } = await import('./site/Specialize.ts')
+    await writeSpecializedRaft()
+  }
   const vitepress = [
     'docs/site/node_modules/vitepress/bin/vitepress.js',
     command,

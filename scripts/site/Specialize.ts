@@ -58,8 +58,16 @@ export const specializeRaft = async (options: readonly string[]): Promise<Specia
   return { module: { ...source, syntax: parseModule(await readGrammar(), source) }, core: ts }
 }
 
-/** Returns a hash of the names of the output files and of the sources that determine their text. */
-const fingerprintOf = (outputs: readonly string[]): string => {
+/** Returns each set of options that a run in the lessons uses, keyed by the name of its file. */
+export const lessonOptions = (): ReadonlyMap<string, readonly string[]> =>
+  new Map(
+    [...lessonRuns().values()]
+      .map(([{ cluster }]) => optionNamesOf(cluster.constants))
+      .map((options) => [specializedFileOf(options), options]),
+  )
+
+/** Returns a hash of the sources that determine the text of the output files. */
+const fingerprintOfSources = (): string => {
   const inputs = [
     ...filesIn('spec', '.tla', false),
     ...['.tla', '.cfg'].flatMap((extension) => filesIn('spec/models', extension)),
@@ -67,24 +75,31 @@ const fingerprintOf = (outputs: readonly string[]): string => {
     'package-lock.json',
   ]
   return createHash('sha256')
-    .update(JSON.stringify([outputs, inputs.map(textOf)]))
+    .update(JSON.stringify(inputs.map(textOf)))
     .digest('hex')
 }
 
-/** Writes one file to `build/specialized` per set of options, unless the files are up to date. */
-export const writeSpecializedRaft = async (): Promise<void> => {
-  const optionsByFile = new Map(
-    [...lessonRuns().values()]
-      .map(([{ cluster }]) => optionNamesOf(cluster.constants))
-      .map((options) => [join(OUTPUT, specializedFileOf(options)), options]),
-  )
-  const files = [...optionsByFile.keys()]
-  const fingerprint = fingerprintOf(files)
-  if ([STAMP, ...files].every(existsSync) && textOf(STAMP) === fingerprint) return
-  process.stderr.write(`specializing Raft to ${files.length} sets of options ...\n`)
+/** Empties `build/specialized` if its files were generated from other sources. */
+const discardStaleFiles = (): void => {
+  const fingerprint = fingerprintOfSources()
+  if (existsSync(STAMP) && textOf(STAMP) === fingerprint) return
   rmSync(OUTPUT, { recursive: true, force: true })
   mkdirSync(OUTPUT, { recursive: true })
-  for (const [file, options] of optionsByFile)
-    writeFileSync(file, JSON.stringify(await specializeRaft(options)))
   writeFileSync(STAMP, fingerprint)
+}
+
+/** Returns the result of `specializeRaft` as JSON, and caches it in `build/specialized`. */
+export const specializedJson = async (options: readonly string[]): Promise<string> => {
+  discardStaleFiles()
+  const file = join(OUTPUT, specializedFileOf(options))
+  if (!existsSync(file)) {
+    process.stderr.write(`specializing Raft to ${options.join(', ') || 'no options'} ...\n`)
+    writeFileSync(file, JSON.stringify(await specializeRaft(options)))
+  }
+  return textOf(file)
+}
+
+/** Writes one file to `build/specialized` per set of options, unless the file is up to date. */
+export const writeSpecializedRaft = async (): Promise<void> => {
+  for (const options of lessonOptions().values()) await specializedJson(options)
 }

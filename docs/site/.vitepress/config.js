@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { defineConfig } from 'vitepress'
 import { markdownOf } from './Markdown.ts'
 import { search } from './search.js'
+import { specializedRaft } from './specializedRaft.js'
 import { repositoryUrl } from '../../../scripts/site/Links.ts'
 import { sidebarOf } from '../../../scripts/site/Sidebar.ts'
 
@@ -34,6 +35,18 @@ const importedJson = {
   transform: (code) => code.replace(/, \{ with: \{ type: ['"]json['"] \} \}/, ''),
 }
 
+/**
+ * Withdraws VitePress's request to prebundle its dependencies. Vite would look for VitePress in
+ * `docs`, but it is installed in `docs/site`. The dependencies are ES modules, and load as they are.
+ */
+const unbundledTheme = {
+  name: 'unbundled-theme',
+  enforce: 'post',
+  config: ({ optimizeDeps }) => {
+    optimizeDeps.include = optimizeDeps.include.filter((name) => !name.startsWith('vitepress > '))
+  },
+}
+
 export default defineConfig({
   title: 'raft-conformance',
   description: 'Check your Raft implementation against a TLA+ specification',
@@ -48,8 +61,8 @@ export default defineConfig({
   markdown: markdownOf(process.env),
   transformPageData: ({ relativePath }) => ({ frontmatter: FRONTMATTER[relativePath] ?? {} }),
   vite: {
-    worker: { format: 'es' },
-    plugins: [importedJson],
+    worker: { format: 'es', plugins: () => [specializedRaft()] },
+    plugins: [importedJson, unbundledTheme, specializedRaft()],
     // The search index and the specification are large chunks, but both load only on demand.
     build: { chunkSizeWarningLimit: 2_000 },
   },

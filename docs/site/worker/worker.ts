@@ -1,19 +1,14 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
+import { specializedFiles } from 'virtual:specialized-raft'
 import { explainAction } from './ActionExplanation.ts'
 import { check, type DisplayedRun, type TextFile } from './check.ts'
 import type { WorkerResponse, WorkerRequest, SerializedRun } from './Client.ts'
 import { createExplainer } from './Explainer.ts'
 import { specializedFileOf, type SpecializedRaft } from './SpecializedRaft.ts'
 
-/** Lazy loaders for the files that `scripts/site/Specialize.ts` writes, keyed by path. */
-const specializedFiles = import.meta.glob<string>('../../../build/specialized/*.json', {
-  query: '?raw',
-  import: 'default',
-})
-
 const explain = createExplainer(async (options) => {
-  const load = specializedFiles[`../../../build/specialized/${specializedFileOf(options)}`]
-  return load && (JSON.parse(await load()) as SpecializedRaft)
+  const load = specializedFiles[specializedFileOf(options)]
+  return load && (JSON.parse((await load()).json) as SpecializedRaft)
 })
 
 /** The results of the most recent check, kept to serve `explainAt` requests. */
