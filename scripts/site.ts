@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 
 /** Runs a VitePress command and returns its exit code, or 2 if it did not exit normally. */
 export const main = async ([command = 'build', ...rest]: readonly string[]): Promise<number> => {
+  if (command === 'dev') process.stderr.write('indexing the pages for search ...\n')
   // The development server specializes Raft on demand.
   if (command === 'build') {
     // `npm test` imports this module, and should not have to load the TypeScript compiler.

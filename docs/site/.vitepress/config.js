@@ -63,6 +63,8 @@ export default defineConfig({
   vite: {
     worker: { format: 'es', plugins: () => [specializedRaft()] },
     plugins: [importedJson, unbundledTheme, specializedRaft()],
+    // Find the components' dependencies at startup. A later discovery would reload the page.
+    optimizeDeps: { entries: ['site/{dropATrace,playground,symbols,timing,worker}/**/*.ts'] },
     // The search index and the specification are large chunks, but both load only on demand.
     build: { chunkSizeWarningLimit: 2_000 },
   },
