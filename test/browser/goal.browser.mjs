@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { test } from './browser.mjs'
-import { openPage, overflow, violations } from './site.mjs'
+import { hasFocus, openPage, overflow, violations } from './site.mjs'
 
 const WIDE = { viewport: { width: 1280, height: 800 } }
 const NARROW = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }
@@ -38,6 +38,7 @@ for (const window of [WIDE, NARROW]) {
     t.is(await goal.locator('.reached').count(), 0)
     await act(goal, 's2 → s3: vote granted', 'Deliver')
     t.regex(await goal.locator('.reached').innerText(), /^✓ Two leaders in one term/)
+    t.true(await hasFocus(goal))
     t.deepEqual(await violations(page, { within: '.goal' }), [])
     t.is(await overflow(page), 0, 'the page must not overflow horizontally')
     t.deepEqual(errors, [])
@@ -99,6 +100,16 @@ test('disabling a different rule in the Safety exercise shows the resulting viol
   await goal.getByRole('slider').press('End')
   t.is(await goal.locator('.reached').innerText(), '✓ Violated: Log Matching.')
   t.deepEqual(errors, [])
+})
+
+test('the Safety exercise says that its run continues after the first violation', async (t) => {
+  const { goal } = await openGoal(t, 'learn/safety')
+  const play = goal.getByRole('button', { name: 'play', exact: true })
+  await play.click()
+  await goal.getByText('Press ▶ to continue: s2 has x').waitFor()
+  await play.click()
+  await goal.locator('.reached').waitFor()
+  t.regex(await goal.locator('.status').innerText(), /Leader Completeness\.\s+Press ▶ to continue/)
 })
 
 test('the link below an exercise opens the same run in the playground', async (t) => {

@@ -62,6 +62,9 @@ export const violations = async (page, options = {}) => {
 export const overflow = (page) =>
   page.locator('html').evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)
 
+/** Returns true if the keyboard focus is on an element or inside it. */
+export const hasFocus = (locator) => locator.evaluate((node) => node.matches(':focus-within'))
+
 /** Returns the path of every built page, such as `/learn/terms.html`. */
 export const builtPages = () =>
   readdirSync(BUILT, { recursive: true })

@@ -19,6 +19,7 @@ import { legend } from '../playground/view/Legend.ts'
 import { popoverDialog } from '../playground/view/Menu.ts'
 import { type InspectedAction, RuleView } from '../playground/view/RuleView.ts'
 import { slider } from '../playground/view/TimeBar.ts'
+import { useFocusRecovery } from '../playground/view/useFocusRecovery.ts'
 import { traceChart, traceMessageLabel, traceFrameAt } from './TraceFrame.ts'
 import '../playground/view/playground.css'
 
@@ -86,6 +87,7 @@ export const RunView = defineComponent({
     run: { type: Number, required: true },
   },
   setup: ({ recent, run }) => {
+    const root = useFocusRecovery()
     const last = recent.steps.length - 1
     const index = ref(last)
     const selected = shallowRef<Selectable | null>(null)
@@ -121,7 +123,7 @@ export const RunView = defineComponent({
         close()
       }
       const isUnmatched = step.after === undefined
-      return h('div', { class: 'playground' }, [
+      return h('div', { ref: root, class: 'playground' }, [
         slider({ index: index.value, last, description: stepLabel(step), go }),
         h('div', { class: 'inspector' }, [
           h('div', { class: 'panel narration' }, [

@@ -2,11 +2,11 @@
  * Derives display properties, such as colors and labels, from servers, messages, and log entries.
  */
 import { type Configuration, isJoint } from '../../../src/raft/Configuration.ts'
+import type { Constants } from '../../../src/raft/Constants.ts'
 import {
   type Entry,
   isConfigurationEntry,
   isRegistration,
-  lastTerm,
   sameEntry,
 } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
@@ -103,22 +103,19 @@ export const leaderOf = (cluster: Cluster): Server | undefined =>
 /** A set of voters from which the leader needs a majority. Joint consensus has two such sets. */
 interface Majority {
   readonly voters: readonly ServerId[]
-  /** The voters whose logs are identical to the leader's log. */
-  readonly caughtUp: readonly ServerId[]
+  /** The voters that the leader knows to have its last entry, including the leader itself. */
+  readonly acknowledged: readonly ServerId[]
 }
 
-/** Returns the leader's voter sets: two in joint consensus, and none if there is no leader. */
-export const majoritiesIn = (cluster: Cluster): readonly Majority[] => {
-  const leader = leaderOf(cluster)
-  if (leader === undefined) return []
-  const { voters, newVoters } = configurationOf(cluster.constants, leader)
-  const hasAll = (id: ServerId): boolean => {
-    const log = cluster.nodes[id]?.server.log
-    return log?.length === leader.log.length && lastTerm(log) === lastTerm(leader.log)
-  }
+/** Returns a leader's voter sets, of which there are two in joint consensus. */
+export const majoritiesOf = (constants: Constants, leader: Server): readonly Majority[] => {
+  const { id, role, log } = leader
+  const { voters, newVoters } = configurationOf(constants, leader)
+  const hasAcknowledged = (voter: ServerId): boolean =>
+    voter === id || (role._tag === 'Leader' && (role.matchIndex[voter] ?? 0) >= log.length)
   return [voters, newVoters]
     .filter((set) => set.length > 0)
-    .map((set) => ({ voters: set, caughtUp: set.filter(hasAll) }))
+    .map((set) => ({ voters: set, acknowledged: set.filter(hasAcknowledged) }))
 }
 
 /** Returns the name of the RPC that a message type belongs to, such as "RequestVote". */

@@ -2,7 +2,7 @@
  * The exercises embedded in the documentation. Each has a starting scenario and a goal to reach.
  */
 import { isJoint } from '../../../src/raft/Configuration.ts'
-import { termAt, toEntries } from '../../../src/raft/Log.ts'
+import { isConfigurationEntry, termAt, toEntries } from '../../../src/raft/Log.ts'
 import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { ServerId } from '../../../src/raft/Scalars.ts'
 import type { Server } from '../../../src/raft/Server.ts'
@@ -44,9 +44,14 @@ const latestTerm = ({ cluster }: RunMoment): number =>
 const votesFor = (servers: readonly Server[], id: ServerId): number =>
   servers.filter(({ votedFor }) => votedFor === id).length
 
+/** Returns true if the step drops a message, or loses one to a partition or a crashed server. */
+const losesMessage = ({ command, narration: [opening = ''] }: RunMoment): boolean =>
+  command.startsWith('drop') ||
+  (command.startsWith('deliver') && !opening.includes(' receives from '))
+
 /**
  * Returns true if every server has voted in the latest term, no candidate has a majority, and no
- * message was dropped during that term. The messages still in flight cannot change any vote.
+ * message was lost during that term. The messages still in flight cannot change any vote.
  */
 const isSplitVote = (moment: RunMoment, before: readonly RunMoment[]): boolean => {
   const servers = Object.values(moment.cluster.nodes).map(({ server }) => server)
@@ -54,13 +59,21 @@ const isSplitVote = (moment: RunMoment, before: readonly RunMoment[]): boolean =
   return (
     servers.every(({ currentTerm, votedFor }) => currentTerm === term && votedFor !== null) &&
     servers.every(({ id }) => votesFor(servers, id) * 2 <= servers.length) &&
-    !before.some((earlier) => earlier.command.startsWith('drop') && latestTerm(earlier) === term)
+    !before.some((earlier) => losesMessage(earlier) && latestTerm(earlier) === term)
   )
 }
 
 const allLogsMatch = ({ cluster }: RunMoment): boolean =>
   new Set(Object.values(cluster.nodes).map(({ server }) => JSON.stringify(toEntries(server.log))))
     .size === 1
+
+/** Returns the outcome of Figure 7 once all logs match. Electing c or d is also a solution. */
+const figure7Outcome = (moment: RunMoment): string | null => {
+  if (!allLogsMatch(moment)) return null
+  return leaderOf(moment.cluster)?.currentTerm === 8
+    ? 'The leader backed up until each log matched its own. Servers c and d kept their extra entries until a new entry conflicted with them.'
+    : 'The logs match after another election. A follower deletes an entry only if it conflicts with an entry from the leader.'
+}
 
 /**
  * Returns the outcome of Figure 8 for entry 2, which starts out on three of the five servers.
@@ -78,13 +91,15 @@ const figure8Outcome = ({ cluster, history }: RunMoment): string | null => {
     : null
 }
 
-/** Returns true if the leader has committed a configuration in which s4 replaces s3 as a voter. */
-const isReplaced = ({ cluster }: RunMoment): boolean => {
+/** Returns the outcome once the leader has committed a configuration in which s4 replaces s3. */
+const replacementOutcome = ({ cluster }: RunMoment): string | null => {
   const leader = leaderOf(cluster)
-  if (leader === undefined || !latestIsCommitted(cluster.constants, leader)) return false
+  if (leader === undefined || !latestIsCommitted(cluster.constants, leader)) return null
   const configuration = configurationOf(cluster.constants, leader)
-  const { voters } = configuration
-  return !isJoint(configuration) && voters.toSorted().join() === 's1,s2,s4'
+  if (isJoint(configuration) || configuration.voters.toSorted().join() !== 's1,s2,s4') return null
+  return toEntries(leader.log).filter(isConfigurationEntry).length === 2
+    ? 'One change took two entries. The joint configuration required separate majorities of the old and new voters. The new configuration required only the new voters.'
+    : 's4 has replaced s3, but one change would have been enough. Start over, and choose “Replace with s4” in the menu of s3.'
 }
 
 /** The exercises, keyed by the path of the page in `docs` that states the task. */
@@ -107,10 +122,7 @@ quietly timeout s1; deliver; timeout s2; deliver s2 s3; deliver s3 s2; drop * *`
   'learn/log-replication': {
     scenario: 'LogReplication/Figure7',
     stopAt: '(a) lacks one entry',
-    reached: (moment) =>
-      allLogsMatch(moment)
-        ? 'The leader backed up until each log matched its own. Servers c and d kept their extra entries until a new entry conflicted with them.'
-        : null,
+    reached: figure7Outcome,
   },
   'learn/committing-entries': {
     scenario: 'Commitment/Figure8d',
@@ -131,10 +143,7 @@ quietly timeout s1; deliver; timeout s2; deliver s2 s3; deliver s3 s2; drop * *`
   'practice/membership-changes': {
     scenario: `cluster s1 s2 s3 joining s4 with JointConsensus, LeaderNoOp
 quietly timeout s1; deliver; heartbeat s1; deliver`,
-    reached: (moment) =>
-      isReplaced(moment)
-        ? 'Each change took two entries. Committing the first, the joint configuration, required separate majorities of the old and new voters.'
-        : null,
+    reached: replacementOutcome,
   },
   'practice/log-compaction': {
     scenario: `cluster s1 s2 s3 with Compaction

@@ -61,8 +61,8 @@ const OPTION_ITEMS: readonly (readonly [keyof Options, name: string, verb: strin
 ]
 
 /**
- * Returns the item that asks the leader to add server `id` as a voter or to remove it. Returns no
- * items if there is no leader or membership changes are not enabled.
+ * Returns the items that ask the leader to add server `id` as a voter, to remove it, or, with joint
+ * consensus, to replace it. Returns no items if there is no leader or membership cannot change.
  */
 const membershipItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
   const { cluster } = lastOf(run)
@@ -70,12 +70,19 @@ const membershipItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] =>
   const leader = leaderOf(cluster)
   if (leader === undefined || !(JointConsensus || SingleServerChanges)) return []
   const { voters } = configurationOf(cluster.constants, leader)
-  const isVoter = voters.includes(id)
+  const changeTo = (ids: readonly ServerId[]): string => `change ${leader.id} to ${ids.join(' ')}`
+  if (!voters.includes(id)) {
+    const add = JointConsensus ? changeTo([...voters, id]) : `add ${id} through ${leader.id}`
+    return [menuItem(run, 'Add as voter', add)]
+  }
+  if (!JointConsensus) return [menuItem(run, 'Remove voter', `remove ${id} through ${leader.id}`)]
   const others = voters.filter((voter) => voter !== id)
-  const command = JointConsensus
-    ? `change ${leader.id} to ${(isVoter ? others : [...voters, id]).join(' ')}`
-    : `${isVoter ? 'remove' : 'add'} ${id} through ${leader.id}`
-  return [menuItem(run, isVoter ? 'Remove voter' : 'Add as voter', command)]
+  return [
+    menuItem(run, 'Remove voter', changeTo(others)),
+    ...cluster.constants.servers
+      .filter((server) => !voters.includes(server))
+      .map((server) => menuItem(run, `Replace with ${server}`, changeTo([...others, server]))),
+  ]
 }
 
 /** Returns the item that moves server `id` to the other side of the partition. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { runAt } from '../../../docs/site/playground/Address.ts'
+import { leaderOf, majoritiesOf } from '../../../docs/site/playground/Display.ts'
 import {
   advanceToGoal,
   exerciseStart,
@@ -8,6 +9,7 @@ import {
   type GoalName,
   goals,
 } from '../../../docs/site/playground/Goal.ts'
+import { serverMenuItems } from '../../../docs/site/playground/MenuItem.ts'
 import {
   momentIndexOf,
   momentOf,
@@ -66,8 +68,8 @@ const solutions: Readonly<
   // This exercise is solved by playing its scenario to the end, with no extra commands.
   'learn/safety': [[], /^Violated: Leader Completeness/],
   'practice/membership-changes': [
-    ['change s1 to s1 s2 s3 s4', 'deliver', 'change s1 to s1 s2 s4', 'deliver'],
-    /separate majorities/,
+    ['change s1 to s1 s2 s4', 'deliver'],
+    /^One change took two entries/,
   ],
   'practice/log-compaction': [
     ['snapshot s1', 'restart s3', 'heartbeat s1', 'deliver', 'heartbeat s1', 'deliver'],
@@ -89,6 +91,32 @@ for (const [name, [commands, outcome]] of Object.entries(solutions))
 test('the Figure 8 exercise ends in Figure 8(e) if the leader commits an entry from its own term', async (t) => {
   const run = after(await startOf('learn/committing-entries'), ['client s1 z', 'deliver'])
   t.regex(outcomeOf(goals['learn/committing-entries'], run) ?? '', /^This is Figure 8\(e\)/)
+})
+
+test('the Figure 7 exercise does not credit the first leader with the work of another', async (t) => {
+  const run = after(await startOf('learn/log-replication'), ['drop * *', 'timeout d', 'deliver'])
+  t.regex(outcomeOf(goals['learn/log-replication'], run) ?? '', /after another election/)
+})
+
+test('replacing a server in two changes points to the single change', async (t) => {
+  const name = 'practice/membership-changes'
+  const commands = ['change s1 to s1 s2 s3 s4', 'deliver', 'change s1 to s1 s2 s4', 'deliver']
+  const run = after(await startOf(name), commands)
+  t.regex(outcomeOf(goals[name], run) ?? '', /one change would have been enough/)
+})
+
+test('a voter counts toward a majority only after the leader receives its response', async (t) => {
+  const start = await startOf('practice/membership-changes')
+  const replace = serverMenuItems(start, 's3').find(({ name }) => name === 'Replace with s4')
+  const stored = after(start, [replace?.command ?? '', 'deliver s1 *'])
+  const acknowledgedIn = (run: ScenarioRun) => {
+    const { cluster } = lastOf(run)
+    const leader = leaderOf(cluster)
+    return leader && majoritiesOf(cluster.constants, leader).map((set) => set.acknowledged.join())
+  }
+  t.deepEqual(acknowledgedIn(stored), ['s1', 's1'])
+  t.deepEqual(acknowledgedIn(after(stored, ['deliver s3 s1'])), ['s1,s3', 's1'])
+  t.deepEqual(acknowledgedIn(after(stored, ['deliver s4 s1'])), ['s1', 's1,s4'])
 })
 
 test('solving an exercise violates a safety property if and only if a rule is disabled', async (t) => {
@@ -142,6 +170,7 @@ const NEAR_MISSES: readonly (readonly [GoalName, commands: string])[] = [
   ['learn/leader-election', 'timeout s1; timeout s4; deliver s1 s2'],
   ['learn/leader-election', 'timeout s1; timeout s4; deliver s1 *'],
   ['learn/leader-election', 'timeout s1; timeout s4; drop s1 s3; deliver'],
+  ['learn/leader-election', 'timeout s1; timeout s4; partition s1 s2; deliver'],
   ['learn/log-replication', 'deliver; heartbeat L; deliver'],
   ['learn/committing-entries', 'heartbeat s1; deliver; crash s1'],
   ['learn/crashes-and-partitions', 'timeout s1; deliver; timeout s2; exchange s2 s3'],

@@ -11,7 +11,7 @@ import {
   goals,
 } from '../Goal.ts'
 import { frameOf } from '../ClusterFrame.ts'
-import { majoritiesIn } from '../Display.ts'
+import { leaderOf, majoritiesOf } from '../Display.ts'
 import {
   seek,
   isRewound,
@@ -30,6 +30,7 @@ import { HINT, menu } from './Menu.ts'
 import { loadScenario } from './Scenarios.ts'
 import { timeBar } from './TimeBar.ts'
 import { useControls } from './useControls.ts'
+import { useFocusRecovery } from './useFocusRecovery.ts'
 import './playground.css'
 import './goal.css'
 
@@ -55,21 +56,25 @@ const statusLine = (outcome: string | null, player: Player): VNode => {
     outcome === null
       ? h('p', comment || (index === 0 ? HINT : narration.join('; ')))
       : h('p', { class: 'reached' }, `✓ ${outcome}`),
+    // A scenario can continue after its first outcome.
+    outcome !== null && isRewound(player) && h('p', comment),
   ])
 }
 
 /**
- * Shows which voters have the leader's last entry. Joint consensus needs two separate majorities.
+ * Shows which voters have acknowledged the leader's last entry. Joint consensus needs two separate
+ * majorities.
  */
 const majorities = (player: Player): VNode | null => {
   const { cluster } = momentOf(player)
-  if (!cluster.constants.options.JointConsensus) return null
+  const leader = leaderOf(cluster)
+  if (leader === undefined || !cluster.constants.options.JointConsensus) return null
   return h('p', { class: 'majorities' }, [
-    'Committing requires a majority of',
-    ...majoritiesIn(cluster).map(({ voters, caughtUp }) => {
-      const agree = caughtUp.length * 2 > voters.length
+    `Entry ${leader.log.length} needs acknowledgments from a majority of`,
+    ...majoritiesOf(cluster.constants, leader).map(({ voters, acknowledged }) => {
+      const agree = acknowledged.length * 2 > voters.length
       return h('span', { class: { agree } }, [
-        ...voters.map((id) => h(caughtUp.includes(id) ? 'b' : 'span', `${id} `)),
+        ...voters.map((id) => h(acknowledged.includes(id) ? 'b' : 'span', `${id} `)),
         agree ? '✓' : '✕',
       ])
     }),
@@ -85,6 +90,7 @@ export const goalView = async (name: string) => {
     throw new Error(`page ${name} has no exercise; add one to goals in playground/Goal.ts`)
   const first = await loadExercise(goal)
   return defineComponent(() => {
+    const root = useFocusRecovery()
     const exercise = shallowRef(first)
     const controls = useControls(seek(playerOf(first.run), 0), {
       play: (player, ms) => advanceToGoal(goal, player, ms),
@@ -110,7 +116,8 @@ export const goalView = async (name: string) => {
       const { player, selected } = controls.current.value
       const { disabledRule } = momentOf(player).cluster
       const [start = player.run[0], ...others] = [...exercise.value.before, ...player.run]
-      return h('section', { class: 'playground goal', 'aria-label': 'Exercise', onKeydown }, [
+      const props = { ref: root, class: 'playground goal', 'aria-label': 'Exercise', onKeydown }
+      return h('section', props, [
         statusLine(outcome.value, player),
         timeBar(player, false, controls.setPlayer),
         renderFrame({

@@ -1,5 +1,5 @@
 /** The playground page. It starts with a guided tour and then offers the full set of controls. */
-import { defineComponent, h, type VNode } from 'vue'
+import { defineComponent, h, onMounted, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Scalars.ts'
 import { chartOf } from '../Chart.ts'
 import { frameOf } from '../ClusterFrame.ts'
@@ -15,6 +15,7 @@ import { menu } from './Menu.ts'
 import { commentPanel, narrationPanel } from './Narration.ts'
 import { timeBar } from './TimeBar.ts'
 import { footer, ruleControl, toolbar } from './Tools.ts'
+import { focusContainer, useFocusRecovery } from './useFocusRecovery.ts'
 import { type PlaygroundModel, usePlayground } from './usePlayground.ts'
 import './playground.css'
 import './freePlay.css'
@@ -93,14 +94,25 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
   ]
 }
 
+/** Returns the control for the tour's next task. Focusing a text input opens a phone's keyboard. */
+const tourControlIn = (root: HTMLElement): HTMLElement | null =>
+  (matchMedia('(pointer: coarse)').matches ? null : root.querySelector('.tour input')) ??
+  root.querySelector(':is(.tour, .overlay) .primary')
+
 export const playground = defineComponent(() => {
   const model = usePlayground()
+  const root = useFocusRecovery(tourControlIn)
+  onMounted(() => {
+    // Start the tour with the focus, unless the visitor has already moved it to a control.
+    const isIdle = document.activeElement?.matches('body, [tabindex="-1"]')
+    if (root.value && isIdle && location.hash === '') focusContainer(root.value)
+  })
   const onKeydown = ({ key }: KeyboardEvent): void => {
     if (key === 'Escape') model.select(null)
   }
   return () => {
     const { tour } = model.state.value
-    return h('main', { class: ['playground', { free: tour === null }], onKeydown }, [
+    return h('main', { ref: root, class: ['playground', { free: tour === null }], onKeydown }, [
       ...(tour === null ? freePlayPage(model) : tourPage(tour, model)),
     ])
   }

@@ -37,9 +37,10 @@ export const slider = ({
       {
         'aria-label': name,
         title: name,
-        disabled,
+        // The `disabled` attribute would drop the keyboard focus at either end of the run.
+        'aria-disabled': disabled,
         onClick: () => {
-          go(to)
+          if (!disabled) go(to)
         },
       },
       icon,
