@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { test } from './browser.mjs'
-import { openPage, overflow, violations } from './site.mjs'
+import { hasFocus, openPage, overflow, violations } from './site.mjs'
 
 const PAGE = '/learn/playground'
 
@@ -59,6 +59,7 @@ for (const window of [WIDE, NARROW]) {
       while (!(await next.isVisible())) await page.clock.runFor(1000)
       t.true((await page.locator('header .caption').innerText()).includes(caption), caption)
       if (expected) t.deepEqual(normalize(await logs(page)), expected)
+      t.true(await hasFocus(page.locator('.caption, .overlay').filter({ has: next })), button)
       const failing = await page.locator('.properties .violated').allInnerTexts()
       t.deepEqual(
         failing.map((text) => violated.find((name) => text.includes(name))),
@@ -69,13 +70,15 @@ for (const window of [WIDE, NARROW]) {
         x >= 0 && y >= 0 && x + buttonWidth <= width && y + buttonHeight <= height,
         `the ${button} button must be inside the viewport`,
       )
-      await next.click()
+      // The keyboard needs one key press per step.
+      await (window === WIDE ? page.keyboard.press('Enter') : next.click())
     }
     // Free play starts with a healthy cluster and all rules enabled.
     await page.getByRole('combobox', { name: 'Disable a safety rule' }).waitFor()
     t.deepEqual(normalize(await logs(page)), Array(5).fill(''))
     t.is(await page.locator('.violated').count(), 0)
     t.true(page.url().endsWith(HEALTHY))
+    t.true(await hasFocus(page.locator('.playground')))
     t.deepEqual(errors, [])
   })
 }
@@ -228,3 +231,29 @@ for (const window of [WIDE, NARROW])
       t.deepEqual(clipped, [], step)
     }
   })
+
+test('a scenario opens on its first action, below the collapsed instructions', async (t) => {
+  const { page } = await openPage(t, `${PAGE}#JointConsensus/Figure11`, NARROW)
+  await page.getByRole('button', { name: 'play', exact: true }).waitFor()
+  await page.locator('.prose', { hasText: 'So far, C-old' }).waitFor()
+  t.regex(await page.locator('.narration').innerText(), /^Next: step 16\s+s3 is asked to change/)
+  t.regex(await page.locator('.legend').innerText(), /election timer/)
+  const instructions = page.getByText('A response has a dashed arrow')
+  t.false(await instructions.isVisible())
+  await page.getByText('How to use').click()
+  t.true(await instructions.isVisible())
+  t.is(await overflow(page), 0)
+})
+
+test('the focus stays in the playground when its control is disabled or removed', async (t) => {
+  const { page } = await openPage(t, `${PAGE}#cluster+s1+s2;timeout+s1`, NARROW)
+  await page.locator('.free .message').waitFor()
+  const previous = page.getByRole('button', { name: 'previous step' })
+  await previous.press('Enter')
+  t.true(await previous.isDisabled())
+  t.true(await hasFocus(previous))
+  const picker = page.getByRole('combobox', { name: 'Disable a safety rule' })
+  await picker.press('ArrowDown')
+  await picker.waitFor({ state: 'detached' })
+  t.true(await hasFocus(page.locator('.panel', { has: page.locator('.properties') })))
+})

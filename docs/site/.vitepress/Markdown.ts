@@ -48,6 +48,18 @@ const arrangeCodeBlocks = ({ core }: Markdown): void => {
   })
 }
 
+/** Collapses the text between `<!-- help -->` and `<!-- /help -->`, which GitHub shows in full. */
+const collapseHelp = ({ core }: Markdown): void => {
+  core.ruler.before('normalize', 'collapse-help', (state) => {
+    state.src = state.src
+      .replace(
+        /^<!-- help -->$/m,
+        '<aside class="help vp-doc" aria-label="Help"><details><summary>How to use</summary>',
+      )
+      .replace(/^<!-- \/help -->$/m, '</details></aside>')
+  })
+}
+
 const DOTS = { '🔴': 'red', '🟡': 'yellow', '🟢': 'green' }
 
 /** Draws colored circles with CSS, because not every system has an emoji font. */
@@ -104,6 +116,7 @@ export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => (
     showComponents(md)
     dropMarkdownOnly(md)
     arrangeCodeBlocks(md)
+    collapseHelp(md)
     drawDots(md)
     dropEmptyHeaders(md)
     linkToSources(md, repositoryUrl(environment))

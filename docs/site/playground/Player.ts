@@ -46,14 +46,27 @@ export const momentIndexOf = ({ timeline, timeMs }: Player): number =>
 export const momentOf = (player: Player): RunMoment =>
   player.run[momentIndexOf(player)] ?? lastOf(player.run)
 
+/** Returns true if a moment's command only prints the cluster's state or its messages. */
+const isPrintOnly = ({ command }: RunMoment): boolean => /^(show|messages)\b/.test(command)
+
+/**
+ * Returns the index of the step that the rule panel explains. A step that only prints has nothing
+ * to explain, so it stands for the next step, or for the previous one at the end of the run.
+ */
+export const explainedIndexOf = (player: Player): number => {
+  const index = momentIndexOf(player)
+  const next = player.run.findIndex((moment, k) => k >= index && !isPrintOnly(moment))
+  return next < 0 ? player.run.findLastIndex((moment) => !isPrintOnly(moment)) : next
+}
+
 /**
  * Returns the narration to display for a moment. Omits sent messages and the output of the `show`
  * and `messages` commands, because the diagram already contains that information.
  */
-export const narrationOf = ({ command, narration }: RunMoment): readonly string[] =>
-  /^(show|messages)\b/.test(command)
+export const narrationOf = (moment: RunMoment): readonly string[] =>
+  isPrintOnly(moment)
     ? []
-    : narration
+    : moment.narration
         .filter((line) => !line.startsWith('  ->'))
         .map((line) => line.trim().replace('->', '→'))
 

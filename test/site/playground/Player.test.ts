@@ -7,6 +7,7 @@ import {
 import { endTimeMs, timeoutFractionLeft } from '../../../docs/site/playground/Timeline.ts'
 import {
   executeCommands,
+  explainedIndexOf,
   seek,
   isRewound,
   advance,
@@ -188,4 +189,12 @@ test('a message can be delivered, dropped, or duplicated only if a scenario sele
     Drop: 'deliver or drop an earlier message on this link first',
     Duplicate: 'deliver or drop an earlier message on this link first',
   })
+})
+
+test('the rule panel skips the steps that only print', (t) => {
+  const player = playerFor('cluster s1 s2\ntimeout s1\nshow\nmessages\ntimeout s2\nshow')
+  t.deepEqual(
+    player.run.map((_, index) => explainedIndexOf(seek(player, index))),
+    [0, 1, 4, 4, 4, 4],
+  )
 })

@@ -23,7 +23,8 @@ interface FrameProps<Handle> extends ClusterProps<Handle> {
   readonly frame: ClusterFrame<Handle>
 }
 
-const timerRing = (left: number): VNode =>
+/** Draws an election timer, of which the fraction `left` remains. */
+export const timerRing = (left: number): VNode =>
   h('svg', { class: 'ring', viewBox: '0 0 60 60', 'aria-hidden': 'true' }, [
     h('circle', { cx: 30, cy: 30, r: 27, class: 'track' }),
     h('circle', {

@@ -1,8 +1,9 @@
-/** Explains how log entries are drawn. */
+/** Explains how log entries and election timers are drawn. */
 import { h, type VNode } from 'vue'
 import { isPossible } from '../../../../src/mapping/Correspondence.ts'
 import type { Options } from '../../../../src/raft/Constants.ts'
 import type { EntryStatus } from '../Display.ts'
+import { timerRing } from './Cluster.ts'
 
 const item = (
   status: EntryStatus | 'snapshot',
@@ -16,7 +17,10 @@ const item = (
     meaning,
   ])
 
-/** Renders the legend. A view that knows only each server's commitIndex has no global view. */
+/**
+ * Renders the legend. A view of a trace has no global view: it knows each server's commitIndex, but
+ * neither what is committed nor the timers.
+ */
 export const legend = ({
   hasGlobalView,
   options,
@@ -24,11 +28,16 @@ export const legend = ({
   readonly hasGlobalView: boolean
   readonly options?: Options
 }): VNode =>
-  h('ul', { class: 'legend', 'aria-label': 'Legend for log entries' }, [
+  h('ul', { class: 'legend', 'aria-label': 'Legend' }, [
     item('pending', 'the small number is the entry’s term', h('small', 1), h('b', 'x')),
     item('pending', 'not known to be committed'),
     hasGlobalView && item('committedElsewhere', 'committed, unknown to the server'),
     item('committed', 'the server knows it is committed'),
+    hasGlobalView &&
+      h('li', [
+        h('i', { class: 'timer term1' }, timerRing(0.7)),
+        'time left on the election timer',
+      ]),
     options?.Compaction === true &&
       item('snapshot', 'a snapshot of the entries at these indexes', h('span', '1–2')),
     options !== undefined &&

@@ -1,6 +1,12 @@
 /** The playground's text panels: the scenario's comments, and the narration of the current step. */
 import { defineAsyncComponent, h, type VNode } from 'vue'
-import { momentOf, momentIndexOf, displayedCommentOf, narrationOf } from '../Player.ts'
+import {
+  momentOf,
+  momentIndexOf,
+  displayedCommentOf,
+  explainedIndexOf,
+  narrationOf,
+} from '../Player.ts'
 import { type AttemptedAction, attemptedActions } from '../AttemptedAction.ts'
 import { isActionMoment } from '../Counterexample.ts'
 import { mainActionOf, type StepAction, stepActions } from '../StepActions.ts'
@@ -17,11 +23,12 @@ const paragraphs = (text: string): readonly VNode[] =>
 export const commentPanel = ({ player }: PlaygroundState): VNode =>
   h('div', { class: 'prose' }, [...paragraphs(displayedCommentOf(player) || HINT)])
 
-/** Returns the actions of the rejected command, if there is one, or else of the current step. */
+/** Returns the actions of the rejected command, if there is one, or else of the explained step. */
 const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepAction[] => {
-  const [before, now] = [player.run[momentIndexOf(player) - 1], momentOf(player)]
-  if (rejectedCommand !== null) return attemptedActions(now.cluster, rejectedCommand)
-  return before ? stepActions(before, now) : []
+  if (rejectedCommand !== null) return attemptedActions(momentOf(player).cluster, rejectedCommand)
+  const step = explainedIndexOf(player)
+  const [before, after] = [player.run[step - 1], player.run[step]]
+  return before && after ? stepActions(before, after) : []
 }
 
 const inspect = (tried: AttemptedAction): InspectedAction => {
@@ -59,15 +66,16 @@ const ruleSection = ({ state, setOpenAction }: PlaygroundModel): readonly (VNode
 
 export const narrationPanel = (model: PlaygroundModel): VNode => {
   const { player, error } = model.state.value
+  const step = error === null ? explainedIndexOf(player) : momentIndexOf(player)
   const [first = 'Nothing changes in this step.', ...rest] =
-    error === null ? narrationOf(momentOf(player)) : [error]
-  const step = momentIndexOf(player)
+    error === null ? narrationOf(player.run[step] ?? momentOf(player)) : [error]
+  const title = step > momentIndexOf(player) ? 'Next: step' : 'Step'
   // The lessons quote the model checker, which calls the initial state "State 1".
   const state = isActionMoment(momentOf(player)) ? ` (leads to state ${step + 1})` : ''
   return h('section', { class: 'panel narration' }, [
     // A running cluster takes steps faster than a screen reader can announce them.
     h('div', { 'aria-live': player.isFreeRunning ? 'off' : 'polite' }, [
-      h('h2', `Step ${step}${state}`),
+      h('h2', `${title} ${step}${state}`),
       h('p', { class: { error } }, first),
       h(
         'ul',
