@@ -4,9 +4,11 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/Bundled.ts'
+import { EXIT_INVALID_INPUT } from '../../src/cli/ExitCode.ts'
 import { licensesIn } from './Licenses.ts'
 
 const outfile = fileURLToPath(BUNDLE)
@@ -56,7 +58,8 @@ const packageUrl = (name) => require('node:url').pathToFileURL(require.resolve(n
 })
 writeFileSync(join(directory, 'THIRD-PARTY-LICENSES'), licensesIn(metafile).join('\n\n\n'))
 
-// V8 compiles functions lazily, so check one trace to fill the code cache. The verdict is ignored.
+// V8 compiles functions lazily, so check one trace to fill the code cache. Any verdict will do,
+// but a specification that does not load must fail the build, because every command would fail too.
 const { main, nodeIo, script } = loadBundle()
 const silent = {
   ...nodeIo(),
@@ -64,5 +67,6 @@ const silent = {
   stderrIsTerminal: false,
   stdout: () => Promise.resolve(),
 }
-await main(['check', 'traces/examples/old-term-committed.ndjson'], silent)
+const status = await main(['check', 'traces/examples/old-term-committed.ndjson'], silent)
+if (status === EXIT_INVALID_INPUT) process.exitCode = 1
 writeFileSync(CODE_CACHE, script.createCachedData())
