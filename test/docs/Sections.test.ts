@@ -6,6 +6,7 @@ import test from 'ava'
 import ts from 'typescript'
 import { shownRegions } from '../../scripts/pages/Page.ts'
 import { pages } from '../../scripts/pages.ts'
+import { boundNames } from '../../src/mapping/Correspondence.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { brokenLinksIn, headingsOf, isValidLink, withoutCode } from './Markdown.ts'
 import { LESSONS } from './Sections.ts'
@@ -55,15 +56,14 @@ const actions = ((): readonly string[] => {
   return [...next.matchAll(/: (\w+)\([^)]*\)$/gm)].map(([, name = '']) => name)
 })()
 
-test('all 45 actions are extracted from Next', (t) => {
-  t.is(actions.length, 45)
-  t.true(actions.includes('DuplicateMessage'))
+test('all actions are extracted from Next', (t) => {
+  t.deepEqual(actions, boundNames)
 })
 
 for (const action of actions)
   test(`${action} has a heading on the page for its module`, (t) => {
     const section = MODULES.find((one) => definitionsOf(`spec/${one}.tla`).includes(action))
-    t.truthy(section, 'no module defines the action')
+    t.truthy(section, 'no module in test/docs/Sections.ts defines the action')
     t.true(headingsOf(readFileSync(LESSONS[section ?? ''] ?? '', 'utf8')).includes(action))
   })
 

@@ -78,6 +78,7 @@ test('every option is enabled in at least one specialized model', (t) => {
   t.deepEqual(
     Object.keys(optionsNamed([])).filter((option) => !configs.includes(`"${option}"`)),
     [],
+    'add a model with these options to WITH_OPTIONS in this test',
   )
 })
 

@@ -79,6 +79,6 @@ test('the adapter guide has a row for each optional event, with its options', (t
     const { requires, parameters } = actions[action]
     if (requires === undefined || parameters.includes('m')) continue
     const row = rows.find(([, events]) => events?.includes(`\`${action}\``))
-    t.is(row?.[2], requires.join(', '), action)
+    t.is(row?.[2], requires.join(', '), `${action} in docs/check/adapters.md`)
   }
 })

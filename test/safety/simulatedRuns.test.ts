@@ -71,7 +71,11 @@ const textOf = (header: TraceHeader, lines: readonly TraceLine[]): string =>
   [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')
 
 test('the option sets include every option', (t) => {
-  t.deepEqual([...new Set(OPTION_SETS.flat())].sort(), OPTIONS.toSorted())
+  t.deepEqual(
+    OPTIONS.filter((name) => !OPTION_SETS.flat().includes(name)),
+    [],
+    'add these options to OPTION_SETS in this test',
+  )
 })
 
 for (const [seed, options] of sweep(OPTION_SETS.entries(), 3)) {

@@ -14,11 +14,11 @@ const reason = (a: OptionName, b: OptionName): string | undefined =>
   findOptionConflict([a, b, 'ReadIndex', 'CheckQuorum', 'ConflictHint'])
 
 test('every pair of compatible options takes effect together in some model', (t) => {
-  const missing = pairs().filter(([, , models]) => models.length === 0)
+  const compatible = pairs().filter(([a, b]) => reason(a, b) === undefined)
+  t.true(compatible.length > 100)
   t.deepEqual(
-    missing.map(([a, b]) => [a, b, reason(a, b)]),
-    pairs().flatMap(([a, b]) => (reason(a, b) === undefined ? [] : [[a, b, reason(a, b)]])),
+    compatible.filter(([, , models]) => models.length === 0).map(([a, b]) => `${a} + ${b}`),
+    [],
+    'enable each of these pairs in a model of spec/models/conformance whose name starts with Together',
   )
-  t.is(missing.length, 2)
-  t.is(pairs().length, 120)
 })

@@ -8,5 +8,6 @@ test('every option is enabled in some model for random runs', (t) => {
   t.deepEqual(
     OPTIONS.filter((option) => !enabled.includes(option)),
     [],
+    'enable these options in a model of spec/models/random',
   )
 })

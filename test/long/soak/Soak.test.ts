@@ -15,6 +15,7 @@ test('the first 100 seeds cover every option and never combine two membership ch
   t.deepEqual(
     OPTIONS.filter((name) => !all.some((options) => options.includes(name))),
     [],
+    'add these options to a list in test/long/soak/Soak.ts',
   )
   for (const options of all)
     t.false(options.includes('JointConsensus') && options.includes('SingleServerChanges'))
