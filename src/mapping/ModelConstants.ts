@@ -1,4 +1,7 @@
-/** Assigns the CONSTANTS of `spec/RaftState.tla`, for every model that has no .cfg file. */
+/**
+ * Assigns the CONSTANTS of `spec/RaftState.tla`, for every model that has no .cfg file. A numeric
+ * constant of the core is included automatically. See "Add a constant" in CONTRIBUTING.md.
+ */
 import { match } from 'ts-pattern'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { ConfigValue } from '../tla/Tla.ts'
