@@ -84,7 +84,10 @@ const laterLeaderHeartbeat = (replaces: Rules): string => {
 
 export const examples = (): ReadonlyMap<string, string> =>
   new Map([
-    ['follower-commits-too-far.ndjson', laterLeaderHeartbeat(bugOf('CommitsWhatItHolds'))],
+    [
+      'follower-commits-too-far.ndjson',
+      laterLeaderHeartbeat(bugOf('FollowerCommitsPastLastNewEntry')),
+    ],
     ['follower-commits-rightly.ndjson', laterLeaderHeartbeat({})],
     ['old-term-committed.ndjson', oldTermCommitted()],
   ])

@@ -25,7 +25,7 @@ const mapApply = (
 
 export const applicationMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'AppliesAnotherEntry',
+    name: 'AlwaysAppliesFirstEntry',
     section: '5.3',
     describe: 'the first log entry is applied instead of each later entry',
     breaks,
@@ -34,7 +34,7 @@ export const applicationMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AppliesAtAnotherIndex',
+    name: 'AppliesWithPreviousIndex',
     section: '5.3',
     describe: 'an entry is applied with the index of the previous entry',
     breaks,

@@ -43,7 +43,7 @@ export const storageMutants: readonly Mutant[] = [
     replaces: { HandleAppendEntriesRequest: acknowledgeUpTo((_before, _after, last) => last) },
   }),
   defineMutant({
-    name: 'RepetitionAcknowledgedBeforeWritten',
+    name: 'DuplicateAcknowledgedBeforeWritten',
     catalogNumber: 22,
     section,
     options,
@@ -82,7 +82,7 @@ export const storageMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OnlyLastConflictNotDurable',
+    name: 'EntriesBeingReplacedCountAsDurable',
     section,
     options,
     describe:
@@ -99,7 +99,7 @@ export const storageMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AllWritesDoneWithTheFirst',
+    name: 'FirstWriteCompletesAllWrites',
     catalogNumber: 24,
     section,
     options,
@@ -112,7 +112,7 @@ export const storageMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RestartWithWhatWasNotWritten',
+    name: 'UnwrittenEntriesSurviveRestart',
     catalogNumber: 22,
     section,
     options,

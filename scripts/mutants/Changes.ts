@@ -63,7 +63,7 @@ const singleServer = { SingleServerChanges: true }
 
 const singleServers: readonly Mutant[] = [
   defineMutant({
-    name: 'ServerAddedBeforeItsTermIsCommitted',
+    name: 'ServerAddedBeforeCommitInTerm',
     catalogNumber: 33,
     describe: 'a leader adds a server before it has committed an entry from its own term',
     section: 'D 4.1',
@@ -71,7 +71,7 @@ const singleServers: readonly Mutant[] = [
     replaces: { AddServer: singleServerChange(addVoter, latestIsCommitted) },
   }),
   defineMutant({
-    name: 'ServerRemovedBeforeItsTermIsCommitted',
+    name: 'ServerRemovedBeforeCommitInTerm',
     catalogNumber: 33,
     section: 'D 4.1',
     options: singleServer,
@@ -120,7 +120,7 @@ const configurationBefore = (s: Server): Configuration =>
 
 const jointConsensus: readonly Mutant[] = [
   defineMutant({
-    name: 'NewConfigurationOfItsOwnTermOnly',
+    name: 'InheritedJointConfigurationNeverLeft',
     catalogNumber: 36,
     describe: 'a leader does not complete a membership change that an earlier leader started',
     section: '6',
@@ -133,7 +133,7 @@ const jointConsensus: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NewConfigurationTwice',
+    name: 'NewConfigurationAppendedTwice',
     catalogNumber: 36,
     describe: 'a leader appends C-new twice',
     section: '6',
@@ -148,7 +148,7 @@ const jointConsensus: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NewConfigurationBeforeTheJointOneIsCommitted',
+    name: 'NewConfigurationBeforeJointCommits',
     catalogNumber: 36,
     section: '6',
     options: joint,
@@ -175,7 +175,7 @@ const jointConsensus: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ChangeDuringAChange',
+    name: 'OverlappingMembershipChanges',
     catalogNumber: 35,
     section: '6',
     options: joint,
@@ -205,7 +205,7 @@ const jointConsensus: readonly Mutant[] = [
     replaces: { AddServer: withOptions(AddServer, { CatchUp: false }) },
   }),
   defineMutant({
-    name: 'RoundOverBeforeItIs',
+    name: 'PromotedAtCatchUpStart',
     catalogNumber: 41,
     section: 'D 4.2',
     options: catchUp,
@@ -231,7 +231,7 @@ const durable: readonly Mutant[] = [
     replaces: { AppendNewConfiguration: withEffects(AppendNewConfiguration, withoutPersist) },
   }),
   defineMutant({
-    name: 'AppliedNotOnDisk',
+    name: 'LastAppliedNotOnDisk',
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },
     breaks: 'durability',
@@ -239,7 +239,7 @@ const durable: readonly Mutant[] = [
     replaces: { ApplyEntry: withEffects(ApplyEntry, withoutPersist) },
   }),
   defineMutant({
-    name: 'AppliedForgottenAtRestart',
+    name: 'LastAppliedForgottenAtRestart',
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },
     describe: 'a server that uses its applied configuration resets lastApplied on restart',
@@ -251,7 +251,7 @@ const durable: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CommittedForgottenAtRestart',
+    name: 'ConfigurationCommitForgottenAtRestart',
     catalogNumber: 58,
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },

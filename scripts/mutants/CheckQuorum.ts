@@ -31,7 +31,7 @@ const stickiness: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderIsDisrupted',
+    name: 'VoteRequestDeposesActiveLeader',
     catalogNumber: 39,
     section: 'D 4.2',
     options,
@@ -46,7 +46,7 @@ const stickiness: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'DisregardedRequestRefused',
+    name: 'VoteRequestDeniedNotDisregarded',
     catalogNumber: 39,
     section: 'D 4.2',
     options,
@@ -71,7 +71,7 @@ const stickiness: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'TransferDisregarded',
+    name: 'TransferVoteRequestDisregarded',
     catalogNumber: 40,
     section: 'D 4.2',
     options: { ...options, LeadershipTransfer: true },
@@ -82,7 +82,7 @@ const stickiness: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NewTermKeepsItsLeader',
+    name: 'LeaderContactSurvivesNewTerm',
     catalogNumber: 13,
     section: 'D 6.2',
     options,
@@ -99,7 +99,7 @@ const withoutVote = (s: Server) => ({ server: { ...s, votedFor: null } })
 
 const timeouts: readonly Mutant[] = [
   defineMutant({
-    name: 'QuorumNeverMissed',
+    name: 'LeaderStaysWithoutQuorum',
     catalogNumber: 11,
     section: 'D 6.2',
     options,
@@ -107,7 +107,7 @@ const timeouts: readonly Mutant[] = [
     replaces: { QuorumContactLapsed: () => none },
   }),
   defineMutant({
-    name: 'LeaderNeverMissed',
+    name: 'LeaderContactNeverExpires',
     catalogNumber: 13,
     section: 'D 6.2',
     options,
@@ -115,7 +115,7 @@ const timeouts: readonly Mutant[] = [
     replaces: { LeaderContactLapsed: () => none },
   }),
   defineMutant({
-    name: 'VoteErasedWithoutQuorum',
+    name: 'VoteErasedOnQuorumLoss',
     catalogNumber: 7,
     section: 'D 6.2',
     options,
@@ -128,7 +128,7 @@ const timeouts: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'VoteErasedWithTheLeader',
+    name: 'VoteErasedOnLeaderContactTimeout',
     catalogNumber: 7,
     section: 'D 6.2',
     options,

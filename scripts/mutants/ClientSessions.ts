@@ -96,7 +96,7 @@ const options = { ClientSessions: true, Compaction: false } as const
 
 export const sessionMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'NewLeaderExecutesAgain',
+    name: 'RetryAtNewLeaderExecutedTwice',
     catalogNumber: 61,
     describe: 'a command that a client retries with a new leader is executed twice',
     section,
@@ -114,7 +114,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ExecutesWhateverComes',
+    name: 'SequenceNumberUnchecked',
     catalogNumber: 61,
     section,
     options,
@@ -126,7 +126,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OnlyTheLastIsRepeated',
+    name: 'SupersededRequestExecuted',
     catalogNumber: 61,
     section,
     options: { ClientSessions: true },
@@ -156,7 +156,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ExpiryOfItsOwn',
+    name: 'NondeterministicSessionExpiry',
     catalogNumber: 45,
     section,
     options,
@@ -169,7 +169,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RepetitionIsNoUse',
+    name: 'DuplicateDoesNotPreventExpiry',
     catalogNumber: 45,
     section,
     options,
@@ -185,7 +185,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RepetitionAnsweredAnew',
+    name: 'DuplicateGetsNewResponse',
     section,
     options,
     breaks: 'application',
@@ -215,7 +215,7 @@ export const sessionMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'MachineNotWrittenWithLastApplied',
+    name: 'LastAppliedPersistedWithoutStateMachine',
     catalogNumber: 46,
     section: 'D 4.1',
     options: { ConfigurationAppliedLate: true },

@@ -46,7 +46,7 @@ export const commitmentMutants: readonly Mutant[] = [
     replaces: strikableRules.CommitOwnTerm.without,
   }),
   defineMutant({
-    name: 'SearchStopsAtAnOldTerm',
+    name: 'CommitSearchStopsAtOldTerm',
     catalogNumber: 18,
     describe:
       'a leader’s search for a new commitIndex stops at the first entry from an earlier term',
@@ -60,7 +60,7 @@ export const commitmentMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'HalfCommits',
+    name: 'CommitsWithHalfOfServers',
     catalogNumber: 53,
     section: '5.3',
     describe: 'a leader commits an entry that is on half of the servers, rounded down',
@@ -85,7 +85,7 @@ export const commitmentMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NextIndexCounts',
+    name: 'ReplicasCountedByNextIndex',
     section: '5.3',
     describe: 'a leader counts replicas using nextIndex instead of matchIndex',
     replaces: {
@@ -98,7 +98,7 @@ export const commitmentMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LastCommittedIsNotLast',
+    name: 'LastEntryNeverCommitted',
     section: '5.3',
     describe: 'a leader never commits the last entry in its log (< instead of <=)',
     replaces: {
@@ -106,7 +106,7 @@ export const commitmentMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AppliesWhatIsNotCommitted',
+    name: 'UncommittedEntriesApplied',
     section: '5.3',
     describe: 'a server applies entries before they are committed',
     replaces: {
@@ -120,7 +120,7 @@ export const commitmentMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AppliesOnlyTheLast',
+    name: 'AppliesOnlyLastCommittedEntry',
     section: '5.3',
     describe: 'when several entries are committed together, a server applies only the last',
     replaces: {

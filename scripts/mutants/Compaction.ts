@@ -94,7 +94,7 @@ const keepSuffix = (step: Step, before: Server): Step => {
 
 const receivers: readonly Mutant[] = [
   defineMutant({
-    name: 'StaleConfigurationKept',
+    name: 'InstallKeepsOldConfiguration',
     catalogNumber: 30,
     describe: 'a follower keeps its old configuration when it installs a snapshot',
     section: '7',
@@ -107,7 +107,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConflictingEntryKept',
+    name: 'InstallKeepsConflictingEntry',
     catalogNumber: 26,
     describe: 'a follower keeps an entry that conflicts with the snapshot’s last entry',
     section: '7',
@@ -122,7 +122,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConflictingSuffixKept',
+    name: 'InstallKeepsConflictingSuffix',
     catalogNumber: 26,
     section: '7',
     describe: 'a follower keeps the entries after a snapshot that conflicts with its log',
@@ -133,7 +133,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'SuffixDropped',
+    name: 'InstallDropsMatchingSuffix',
     catalogNumber: 27,
     section: '7',
     describe: 'a follower discards the entries after a snapshot that matches its log',
@@ -165,7 +165,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AppendsAgainFromTheStart',
+    name: 'CompactedEntriesAppendedAgain',
     catalogNumber: 29,
     section: '7',
     describe: 'a follower appends the entries of a request with prevLogIndex 0 after its snapshot',
@@ -202,7 +202,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ChunksOfTwoSnapshots',
+    name: 'ChunksOfTwoSnapshotsMixed',
     catalogNumber: 32,
     section: '7',
     describe: 'a follower combines chunks from different snapshots',
@@ -212,7 +212,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ChunksOfTwoLeaders',
+    name: 'ChunksOfTwoLeadersMixed',
     catalogNumber: 32,
     section: '7',
     describe:
@@ -234,7 +234,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'InstalledButNotApplied',
+    name: 'InstallKeepsOldLastApplied',
     section: '7',
     describe: 'installing a snapshot does not update lastApplied or the state machine',
     options: compaction,
@@ -246,7 +246,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RestoreLastPieceOnly',
+    name: 'InstallRestoresOnlyLastSession',
     section: '7',
     describe: 'installing a snapshot restores only the last client session',
     options: { ...compaction, ClientSessions: true },
@@ -260,7 +260,7 @@ const receivers: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'InstalledButNotCommitted',
+    name: 'InstallKeepsOldCommitIndex',
     section: '7',
     describe: 'installing a snapshot does not advance commitIndex',
     options: compaction,
@@ -277,7 +277,7 @@ const leaderOf = ({ role }: Server): Leader | null => (role._tag === 'Leader' ? 
 
 const senders: readonly Mutant[] = [
   defineMutant({
-    name: 'ProgressByEquality',
+    name: 'OlderSnapshotAcknowledgmentIgnored',
     catalogNumber: 57,
     section: '7',
     describe:
@@ -296,7 +296,7 @@ const senders: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NoTermBeforeTheLog',
+    name: 'PrevLogTermZeroAfterSnapshot',
     catalogNumber: 29,
     describe: 'a leader sends prevLogTerm 0 when prevLogIndex is the snapshot’s last index',
     section: '7',
@@ -314,7 +314,7 @@ const senders: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'SentOnInTheMiddle',
+    name: 'NewSnapshotSentFromOldOffset',
     section: '7',
     describe:
       'a leader sends a new snapshot starting at the offset that it had reached in the old one',
@@ -329,7 +329,7 @@ const senders: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NeverDone',
+    name: 'LastChunkNotMarkedDone',
     section: '7',
     describe: 'a leader never sets done on the last chunk of a snapshot',
     options: compaction,
@@ -345,7 +345,7 @@ const senders: readonly Mutant[] = [
 
 const snapshotting: readonly Mutant[] = [
   defineMutant({
-    name: 'ConfigurationNotInTheSnapshot',
+    name: 'SnapshotKeepsPreviousConfiguration',
     catalogNumber: 30,
     section: '7',
     describe: 'a new snapshot copies the previous snapshot’s configuration',
@@ -357,7 +357,7 @@ const snapshotting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CoversWhatIsCommitted',
+    name: 'SnapshotCoversUnappliedEntries',
     section: '7',
     describe: 'a snapshot claims to cover committed entries that have not been applied',
     options: compaction,
@@ -367,7 +367,7 @@ const snapshotting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LatestConfigurationCovered',
+    name: 'SnapshotTakesLatestConfiguration',
     catalogNumber: 30,
     section: '7',
     describe:
@@ -386,7 +386,7 @@ const snapshotting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'MachineNotInTheSnapshot',
+    name: 'StateMachineNotInSnapshot',
     section: '7',
     describe: 'a snapshot records its last index but omits the state machine’s state',
     options: compaction,
@@ -408,7 +408,7 @@ const durable: readonly Mutant[] = [
     replaces: { TakeSnapshot: withEffects(TakeSnapshot, withoutPersist) },
   }),
   defineMutant({
-    name: 'SaidToBeInstalledBeforeItIsOnDisk',
+    name: 'SnapshotAcknowledgedBeforeOnDisk',
     section: '7',
     describe: 'a follower acknowledges a snapshot before persisting it',
     options: compaction,

@@ -35,7 +35,7 @@ import { mapArgument, mapMessages, mapStep, withEffects, withOptions, withRole }
 
 const replication: readonly Mutant[] = [
   defineMutant({
-    name: 'TermIncrementedByOne',
+    name: 'TermIncrementedInsteadOfAdopted',
     section: '5.1',
     describe:
       'a server that sees a higher term increments its own term instead of adopting that term',
@@ -72,7 +72,7 @@ const replication: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'BacksOffPastSharedTerm',
+    name: 'BacksUpTooFarInConflictTerm',
     section: '5.3',
     options: { ConflictHint: true },
     describe: 'a leader backs up to its last entry from conflictTerm instead of the entry after it',
@@ -102,7 +102,7 @@ const snapshots: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'SkipsOneCoveredEntry',
+    name: 'SkipsOnlyOneCompactedEntry',
     section: '7',
     options: { Compaction: true },
     describe: 'a follower skips at most one of the entries in a request that its snapshot covers',

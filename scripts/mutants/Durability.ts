@@ -28,7 +28,7 @@ const withoutTruncation = (effect: Effect, length: number): Effect =>
 
 const elections: readonly Mutant[] = [
   defineMutant({
-    name: 'TermAndVoteApartAtTimeout',
+    name: 'TermAndVoteNotAtomicAtTimeout',
     catalogNumber: 8,
     describe: 'a new candidate persists votedFor and currentTerm in two separate writes',
     section: '5.5',
@@ -41,7 +41,7 @@ const elections: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'TermAndVoteApartAtANewTerm',
+    name: 'TermAndVoteNotAtomicAtNewTerm',
     catalogNumber: 8,
     describe:
       'a server that adopts a term persists currentTerm and votedFor in two separate writes',
@@ -58,7 +58,7 @@ const elections: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'VotesRequestedBeforeTheOwnIsOnDisk',
+    name: 'VotesRequestedBeforeOwnVoteOnDisk',
     catalogNumber: 8,
     describe: 'a candidate requests votes before persisting its vote for itself',
     section: '5.5',
@@ -80,7 +80,7 @@ const elections: readonly Mutant[] = [
     replaces: { HandleRequestVoteRequest: withEffects(HandleRequestVoteRequest, withoutPersist) },
   }),
   defineMutant({
-    name: 'VoteOnDiskAfterTheAnswer',
+    name: 'VoteGrantedBeforeOnDisk',
     catalogNumber: 8,
     section: '5.5',
     describe: 'a server grants a vote before persisting it',
@@ -117,7 +117,7 @@ const logs: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConflictStaysOnDisk',
+    name: 'TruncationNotOnDisk',
     catalogNumber: 22,
     section: '5.5',
     describe: 'a follower truncates conflicting entries in memory but not on disk',

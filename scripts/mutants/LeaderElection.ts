@@ -50,7 +50,7 @@ const voting: readonly Mutant[] = [
     replaces: { HandleRequestVoteRequest: overrideRequest(() => ({ lastLogIndex: Infinity })) },
   }),
   defineMutant({
-    name: 'EqualLogRefused',
+    name: 'VoteDeniedForEqualLog',
     catalogNumber: 4,
     section: '5.4.1',
     describe: 'a server denies its vote to a candidate whose log is identical to its own',
@@ -94,7 +94,7 @@ const counting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'VotesCountedByReply',
+    name: 'DuplicateVoteCountedTwice',
     catalogNumber: 6,
     section: '5.2',
     describe: 'a candidate counts a duplicated vote twice',
@@ -107,7 +107,7 @@ const counting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RefusalCounts',
+    name: 'DeniedVoteCounts',
     section: '5.2',
     describe: 'a candidate counts a denial as a vote',
     replaces: {
@@ -117,7 +117,7 @@ const counting: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'HalfElects',
+    name: 'ElectedByHalfOfServers',
     catalogNumber: 53,
     section: '5.2',
     describe: 'a candidate becomes leader with votes from half of the servers, rounded down',
@@ -140,7 +140,7 @@ const counting: readonly Mutant[] = [
 
 const candidacy: readonly Mutant[] = [
   defineMutant({
-    name: 'CandidateWaitsForEver',
+    name: 'CandidateNeverRetriesElection',
     catalogNumber: 2,
     section: '5.2',
     describe:
@@ -148,7 +148,7 @@ const candidacy: readonly Mutant[] = [
     replaces: { Timeout: onlyIf(Timeout, ({ role }) => role._tag === 'Follower') },
   }),
   defineMutant({
-    name: 'CandidateStaysInItsTerm',
+    name: 'ElectionRetriedInSameTerm',
     catalogNumber: 2,
     section: '5.2',
     describe: 'a candidate that times out campaigns again without incrementing its term',
@@ -160,7 +160,7 @@ const candidacy: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderTimesOut',
+    name: 'LeaderStartsElection',
     section: '5.2',
     describe: 'a leader times out and starts an election',
     replaces: {
@@ -179,7 +179,7 @@ const candidacy: readonly Mutant[] = [
 
 const leadership: readonly Mutant[] = [
   defineMutant({
-    name: 'ReplicationTakenForGranted',
+    name: 'MatchIndexInitializedToLastIndex',
     section: '5.3',
     describe: 'a new leader initializes matchIndex to its last log index instead of 0',
     replaces: {
@@ -194,7 +194,7 @@ const leadership: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NoOpLeftBehind',
+    name: 'NextIndexInitializedPastNoOp',
     section: '8',
     options: { LeaderNoOp: true },
     describe:

@@ -29,7 +29,7 @@ const ignoringTransfer = <A>(rule: Rule<A>): Rule<A> =>
 
 export const transferMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'AbortedTransferGoesOn',
+    name: 'AbortedTransferBlocksCommands',
     catalogNumber: 40,
     describe: 'a leader keeps rejecting commands after a leadership transfer is aborted',
     section,
@@ -48,7 +48,7 @@ export const transferMutants: readonly Mutant[] = [
     replaces: { ClientRequest: ignoringTransfer(ClientRequest) },
   }),
   defineMutant({
-    name: 'ChangeBegunDuringATransfer',
+    name: 'MembershipChangeDuringTransfer',
     catalogNumber: 40,
     section,
     options: { ...options, JointConsensus: true },
@@ -56,7 +56,7 @@ export const transferMutants: readonly Mutant[] = [
     replaces: { ChangeConfiguration: ignoringTransfer(ChangeConfiguration) },
   }),
   defineMutant({
-    name: 'ChangeCompletedDuringATransfer',
+    name: 'NewConfigurationDuringTransfer',
     catalogNumber: 40,
     section,
     options: { ...options, JointConsensus: true },
@@ -64,7 +64,7 @@ export const transferMutants: readonly Mutant[] = [
     replaces: { AppendNewConfiguration: ignoringTransfer(AppendNewConfiguration) },
   }),
   defineMutant({
-    name: 'ToldBeforeItHasTheLog',
+    name: 'TimeoutNowBeforeTargetCatchesUp',
     catalogNumber: 40,
     section,
     options,
@@ -109,7 +109,7 @@ export const transferMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'TransferNotMentioned',
+    name: 'TransferFlagNotSet',
     catalogNumber: 40,
     section,
     options,
@@ -138,7 +138,7 @@ export const transferMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'TransferEndsLeadership',
+    name: 'LeaderStepsDownAtTransferStart',
     catalogNumber: 40,
     section,
     options,

@@ -47,7 +47,7 @@ export const leaseMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaseOutlivesItsTime',
+    name: 'ReadServedAfterLeaseExpires',
     section,
     options,
     describe: 'a leader serves reads after its lease has expired',
@@ -74,7 +74,7 @@ export const leaseMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaseByOldMajority',
+    name: 'LeaseConfirmedByOldConfiguration',
     section,
     options: { ...options, JointConsensus: true },
     describe:
@@ -88,7 +88,7 @@ export const leaseMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaseReadBehindTheCommitIndex',
+    name: 'LeaseReadBeforeCommittedEntriesApplied',
     section,
     options,
     describe: 'a leader serves a lease read before it has applied all committed entries',
@@ -101,7 +101,7 @@ export const leaseMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RestartForgetsTheLeader',
+    name: 'RestartClearsLeaderContact',
     catalogNumber: 44,
     section,
     options,
@@ -109,7 +109,7 @@ export const leaseMutants: readonly Mutant[] = [
     replaces: { Restart: mapStep(Restart, (step) => withRole(step, follower)) },
   }),
   defineMutant({
-    name: 'TermForgetsTheLeader',
+    name: 'NewTermClearsLeaderContact',
     catalogNumber: 44,
     section,
     options,
@@ -117,7 +117,7 @@ export const leaseMutants: readonly Mutant[] = [
     replaces: { UpdateTerm: mapStep(UpdateTerm, (step) => withRole(step, follower)) },
   }),
   defineMutant({
-    name: 'CandidateOfAKnownTermHeeded',
+    name: 'SameTermVoteDespiteLeaderContact',
     catalogNumber: 44,
     section,
     options,

@@ -51,7 +51,7 @@ const withCommitIndex = (
 
 const commits: readonly Mutant[] = [
   defineMutant({
-    name: 'CommitsWhatItHolds',
+    name: 'FollowerCommitsPastLastNewEntry',
     catalogNumber: 16,
     describe: 'a follower commits up to its own last index instead of the request’s last index',
     section: '5.3',
@@ -62,7 +62,7 @@ const commits: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CommitsWhatTheLeaderHas',
+    name: 'FollowerCommitsPastEndOfLog',
     catalogNumber: 16,
     section: '5.3',
     describe: 'a follower adopts leaderCommit even if it is past the end of its log',
@@ -73,7 +73,7 @@ const commits: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CommitIndexGoesBack',
+    name: 'CommitIndexDecreases',
     catalogNumber: 16,
     describe: 'a delayed request lowers commitIndex',
     section: '5.3',
@@ -84,7 +84,7 @@ const commits: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RefusedRequestCommits',
+    name: 'RejectedRequestAdvancesCommitIndex',
     catalogNumber: 16,
     section: '5.3',
     describe: 'a follower advances commitIndex for a request that it rejects',
@@ -109,7 +109,7 @@ const commits: readonly Mutant[] = [
 
 const logs: readonly Mutant[] = [
   defineMutant({
-    name: 'CutsWhatMatches',
+    name: 'TruncatesWithoutConflict',
     catalogNumber: 15,
     describe: 'a follower truncates its log after a request’s entries, even if they all match',
     section: '5.3',
@@ -124,7 +124,7 @@ const logs: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConflictStays',
+    name: 'ConflictingEntriesNotTruncated',
     catalogNumber: 15,
     describe: 'a follower keeps entries that conflict with the request',
     section: '5.3',
@@ -138,7 +138,7 @@ const logs: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'EntriesOfTheLeadersTerm',
+    name: 'EntriesStoredWithRequestTerm',
     section: '5.3',
     describe: 'a follower stores entries with the request’s term instead of their own',
     replaces: {
@@ -148,13 +148,13 @@ const logs: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConsistencyUnchecked',
+    name: 'PrevLogTermUnchecked',
     section: '5.3',
     describe: 'the consistency check ignores prevLogTerm',
     replaces: strikableRules.LogMatches.without,
   }),
   defineMutant({
-    name: 'HeartbeatUnchecked',
+    name: 'HeartbeatSkipsConsistencyCheck',
     catalogNumber: 14,
     section: '5.3',
     describe: 'a follower accepts a heartbeat without running the consistency check',
@@ -183,7 +183,7 @@ const obeyAnyTerm: Rule<Received> = (constants, s, { m }) => {
 
 const responses: readonly Mutant[] = [
   defineMutant({
-    name: 'AcknowledgesItsLastIndex',
+    name: 'AcknowledgesPastLastNewEntry',
     catalogNumber: 19,
     describe: 'a follower acknowledges its own last index instead of the request’s last index',
     section: '5.3',
@@ -214,7 +214,7 @@ const responses: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OldLeaderObeyed',
+    name: 'StaleTermEntriesAccepted',
     section: '5.1',
     describe: 'a follower accepts entries from the leader of an earlier term',
     replaces: { HandleAppendEntriesRequest: obeyAnyTerm },
@@ -230,7 +230,7 @@ const responses: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ConflictAtTheLastOfItsTerm',
+    name: 'ConflictIndexIsPrevLogIndex',
     section: '5.3',
     options: { ConflictHint: true },
     describe:
@@ -251,7 +251,7 @@ const responses: readonly Mutant[] = [
 
 const requests: readonly Mutant[] = [
   defineMutant({
-    name: 'OneEntryTooMany',
+    name: 'SendsOneEntryTooMany',
     catalogNumber: 47,
     section: '5.3',
     describe: 'an AppendEntries request carries one entry too many',
@@ -278,7 +278,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'HeartbeatAhead',
+    name: 'HeartbeatIgnoresNextIndex',
     catalogNumber: 14,
     section: '5.3',
     describe: 'a heartbeat’s prevLogIndex is the leader’s last index instead of nextIndex - 1',
@@ -293,7 +293,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CommandOfACandidate',
+    name: 'CandidateAppendsCommand',
     section: '5.3',
     describe: 'a candidate appends a client command to its log',
     replaces: {
@@ -306,7 +306,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'HeartbeatsOnly',
+    name: 'NoEntriesSentAtMatchIndexZero',
     section: '5.3',
     describe: 'a leader sends only heartbeats to a follower whose matchIndex is 0',
     replaces: {

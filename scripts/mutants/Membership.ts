@@ -49,7 +49,7 @@ const withVoters = (configuration: Configuration, ids: readonly ServerId[]): Con
 
 const quorums: readonly Mutant[] = [
   defineMutant({
-    name: 'UnionElects',
+    name: 'JointElectionByUnionMajority',
     catalogNumber: 36,
     describe: 'a candidate wins with a majority of the union of C-old and C-new',
     section: '6',
@@ -57,7 +57,7 @@ const quorums: readonly Mutant[] = [
     replaces: { BecomeLeader: electedIf(byUnion) },
   }),
   defineMutant({
-    name: 'UnionCommits',
+    name: 'JointCommitByUnionMajority',
     catalogNumber: 36,
     section: '6',
     options: JointConsensus,
@@ -65,7 +65,7 @@ const quorums: readonly Mutant[] = [
     replaces: { AdvanceCommitIndex: commitsIf(byUnion) },
   }),
   defineMutant({
-    name: 'UnionGrantsPreVotes',
+    name: 'JointPreVoteByUnionMajority',
     catalogNumber: 36,
     section: '6',
     options: { ...JointConsensus, PreVote: true },
@@ -90,7 +90,7 @@ const quorums: readonly Mutant[] = [
     replaces: { BecomeLeader: electedIf(byCommitted), AdvanceCommitIndex: commitsIf(byCommitted) },
   }),
   defineMutant({
-    name: 'LearnerCounts',
+    name: 'LearnerCountsTowardCommit',
     catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
@@ -103,7 +103,7 @@ const quorums: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderOutsideCountsItself',
+    name: 'RemovedLeaderCountsItself',
     catalogNumber: 38,
     section: '6',
     options: JointConsensus,
@@ -142,7 +142,7 @@ const timeoutBeforeApplying = withAlteredState(
 
 const removals: readonly Mutant[] = [
   defineMutant({
-    name: 'RemovedServerLeaves',
+    name: 'UncommittedRemovalStopsResponses',
     catalogNumber: 37,
     describe:
       'a server ignores requests as soon as its log contains a configuration that excludes it',
@@ -154,7 +154,7 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RemovedServerStandsNoMore',
+    name: 'UncommittedRemovalStopsCampaigns',
     catalogNumber: 38,
     section: 'D 4.2',
     options: JointConsensus,
@@ -166,7 +166,7 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RestartStopsRemovedLeader',
+    name: 'RemovedLeaderCannotCampaignAfterRestart',
     catalogNumber: 38,
     section: 'D 4.2',
     options: { SingleServerChanges: true },
@@ -179,7 +179,7 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeavesBeforeItIsCommitted',
+    name: 'LeaderStepsDownBeforeRemovalCommits',
     catalogNumber: 38,
     describe: 'a leader steps down before its own removal is committed',
     section: '6',
@@ -192,7 +192,7 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderOutsideStays',
+    name: 'RemovedLeaderNeverStepsDown',
     catalogNumber: 38,
     section: '6',
     options: JointConsensus,
@@ -200,7 +200,7 @@ const removals: readonly Mutant[] = [
     replaces: { StepDown: () => none },
   }),
   defineMutant({
-    name: 'EverybodyStands',
+    name: 'NonVoterCampaigns',
     section: 'D 4.2',
     options: JointConsensus,
     describe: 'a server that has never been a voter starts an election',
@@ -216,7 +216,7 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LearnerDoesNotVote',
+    name: 'NonVoterIgnoresVoteRequests',
     catalogNumber: 37,
     section: 'D 4.2',
     options: JointConsensus,
@@ -225,7 +225,7 @@ const removals: readonly Mutant[] = [
     replaces: { HandleRequestVoteRequest: votersOnly(HandleRequestVoteRequest) },
   }),
   defineMutant({
-    name: 'StrangerGetsNoVote',
+    name: 'VoteDeniedOutsideConfiguration',
     catalogNumber: 37,
     section: 'D 4.1',
     options: JointConsensus,
@@ -255,7 +255,7 @@ const requestVoteFromLearner: Rule<{ readonly j: ServerId }> = (constants, s, { 
 
 const learners: readonly Mutant[] = [
   defineMutant({
-    name: 'LearnersSentNothing',
+    name: 'NoReplicationToLearners',
     catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
@@ -281,7 +281,7 @@ const learners: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LearnerKeepsItsRound',
+    name: 'RejoiningLearnerKeepsCatchUpRound',
     catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
@@ -300,7 +300,7 @@ const learners: readonly Mutant[] = [
     replaces: { AddLearner: withOptions(AddLearner, { ProgressReset: false }) },
   }),
   defineMutant({
-    name: 'RoundWithoutEnd',
+    name: 'CatchUpRoundRestartedEarly',
     catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
@@ -323,7 +323,7 @@ export const membershipMutants: readonly Mutant[] = [
   ...removals,
   ...learners,
   defineMutant({
-    name: 'StandsBeforeApplying',
+    name: 'CampaignsBeforeApplyingConfiguration',
     catalogNumber: 58,
     describe:
       'a server that uses its applied configuration campaigns before applying a committed one',

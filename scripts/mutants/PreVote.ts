@@ -59,7 +59,7 @@ const respondWithTerm = (term: (m: PreVoteResponse, s: Server, request: Message)
 
 const requests: readonly Mutant[] = [
   defineMutant({
-    name: 'PreVoteRecorded',
+    name: 'PreVoteSetsVotedFor',
     catalogNumber: 9,
     describe: 'granting a pre-vote sets votedFor',
     section,
@@ -76,7 +76,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CampaignersRefuseOneAnother',
+    name: 'CandidatesDenyAllPreVotes',
     catalogNumber: 12,
     describe: 'candidates and pre-candidates deny all pre-votes, so they block each other',
     section,
@@ -101,7 +101,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteWithoutLease',
+    name: 'PreVoteGrantedDespiteLeaderContact',
     catalogNumber: 10,
     section,
     options,
@@ -111,14 +111,14 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteForAnyLog',
+    name: 'PreVoteWithoutLogCheck',
     section,
     options,
     describe: 'a server grants a pre-vote without the up-to-date check',
     replaces: { HandlePreVoteRequest: overrideRequest({ lastLogTerm: Infinity }) },
   }),
   defineMutant({
-    name: 'PreVoteTakesTheTerm',
+    name: 'PreVoteRequestTermAdopted',
     catalogNumber: 9,
     section,
     options,
@@ -131,7 +131,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteGrantedInItsOwnTerm',
+    name: 'PreVoteGrantCarriesVoterTerm',
     catalogNumber: 9,
     section,
     options,
@@ -143,7 +143,7 @@ const requests: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteRefusedInTheRequestedTerm',
+    name: 'PreVoteDenialCarriesRequestedTerm',
     catalogNumber: 9,
     section,
     options,
@@ -154,7 +154,7 @@ const requests: readonly Mutant[] = [
 
 const responses: readonly Mutant[] = [
   defineMutant({
-    name: 'GrantOfAPreVoteTakesTheTerm',
+    name: 'PreVoteGrantTermAdopted',
     catalogNumber: 9,
     section,
     options,
@@ -179,7 +179,7 @@ const responses: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteRefusalCounts',
+    name: 'DeniedPreVoteCounts',
     section,
     options,
     describe: 'a pre-candidate counts a denial as a pre-vote',
@@ -196,7 +196,7 @@ const responses: readonly Mutant[] = [
 
 const campaigns: readonly Mutant[] = [
   defineMutant({
-    name: 'PreVotesPassForVotes',
+    name: 'PreVotesCountAsVotes',
     catalogNumber: 9,
     section,
     options,
@@ -226,7 +226,7 @@ const campaigns: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreVoteForTheTermThatIs',
+    name: 'PreVoteForCurrentTerm',
     catalogNumber: 9,
     section,
     options,
@@ -238,7 +238,7 @@ const campaigns: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreCandidateBeginsATerm',
+    name: 'PreCandidateIncrementsTerm',
     catalogNumber: 9,
     section,
     options,
@@ -254,7 +254,7 @@ const campaigns: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PreCandidateThoughItHearsFromALeader',
+    name: 'PreCandidateDespiteLeaderContact',
     catalogNumber: 10,
     section,
     options,
@@ -280,7 +280,7 @@ const campaigns: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderUnheardWhereLogsDiffer',
+    name: 'RejectedRequestIsNotLeaderContact',
     catalogNumber: 10,
     section,
     options,

@@ -47,7 +47,7 @@ export const overrideProgress = (
 
 export const progressMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'IndexOfARefusalTrusted',
+    name: 'RejectionSetsMatchIndex',
     catalogNumber: 19,
     describe: 'a leader stores the conflictIndex of a rejection in matchIndex',
     section: '5.3',
@@ -59,7 +59,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RefusalBelowMatchIndex',
+    name: 'StaleRejectionLowersNextIndex',
     catalogNumber: 20,
     describe: 'a delayed rejection lowers nextIndex to matchIndex or below',
     section: '5.3',
@@ -70,7 +70,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'MatchIndexGoesBack',
+    name: 'MatchIndexDecreases',
     catalogNumber: 19,
     section: '5.3',
     describe: 'a delayed acknowledgment lowers matchIndex',
@@ -81,7 +81,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NextIndexDownToMatchIndex',
+    name: 'RejectionLowersNextIndexToMatchIndex',
     catalogNumber: 20,
     section: '5.3',
     describe: 'a rejection lowers nextIndex to matchIndex',
@@ -106,7 +106,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'MatchIndexOfTheWholeLog',
+    name: 'MatchIndexFromLeaderLastIndex',
     catalogNumber: 19,
     section: '5.3',
     describe: 'an acknowledgment sets matchIndex to the leader’s last log index',
@@ -128,7 +128,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'NeverGoesBack',
+    name: 'NextIndexNeverUpdated',
     section: '5.3',
     describe: 'a leader never updates nextIndex, so it retries a rejected request forever',
     replaces: {
@@ -138,7 +138,7 @@ export const progressMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OwnEntriesOfTheTermNotLookedFor',
+    name: 'LeaderIgnoresConflictTerm',
     section: '5.3',
     options: { ConflictHint: true },
     describe: 'a leader backs up to conflictIndex even if it has entries from conflictTerm',

@@ -36,7 +36,7 @@ const confirmedBy = (
 
 export const readIndexMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'CommitsByReadRound',
+    name: 'ReadRoundCommitsPastLastNewEntry',
     catalogNumber: 16,
     section,
     options,
@@ -57,7 +57,7 @@ export const readIndexMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AnswerOfAnEarlierTermConfirms',
+    name: 'StaleTermResponseConfirmsRead',
     catalogNumber: 43,
     describe: 'a response from an earlier term confirms the current read round',
     section,
@@ -70,7 +70,7 @@ export const readIndexMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ReadsBeforeItsTermIsCommitted',
+    name: 'ReadServedBeforeCommitInTerm',
     catalogNumber: 42,
     describe: 'a leader serves reads before it has committed an entry from its own term',
     section,
@@ -90,7 +90,7 @@ export const readIndexMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AnswerToAnEarlierRoundConfirms',
+    name: 'StaleRoundResponseConfirmsRead',
     catalogNumber: 43,
     describe: 'a response from an earlier read round confirms the current round',
     section,
@@ -102,7 +102,7 @@ export const readIndexMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AcksKeptForTheNextRound',
+    name: 'ReadAcksKeptForNextRound',
     catalogNumber: 43,
     section,
     options,
@@ -119,7 +119,7 @@ export const readIndexMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'RoundOfAnEarlierTermConfirmed',
+    name: 'StaleTermReadRoundEchoed',
     catalogNumber: 43,
     section,
     options,
@@ -169,7 +169,7 @@ const mapReadResponse = (
  */
 export const readResponseMutants: readonly Mutant[] = [
   defineMutant({
-    name: 'ReadsAreNotAnswered',
+    name: 'ReadsNeverServed',
     section,
     options,
     describe: 'a leader completes a read round without responding to the reads',
@@ -177,7 +177,7 @@ export const readResponseMutants: readonly Mutant[] = [
     replaces: { ServeRead: mapReadResponse(() => []) },
   }),
   defineMutant({
-    name: 'AnswersAnotherRound',
+    name: 'ServesReadsOfPreviousRound',
     section,
     options,
     describe: 'a leader responds to the reads of the previous round instead of the current round',
@@ -187,7 +187,7 @@ export const readResponseMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AnswersWhenTheRoundBegins',
+    name: 'ServesReadsAtRoundStart',
     section,
     options,
     describe: 'a leader responds to reads when their round starts, and again when it is confirmed',

@@ -45,7 +45,7 @@ export const restartMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AppliedSurvivesTheStateMachine',
+    name: 'RestartKeepsLastAppliedWithoutState',
     catalogNumber: 46,
     section: '5.5',
     describe: 'lastApplied survives a restart, but the state machine does not',

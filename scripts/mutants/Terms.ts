@@ -25,7 +25,7 @@ export const termMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'LeaderOfAnOldTermLeadsOn',
+    name: 'LeaderStaysAfterHigherTerm',
     catalogNumber: 3,
     section: '5.1',
     describe: 'a leader adopts a higher term without stepping down',
@@ -43,7 +43,7 @@ export const termMutants: readonly Mutant[] = [
     replaces: { UpdateTerm: onlyIf(UpdateTerm, (_s, { m }) => m.type !== 'AppendEntriesResponse') },
   }),
   defineMutant({
-    name: 'TermGoesBack',
+    name: 'TermDecreases',
     catalogNumber: 51,
     section: '5.1',
     describe: 'a server adopts the term of any message, even if that term is lower than its own',

@@ -31,10 +31,10 @@ export interface FaultyCore {
 
 /** Maps a mutant to its gallery entry if the two have different names. */
 export const GALLERY_ENTRY_OF: Readonly<Record<string, string>> = {
-  ServerAddedBeforeItsTermIsCommitted: 'ChangeBeforeItsTermIsCommitted',
-  ServerRemovedBeforeItsTermIsCommitted: 'ChangeBeforeItsTermIsCommitted',
-  ExecutesWhateverComes: 'NewLeaderExecutesAgain',
-  NextIndexDownToMatchIndex: 'RefusalBelowMatchIndex',
+  ServerAddedBeforeCommitInTerm: 'MembershipChangeBeforeCommitInTerm',
+  ServerRemovedBeforeCommitInTerm: 'MembershipChangeBeforeCommitInTerm',
+  SequenceNumberUnchecked: 'RetryAtNewLeaderExecutedTwice',
+  RejectionLowersNextIndexToMatchIndex: 'StaleRejectionLowersNextIndex',
   VoteNotOnDisk: 'VoteForgottenAtRestart',
 }
 
@@ -48,7 +48,7 @@ const voteWithLog = (logOf: (s: Server) => Server['log']): Rules => ({
 
 /** Injected bugs for gallery entries that have no mutant, or whose mutant is not sufficient. */
 const extraFaults: Readonly<Record<string, FaultyCore>> = {
-  TermTakenInTheMiddleOfAStep: {
+  TermChangesDuringAppend: {
     interrupted: (before) => ({
       ClientRequest: withAlteredState(
         ClientRequest,
@@ -57,11 +57,13 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
       ),
     }),
   },
-  VoteByAnOldEndOfTheLog: { interrupted: ({ log }) => voteWithLog(() => log) },
-  VoteByAnEmptyLog: { rules: voteWithLog(({ log }) => (log.entry === null ? emptyLog : log)) },
-  // The VotesCountedByReply mutant records a voter twice, but the core's quorum check ignores
+  VoteChecksStaleLastEntry: { interrupted: ({ log }) => voteWithLog(() => log) },
+  VoteTreatsCompactedLogAsEmpty: {
+    rules: voteWithLog(({ log }) => (log.entry === null ? emptyLog : log)),
+  },
+  // The DuplicateVoteCountedTwice mutant records a voter twice, but the core's quorum check ignores
   // duplicates. This faulty core also counts them, so that the bug affects elections.
-  VotesCountedByReply: {
+  DuplicateVoteCountedTwice: {
     rules: {
       BecomeLeader: electedIf((constants, s, votes) =>
         new Set(votes).size < votes.length
@@ -71,7 +73,7 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
     },
     show: ({ votesGranted: _twice, ...state }) => state,
   },
-  CommitIndexFallsToTheRequest: {
+  CommitIndexLoweredToLastNewEntry: {
     rules: {
       HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before, { m }) => {
         if (
@@ -87,7 +89,7 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
   },
   // The core derives its configuration from the log, so this faulty core reports a wrong
   // configuration but does not use it.
-  ChangeMadeAgainWhenApplied: {
+  ApplyRestoresOlderConfiguration: {
     show: (state, s) => {
       const applied = configurationUpTo(s, s.lastApplied)
       const latest = configurationUpTo(s, s.log.length)
@@ -118,7 +120,7 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
       }),
     },
   },
-  AnswerFromBeforeTheRemovalCounts: {
+  ResponseFromBeforeRemovalCounts: {
     rules: {
       AddServer: mapStep(AddServer, (step, { role }, { j }) =>
         role._tag === 'Leader'
@@ -127,7 +129,7 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
       ),
     },
   },
-  ChunkCommits: {
+  ChunkAdvancesCommitIndex: {
     rules: {
       HandleInstallSnapshotRequest: mapStep(HandleInstallSnapshotRequest, ({ server, effects }) => {
         const claimed = Math.min(server.incoming?.lastIncludedIndex ?? 0, server.log.length)

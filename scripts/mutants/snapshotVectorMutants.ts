@@ -45,7 +45,7 @@ export const snapshotVectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'SnapshotOfThePresentTerm',
+    name: 'SnapshotSentWithCurrentTerm',
     section: '7',
     options: { Compaction: true },
     describe: 'a leader sends its current term as the snapshot’s lastIncludedTerm',
@@ -56,7 +56,7 @@ export const snapshotVectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'CandidateInstallsSnapshot',
+    name: 'CandidateStaysAfterInstallSnapshot',
     section: '7',
     options: { Compaction: true },
     describe: 'a candidate that installs the leader’s snapshot stays a candidate',
@@ -69,7 +69,7 @@ export const snapshotVectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'HintSkipsSnapshot',
+    name: 'ConflictHintIgnoresSnapshot',
     section: '7',
     options: { Compaction: true, ConflictHint: true },
     describe: 'a conflict hint overlooks that the snapshot’s last entry has the conflicting term',

@@ -117,7 +117,7 @@ export const vectorMutants: readonly Mutant[] = [
   ...timerMutants,
   ...snapshotVectorMutants,
   defineMutant({
-    name: 'SameLengthNotPersisted',
+    name: 'SameLengthOverwriteNotPersisted',
     section: '5.3',
     describe:
       'a follower does not persist replaced entries if the length of its log stays the same',
@@ -146,20 +146,20 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AsksByWhatIsCommitted',
+    name: 'VoteRequestUsesCommitIndex',
     section: '5.4.1',
     describe: 'a candidate advertises its last committed entry instead of its last log entry',
     replaces: { RequestVote: usingCommittedLog(RequestVote) },
   }),
   defineMutant({
-    name: 'AsksForPreVotesByWhatIsCommitted',
+    name: 'PreVoteRequestUsesCommitIndex',
     section: 'D 9.6',
     options: { PreVote: true },
     describe: 'a pre-candidate advertises its last committed entry instead of its last log entry',
     replaces: { RequestPreVote: usingCommittedLog(RequestPreVote) },
   }),
   defineMutant({
-    name: 'RoundNotSent',
+    name: 'ReadRoundNotSent',
     section: 'D 6.4',
     options: { ReadIndex: true },
     describe: 'a leader omits the read round from its AppendEntries requests',
@@ -170,7 +170,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OldLeaderDeposes',
+    name: 'StaleTermRequestDeposesLeader',
     section: '5.1',
     describe: 'a leader steps down when it receives a request from an earlier term',
     replaces: {
@@ -191,7 +191,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ShorterLogOfALaterTermRefused',
+    name: 'VoteDeniedForShorterNewerLog',
     catalogNumber: 4,
     section: '5.4.1',
     describe: 'a server denies its vote to a candidate with a shorter log but a higher last term',
@@ -205,7 +205,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'OverwritesInPlace',
+    name: 'OverwritesWithoutTruncating',
     catalogNumber: 15,
     section: '5.3',
     describe: 'a follower overwrites a conflicting entry but keeps the entries after it',
@@ -214,7 +214,7 @@ export const vectorMutants: readonly Mutant[] = [
     ),
   }),
   defineMutant({
-    name: 'CutsBehindOldEntries',
+    name: 'DelayedEntriesTruncateLog',
     catalogNumber: 15,
     section: '5.3',
     describe:
@@ -222,7 +222,7 @@ export const vectorMutants: readonly Mutant[] = [
     replaces: withLogAfter((log, m) => [...log.slice(0, m.prevLogIndex), ...m.entries]),
   }),
   defineMutant({
-    name: 'FirstEntryDecides',
+    name: 'SkipsAllEntriesIfFirstMatches',
     section: '5.3',
     describe: 'a follower ignores all entries of a request if it already has the first one',
     replaces: withLogAfter((log, m) =>
@@ -244,7 +244,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ReplacementTakenForNoChange',
+    name: 'VoterReplacementIgnored',
     section: '6',
     options: { JointConsensus: true },
     describe:
@@ -258,7 +258,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'AsksOnlyOldVoters',
+    name: 'VotesRequestedOnlyFromOldVoters',
     section: '6',
     options: { JointConsensus: true },
     describe: 'a candidate in a joint configuration requests votes only from the old voters',
@@ -284,7 +284,7 @@ export const vectorMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'PendingDeletionOverlooked',
+    name: 'AcknowledgesEntryBeingDeleted',
     section: 'D 10.2',
     options: { AsynchronousStorage: true },
     describe: 'a follower acknowledges an entry on its disk that a write in progress will delete',

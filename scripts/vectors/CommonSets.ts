@@ -20,16 +20,16 @@ export const nameOfSet = (set: OptionSet): string => set.join(' and ') || 'no op
 /** The mutants that apply to no common set, keyed by the additional feature that they need. */
 export const inapplicable: Readonly<Record<string, readonly string[]>> = {
   'snapshot chunks': [
-    'SentOnInTheMiddle',
+    'NewSnapshotSentFromOldOffset',
     'ChunksOutOfOrder',
-    'ChunksOfTwoSnapshots',
-    'ChunksOfTwoLeaders',
-    'ChunkCommits',
+    'ChunksOfTwoSnapshotsMixed',
+    'ChunksOfTwoLeadersMixed',
+    'ChunkAdvancesCommitIndex',
     'SnapshotOffsetNeverDecreases',
   ],
   learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint'],
   '`SlowStateMachine`': [
-    'CoversWhatIsCommitted',
+    'SnapshotCoversUnappliedEntries',
     'SnapshotComparedWithLastApplied',
     'SnapshotTermAtCommitIndex',
     'SnapshotConfigurationAtCommitIndex',
@@ -37,7 +37,11 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** The mutants that behave correctly except in a joint configuration. */
-const JOINT_ONLY = ['UnionElects', 'UnionCommits', 'AsksOnlyOldVoters']
+const JOINT_ONLY = [
+  'JointElectionByUnionMajority',
+  'JointCommitByUnionMajority',
+  'VotesRequestedOnlyFromOldVoters',
+]
 
 /** Returns a key that is equal for two sets that differ at most in their kind of membership change. */
 const keyOf = (set: OptionSet): string =>

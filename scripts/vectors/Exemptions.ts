@@ -88,14 +88,14 @@ const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
     /^RemovedLeaderAddsLearner$/,
   ],
   'The bug requires a crash between two writes of the same step. The bug gallery covers this case.':
-    [/^TermAndVoteApart/, /^CrashInCompaction/],
+    [/^TermAndVoteNotAtomic/, /^CrashInCompaction/],
   'The bug shows only in steps whose outcome the paper leaves open, so its vector has the level `may`, and a runner prints “differed”.':
     [
-      /^(OneEntryTooMany|HeartbeatAhead|RefusalBelowMatchIndex|NextIndexDownToMatchIndex) with /,
-      /^AppliedSurvivesTheStateMachine with /,
+      /^(SendsOneEntryTooMany|HeartbeatIgnoresNextIndex|StaleRejectionLowersNextIndex|RejectionLowersNextIndexToMatchIndex) with /,
+      /^RestartKeepsLastAppliedWithoutState with /,
     ],
   'Responses to clients are not part of the specification.': [
-    /^RepetitionAnsweredAnew$/,
+    /^DuplicateGetsNewResponse$/,
     /^SupersededReportedAsExecuted$/,
   ],
   'The bug shows in clusters of four or more servers, and the search uses at most three with options.':

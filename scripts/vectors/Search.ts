@@ -123,7 +123,7 @@ const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/CaughtUp/, 'CatchUp'],
   [/TermStart/, 'ProgressReset'],
   [
-    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|SnapshotComparedWith|^Snapshot\w+AtCommitIndex|StandsBeforeApp|CommittedForgotten|LogAfterSnapshot.*too high/,
+    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBeforeCommitted|SnapshotCoversUnapplied|SnapshotComparedWith|^Snapshot\w+AtCommitIndex|CampaignsBeforeApplying|ConfigurationCommitForgotten|LogAfterSnapshot.*too high/,
     SLOW_APPLY,
   ],
 ]

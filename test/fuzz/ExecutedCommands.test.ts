@@ -55,7 +55,7 @@ const wrong = (lastApplied: number, executed: string | null, expected: string | 
 
 test('a request that the session rules exclude must not be executed', async (t) => {
   const retries = [request(1, 1, 'x'), request(1, 2, 'y'), request(1, 1, 'x')]
-  t.deepEqual(await failureOf(mutant('OnlyTheLastIsRepeated'), ...retries), wrong(4, 'x', 'y'))
+  t.deepEqual(await failureOf(mutant('SupersededRequestExecuted'), ...retries), wrong(4, 'x', 'y'))
   t.deepEqual(
     await failureOf(mutant('UnknownSessionOpened'), request(7, 1, 'x')),
     wrong(2, 'x', null),
@@ -89,14 +89,14 @@ test('a correct server passes, whichever session expires and whichever fields it
     { action: 'ClientRequest', args: { v: 'e' } },
   ]
   t.is(await failureOf(coreWith(), ...inputs), undefined)
-  t.is(await failureOf(mutant('RepetitionIsNoUse'), ...inputs), undefined)
+  t.is(await failureOf(mutant('DuplicateDoesNotPreventExpiry'), ...inputs), undefined)
   const core = coreWith()
   const withoutClientIds = (line: string) => core(line).replaceAll(/,"clientId":\d+/g, '')
   t.is(await failureOf(withoutClientIds, ...inputs), undefined)
 })
 
 test('a request that a later one has overtaken may be executed, but only once', async (t) => {
-  const concurrent = mutant('OnlyTheLastIsRepeated')
+  const concurrent = mutant('SupersededRequestExecuted')
   const overtaken = [request(1, 2, 'y'), request(1, 1, 'x')]
   t.is(await failureOf(concurrent, ...overtaken), undefined)
   t.is(await failureOf(coreWith(), ...overtaken), undefined)

@@ -20,7 +20,7 @@ const earlyRemoval = replayOf(
 )
 
 const unguarded = () => {
-  const mutant = mutants.find(({ name }) => name === 'ServerRemovedBeforeItsTermIsCommitted')
+  const mutant = mutants.find(({ name }) => name === 'ServerRemovedBeforeCommitInTerm')
   return coreAdapter({ grain: 'step', rules: mutant?.replaces ?? {} })
 }
 

@@ -34,9 +34,9 @@ const search = async (
 
 for (const [name, options, size] of [
   ['ServerRemovedDuringAChange', ['SingleServerChanges'], 3],
-  ['ReadsBeforeItsTermIsCommitted', ['ReadIndex'], 3],
+  ['ReadServedBeforeCommitInTerm', ['ReadIndex'], 3],
   ['CommandsDuringATransfer', ['LeadershipTransfer'], 3],
-  ['CommitsWhatTheLeaderHas', [], 3],
+  ['FollowerCommitsPastEndOfLog', [], 3],
   ['CandidateIgnoresTheLeader', [], 5],
   ['SuccessCoversEntriesInFlight', ['ConflictHint', 'Pipelining'], 3],
 ] as const)

@@ -29,7 +29,7 @@ interface Runner {
 
 const runners: Readonly<Record<string, Runner>> = {
   Go: {
-    bug: 'CutsWhatMatches',
+    bug: 'TruncatesWithoutConflict',
     prepare: async () => {
       await build(
         'go',
@@ -44,7 +44,7 @@ const runners: Readonly<Record<string, Runner>> = {
     },
   },
   Java: {
-    bug: 'CommitsWhatItHolds',
+    bug: 'FollowerCommitsPastLastNewEntry',
     prepare: async () => {
       const sha256 = '57928d6e5a6edeb2abd3770a8f95ba44dce45f3b23b7a9dc2b309c581552a78b'
       const gson = await mavenJar('com.google.code.gson:gson:2.11.0', sha256, BUILT)

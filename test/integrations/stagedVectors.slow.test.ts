@@ -45,7 +45,7 @@ for (const stage of [2, 3, 4] as const)
 /** Each bug, with the first stage that can have it and the field in which it shows. */
 const bugs = [
   ['AsInTheLesson', 2, 'durable/deleted'],
-  ['SameLengthNotPersisted', 2, 'durable/log'],
+  ['SameLengthOverwriteNotPersisted', 2, 'durable/log'],
   ['DenialResetsTimer', 2, 'electionTimerReset'],
   ['HeartbeatKeepsTimer', 2, 'electionTimerReset'],
   ['VoterForgetsSnapshotTerm', 3, 'sent/0/voteGranted'],

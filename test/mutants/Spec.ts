@@ -36,7 +36,7 @@ const elections: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'ElectionSafety', depth: 14 },
   },
   {
-    name: 'CountsRefusal',
+    name: 'CountsDeniedVote',
     describe: 'a candidate counts a denial as a vote',
     section: '5.2',
     module: 'LeaderElection.tla',
@@ -55,7 +55,7 @@ const elections: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'ElectionSafety', depth: 5 },
   },
   {
-    name: 'GrantsInLaterTerm',
+    name: 'VotesForStaleTermCandidate',
     describe: 'a server votes for a candidate from an earlier term',
     section: '5.1',
     module: 'LeaderElection.tla',
@@ -83,7 +83,7 @@ const elections: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'StateMachineSafety', depth: 19 },
   },
   {
-    name: 'ComparesLengthsOnly',
+    name: 'ComparesLogLengthsOnly',
     catalogNumber: 4,
     describe: 'a log that is at least as long counts as up-to-date, even if its last term is lower',
     section: '5.4.1',
@@ -160,7 +160,7 @@ const replication: readonly SpecMutant[] = [
                            EntriesOf(i, m.prevLogIndex + Len(m.entries) + 1, LastIndex(i))`,
   },
   {
-    name: 'CutsWhatMatches',
+    name: 'TruncatesWithoutConflict',
     catalogNumber: 15,
     describe: 'a follower truncates its log after a request’s entries, even if they all match',
     section: '5.3',
@@ -182,7 +182,7 @@ const replication: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'OrderedLinks', depth: 21 },
   },
   {
-    name: 'ObeysEarlierLeader',
+    name: 'AcceptsStaleTermAppendEntries',
     describe: 'a server accepts an AppendEntries request from an earlier term',
     section: '5.1',
     module: 'LogReplication.tla',
@@ -191,7 +191,7 @@ const replication: readonly SpecMutant[] = [
     breaks: { property: 'LeaderAppendOnly', model: 'LeaderAppendOnly', depth: 17 },
   },
   {
-    name: 'AcknowledgesItsOwnLog',
+    name: 'AcknowledgesOwnLastIndex',
     catalogNumber: 19,
     describe: 'a follower acknowledges its own last index instead of the request’s last index',
     section: '5.3',
@@ -201,7 +201,7 @@ const replication: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'LeaderCompleteness', depth: 26 },
   },
   {
-    name: 'MatchIndexGoesBack',
+    name: 'MatchIndexDecreases',
     catalogNumber: 19,
     describe: 'a delayed acknowledgment lowers matchIndex',
     section: '5.3',
@@ -211,7 +211,7 @@ const replication: readonly SpecMutant[] = [
     breaks: { property: 'MatchIndexMonotonic', model: 'Monotonicity', depth: 14 },
   },
   {
-    name: 'NextIndexGoesBack',
+    name: 'StaleAcknowledgmentLowersNextIndex',
     catalogNumber: 20,
     describe: 'a delayed acknowledgment lowers nextIndex',
     section: '5.3',
@@ -221,7 +221,7 @@ const replication: readonly SpecMutant[] = [
     breaks: { property: 'NextIndexAboveMatchIndex', model: 'Monotonicity', depth: 14 },
   },
   {
-    name: 'BacksOffTooFar',
+    name: 'LowersNextIndexPastMatchIndex',
     catalogNumber: 20,
     describe: 'a delayed rejection lowers nextIndex to matchIndex or below',
     section: '5.3',
@@ -245,7 +245,7 @@ const commitment: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'LeaderCompleteness', depth: 39 },
   },
   {
-    name: 'CommitsAlone',
+    name: 'CommitsWithoutQuorum',
     describe: 'a leader commits without a quorum',
     section: '5.3',
     module: 'Commitment.tla',
@@ -255,7 +255,7 @@ const commitment: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'StateMachineSafety', depth: 18 },
   },
   {
-    name: 'CommitsItsOwnLog',
+    name: 'CommitsUpToOwnLastIndex',
     catalogNumber: 16,
     describe: 'a follower commits up to its own last index instead of the request’s last index',
     section: '5.3',
@@ -265,7 +265,7 @@ const commitment: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'StateMachineSafety', depth: 23 },
   },
   {
-    name: 'CommitIndexGoesBack',
+    name: 'CommitIndexDecreases',
     catalogNumber: 16,
     describe: 'a delayed request lowers commitIndex',
     section: '5.3',
@@ -287,7 +287,7 @@ const commitment: readonly SpecMutant[] = [
 
 const membership: readonly SpecMutant[] = [
   {
-    name: 'ChangesBeforeOwnTerm',
+    name: 'ChangesMembershipBeforeCommitInTerm',
     catalogNumber: 33,
     describe:
       'a leader adds or removes a server before it has committed an entry from its own term',
@@ -300,7 +300,7 @@ const membership: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'ChangeAfterOwnCommit', depth: 41 },
   },
   {
-    name: 'CountsTheUnion',
+    name: 'UnionMajorityIsJointQuorum',
     catalogNumber: 36,
     describe: 'a majority of the union of C-old and C-new counts as a joint quorum',
     section: '6',
@@ -323,7 +323,7 @@ const membership: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'Figure10', depth: 28 },
   },
   {
-    name: 'TwoChangesAtOnce',
+    name: 'TwoMembershipChangesAtOnce',
     catalogNumber: 35,
     describe: 'a leader starts a membership change while another is uncommitted',
     section: 'D 4.1',
@@ -334,7 +334,7 @@ const membership: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'OneAfterTheOther', depth: 29 },
   },
   {
-    name: 'StandsBeforeApplying',
+    name: 'CampaignsBeforeApplyingConfiguration',
     catalogNumber: 58,
     describe:
       'a server that uses its applied configuration campaigns before applying a committed one',
@@ -347,7 +347,7 @@ const membership: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'AppliedLateFigure10', depth: 44 },
   },
   {
-    name: 'ForgetsWhatIsCommitted',
+    name: 'ForgetsConfigurationIsCommitted',
     catalogNumber: 58,
     describe: 'on restart, a server forgets that an unapplied configuration is committed',
     section: 'D 4.1',
@@ -362,7 +362,7 @@ const membership: readonly SpecMutant[] = [
 /** Mutants of PreVote, CheckQuorum, and leadership transfer (dissertation §9.6, §6.2, §3.10). */
 const extensions: readonly SpecMutant[] = [
   {
-    name: 'PreVotesPassForVotes',
+    name: 'PreVotesCountAsVotes',
     catalogNumber: 9,
     describe: 'a candidate counts its pre-votes as real votes',
     section: 'D 9.6',
@@ -372,7 +372,7 @@ const extensions: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'PreVoteSafety', depth: 23 },
   },
   {
-    name: 'VoteErasedWithoutQuorum',
+    name: 'VoteErasedOnQuorumLoss',
     catalogNumber: 7,
     describe: 'a leader clears votedFor when it steps down within its term',
     section: 'D 6.2',
@@ -385,7 +385,7 @@ const extensions: readonly SpecMutant[] = [
     breaks: { property: 'ElectionSafety', model: 'CheckQuorumSafety', depth: 13 },
   },
   {
-    name: 'SuccessorTakenOnTrust',
+    name: 'TransferSkipsLogCheck',
     catalogNumber: 4,
     describe: 'servers skip the up-to-date check for the target of a leadership transfer',
     section: 'D 3.10',

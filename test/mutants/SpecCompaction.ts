@@ -8,7 +8,7 @@ const compaction = { Compaction: true }
 
 const taking: readonly SpecMutant[] = [
   {
-    name: 'ConfigurationNotInTheSnapshot',
+    name: 'SnapshotKeepsPreviousConfiguration',
     catalogNumber: 30,
     describe: 'a new snapshot copies the previous snapshot’s configuration',
     section: '7',
@@ -19,7 +19,7 @@ const taking: readonly SpecMutant[] = [
     breaks: { property: 'SnapshotSafety', model: 'CompactionSafety', depth: 14 },
   },
   {
-    name: 'MachineNotInTheSnapshot',
+    name: 'StateMachineNotInSnapshot',
     describe: 'a new snapshot copies the previous snapshot’s state machine',
     section: '7',
     options: compaction,
@@ -29,7 +29,7 @@ const taking: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'CompactionOverLogsSafety', depth: 19 },
   },
   {
-    name: 'SnapshotOfTheTakersTerm',
+    name: 'SnapshotRecordsCurrentTerm',
     describe: 'a snapshot records currentTerm as its lastIncludedTerm',
     section: '7',
     options: compaction,
@@ -39,7 +39,7 @@ const taking: readonly SpecMutant[] = [
     breaks: { property: 'SnapshotSafety', model: 'CompactionSafety', depth: 17 },
   },
   {
-    name: 'CoversWhatIsCommitted',
+    name: 'SnapshotCoversUnappliedEntries',
     describe: 'a snapshot claims to cover committed entries that have not been applied',
     section: '7',
     options: compaction,
@@ -49,7 +49,7 @@ const taking: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'CompactionOverLogsSafety', depth: 17 },
   },
   {
-    name: 'SentOnInTheMiddle',
+    name: 'NewSnapshotSentFromOldOffset',
     describe:
       'a leader sends a new snapshot starting at the offset that it had reached in the old one',
     section: '7',
@@ -62,7 +62,7 @@ const taking: readonly SpecMutant[] = [
 
 const installing: readonly SpecMutant[] = [
   {
-    name: 'StaleConfigurationKept',
+    name: 'InstallKeepsOldConfiguration',
     catalogNumber: 30,
     describe: 'a follower keeps its old configuration when it installs a snapshot',
     section: '7',
@@ -73,7 +73,7 @@ const installing: readonly SpecMutant[] = [
     breaks: { property: 'SnapshotSafety', model: 'CompactionSafety', depth: 17 },
   },
   {
-    name: 'ConflictingSuffixKept',
+    name: 'InstallKeepsConflictingSuffix',
     catalogNumber: 26,
     describe: 'a follower keeps the entries after a snapshot that conflicts with its log',
     section: '7',
@@ -85,7 +85,7 @@ const installing: readonly SpecMutant[] = [
     breaks: { property: 'TypeOK', model: 'CompactionOverLogsSafety', depth: 23 },
   },
   {
-    name: 'SuffixDropped',
+    name: 'InstallDropsMatchingSuffix',
     catalogNumber: 27,
     describe: 'a follower discards acknowledged entries after a snapshot that matches its log',
     section: '7',
@@ -106,7 +106,7 @@ const installing: readonly SpecMutant[] = [
     breaks: { property: 'CommitIndexMonotonic', model: 'CompactionOverLogsSafety', depth: 24 },
   },
   {
-    name: 'InstalledButNotCommitted',
+    name: 'InstallKeepsOldCommitIndex',
     describe: 'installing a snapshot does not advance commitIndex',
     section: '7',
     options: compaction,
@@ -116,7 +116,7 @@ const installing: readonly SpecMutant[] = [
     breaks: { property: 'TypeOK', model: 'CompactionOverLogsSafety', depth: 20 },
   },
   {
-    name: 'InstalledButNotApplied',
+    name: 'InstallKeepsOldLastApplied',
     describe: 'installing a snapshot does not advance lastApplied',
     section: '7',
     options: compaction,
@@ -126,7 +126,7 @@ const installing: readonly SpecMutant[] = [
     breaks: { property: 'TypeOK', model: 'CompactionOverLogsSafety', depth: 20 },
   },
   {
-    name: 'MachineNotRestored',
+    name: 'InstallKeepsOldStateMachine',
     describe: 'installing a snapshot does not restore the state machine',
     section: '7',
     options: compaction,
@@ -149,7 +149,7 @@ const chunks: readonly SpecMutant[] = [
     replacement: 'current /\\ isNew',
   },
   {
-    name: 'ChunksOfTwoSnapshots',
+    name: 'ChunksOfTwoSnapshotsMixed',
     catalogNumber: 32,
     describe: 'a follower combines chunks from different snapshots',
     section: '7',
@@ -161,7 +161,7 @@ const chunks: readonly SpecMutant[] = [
     replacement: '  incoming[i].data',
   },
   {
-    name: 'ProgressByEquality',
+    name: 'OlderSnapshotAcknowledgmentIgnored',
     catalogNumber: 57,
     describe:
       'a leader ignores a follower’s installed snapshot unless it equals the leader’s current one',
@@ -172,7 +172,7 @@ const chunks: readonly SpecMutant[] = [
     replacement: 'installed == counts /\\ m.done /\\ m.lastIncludedIndex = LastIncluded(i)',
   },
   {
-    name: 'InstalledByTheFirstChunk',
+    name: 'AnyChunkCountsAsInstalled',
     describe: 'a leader treats the acknowledgment of any chunk as a complete installation',
     section: '7',
     options: compaction,
@@ -184,7 +184,7 @@ const chunks: readonly SpecMutant[] = [
 
 const entries: readonly SpecMutant[] = [
   {
-    name: 'CoveredEntriesAppendedAgain',
+    name: 'AppendsCompactedEntries',
     catalogNumber: 29,
     describe: 'a follower appends entries that its snapshot already covers',
     section: '7',
@@ -195,7 +195,7 @@ const entries: readonly SpecMutant[] = [
     breaks: { property: 'LogMatching', model: 'CompactionOverLogsSafety', depth: 24 },
   },
   {
-    name: 'NoTermBeforeTheLog',
+    name: 'PrevLogTermZeroAfterSnapshot',
     catalogNumber: 29,
     describe: 'a leader sends prevLogTerm 0 when prevLogIndex is the snapshot’s last index',
     section: '7',
@@ -228,7 +228,7 @@ const entries: readonly SpecMutant[] = [
     breaks: { property: 'SnapshotSafety', model: 'CompactionRestartSafety', depth: 15 },
   },
   {
-    name: 'AppliesFromTheStartAfterACrash',
+    name: 'RestartsWithLastAppliedZero',
     describe: 'a server restarts with lastApplied 0 even if it has a snapshot',
     section: '7',
     options: compaction,
@@ -238,7 +238,7 @@ const entries: readonly SpecMutant[] = [
     breaks: { property: 'TypeOK', model: 'CompactionOverLogsSafety', depth: 18 },
   },
   {
-    name: 'MachineForgottenAtRestart',
+    name: 'StateMachineForgottenAtRestart',
     describe: 'a server restarts with the initial state machine instead of the one in its snapshot',
     section: '7',
     options: compaction,

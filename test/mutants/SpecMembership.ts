@@ -18,7 +18,7 @@ const configurations: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'JointQuorums', depth: 15 },
   },
   {
-    name: 'LearnersVote',
+    name: 'LearnersCountAsVoters',
     catalogNumber: 41,
     describe: 'learners count as voters',
     section: 'D 4.2',
@@ -27,7 +27,7 @@ const configurations: readonly SpecMutant[] = [
     replacement: 'Voters(configuration)  == configuration.learners \\cup configuration.voters',
   },
   {
-    name: 'GoesByWhatIsCommitted',
+    name: 'UsesCommittedConfiguration',
     catalogNumber: 34,
     describe: 'a server uses its latest committed configuration instead of the latest in its log',
     section: '6',
@@ -36,7 +36,7 @@ const configurations: readonly SpecMutant[] = [
     replacement: 'ELSE commitIndex[i])',
   },
   {
-    name: 'NewBeforeJointIsCommitted',
+    name: 'LeavesJointBeforeItCommits',
     catalogNumber: 36,
     describe: 'a leader appends C-new before C-old,new is committed',
     section: '6',
@@ -47,7 +47,7 @@ const configurations: readonly SpecMutant[] = [
     breaks: { property: 'LeaderCompleteness', model: 'JointQuorums', depth: 16 },
   },
   {
-    name: 'CompletesItsOwnChangesOnly',
+    name: 'IgnoresInheritedMembershipChange',
     catalogNumber: 36,
     describe: 'a leader does not complete a membership change that an earlier leader started',
     section: '6',
@@ -59,7 +59,7 @@ const configurations: readonly SpecMutant[] = [
   /\\ TermAt(i, LatestConfigurationIndex(i, LastIndex(i))) = currentTerm[i]`,
   },
   {
-    name: 'StepsDownBeforeItIsCommitted',
+    name: 'StepsDownBeforeRemovalCommits',
     catalogNumber: 38,
     describe: 'a leader steps down before its own removal is committed',
     section: '6',
@@ -71,7 +71,7 @@ const configurations: readonly SpecMutant[] = [
   /\\ i \\notin`,
   },
   {
-    name: 'LearnersSentNothing',
+    name: 'NoReplicationToLearners',
     catalogNumber: 41,
     describe: 'a leader replicates only to voters',
     section: 'D 4.2',
@@ -80,7 +80,7 @@ const configurations: readonly SpecMutant[] = [
     replacement: 'j \\in Voters(ConfigurationOf(i)) \\ {i}',
   },
   {
-    name: 'AppliedForgotten',
+    name: 'ForgetsLastApplied',
     describe: 'a server that uses its applied configuration resets lastApplied on restart',
     section: 'D 4.1',
     module: 'Restart.tla',
@@ -93,7 +93,7 @@ const configurations: readonly SpecMutant[] = [
 
 const elections: readonly SpecMutant[] = [
   {
-    name: 'RemovedStandNoMore',
+    name: 'StopsCampaigningBeforeRemovalCommits',
     catalogNumber: 38,
     describe:
       'a server stops campaigning as soon as its log contains a configuration that excludes it',
@@ -105,7 +105,7 @@ const elections: readonly SpecMutant[] = [
     replacement: '',
   },
   {
-    name: 'AskedForVotesItHeeds',
+    name: 'HandlesVoteRequestDespiteLeaderContact',
     catalogNumber: 39,
     describe: 'a server that is in contact with its leader does not disregard RequestVote requests',
     section: 'D 4.2',
@@ -114,7 +114,7 @@ const elections: readonly SpecMutant[] = [
     replacement: '/\\ FALSE',
   },
   {
-    name: 'TransferDisregarded',
+    name: 'TransferVoteRequestDisregarded',
     catalogNumber: 40,
     describe: 'a server disregards a RequestVote request that is part of a leadership transfer',
     section: 'D 4.2',
@@ -124,7 +124,7 @@ const elections: readonly SpecMutant[] = [
     replacement: '',
   },
   {
-    name: 'PreVoteTakesTheTerm',
+    name: 'PreVoteRequestTermAdopted',
     catalogNumber: 9,
     describe: 'a server adopts the term of a pre-vote request',
     section: 'D 9.6',
@@ -133,7 +133,7 @@ const elections: readonly SpecMutant[] = [
     replacement: '\\/ FALSE',
   },
   {
-    name: 'PreVoteWithoutLease',
+    name: 'PreVoteGrantedDespiteLeaderContact',
     catalogNumber: 10,
     describe: 'a server grants a pre-vote while it is in contact with its leader',
     section: 'D 9.6',
@@ -156,7 +156,7 @@ const transfers: readonly SpecMutant[] = [
     replacement: '',
   },
   {
-    name: 'ToldBeforeItHasTheLog',
+    name: 'TimeoutNowBeforeTargetCatchesUp',
     catalogNumber: 40,
     describe: 'a leader sends TimeoutNow before the target has caught up',
     section: 'D 3.10',

@@ -26,7 +26,7 @@ export const pipeliningSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReplicatedIsStored', model: 'PipeliningSafety', depth: 12 },
   },
   {
-    name: 'PipelinesWithoutHint',
+    name: 'PipelinesWithoutConflictHint',
     describe: 'a rejection has no hint, so the retry of a pipelining leader undoes its step back',
     section,
     options,

@@ -5,7 +5,7 @@ const section = 'D 6.4'
 
 export const readsSpecMutants: readonly SpecMutant[] = [
   {
-    name: 'ReadsBeforeOwnTermIsCommitted',
+    name: 'ReadsBeforeCommitInTerm',
     catalogNumber: 42,
     describe: 'a leader serves reads before it has committed an entry from its own term',
     section,
@@ -36,7 +36,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReadsAreCurrent', model: 'ReadIndexSafety', depth: 17 },
   },
   {
-    name: 'EarlierRoundConfirms',
+    name: 'EarlierRoundConfirmsRead',
     catalogNumber: 43,
     describe: 'a response from an earlier read round confirms the current round',
     section,
@@ -46,7 +46,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReadsAreCurrent', model: 'ReadRounds', depth: 32 },
   },
   {
-    name: 'KeepsAcksOfEarlierRound',
+    name: 'KeepsAcksOfEarlierReadRound',
     catalogNumber: 43,
     describe: 'a leader carries the confirmations of one read round over to the next',
     section,
@@ -56,7 +56,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReadsAreCurrent', model: 'ReadRounds', depth: 32 },
   },
   {
-    name: 'EarlierTermConfirms',
+    name: 'EarlierTermConfirmsRead',
     catalogNumber: 43,
     describe: 'a response from an earlier term confirms the read round with the same number',
     section,
@@ -66,7 +66,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReadsAreCurrent', model: 'ReadRounds', depth: 46 },
   },
   {
-    name: 'ConfirmsRoundOfEarlierTerm',
+    name: 'EchoesReadRoundOfEarlierTerm',
     catalogNumber: 43,
     describe: 'a server echoes the read round of a request from an earlier term',
     section,
@@ -76,7 +76,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReadsAreCurrent', model: 'ReadRounds', depth: 46 },
   },
   {
-    name: 'ContactLapsesBeforeLease',
+    name: 'LeaderContactExpiresBeforeLease',
     describe: 'clock drift lets a follower’s leader contact time out before the lease expires',
     section,
     module: 'CheckQuorum.tla',
@@ -86,7 +86,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseReadSafety', depth: 25 },
   },
   {
-    name: 'LeaseOfUnknownCommits',
+    name: 'LeaseBeforeCommitInTerm',
     catalogNumber: 42,
     describe: 'a leader starts a lease before it has committed an entry from its own term',
     section,
@@ -96,7 +96,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'LeaseReadsAreCurrent', model: 'LeaseReadSafety', depth: 25 },
   },
   {
-    name: 'ContactForgottenAtRestart',
+    name: 'ForgetsLeaderContactAtRestart',
     catalogNumber: 44,
     describe: 'a server forgets its recent leader contact when it restarts',
     section,
@@ -126,7 +126,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseTransferSafety', depth: 26 },
   },
   {
-    name: 'ContactForgottenWithTerm',
+    name: 'ForgetsLeaderContactAtNewTerm',
     catalogNumber: 44,
     describe: 'a server forgets its recent leader contact when it adopts a higher term',
     section,
@@ -136,7 +136,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseTerms', depth: 34 },
   },
   {
-    name: 'CandidateOfKnownTermHeeded',
+    name: 'VotesInSameTermDespiteLeaderContact',
     catalogNumber: 44,
     describe:
       'a server in contact with a leader votes for a candidate whose term it has already adopted',

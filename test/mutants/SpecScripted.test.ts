@@ -57,7 +57,7 @@ const TWO_REMOVALS = [
 ]
 
 const SCRIPTS: Readonly<Record<string, Script>> = {
-  AcknowledgesByTheOldLog: {
+  AcknowledgesUnwrittenReplacement: {
     options: 'AsynchronousStorage',
     steps: [
       [...elect('s1', 's3'), 'ClientRequest(s1, "x")', 'CompleteWrite(s1)'],
@@ -66,11 +66,11 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       ['Restart(s1)', ...elect('s1', 's2')],
     ],
   },
-  LeaderCommitCapped: {
+  LeaderCommitCappedAtMatchIndex: {
     options: APPLIED_LATE,
     steps: [COMMIT_NO_OP, TWO_REMOVALS, elect('s2', 's3')],
   },
-  TimeoutNowSkipsMayCampaign: {
+  TransferTargetCampaignsBeforeApplying: {
     options: `${APPLIED_LATE}, LeadershipTransfer`,
     steps: [
       COMMIT_NO_OP,
@@ -80,7 +80,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       win('s2', 's3'),
     ],
   },
-  ChangeFromJoint: {
+  JointConfigurationFollowsJoint: {
     options: 'JointConsensus',
     cluster: { servers: serverIds(4), initialVoters: ['s1'] },
     steps: [

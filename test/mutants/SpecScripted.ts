@@ -6,7 +6,7 @@ import type { SpecMutant } from './SpecMutant.ts'
 
 export const scriptedSpecMutants: readonly SpecMutant[] = [
   {
-    name: 'AcknowledgesByTheOldLog',
+    name: 'AcknowledgesUnwrittenReplacement',
     describe: 'a follower acknowledges a new entry because the entry that it replaces is durable',
     section: 'D 10.2',
     module: 'Storage.tla',
@@ -15,7 +15,7 @@ export const scriptedSpecMutants: readonly SpecMutant[] = [
     options: { AsynchronousStorage: true },
   },
   {
-    name: 'LeaderCommitCapped',
+    name: 'LeaderCommitCappedAtMatchIndex',
     describe: 'a leader caps leaderCommit at matchIndex, even in a request that has entries',
     section: 'D 4.1',
     module: 'LogReplication.tla',
@@ -23,7 +23,7 @@ export const scriptedSpecMutants: readonly SpecMutant[] = [
     replacement: 'leaderCommit |-> Min(commitIndex[i], matchIndex[i][j])',
   },
   {
-    name: 'TimeoutNowSkipsMayCampaign',
+    name: 'TransferTargetCampaignsBeforeApplying',
     describe: 'the target of a transfer campaigns before it has applied a committed configuration',
     section: 'D 3.10',
     module: 'LeadershipTransfer.tla',
@@ -32,7 +32,7 @@ export const scriptedSpecMutants: readonly SpecMutant[] = [
     options: { LeadershipTransfer: true },
   },
   {
-    name: 'ChangeFromJoint',
+    name: 'JointConfigurationFollowsJoint',
     describe: 'a leader replaces a committed joint configuration with another joint configuration',
     section: '6',
     module: 'Membership.tla',

@@ -3,7 +3,7 @@ import type { SpecMutant } from './SpecMutant.ts'
 
 export const sessionSpecMutants: readonly SpecMutant[] = [
   {
-    name: 'ExecutesARepeatedRequest',
+    name: 'ExecutesDuplicateRequest',
     catalogNumber: 61,
     describe: 'a server executes a duplicate request again',
     section: 'D 6.3',
@@ -34,7 +34,7 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'SessionTableSafety', depth: 7 },
   },
   {
-    name: 'AppliedSurvivesTheMachine',
+    name: 'RestartLosesStateButNotLastApplied',
     catalogNumber: 46,
     describe: 'lastApplied survives a restart, but the state machine does not',
     section: '5.5',
@@ -44,7 +44,7 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'SessionTableSafety', depth: 7 },
   },
   {
-    name: 'MachineSurvivesApplied',
+    name: 'RestartLosesLastAppliedButNotState',
     catalogNumber: 46,
     describe:
       'the state machine survives a restart, but lastApplied does not, so entries are applied twice',
@@ -55,7 +55,7 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'StateMachineSafety', model: 'SessionTableSafety', depth: 7 },
   },
   {
-    name: 'TheLatestSessionExpires',
+    name: 'MostRecentSessionExpires',
     catalogNumber: 45,
     describe: 'the most recently used session expires instead of the least recently used',
     section: 'D 6.3',
@@ -64,7 +64,7 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
     replacement: 'sessions[c].lastIndex >= sessions[d].lastIndex',
   },
   {
-    name: 'RepeatingIsNoUse',
+    name: 'DuplicateDoesNotRenewSession',
     catalogNumber: 45,
     describe: 'a duplicate request does not keep its session from expiring',
     section: 'D 6.3',

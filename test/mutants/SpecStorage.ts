@@ -18,7 +18,7 @@ export const storageSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReplicatedIsStored', model, depth: 11 },
   },
   {
-    name: 'AcknowledgesRepeatedBeforeWritten',
+    name: 'AcknowledgesDuplicateBeforeWritten',
     catalogNumber: 22,
     describe:
       'a follower acknowledges a request with no new entries while its log is still being written',
@@ -52,7 +52,7 @@ export const storageSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReplicatedIsStored', model, depth: 20 },
   },
   {
-    name: 'ForgetsWritesUnderWay',
+    name: 'IgnoresPendingOverwrite',
     catalogNumber: 24,
     describe: 'an entry counts as durable even though a pending write will overwrite it',
     section,
@@ -63,7 +63,7 @@ export const storageSpecMutants: readonly SpecMutant[] = [
     breaks: { property: 'ReplicatedIsStored', model: 'StorageOverwrittenSafety', depth: 54 },
   },
   {
-    name: 'CrashKeepsWhatWasNotWritten',
+    name: 'CrashKeepsUnwrittenEntries',
     catalogNumber: 22,
     describe: 'a server restarts with entries that were never written to stable storage',
     section,

@@ -13,7 +13,7 @@ const snapshots = [
 
 export const checkerMutants: readonly SourceMutant[] = [
   {
-    name: 'SeveralPersists',
+    name: 'DoublePersistUnchecked',
     file: 'conform/CoreRules',
     passage: 'persists > 1',
     replacement: 'persists > 9',
@@ -23,21 +23,21 @@ export const checkerMutants: readonly SourceMutant[] = [
     ],
   },
   {
-    name: 'RecoverUnchecked',
+    name: 'RecoveryFromDiskUnchecked',
     file: 'conform/CoreRules',
     passage: "label.action === 'Restart'",
     replacement: 'false',
     test: ['conform/conform', 'detects a Restart rule that disagrees with recovery from disk'],
   },
   {
-    name: 'DiskStoredUnchecked',
+    name: 'PendingWritesUnchecked',
     file: 'conform/ServerStates',
     passage: 'stored: disk.stored.map(contentOf)',
     replacement: 'stored: []',
     test: ['conform/conform', 'detects a rule that never starts its asynchronous write'],
   },
   {
-    name: 'InternalMayChangeNothing',
+    name: 'NoOpInternalActionAccepted',
     file: 'conform/Comparison',
     passage: "kind === 'internal' && sameRow(core, current)",
     replacement: 'false',
@@ -68,7 +68,7 @@ export const checkerMutants: readonly SourceMutant[] = [
     test: snapshots,
   },
   {
-    name: 'PieceStateUnchecked',
+    name: 'SnapshotStateUnchecked',
     file: OBSERVATION,
     passage: 'isNil(value) && STATE_MACHINE_FIELDS.includes(name)',
     replacement: "name === 'state'",
@@ -103,11 +103,11 @@ export const checkerMutants: readonly SourceMutant[] = [
     test: ['check/deviations/recordedTraces', 'ack-beyond-request is safe*'],
   },
   {
-    name: 'StaleVoteIsBenign',
+    name: 'VoteForOutdatedLogIsBenign',
     file: 'check/principles/Handlers',
     passage: "context.evaluate('UpToDate', [m, server], state) === true",
     replacement: 'true',
-    test: ['check/deviations/DeviationNames', 'the bug PreVoteForAnyLog is reported*'],
+    test: ['check/deviations/DeviationNames', 'the bug PreVoteWithoutLogCheck is reported*'],
   },
   {
     name: 'AnyWaiverWaivesAll',
@@ -117,14 +117,14 @@ export const checkerMutants: readonly SourceMutant[] = [
     test: [VERDICTS, 'the exit codes for a violation with a waiver of another rule*'],
   },
   {
-    name: 'StrictIgnored',
+    name: 'StrictFlagIgnored',
     file: 'check/ConformanceResult',
     passage: '(strict || ',
     replacement: '(',
     test: [VERDICTS, 'the exit codes for a benign deviation*'],
   },
   {
-    name: 'EndsWithAllGone',
+    name: 'PruningIgnoresPendingWrites',
     file: 'check/search/Search',
     passage: 'endsWithAll(view.stored, other.view.stored)',
     replacement: 'true',

@@ -89,14 +89,14 @@ export const hostMutants: readonly SourceMutant[] = [
     test: contract,
   },
   {
-    name: 'ReadAnsweredTwice',
+    name: 'ReadServedTwice',
     file: 'host/Pending',
     passage: '{ ...pending, reads: [] }',
     replacement: 'pending',
     test: contract,
   },
   {
-    name: 'ApplyingUnbounded',
+    name: 'ApplyTimeUnbounded',
     file: 'host/Applying',
     passage: 'spentMs < maxSpentMs',
     replacement: 'true',

@@ -25,7 +25,7 @@ test('a faulty rule is detected, and the result names the seed and the trace lin
 const multiStep = [
   'TwoVotesInOneTerm',
   'VoteWithoutLogCheck',
-  'ConflictStays',
+  'ConflictingEntriesNotTruncated',
   'OldTermCommittedByCounting',
   'VoteForgottenAtRestart',
   'VoteNotOnDisk',
@@ -40,8 +40,8 @@ for (const name of multiStep) {
   })
 }
 
-test('MatchIndexGoesBack passes with a benign deviation', async (t) => {
-  const mutant = mutants.find(({ name }) => name === 'MatchIndexGoesBack') ?? t.fail('no mutant')
+test('MatchIndexDecreases passes with a benign deviation', async (t) => {
+  const mutant = mutants.find(({ name }) => name === 'MatchIndexDecreases') ?? t.fail('no mutant')
   const { _tag, detail } = await killByCheck(mutant, mutant.replaces, 3)
   t.is(_tag, 'Survived')
   t.regex(detail, /benign: .*match-index-lowered/)
@@ -56,8 +56,8 @@ test('of the mutants that only apply entries or respond incorrectly, traces reve
     if (_tag === 'Killed') killed[mutant.name] = detail
   }
   t.deepEqual(killed, {
-    AppliesAnotherEntry: 'violates StateMachineDigest',
-    AppliesAtAnotherIndex: 'violates StateMachineDigest',
-    AnswersWhenTheRoundBegins: 'deviates (ServeRead.unconfirmed)',
+    AlwaysAppliesFirstEntry: 'violates StateMachineDigest',
+    AppliesWithPreviousIndex: 'violates StateMachineDigest',
+    ServesReadsAtRoundStart: 'deviates (ServeRead.unconfirmed)',
   })
 })

@@ -132,17 +132,17 @@ type RunId = readonly [kind: 'simulation' | 'untimed', seed: number]
  * time, because the search then tries all runs.
  */
 const REVEALED_BY: Readonly<Record<string, RunId>> = {
-  BacksOffPastSharedTerm: ['simulation', 25],
-  ChangeCompletedDuringATransfer: ['untimed', 38],
-  CommitsByReadRound: ['untimed', 16],
-  ConflictAtTheLastOfItsTerm: ['simulation', 4],
-  ConflictingEntryKept: ['simulation', 56],
-  ConflictingSuffixKept: ['simulation', 56],
+  BacksUpTooFarInConflictTerm: ['simulation', 25],
+  NewConfigurationDuringTransfer: ['untimed', 38],
+  ReadRoundCommitsPastLastNewEntry: ['untimed', 16],
+  ConflictIndexIsPrevLogIndex: ['simulation', 4],
+  InstallKeepsConflictingEntry: ['simulation', 56],
+  InstallKeepsConflictingSuffix: ['simulation', 56],
   HigherPrevLogTermAccepted: ['simulation', 16],
   HigherTermEntryKept: ['simulation', 16],
-  OwnEntriesOfTheTermNotLookedFor: ['simulation', 25],
-  RestartStopsRemovedLeader: ['untimed', 174],
-  SuffixDropped: ['simulation', 222],
+  LeaderIgnoresConflictTerm: ['simulation', 25],
+  RemovedLeaderCannotCampaignAfterRestart: ['untimed', 174],
+  InstallDropsMatchingSuffix: ['simulation', 222],
 }
 
 const runOf = ({ options, minServers = 3 }: Mutant, [kind, seed]: RunId) => {

@@ -118,15 +118,15 @@ const RUNS: readonly {
   {
     options: [],
     mutants: [
-      ['NewLeaderExecutesAgain', 1],
-      ['ExecutesWhateverComes', 1],
+      ['RetryAtNewLeaderExecutedTwice', 1],
+      ['SequenceNumberUnchecked', 1],
     ],
   },
   {
     options: ['ReadIndex'],
     mutants: [
       ['ReadsConfirmedByHalf', 13],
-      ['AcksKeptForTheNextRound', 6],
+      ['ReadAcksKeptForNextRound', 6],
     ],
   },
   { options: LEASE, mutants: [] },

@@ -125,7 +125,9 @@ const hasEqualStates = ({ servers }: TransferRun): boolean =>
   new Set(servers.map(({ lastApplied, machine }) => JSON.stringify([lastApplied, machine])))
     .size === 1
 
-const mixesLeaders = compactionMutants.find(({ name }) => name === 'ChunksOfTwoLeaders')?.replaces
+const mixesLeaders = compactionMutants.find(
+  ({ name }) => name === 'ChunksOfTwoLeadersMixed',
+)?.replaces
 
 test('bug 32: a follower catches up with leaders that divide their snapshots differently', (t) => {
   for (const seed of seeds(sweepSize(1000, 10))) {

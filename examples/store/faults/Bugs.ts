@@ -6,6 +6,6 @@ export const BUGS = [
   NO_SYNC,
   'AcknowledgedBeforeWritten',
   'VoteNotOnDisk',
-  'ExecutesWhateverComes',
-  'MachineNotInTheSnapshot',
+  'SequenceNumberUnchecked',
+  'StateMachineNotInSnapshot',
 ]

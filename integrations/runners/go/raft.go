@@ -1,5 +1,6 @@
 // This file is a minimal Raft server for the test vector runner. Replace it with your own
-// implementation. Set RAFT_BUG=CutsWhatMatches to inject a bug that truncates matching entries.
+// implementation. Set RAFT_BUG=TruncatesWithoutConflict to inject a bug that truncates matching
+// entries.
 package main
 
 import (
@@ -8,7 +9,7 @@ import (
 	"slices"
 )
 
-var hasBug = os.Getenv("RAFT_BUG") == "CutsWhatMatches"
+var hasBug = os.Getenv("RAFT_BUG") == "TruncatesWithoutConflict"
 
 type fields = map[string]any
 

@@ -3,10 +3,11 @@ import java.util.*;
 
 /**
  * A minimal Raft server for the test vector runner. Replace it with your own implementation. Set
- * RAFT_BUG=CommitsWhatItHolds to inject a bug in which a follower commits unverified entries.
+ * RAFT_BUG=FollowerCommitsPastLastNewEntry to inject a bug in which a follower commits
+ * unverified entries.
  */
 class Raft {
-  static final boolean HAS_BUG = "CommitsWhatItHolds".equals(System.getenv("RAFT_BUG"));
+  static final boolean HAS_BUG = "FollowerCommitsPastLastNewEntry".equals(System.getenv("RAFT_BUG"));
 
   record Entry(int term, String value) {}
   record Message(

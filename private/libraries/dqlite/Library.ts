@@ -23,11 +23,11 @@ const accepted = {
   ...because(
     'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
     'next-index-out-of-range',
-    'RefusalBelowMatchIndex',
+    'StaleRejectionLowersNextIndex',
   ),
   'message-ignored':
     'A second delayed rejection leaves such a nextIndex as it is. A server that learns of a term from TimeoutNow adopts the term, but does not campaign if its log is behind (`src/recv_timeout_now.c:47-61`). The name is accepted only for these messages.',
-  CommitsWhatItHolds:
+  FollowerCommitsPastLastNewEntry:
     'The test shortens a request. The library always sends through the end of its log (`src/replication.c:83`), so leaderCommit never exceeds the last entry of a real request.',
 }
 

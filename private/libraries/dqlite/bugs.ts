@@ -52,7 +52,7 @@ export const bugs: readonly LibraryBug[] = [
     pattern:
       /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-(commitIndex|currentTerm))$/,
     condition: changesBeforeOwnCommit,
-    galleryTests: ['ChangeBeforeItsTermIsCommitted'],
+    galleryTests: ['MembershipChangeBeforeCommitInTerm'],
     ...reported('change-too-early'),
   },
   {
@@ -98,7 +98,7 @@ export const bugs: readonly LibraryBug[] = [
     pattern:
       /^(AcknowledgedEntries(Held|Kept)|ElectionRestriction|AppendEntriesResponse\.matchIndex-higher)$/,
     condition: acknowledgesOwnEnd,
-    galleryTests: ['AcknowledgesItsLastIndex'],
+    galleryTests: ['AcknowledgesPastLastNewEntry'],
     ...reported('stale-entries-acknowledged'),
   },
   {
@@ -159,7 +159,7 @@ export const bugs: readonly LibraryBug[] = [
     // The step also completes any pending write, which can commit entries.
     pattern: /^(SnapshotConfiguration|TakeSnapshot\.snapshot-different)$/,
     condition: snapshotsLaterConfiguration,
-    galleryTests: ['LatestConfigurationCovered'],
+    galleryTests: ['SnapshotTakesLatestConfiguration'],
     reproduce: reproducer('snapshot-configuration'),
   },
   {
@@ -275,7 +275,7 @@ export const bugs: readonly LibraryBug[] = [
     pattern:
       /^(stuck|message-(ignored|unusual)|RequestVoteResponse\.(sent-unexpectedly|term-lower)|HandleRequestVoteRequest\.currentTerm-lower)$/,
     condition: (run) => waitsForNonVoter(run) || nonVoterKeepsLeader(run),
-    galleryTests: ['LearnerDoesNotVote', 'RemovedServerStandsNoMore'],
+    galleryTests: ['NonVoterIgnoresVoteRequests', 'UncommittedRemovalStopsCampaigns'],
     reproduce: reproducer('promoted-server-abstains'),
   },
 ]

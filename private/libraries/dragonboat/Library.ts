@@ -42,7 +42,7 @@ export const dragonboat: Library = {
   ],
   accepted: {
     'next-index-out-of-range': STALE_REJECTION,
-    RefusalBelowMatchIndex: STALE_REJECTION,
+    StaleRejectionLowersNextIndex: STALE_REJECTION,
   },
   bugs: [
     {

@@ -41,7 +41,7 @@ export const etcd: Library = {
     'The conflict hints in rejections are used, but not compared, because the specification has a different kind of hint.',
   ],
   accepted: {
-    AnswerFromBeforeTheRemovalCounts:
+    ResponseFromBeforeRemovalCounts:
       'This is harmful only if a removed server rejoins under its old ID with an empty disk, which the documentation forbids (`doc.go:167`).',
   },
   bugs: [

@@ -44,7 +44,7 @@ export const microRaft: Library = {
       'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps. The name is accepted only if the server has led its current term, and loses only uncommitted entries from that term.',
     'HandleAppendEntriesResponse.readIndex-lower':
       'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The proof does not cover such reads. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. Only the gallery detects a read that is served too early but is not stale.',
-    AnswerFromBeforeTheRemovalCounts:
+    ResponseFromBeforeRemovalCounts:
       'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
   },
   acceptedIf: {

@@ -62,8 +62,8 @@ export const raftRs: Library = {
     'next-index-out-of-range': STALE_REJECTION,
     'stepped-down-without-cause':
       'A candidate steps down if a vote request shows that a membership change is committed (`maybe_commit_by_vote`). It keeps its term and its vote.',
-    RefusalBelowMatchIndex: STALE_REJECTION,
-    AnswerFromBeforeTheRemovalCounts: `This is harmful only if a removed server rejoins under its old ID with an empty disk (${issueLink('tikv/raft-rs', 571)}).`,
+    StaleRejectionLowersNextIndex: STALE_REJECTION,
+    ResponseFromBeforeRemovalCounts: `This is harmful only if a removed server rejoins under its old ID with an empty disk (${issueLink('tikv/raft-rs', 571)}).`,
   },
   acceptedIf: { 'stepped-down-without-cause': keepsTermOnVoteRequest },
   bugs: [

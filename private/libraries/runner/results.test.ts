@@ -87,11 +87,15 @@ test('a gallery test applies unless the library lacks every way to run it', (t) 
     applicableTests({ ...toy, ...library }, { ...clean, gallery: { [name]: outcome } }).includes(
       name,
     )
-  t.true(applies('RemovedServerLeaves', { lacks: { JointConsensus: '' } }))
+  t.true(applies('UncommittedRemovalStopsResponses', { lacks: { JointConsensus: '' } }))
   t.false(
-    applies('RemovedServerLeaves', { lacks: { JointConsensus: '', SingleServerChanges: '' } }),
+    applies('UncommittedRemovalStopsResponses', {
+      lacks: { JointConsensus: '', SingleServerChanges: '' },
+    }),
   )
-  t.false(applies('RemovedServerLeaves', { alwaysUses: { ConfigurationAppliedLate: '' } }))
+  t.false(
+    applies('UncommittedRemovalStopsResponses', { alwaysUses: { ConfigurationAppliedLate: '' } }),
+  )
   t.false(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }))
   t.true(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }, 'affected'))
 })

@@ -50,7 +50,7 @@ const servesReadOn = async (c: GalleryCluster, old: AdapterEnvelope): Promise<bo
 
 export const clientBugs: readonly GalleryBug[] = [
   {
-    name: 'ReadsBeforeItsTermIsCommitted',
+    name: 'ReadServedBeforeCommitInTerm',
     catalogNumber: 42,
     section: 'D 6.4',
     seenIn: 'etcd-io/etcd#7331, tikv/tikv#6340',
@@ -65,7 +65,7 @@ export const clientBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AnswerToAnEarlierRoundConfirms',
+    name: 'StaleRoundResponseConfirmsRead',
     catalogNumber: 43,
     section: 'D 6.4',
     seenIn: 'etcd-io/etcd#20418',
@@ -79,7 +79,7 @@ export const clientBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AnswerOfAnEarlierTermConfirms',
+    name: 'StaleTermResponseConfirmsRead',
     catalogNumber: 43,
     section: 'D 6.4',
     seenIn: 'hashicorp/raft#666',
@@ -94,13 +94,13 @@ export const clientBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CommitsByReadRound',
+    name: 'ReadRoundCommitsPastLastNewEntry',
     catalogNumber: 16,
     section: 'D 6.4',
     seenIn: 'scylladb/scylladb#10578',
     symptom: 'a read round makes a follower commit entries that the leader does not have',
     optionSets,
-    maskedBy: ['CommitsWhatItHolds'],
+    maskedBy: ['FollowerCommitsPastLastNewEntry'],
     run: async (c) => {
       const shared = await divergeLogs(c)
       await perform(c, 's2', 'BeginReadRound')
@@ -126,7 +126,7 @@ export const clientBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'NewLeaderExecutesAgain',
+    name: 'RetryAtNewLeaderExecutedTwice',
     catalogNumber: 61,
     section: 'D 6.3',
     seenIn: 'textbook',

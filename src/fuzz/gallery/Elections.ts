@@ -79,7 +79,7 @@ const startTransfer = async (c: GalleryCluster): Promise<void> => {
 
 export const electionBugs: readonly GalleryBug[] = [
   {
-    name: 'TermGoesBack',
+    name: 'TermDecreases',
     catalogNumber: 51,
     section: '5.1',
     seenIn: 'eBay/NuRaft#407',
@@ -107,7 +107,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'TermTakenInTheMiddleOfAStep',
+    name: 'TermChangesDuringAppend',
     catalogNumber: 54,
     section: '5.1',
     seenIn: 'hashicorp/raft#695',
@@ -157,7 +157,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'VotesCountedByReply',
+    name: 'DuplicateVoteCountedTwice',
     catalogNumber: 6,
     section: '5.2',
     seenIn: 'xnnyygn/xraft#27, ktoso/akka-raft#45',
@@ -203,7 +203,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'VoteByAnOldEndOfTheLog',
+    name: 'VoteChecksStaleLastEntry',
     catalogNumber: 54,
     section: '5.4.1',
     seenIn: 'ravendb/ravendb#9325',
@@ -220,7 +220,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'PreVoteRecorded',
+    name: 'PreVoteSetsVotedFor',
     catalogNumber: 9,
     section: 'D 9.6',
     seenIn: 'rabbitmq/ra#608',
@@ -233,7 +233,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CampaignersRefuseOneAnother',
+    name: 'CandidatesDenyAllPreVotes',
     catalogNumber: 12,
     section: 'D 9.6',
     seenIn: 'rabbitmq/ra#439',
@@ -276,7 +276,7 @@ export const electionBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AbortedTransferGoesOn',
+    name: 'AbortedTransferBlocksCommands',
     catalogNumber: 40,
     section: 'D 3.10',
     seenIn: 'hashicorp/raft#696',

@@ -124,7 +124,7 @@ const winsWithVoteOf = async (
 
 export const membershipBugs: readonly GalleryBug[] = [
   {
-    name: 'ChangeBeforeItsTermIsCommitted',
+    name: 'MembershipChangeBeforeCommitInTerm',
     catalogNumber: 33,
     section: 'D 4.1',
     seenIn: 'raft-dev mailing list (2015), atomix/copycat#23, hydro-project/hydro#3192',
@@ -156,7 +156,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ChangeMadeAgainWhenApplied',
+    name: 'ApplyRestoresOlderConfiguration',
     catalogNumber: 34,
     section: 'D 4.1',
     seenIn: 'textbook',
@@ -172,7 +172,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'StandsBeforeApplying',
+    name: 'CampaignsBeforeApplyingConfiguration',
     catalogNumber: 58,
     section: 'D 4.1',
     seenIn: 'etcd-io/etcd#7280, etcd-io/raft#456',
@@ -205,7 +205,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'UnionElects',
+    name: 'JointElectionByUnionMajority',
     catalogNumber: 36,
     section: '6',
     seenIn: 'microsoft/CCF#3948',
@@ -218,7 +218,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'UnionGrantsPreVotes',
+    name: 'JointPreVoteByUnionMajority',
     catalogNumber: 36,
     section: '6',
     seenIn: 'microsoft/CCF#3948',
@@ -234,7 +234,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'UnionCommits',
+    name: 'JointCommitByUnionMajority',
     catalogNumber: 36,
     section: '6',
     seenIn: 'microsoft/CCF#3948',
@@ -249,7 +249,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'NewConfigurationBeforeTheJointOneIsCommitted',
+    name: 'NewConfigurationBeforeJointCommits',
     catalogNumber: 36,
     section: '6',
     seenIn: 'camunda/camunda#60086, camunda/camunda#61854',
@@ -261,7 +261,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'NewConfigurationTwice',
+    name: 'NewConfigurationAppendedTwice',
     catalogNumber: 36,
     section: '6',
     seenIn: 'etcd-io/raft@bd3c759',
@@ -275,7 +275,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'NewConfigurationOfItsOwnTermOnly',
+    name: 'InheritedJointConfigurationNeverLeft',
     catalogNumber: 36,
     section: '6',
     seenIn: 'etcd-io/etcd#12136',
@@ -307,7 +307,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'LeavesBeforeItIsCommitted',
+    name: 'LeaderStepsDownBeforeRemovalCommits',
     catalogNumber: 38,
     section: '6',
     seenIn: 'textbook',
@@ -319,7 +319,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'RemovedServerLeaves',
+    name: 'UncommittedRemovalStopsResponses',
     catalogNumber: 37,
     section: '6',
     seenIn: 'microsoft/CCF#5973',
@@ -340,7 +340,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'RemovedServerStandsNoMore',
+    name: 'UncommittedRemovalStopsCampaigns',
     catalogNumber: 38,
     section: 'D 4.2',
     seenIn: 'microsoft/CCF#5973',
@@ -378,14 +378,14 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'LearnerDoesNotVote',
+    name: 'NonVoterIgnoresVoteRequests',
     catalogNumber: 37,
     section: 'D 4.2',
     seenIn: 'etcd, tikv/raft-rs#57',
     symptom: 'a new voter that has not yet received the membership change does not vote',
     ...anyChange,
     voters: 2,
-    maskedBy: ['RemovedServerLeaves'],
+    maskedBy: ['UncommittedRemovalStopsResponses'],
     run: async (c) => {
       await replicateChange(c, 'AddServer', 's3')
       await campaign(c, 's2', 's1')
@@ -394,7 +394,7 @@ export const membershipBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AnswerFromBeforeTheRemovalCounts',
+    name: 'ResponseFromBeforeRemovalCounts',
     harmfulOnlyIf: 'a removed server can rejoin under its old id with an empty disk',
     catalogNumber: 59,
     section: '6',

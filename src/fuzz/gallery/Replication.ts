@@ -101,7 +101,7 @@ const reelectWithOldEntry = async (c: GalleryCluster): Promise<Index> => {
 
 export const replicationBugs: readonly GalleryBug[] = [
   {
-    name: 'HeartbeatUnchecked',
+    name: 'HeartbeatSkipsConsistencyCheck',
     catalogNumber: 14,
     section: '5.3',
     seenIn: 'Students’ Guide to Raft',
@@ -113,7 +113,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ConflictStays',
+    name: 'ConflictingEntriesNotTruncated',
     catalogNumber: 15,
     section: '5.3',
     seenIn: 'textbook',
@@ -129,7 +129,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CutsWhatMatches',
+    name: 'TruncatesWithoutConflict',
     catalogNumber: 15,
     section: '5.3',
     seenIn: 'zhebrak/raftos#26',
@@ -145,7 +145,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AcknowledgesItsLastIndex',
+    name: 'AcknowledgesPastLastNewEntry',
     catalogNumber: 19,
     section: '5.3',
     seenIn: 'microsoft/CCF#6016',
@@ -159,7 +159,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CommitsWhatTheLeaderHas',
+    name: 'FollowerCommitsPastEndOfLog',
     catalogNumber: 16,
     section: '5.3',
     seenIn: 'etcd-io/raft#515',
@@ -173,12 +173,12 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CommitsWhatItHolds',
+    name: 'FollowerCommitsPastLastNewEntry',
     catalogNumber: 16,
     section: '5.3',
     seenIn: 'microsoft/CCF#8172, scylladb/scylladb#9965, atomix/copycat#265',
     symptom: 'a follower commits entries that the leader does not have',
-    maskedBy: ['CommitsWhatTheLeaderHas'],
+    maskedBy: ['FollowerCommitsPastEndOfLog'],
     run: async (c) => {
       const shared = await divergeLogs(c)
       await deliverHigherCommit(c, ['s2', 's1'], shared)
@@ -186,7 +186,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CommitIndexGoesBack',
+    name: 'CommitIndexDecreases',
     catalogNumber: 16,
     section: '5.3',
     seenIn: 'bakwc/PySyncObj#166',
@@ -202,12 +202,12 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'CommitIndexFallsToTheRequest',
+    name: 'CommitIndexLoweredToLastNewEntry',
     catalogNumber: 16,
     section: '5.3',
     seenIn: 'textbook',
     symptom: 'a request with few entries and a higher leaderCommit lowers commitIndex',
-    maskedBy: ['CommitIndexGoesBack'],
+    maskedBy: ['CommitIndexDecreases'],
     run: async (c) => {
       const shared = await bootstrap(c)
       const index = await proposeAndReplicate(c, 's1', 's2')
@@ -222,7 +222,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'IndexOfARefusalTrusted',
+    name: 'RejectionSetsMatchIndex',
     catalogNumber: 19,
     section: '5.3',
     seenIn: 'microsoft/CCF#5325',
@@ -237,7 +237,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'RefusalBelowMatchIndex',
+    name: 'StaleRejectionLowersNextIndex',
     catalogNumber: 20,
     section: '5.3',
     seenIn: 'microsoft/CCF#5991, etcd-io/raft#149, bakwc/PySyncObj#167, tikv/raft-rs#555',
@@ -262,7 +262,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'MatchIndexGoesBack',
+    name: 'MatchIndexDecreases',
     catalogNumber: 19,
     section: '5.3',
     seenIn: 'bakwc/PySyncObj#167, zhebrak/raftos#25',
@@ -278,7 +278,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'MatchIndexOfTheWholeLog',
+    name: 'MatchIndexFromLeaderLastIndex',
     catalogNumber: 19,
     section: '5.3',
     seenIn: 'Students’ Guide to Raft',
@@ -330,7 +330,7 @@ export const replicationBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'SearchStopsAtAnOldTerm',
+    name: 'CommitSearchStopsAtOldTerm',
     catalogNumber: 18,
     section: '5.4.2',
     seenIn: 'zhebrak/raftos#30',

@@ -118,7 +118,7 @@ const overtakeSnapshot = async (c: GalleryCluster): Promise<AdapterEnvelope> => 
 
 export const snapshotBugs: readonly GalleryBug[] = [
   {
-    name: 'VoteByAnEmptyLog',
+    name: 'VoteTreatsCompactedLogAsEmpty',
     catalogNumber: 4,
     section: '7',
     seenIn: 'eBay/NuRaft#668',
@@ -134,7 +134,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'NoTermBeforeTheLog',
+    name: 'PrevLogTermZeroAfterSnapshot',
     catalogNumber: 29,
     section: '7',
     seenIn: 'etcd-io/raft@76f1249',
@@ -148,7 +148,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AppendsAgainFromTheStart',
+    name: 'CompactedEntriesAppendedAgain',
     catalogNumber: 29,
     section: '7',
     seenIn: 'willemt/raft#118, RedisLabs/raft#49',
@@ -181,7 +181,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ConflictingEntryKept',
+    name: 'InstallKeepsConflictingEntry',
     catalogNumber: 26,
     section: '7',
     seenIn: 'hashicorp/raft#704',
@@ -191,7 +191,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
       (await keepsConflict(c)) && snapshotIndexOf(c, 's1') < snapshotIndexOf(c, 's2'),
   },
   {
-    name: 'ConflictingSuffixKept',
+    name: 'InstallKeepsConflictingSuffix',
     catalogNumber: 26,
     section: '7',
     seenIn: 'hashicorp/raft#697',
@@ -201,7 +201,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
       (await keepsConflict(c)) && snapshotIndexOf(c, 's1') === snapshotIndexOf(c, 's2'),
   },
   {
-    name: 'SuffixDropped',
+    name: 'InstallDropsMatchingSuffix',
     catalogNumber: 27,
     section: '7',
     seenIn: 'camunda/camunda#6092',
@@ -228,7 +228,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ChunkCommits',
+    name: 'ChunkAdvancesCommitIndex',
     catalogNumber: 16,
     section: '7',
     seenIn: 'textbook',
@@ -261,7 +261,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ChunksOfTwoSnapshots',
+    name: 'ChunksOfTwoSnapshotsMixed',
     catalogNumber: 32,
     section: '7',
     seenIn: 'textbook',
@@ -283,7 +283,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'ProgressByEquality',
+    name: 'OlderSnapshotAcknowledgmentIgnored',
     catalogNumber: 57,
     section: '7',
     seenIn: 'etcd-io/raft#124',
@@ -321,7 +321,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'LatestConfigurationCovered',
+    name: 'SnapshotTakesLatestConfiguration',
     catalogNumber: 30,
     section: '7',
     seenIn: 'textbook',
@@ -336,7 +336,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'StaleConfigurationKept',
+    name: 'InstallKeepsOldConfiguration',
     catalogNumber: 30,
     section: '7',
     seenIn: 'databendlabs/openraft#1808',

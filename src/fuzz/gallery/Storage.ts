@@ -139,7 +139,7 @@ export const storageBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'AppliedSurvivesTheStateMachine',
+    name: 'RestartKeepsLastAppliedWithoutState',
     catalogNumber: 46,
     section: '5.5',
     seenIn: 'dissertation errata',
@@ -156,7 +156,7 @@ export const storageBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'TermAndVoteApartAtANewTerm',
+    name: 'TermAndVoteNotAtomicAtNewTerm',
     catalogNumber: 8,
     section: '5.5',
     seenIn: 'hashicorp/raft#661, sofastack/sofa-jraft#1241',
@@ -171,7 +171,7 @@ export const storageBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'TermAndVoteApartAtTimeout',
+    name: 'TermAndVoteNotAtomicAtTimeout',
     catalogNumber: 8,
     section: '5.5',
     seenIn: 'hashicorp/raft#661, sofastack/sofa-jraft#1241',
@@ -187,7 +187,7 @@ export const storageBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'VotesRequestedBeforeTheOwnIsOnDisk',
+    name: 'VotesRequestedBeforeOwnVoteOnDisk',
     catalogNumber: 8,
     section: '5.5',
     seenIn: 'textbook',
@@ -201,7 +201,7 @@ export const storageBugs: readonly GalleryBug[] = [
     },
   },
   {
-    name: 'VoteOnDiskAfterTheAnswer',
+    name: 'VoteGrantedBeforeOnDisk',
     catalogNumber: 8,
     section: '5.5',
     seenIn: 'robustmq/robustmq#2039, camunda/camunda#5356',
@@ -243,7 +243,7 @@ export const storageBugs: readonly GalleryBug[] = [
     run: async (c) => acknowledgesUnwritten(c, await requestWithNewEntry(c)),
   },
   {
-    name: 'RepetitionAcknowledgedBeforeWritten',
+    name: 'DuplicateAcknowledgedBeforeWritten',
     catalogNumber: 22,
     section: 'D 10.2',
     seenIn: 'yugabyte/yugabyte-db#32875',

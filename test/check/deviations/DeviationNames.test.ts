@@ -229,13 +229,13 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
 
 for (const [name, reported, seed = 9] of sweep(
   [
-    ['AcknowledgesItsLastIndex', 'acknowledged-beyond-request'],
-    ['PreVoteForAnyLog', 'message-unusual'],
+    ['AcknowledgesPastLastNewEntry', 'acknowledged-beyond-request'],
+    ['PreVoteWithoutLogCheck', 'message-unusual'],
     ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
-    ['PreVoteRefusalCounts', 'campaigned-without-cause'],
-    ['UnionGrantsPreVotes', 'campaigned-without-cause', 10],
-    ['EqualLogRefused', 'request-rejected'],
-    ['CampaignersRefuseOneAnother', 'request-rejected'],
+    ['DeniedPreVoteCounts', 'campaigned-without-cause'],
+    ['JointPreVoteByUnionMajority', 'campaigned-without-cause', 10],
+    ['VoteDeniedForEqualLog', 'request-rejected'],
+    ['CandidatesDenyAllPreVotes', 'request-rejected'],
   ] as const,
   2,
 ))

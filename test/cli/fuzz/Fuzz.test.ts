@@ -91,18 +91,21 @@ test('a pass says what was reached, what was not, and what the adapter could add
 })
 
 test('the gallery names a known bug', async (t) => {
-  const known = faultyCores.find(({ name }) => name === 'CutsWhatMatches')?.core
+  const known = faultyCores.find(({ name }) => name === 'TruncatesWithoutConflict')?.core
   const { code, stdout } = await fuzzOn(basic(known), ['--verbose', '--fail-fast'])
   t.is(code, 1)
   t.regex(
     stdout,
-    /\nFound in gallery test CutsWhatMatches after .*, and shrunk from \d+ to \d+ events/,
+    /\nFound in gallery test TruncatesWithoutConflict after .*, and shrunk from \d+ to \d+ events/,
   )
-  t.regex(stdout, /\nSuffixDropped +27 +7 +not tested: the adapter must support Compaction\n/)
+  t.regex(
+    stdout,
+    /\nInstallDropsMatchingSuffix +27 +7 +not tested: the adapter must support Compaction\n/,
+  )
 })
 
 test('a symptom that no single step shows is replayed by its gallery test, and can be accepted', async (t) => {
-  const name = 'AppliedSurvivesTheStateMachine'
+  const name = 'RestartKeepsLastAppliedWithoutState'
   const losesState = (): Responder =>
     withFields(({ state }, request) => ({
       state: withoutCommands(state),

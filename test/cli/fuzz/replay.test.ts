@@ -83,9 +83,9 @@ test('a run that is saved from a gallery test has no timeout that the specificat
     return JSON.stringify(response)
   }
   const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery'])
-  t.regex(stdout, /^fuzz-AppliedSurvivesTheStateMachine\.ndjson: known bug /)
+  t.regex(stdout, /^fuzz-RestartKeepsLastAppliedWithoutState\.ndjson: known bug /)
   t.true(idleTimeouts > 0)
-  t.is(await main(['check', 'fuzz-AppliedSurvivesTheStateMachine.ndjson'], io), 0)
+  t.is(await main(['check', 'fuzz-RestartKeepsLastAppliedWithoutState.ndjson'], io), 0)
 })
 
 test('check accepts a shortened request only if its line says so, and a longer one was sent', async (t) => {

@@ -21,7 +21,7 @@ const WITHOUT_MUTANT = {
 
 /** Issues and commits that no gallery run reproduces, with the reason. */
 const WITHOUT_RUN = {
-  'hashicorp/raft#94': 'the test vectors cover it, through ShorterLogOfALaterTermRefused',
+  'hashicorp/raft#94': 'the test vectors cover it, through VoteDeniedForShorterNewerLog',
   'rostamlabs/rostam#94': 'failed writes are not modeled',
   'scylladb/scylladb#30936': 'the core caches no configuration, so it has none to roll back',
   'ongardie/raft.tla@8098acb': 'sending an extra entry is safe',
@@ -85,15 +85,15 @@ test('every gallery run has a core mutant with the same catalog number, with lis
   }
   // The faulty cores for these runs are defined in scripts/mutants/faultyCores.ts.
   t.deepEqual(withoutMutant, [
-    'TermTakenInTheMiddleOfAStep',
-    'VoteByAnOldEndOfTheLog',
-    'CommitIndexFallsToTheRequest',
-    'ChangeMadeAgainWhenApplied',
+    'TermChangesDuringAppend',
+    'VoteChecksStaleLastEntry',
+    'CommitIndexLoweredToLastNewEntry',
+    'ApplyRestoresOlderConfiguration',
     'DemotedLeaderCommitsAlone',
     'RemovedServerCountsItsOwnVote',
-    'AnswerFromBeforeTheRemovalCounts',
-    'VoteByAnEmptyLog',
-    'ChunkCommits',
+    'ResponseFromBeforeRemovalCounts',
+    'VoteTreatsCompactedLogAsEmpty',
+    'ChunkAdvancesCommitIndex',
     'CrashInCompactionLosesTheLog',
   ])
 })

@@ -17,7 +17,7 @@ BUGS = [
     "RecoveryKeepsConflict",
     "RecoveryTrimsOnlyInMemory",
     "RemovedLeaderCountsItself",
-    "SameLengthNotPersisted",
+    "SameLengthOverwriteNotPersisted",
     "SnapshotTakesLatestConfiguration",
     "SnapshotTermNotSaved",
     "TimerAsInTheLesson",  # A leader that steps down does not restart its election timer.
@@ -314,7 +314,7 @@ class Raft:
         keep = max(prev, self.base) if BUG == "AsInTheLesson" else missing[0] - 1
         old_last = self.last
         self.log = self.log[: keep - self.base] + entries[keep - prev :]
-        if BUG == "SameLengthNotPersisted" and old_last == self.last:
+        if BUG == "SameLengthOverwriteNotPersisted" and old_last == self.last:
             return
         if keep < old_last:
             self.disk.truncate(keep)

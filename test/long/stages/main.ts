@@ -29,7 +29,7 @@ const RAFTS: Readonly<
   crashes: {
     minimal: 'STAGE=2',
     lacking: ['STAGE=2 PERSIST=none', 'STAGE=2 CAN=none'],
-    bugs: ['AsInTheLesson', 'KeysSortedAsText', 'SameLengthNotPersisted'],
+    bugs: ['AsInTheLesson', 'KeysSortedAsText', 'SameLengthOverwriteNotPersisted'],
   },
   compaction: {
     minimal: 'STAGE=3',

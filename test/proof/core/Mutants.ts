@@ -44,7 +44,7 @@ export const HARMLESS_EDIT: CoreEdit = {
 
 /** The mutants of sessions and ReadIndex that violate no theorem, each with the reason. */
 export const CORE_EXEMPTIONS: ReadonlyMap<string, string> = new Map([
-  ['ReadsAreNotAnswered', 'a read that is never answered violates only liveness'],
+  ['ReadsNeverServed', 'a read that is never answered violates only liveness'],
 ])
 
 const ORIGIN = ['Clients.Origin', 'Ready.runRule'] as const
@@ -58,7 +58,7 @@ const RESPONSE = ['Core.Rules.Replication', 'Context.handleAppendEntriesResponse
 
 const sessions: readonly CoreProofMutant[] = [
   {
-    name: 'RepliesFromTheNextState',
+    name: 'ResponseComputedFromNextState',
     file: 'Commitment.ts',
     changes: [
       [
@@ -69,7 +69,7 @@ const sessions: readonly CoreProofMutant[] = [
     breaks: ORIGIN,
   },
   {
-    name: 'RepetitionAnsweredAnew',
+    name: 'DuplicateGetsNewResponse',
     file: 'StateMachine.ts',
     changes: [['replyToRetry(known)', 'replyToRetry({ ...known, response: state })']],
     breaks: REPLY,
@@ -83,13 +83,13 @@ const sessions: readonly CoreProofMutant[] = [
     breaks: REPLY,
   },
   {
-    name: 'ExecutesWhateverComes',
+    name: 'SequenceNumberUnchecked',
     file: 'StateMachine.ts',
     changes: [['sequenceNum <= known.sequenceNum', 'sequenceNum <= 0']],
     breaks: REPLY,
   },
   {
-    name: 'OnlyTheLastIsRepeated',
+    name: 'SupersededRequestExecuted',
     file: 'StateMachine.ts',
     changes: [['sequenceNum <= known.sequenceNum', 'sequenceNum === known.sequenceNum']],
     breaks: REPLY,
@@ -118,13 +118,13 @@ const sessions: readonly CoreProofMutant[] = [
     breaks: ['Clients.Retries', 'Merged.sessionRequest'],
   },
   {
-    name: 'RepetitionIsNoUse',
+    name: 'DuplicateDoesNotPreventExpiry',
     file: 'StateMachine.ts',
     changes: [['sessions: used({ ...known, lastIndex })', 'sessions']],
     breaks: APPLIED,
   },
   {
-    name: 'NewLeaderExecutesAgain',
+    name: 'RetryAtNewLeaderExecutedTwice',
     file: 'Commitment.ts',
     changes: [
       [
@@ -139,7 +139,7 @@ const sessions: readonly CoreProofMutant[] = [
     breaks: APPLY_ENTRY,
   },
   {
-    name: 'ExpiryOfItsOwn',
+    name: 'NondeterministicSessionExpiry',
     file: 'Commitment.ts',
     changes: [
       [
@@ -153,7 +153,7 @@ const sessions: readonly CoreProofMutant[] = [
     breaks: APPLY_ENTRY,
   },
   {
-    name: 'MachineNotWrittenWithLastApplied',
+    name: 'LastAppliedPersistedWithoutStateMachine',
     file: 'Commitment.ts',
     changes: [['persist({ lastApplied: index, machine })', 'persist({ lastApplied: index })']],
     breaks: APPLY_ENTRY,
@@ -168,7 +168,7 @@ const sessions: readonly CoreProofMutant[] = [
 
 const reads: readonly CoreProofMutant[] = [
   {
-    name: 'ReadsUnderAClosedLease',
+    name: 'ReadServedWithoutOpenLease',
     file: 'LeaseRead.ts',
     changes: [
       [
@@ -179,7 +179,7 @@ const reads: readonly CoreProofMutant[] = [
     breaks: ORIGIN,
   },
   {
-    name: 'ReadsBeforeItsTermIsCommitted',
+    name: 'ReadServedBeforeCommitInTerm',
     file: 'ReadIndex.ts',
     changes: [
       [
@@ -190,7 +190,7 @@ const reads: readonly CoreProofMutant[] = [
     breaks: BEGIN_ROUND,
   },
   {
-    name: 'AcksKeptForTheNextRound',
+    name: 'ReadAcksKeptForNextRound',
     file: 'ReadIndex.ts',
     changes: [['readAcks: [],', 'readAcks: s.role.readAcks,']],
     breaks: BEGIN_ROUND,
@@ -202,7 +202,7 @@ const reads: readonly CoreProofMutant[] = [
     breaks: BEGIN_ROUND,
   },
   {
-    name: 'AnswersWhenTheRoundBegins',
+    name: 'ServesReadsAtRoundStart',
     file: 'ReadIndex.ts',
     changes: [['}] : [])', '}] : [answerRead(1, s.commitIndex)])']],
     breaks: BEGIN_ROUND,
@@ -219,19 +219,19 @@ const reads: readonly CoreProofMutant[] = [
     breaks: SERVE_READ,
   },
   {
-    name: 'AnswersAnotherRound',
+    name: 'ServesReadsOfPreviousRound',
     file: 'ReadIndex.ts',
     changes: [['answerRead(readRound,', 'answerRead(readRound - 1,']],
     breaks: SERVE_READ,
   },
   {
-    name: 'AnswerToAnEarlierRoundConfirms',
+    name: 'StaleRoundResponseConfirmsRead',
     file: 'LogReplication.ts',
     changes: [['m.readRound === readRound', 'm.readRound <= readRound']],
     breaks: RESPONSE,
   },
   {
-    name: 'AnswerOfAnEarlierTermConfirms',
+    name: 'StaleTermResponseConfirmsRead',
     file: 'LogReplication.ts',
     changes: [
       [
@@ -244,13 +244,13 @@ const reads: readonly CoreProofMutant[] = [
     breaks: RESPONSE,
   },
   {
-    name: 'RoundOfAnEarlierTermConfirmed',
+    name: 'StaleTermReadRoundEchoed',
     file: 'LogReplication.ts',
     changes: [['m.term === s.currentTerm ? m.readRound : 0', 'm.readRound']],
     breaks: REQUEST,
   },
   {
-    name: 'CommitsByReadRound',
+    name: 'ReadRoundCommitsPastLastNewEntry',
     file: 'LogReplication.ts',
     changes: [
       [

@@ -42,21 +42,21 @@ const firstMismatch = (rules: Rules | undefined): string => {
 }
 
 for (const [name, compared] of Object.entries({
-  LeaderTimesOut: 'role',
-  TermIncrementedByOne: 'currentTerm',
+  LeaderStartsElection: 'role',
+  TermIncrementedInsteadOfAdopted: 'currentTerm',
   VoteForgottenAtRestart: 'votedFor',
-  CutsWhatMatches: 'log',
+  TruncatesWithoutConflict: 'log',
   OldTermCommittedByCounting: 'commitIndex',
   PrevLogTermOfTheLastEntry: 'sent',
-  AcknowledgesItsLastIndex: 'sent',
+  AcknowledgesPastLastNewEntry: 'sent',
   TermNotOnDisk: 'currentTerm on disk',
   VoteNotOnDisk: 'votedFor on disk',
-  ConflictStaysOnDisk: 'log on disk',
+  TruncationNotOnDisk: 'log on disk',
   AppliesTwice: 'applied',
   // These mutants misbehave only where a documented difference applies.
-  CommitIndexGoesBack: 'commitIndex',
-  MatchIndexGoesBack: '(next|match)Index',
-  RefusalBelowMatchIndex: 'nextIndex',
+  CommitIndexDecreases: 'commitIndex',
+  MatchIndexDecreases: '(next|match)Index',
+  StaleRejectionLowersNextIndex: 'nextIndex',
 }))
   test(`the replay detects the mutant ${name}`, (t) => {
     const rules = mutants.find((mutant) => mutant.name === name)?.replaces

@@ -65,7 +65,7 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
   ],
   [
     'a snapshot omits the configuration',
-    named(specMutants, 'ConfigurationNotInTheSnapshot'),
+    named(specMutants, 'SnapshotKeepsPreviousConfiguration'),
     'SnapshotSafety',
     'SnapshotToLearner',
   ],
@@ -81,7 +81,7 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
   ],
   [
     'a transfer skips the up-to-date check',
-    named(specMutants, 'SuccessorTakenOnTrust'),
+    named(specMutants, 'TransferSkipsLogCheck'),
     'LeaderCompleteness',
     'AbortedTransfer',
   ],

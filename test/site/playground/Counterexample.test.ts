@@ -43,7 +43,7 @@ test('each counterexample replays at its recorded depth and ends in its violatio
 })
 
 test('Leader Completeness is violated when a stale leader commits an entry that a later leader lacks', async (t) => {
-  const [before, last] = (await openRun('#break/PreVotesPassForVotes')).slice(-2)
+  const [before, last] = (await openRun('#break/PreVotesCountAsVotes')).slice(-2)
   const commits = last?.cluster.nodes['s1']?.server
   t.deepEqual(before && commits && observeStep(before.history, commits).violated, [
     'Leader Completeness',

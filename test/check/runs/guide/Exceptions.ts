@@ -51,7 +51,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
   {
     // The bug is in a field that the response to a separate heartbeat does not have.
     styles: ['Has separate heartbeat messages, as etcd does'],
-    runs: ['mutant AcknowledgesItsLastIndex: passed'],
+    runs: ['mutant AcknowledgesPastLastNewEntry: passed'],
   },
   {
     // The first run rejects valid entries, which such a response cannot do. The second one logs too little.
@@ -61,7 +61,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
   {
     // The faulty step is one of the lines that are left out.
     styles: ['no optional lines'],
-    runs: ['mutant VoteErasedWithTheLeader: passed'],
+    runs: ['mutant VoteErasedOnLeaderContactTimeout: passed'],
   },
   {
     // An absent list of learners is unknown, because many implementations never log it. Losing one is safe.
@@ -71,7 +71,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
   {
     // The faulty line changes the server's role, after which an omitted heardFromLeader is unknown.
     styles: ['only the changed variables'],
-    runs: ['mutant LeaderUnheardWhereLogsDiffer: passed'],
+    runs: ['mutant RejectedRequestIsNotLeaderContact: passed'],
   },
 ]
 

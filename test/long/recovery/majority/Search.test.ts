@@ -12,9 +12,9 @@ test('a quorum makes progress while the other servers stay down', (t) => {
 
 slowTest('the search reports the goal that a mutant fails to meet', (t) => {
   for (const [name, goal] of [
-    ['ReadsAreNotAnswered', /the read is not answered/],
+    ['ReadsNeverServed', /the read is not answered/],
     ['IgnoresLeaderCommit', /does not apply the command/],
-    ['StaysJoint', /the membership change does not end/],
+    ['NeverLeavesJointConfiguration', /the membership change does not end/],
   ] as const) {
     const mutant = livenessMutants.find((each) => each.name === name) ?? t.fail(name)
     t.regex(detectMutant(mutant, seedsUpTo(50))?.goal ?? 'not detected', goal)

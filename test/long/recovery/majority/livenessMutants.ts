@@ -49,12 +49,12 @@ export const UNDETECTABLE: ReadonlyMap<string, string> = new Map([
 
 export const livenessMutants: readonly Mutant[] = [
   existing('SnapshotAcknowledgedBeforeDurable'),
-  existing('CandidateWaitsForEver'),
-  existing('AbortedTransferGoesOn'),
-  existing('ReadsAreNotAnswered'),
+  existing('CandidateNeverRetriesElection'),
+  existing('AbortedTransferBlocksCommands'),
+  existing('ReadsNeverServed'),
   existing('HeartbeatKeepsTimer'),
   defineMutant({
-    name: 'DenialHidesTerm',
+    name: 'PreVoteDenialHidesVoterTerm',
     section: 'D 9.6',
     options: { PreVote: true },
     describe: 'a denied pre-vote carries the pre-candidate’s term instead of the voter’s term',
@@ -121,7 +121,7 @@ export const livenessMutants: readonly Mutant[] = [
     replaces: { AdvanceCommitIndex: onlyIf(AdvanceCommitIndex, (_s, { N }) => N <= 1000) },
   }),
   defineMutant({
-    name: 'PipelinesWithoutHint',
+    name: 'PipelinesWithoutConflictHint',
     section: 'D 10.2',
     options: { Pipelining: true },
     describe: 'a pipelining leader ignores the hint in a rejection',
@@ -132,7 +132,7 @@ export const livenessMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'SnapshotLeavesNextIndex',
+    name: 'NextIndexNotAdvancedAfterSnapshot',
     section: '7',
     options: { Compaction: true },
     describe: 'a leader does not advance nextIndex after a follower has installed its snapshot',
@@ -145,7 +145,7 @@ export const livenessMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'ForgetsChunks',
+    name: 'ForgetsSnapshotChunks',
     section: '7',
     options: { Compaction: true },
     describe: 'a follower does not keep the snapshot chunks that it has received',
@@ -157,7 +157,7 @@ export const livenessMutants: readonly Mutant[] = [
     },
   }),
   defineMutant({
-    name: 'StaysJoint',
+    name: 'NeverLeavesJointConfiguration',
     section: '6',
     options: { JointConsensus: true },
     describe: 'a leader never appends C-new',
