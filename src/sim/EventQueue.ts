@@ -1,4 +1,5 @@
 /** A priority queue of events, ordered by virtual time. Events with equal times are FIFO. */
+import TinyQueue from 'tinyqueue'
 
 export interface ScheduledEvent<A> {
   readonly timeUs: number
@@ -17,58 +18,27 @@ interface Entry<A> extends ScheduledEvent<A> {
   readonly sequence: number
 }
 
-const precedes = <A>(a: Entry<A>, b: Entry<A>): boolean =>
-  a.timeUs < b.timeUs || (a.timeUs === b.timeUs && a.sequence < b.sequence)
-
-/** Inserts `item` at position `start` and moves it toward the root until the heap is ordered. */
-const siftUp = <A>(heap: Entry<A>[], item: Entry<A>, start: number): void => {
-  let position = start
-  while (position > 0) {
-    const parent = (position - 1) >> 1
-    const parentEntry = heap[parent]
-    if (parentEntry === undefined || precedes(parentEntry, item)) break
-    heap[position] = parentEntry
-    position = parent
-  }
-  heap[position] = item
-}
-
-/** Replaces the root with `item` and moves the item down until the heap is ordered. */
-const siftDown = <A>(heap: Entry<A>[], item: Entry<A>): void => {
-  let position = 0
-  for (;;) {
-    const left = heap[2 * position + 1]
-    const right = heap[2 * position + 2]
-    if (left === undefined) break
-    const earliest = right !== undefined && precedes(right, left) ? right : left
-    if (precedes(item, earliest)) break
-    heap[position] = earliest
-    position = earliest === left ? 2 * position + 1 : 2 * position + 2
-  }
-  heap[position] = item
-}
+const byTimeAndSequence = <A>(a: Entry<A>, b: Entry<A>): number =>
+  a.timeUs - b.timeUs || a.sequence - b.sequence
 
 /** Returns an empty, mutable event queue backed by a binary heap. */
 export const newEventQueue = <A>(): EventQueue<A> => {
-  let heap: Entry<A>[] = []
+  let heap = new TinyQueue<Entry<A>>([], byTimeAndSequence)
   let sequence = 0
   return {
     add: (timeUs, event) => {
-      siftUp(heap, { timeUs, event, sequence }, heap.length)
+      heap.push({ timeUs, event, sequence })
       sequence += 1
     },
     next: (untilUs = Infinity) => {
-      const first = heap[0]
-      if (first === undefined || first.timeUs > untilUs) return undefined
-      const last = heap.pop()
-      if (last !== undefined && heap.length > 0) siftDown(heap, last)
-      return first
+      const first = heap.peek()
+      return first === undefined || first.timeUs > untilUs ? undefined : heap.pop()
     },
     remove: (matches, limit) => {
-      // A sorted array is a valid heap, and remains one without some of its elements.
-      heap.sort((a, b) => (precedes(a, b) ? -1 : 1))
-      const removed = heap.filter(({ event }) => matches(event)).slice(0, limit)
-      heap = heap.filter((entry) => !removed.includes(entry))
+      const entries = heap.data.toSorted(byTimeAndSequence)
+      const removed = entries.filter(({ event }) => matches(event)).slice(0, limit)
+      const kept = entries.filter((entry) => !removed.includes(entry))
+      heap = new TinyQueue(kept, byTimeAndSequence)
       return removed.map(({ event }) => event)
     },
   }
