@@ -36,7 +36,14 @@ const inOrder = (form: Form, value: unknown): unknown => {
           .sort()
           .map((key) => [key, inOrder(form.of, value[key])]),
       )
-    default:
+    case 'Integer':
+    case 'String':
+    case 'Boolean':
+    case 'Constant':
+    case 'Name':
+    case 'Nullable':
+    case 'List':
+    case 'Anything':
       return value
   }
 }
