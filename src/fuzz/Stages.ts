@@ -2,6 +2,7 @@
  * The stages in which a Raft can be written (docs/learn/write-your-own-raft.md), and the inputs and
  * options that each one adds. A run without a stage may use all of them.
  */
+import { match } from 'ts-pattern'
 import type { ActionName } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import { SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
@@ -118,16 +119,10 @@ const ELECTION_RULES: readonly SafetyRule[] = [
 ]
 
 /** Returns false if the rule is about a later stage, or about reads, which no stage needs. */
-export const isRuleInStage = (stage: FuzzStage | undefined, rule: SafetyRule): boolean => {
-  switch (SAFETY_RULES[rule].feature) {
-    case 'reads':
-      return stage === undefined
-    case 'asynchronousStorage':
-      return includesStage(stage, 'crashes')
-    case 'membership':
-    case 'snapshotsOfMembership':
-      return includesStage(stage, 'membership')
-    case undefined:
-      return includesStage(stage, 'replication') || ELECTION_RULES.includes(rule)
-  }
-}
+export const isRuleInStage = (stage: FuzzStage | undefined, rule: SafetyRule): boolean =>
+  match(SAFETY_RULES[rule].feature)
+    .with('reads', () => stage === undefined)
+    .with('asynchronousStorage', () => includesStage(stage, 'crashes'))
+    .with('membership', 'snapshotsOfMembership', () => includesStage(stage, 'membership'))
+    .with(undefined, () => includesStage(stage, 'replication') || ELECTION_RULES.includes(rule))
+    .exhaustive()

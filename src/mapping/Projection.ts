@@ -7,6 +7,7 @@
  * alpha of such a c, so alpha(gamma(s)) = s follows. Both directions work per server and per
  * message, which lets callers memoize them.
  */
+import { match } from 'ts-pattern'
 import type { Message } from '../raft/Message.ts'
 import { appendAll, startAfter, toEntries } from '../raft/Log.ts'
 import type { ServerId } from '../raft/Scalars.ts'
@@ -103,18 +104,13 @@ const roleProjection = ({ forEach }: KindProjection) => {
   const preCandidate = forEach(roleVariables.PreCandidate)
   const candidate = forEach(roleVariables.Candidate)
   const leader = forEach(roleVariables.Leader)
-  return (role: RoleTag, valueOf: (name: keyof Variables) => Value): Role => {
-    switch (role) {
-      case 'Follower':
-        return { _tag: role, ...gammaEach(follower, valueOf) }
-      case 'PreCandidate':
-        return { _tag: role, ...gammaEach(preCandidate, valueOf) }
-      case 'Candidate':
-        return { _tag: role, ...gammaEach(candidate, valueOf) }
-      case 'Leader':
-        return { _tag: role, ...gammaEach(leader, valueOf) }
-    }
-  }
+  return (role: RoleTag, valueOf: (name: keyof Variables) => Value): Role =>
+    match(role)
+      .with('Follower', (_tag) => ({ _tag, ...gammaEach(follower, valueOf) }))
+      .with('PreCandidate', (_tag) => ({ _tag, ...gammaEach(preCandidate, valueOf) }))
+      .with('Candidate', (_tag) => ({ _tag, ...gammaEach(candidate, valueOf) }))
+      .with('Leader', (_tag) => ({ _tag, ...gammaEach(leader, valueOf) }))
+      .exhaustive()
 }
 
 type ServerProjection = Pick<SpecProjection, 'alphaServer' | 'gammaServer'>

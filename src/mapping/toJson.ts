@@ -1,3 +1,4 @@
+import { match, P } from 'ts-pattern'
 import { items } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 
@@ -12,21 +13,18 @@ const nameOf = (key: SpecJson): string => (typeof key === 'string' ? key : JSON.
 /** Converts a TLA+ value to its form in a trace. A set becomes an array, and Nil becomes null. */
 export const toJson = (value: Value): SpecJson => {
   if (typeof value !== 'object') return value
-  switch (value.kind) {
-    case 'String':
-      return value.text
-    case 'ModelValue':
-      return value.name === 'Nil' ? null : value.name
-    case 'Sequence':
-      return items(value).map(toJson)
-    case 'Set':
-      return value.items.map(toJson)
-    case 'Function':
-      return Object.fromEntries(
-        value.domain.items.map((key, k) => [nameOf(toJson(key)), toJson(value.values[k] as Value)]),
-      )
-    case 'LazySet':
-    case 'LazyFunction':
+  return match(value)
+    .with({ kind: 'String' }, ({ text }) => text)
+    .with({ kind: 'ModelValue' }, ({ name }) => (name === 'Nil' ? null : name))
+    .with({ kind: 'Sequence' }, (sequence) => items(sequence).map(toJson))
+    .with({ kind: 'Set' }, (set) => set.items.map(toJson))
+    .with({ kind: 'Function' }, ({ domain, values }) =>
+      Object.fromEntries(
+        domain.items.map((key, k) => [nameOf(toJson(key)), toJson(values[k] as Value)]),
+      ),
+    )
+    .with({ kind: P.union('LazySet', 'LazyFunction') }, () => {
       throw new Error('unexpected lazy value in a state')
-  }
+    })
+    .exhaustive()
 }

@@ -6,6 +6,7 @@
  * The lines of different servers may therefore come in any order, and memory does not grow with the
  * length of the trace. It is independent of the safety monitor and the search.
  */
+import { match } from 'ts-pattern'
 import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { LoggedMessage } from '../safety/MonitoredStep.ts'
@@ -157,29 +158,24 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
 }
 
 /** Returns the omitted fields that cause a gap. A gap can also mean that the run is too short. */
-const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readonly string[] => {
-  switch (gap) {
-    case 'responses':
+const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readonly string[] =>
+  match(gap)
+    .with('responses', () => {
       if (leader.omittedFields.has('message.source')) return ['message.source']
       return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
-    case 'matchIndex':
-      return [...leader.omittedFields]
-    case 'nextIndex': {
+    })
+    .with('matchIndex', () => [...leader.omittedFields])
+    .with('nextIndex', () => {
       const requests = leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'
       return [run.pipelines ? requests : `state.nextIndex (or ${requests})`]
-    }
-    case 'lastLogIndex':
-    case 'commitIndex':
-      return [`state.${gap}`]
-    case 'read':
+    })
+    .with('lastLogIndex', 'commitIndex', (field) => [`state.${field}`])
+    .with('read', () => {
       if (leader.hidesRecipients) return ['type and dest in sent']
       return currentVoters(run, leader) === undefined ? ['state.configuration'] : []
-    case 'leader':
-    case 'silence':
-    case 'commit':
-      return []
-  }
-}
+    })
+    .with('leader', 'silence', 'commit', () => [])
+    .exhaustive()
 
 /** Returns the result if there is a leader and no warning. */
 const resultOf = (run: RunTraits, leader: LeaderTerm): ProgressResult => {

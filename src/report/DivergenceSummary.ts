@@ -2,7 +2,7 @@
  * Describes a deviation in plain English, for readers who know the Raft paper but not TLA+. The
  * description names the relevant rule of Figure 2 or summarizes the offending step.
  */
-import { match } from 'ts-pattern'
+import { match, P } from 'ts-pattern'
 import { actionOf, mainAction, typeOf } from '../check/deviations/DeviationNames.ts'
 import type { FieldDifference } from '../check/observed/Observation.ts'
 import type { Reason } from '../check/reasons/Divergence.ts'
@@ -77,16 +77,33 @@ const RESTART_RULE =
 
 const requiresOption = (name: string): boolean => actions[name as ActionName].requires !== undefined
 
-const ruleOf = (reason: Reason): string | undefined => {
-  if (reason._tag === 'NotEnabled') return ACTION_RULES[actionOf(reason.action)]
-  if (reason._tag === 'SendsOther') return MESSAGE_RULES[reason.type]
-  if (reason._tag === 'NeverSent')
-    return reason.fitsSender ? undefined : MESSAGE_RULES[typeOf(reason.message)]
-  if (reason._tag === 'SendsMore') return MESSAGE_RULES[typeOf(reason.observed[0] ?? {})]
-  if (reason._tag !== 'OtherState' || reason.actions.some(requiresOption)) return undefined
-  const rule = VARIABLE_RULES[reason.differences[0]?.field ?? '']
-  return rule !== undefined && reason.actions.includes('Restart') ? RESTART_RULE : rule
-}
+const ruleOf = (reason: Reason): string | undefined =>
+  match(reason)
+    .with({ _tag: 'NotEnabled' }, ({ action }) => ACTION_RULES[actionOf(action)])
+    .with({ _tag: 'SendsOther' }, ({ type }) => MESSAGE_RULES[type])
+    .with({ _tag: 'NeverSent' }, ({ fitsSender, message }) =>
+      fitsSender ? undefined : MESSAGE_RULES[typeOf(message)],
+    )
+    .with({ _tag: 'SendsMore' }, ({ observed }) => MESSAGE_RULES[typeOf(observed[0] ?? {})])
+    .with({ _tag: 'OtherState' }, ({ actions: taken, differences }) => {
+      if (taken.some(requiresOption)) return undefined
+      const rule = VARIABLE_RULES[differences[0]?.field ?? '']
+      return rule !== undefined && taken.includes('Restart') ? RESTART_RULE : rule
+    })
+    .with(
+      {
+        _tag: P.union(
+          'NotAllowed',
+          'Overtaken',
+          'NotAddressed',
+          'NotHandled',
+          'Unconfirmed',
+          'Circle',
+        ),
+      },
+      () => undefined,
+    )
+    .exhaustive()
 
 /** Returns one line stating the Figure 2 rule that a deviation contradicts, or none. */
 export const showFigure2Rule = (reason: Reason): readonly string[] => {

@@ -1,5 +1,7 @@
 /** Formats the warnings and the result of the progress tracker. */
+import { match, P } from 'ts-pattern'
 import {
+  type ElectionStall,
   type FollowerProgress,
   type FollowerStall,
   type ProgressGap,
@@ -35,18 +37,22 @@ const headlineOf = (warning: ProgressWarning): string => {
   if (warning.kind === 'elections-fail')
     return 'the run ends with no leader after repeated failed elections'
   const leader = `leader ${warning.leader} in term ${count(warning.term)}`
-  switch (warning.kind) {
-    case 'follower-stuck':
-      return `${warning.follower} is not catching up with ${leader}`
-    case 'exchange-repeats':
-      return `${leader} repeats an exchange with ${warning.follower} without effect`
-    case 'commit-stalled':
-      return `${leader} does not advance its commitIndex`
-    case 'leader-ignored':
-      return `${warning.follower} is running but ignores ${leader}`
-    case 'read-stalled':
-      return `${leader} does not serve read ${warning.read}`
-  }
+  return match(warning)
+    .with(
+      { kind: 'follower-stuck' },
+      ({ follower }) => `${follower} is not catching up with ${leader}`,
+    )
+    .with(
+      { kind: 'exchange-repeats' },
+      ({ follower }) => `${leader} repeats an exchange with ${follower} without effect`,
+    )
+    .with({ kind: 'commit-stalled' }, () => `${leader} does not advance its commitIndex`)
+    .with(
+      { kind: 'leader-ignored' },
+      ({ follower }) => `${follower} is running but ignores ${leader}`,
+    )
+    .with({ kind: 'read-stalled' }, ({ read }) => `${leader} does not serve read ${read}`)
+    .exhaustive()
 }
 
 const spanOf = ({ exchanges, since, until }: Repetition, noun = 'exchange'): string =>
@@ -68,38 +74,34 @@ export const showUnusedQuorum = ({ server, isPreVote }: UnusedQuorum): string =>
     ? `${server} received pre-votes from a quorum and did not become a candidate`
     : `${server} received votes from a quorum and did not become leader`
 
-const detailsOf = (warning: ProgressWarning): readonly string[] => {
-  switch (warning.kind) {
-    case 'follower-stuck':
-    case 'exchange-repeats':
-      return followerDetailsOf(warning)
-    case 'commit-stalled':
-      return [
-        `A quorum has acknowledged entry ${count(warning.committable)}, which is from this term, but commitIndex stayed at ${count(warning.commitIndex)} for ${spanOf(warning)}.`,
-      ]
-    case 'leader-ignored':
-      return [`It received ${spanOf(warning, 'request')}, and the trace shows no response.`]
-    case 'read-stalled':
-      return [
-        warning.unasked.length === 0
-          ? `A quorum kept responding for up to ${spanOf(warning)}.`
-          : `The leader sent ${spanOf(warning, 'heartbeat')}, but nothing to ${warning.unasked.join(' or ')}. The servers that responded are not a quorum.`,
-      ]
-    case 'elections-fail':
-      if (warning.unusedQuorum !== undefined)
-        return [
-          `In ${spanOf(warning.unusedQuorum, 'election')}, ${showUnusedQuorum(warning.unusedQuorum)}.`,
-        ]
-      return [
-        `${warning.candidate} lost ${spanOf(warning, 'election')}, although a quorum responded.`,
-        ...(warning.ignoredTerm === undefined
-          ? []
-          : [
-              `It received a denial from term ${count(warning.ignoredTerm)}, but did not adopt that term.`,
-            ]),
-      ]
-  }
+const electionDetailsOf = (stall: ElectionStall): readonly string[] => {
+  const { candidate, ignoredTerm, unusedQuorum } = stall
+  if (unusedQuorum !== undefined)
+    return [`In ${spanOf(unusedQuorum, 'election')}, ${showUnusedQuorum(unusedQuorum)}.`]
+  return [
+    `${candidate} lost ${spanOf(stall, 'election')}, although a quorum responded.`,
+    ...(ignoredTerm === undefined
+      ? []
+      : [`It received a denial from term ${count(ignoredTerm)}, but did not adopt that term.`]),
+  ]
 }
+
+const detailsOf = (warning: ProgressWarning): readonly string[] =>
+  match(warning)
+    .with({ kind: P.union('follower-stuck', 'exchange-repeats') }, followerDetailsOf)
+    .with({ kind: 'commit-stalled' }, (stall) => [
+      `A quorum has acknowledged entry ${count(stall.committable)}, which is from this term, but commitIndex stayed at ${count(stall.commitIndex)} for ${spanOf(stall)}.`,
+    ])
+    .with({ kind: 'leader-ignored' }, (stall) => [
+      `It received ${spanOf(stall, 'request')}, and the trace shows no response.`,
+    ])
+    .with({ kind: 'read-stalled' }, (stall) => [
+      stall.unasked.length === 0
+        ? `A quorum kept responding for up to ${spanOf(stall)}.`
+        : `The leader sent ${spanOf(stall, 'heartbeat')}, but nothing to ${stall.unasked.join(' or ')}. The servers that responded are not a quorum.`,
+    ])
+    .with({ kind: 'elections-fail' }, electionDetailsOf)
+    .exhaustive()
 
 /** Formats a warning as `file:line: warning: headline`, followed by its indented evidence. */
 export const showProgressWarning = (warning: ProgressWarning): readonly string[] => [

@@ -7,6 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as O from 'fp-ts/lib/Option.js'
+import { match } from 'ts-pattern'
 import type { HostRequest, HostResult } from '../host/Requests.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
 import type { Json } from '../raft/EncodedMachine.ts'
@@ -167,44 +168,43 @@ const handleReply = (
   request: ClientRequest,
   result: HostResult,
 ): void => {
-  if (client.pending === null || request.requestId !== client.requestId) return
-  const reply = E.toUnion(result)
-  switch (reply._tag) {
-    case 'OutcomeUnknown':
-      if (request.attempt === client.attempt)
-        handleUnknownOutcome(world, client, O.toNullable(reply.leader))
-      return
-    case 'Rejected':
-      if (request.attempt === client.attempt) redirect(world, client, O.toNullable(reply.leader))
-      return
-    case 'Registered':
-      client.session = reply.clientId
+  const { pending } = client
+  if (pending === null || request.requestId !== client.requestId) return
+  const isLatestAttempt = request.attempt === client.attempt
+  match(E.toUnion(result))
+    .with({ _tag: 'OutcomeUnknown' }, ({ leader }) => {
+      if (isLatestAttempt) handleUnknownOutcome(world, client, O.toNullable(leader))
+    })
+    .with({ _tag: 'Rejected' }, ({ leader }) => {
+      if (isLatestAttempt) redirect(world, client, O.toNullable(leader))
+    })
+    .with({ _tag: 'Registered' }, ({ clientId }) => {
+      client.session = clientId
       client.sequenceNum = 0
       startRequest(world, client)
-      return
-    case 'Executed':
-      finish(world, client, reply.response)
-      return
-    case 'Read': {
-      const query = formatStoreCommand(client.pending.command ?? invariantViolated('no query'))
-      finish(world, client, world.constants.machine.apply(reply.machine.state, query).response)
-      return
-    }
-    case 'Done':
-      return invariantViolated("a client got the reply to an administrator's request")
-    case 'ResponseNotSaved':
-      return invariantViolated('the simulated state machine saves every response')
-    case 'UnknownSession':
+    })
+    .with({ _tag: 'Executed' }, ({ response }) => finish(world, client, response))
+    .with({ _tag: 'Read' }, ({ machine }) => {
+      const query = formatStoreCommand(pending.command ?? invariantViolated('no query'))
+      finish(world, client, world.constants.machine.apply(machine.state, query).response)
+    })
+    .with({ _tag: 'Done' }, () =>
+      invariantViolated("a client got the reply to an administrator's request"),
+    )
+    .with({ _tag: 'ResponseNotSaved' }, () =>
+      invariantViolated('the simulated state machine saves every response'),
+    )
+    .with({ _tag: 'UnknownSession' }, () => {
       // The session expired, so the client cannot tell whether an earlier attempt was executed.
       client.session = null
       recordOutcome(world, client, { return: null })
       scheduleNextRequest(world, client)
-      return
-    case 'Superseded':
+    })
+    .with({ _tag: 'Superseded' }, () => {
       // Ignore the reply. A client has only one request outstanding, so a superseded request is one
       // that it no longer waits for.
-      return
-  }
+    })
+    .exhaustive()
 }
 
 /**
@@ -214,10 +214,18 @@ export const handleClientEvent = (world: SimulatedWorld, event: ClientEvent): vo
   const client =
     world.clients[(event._tag === 'ClientReply' ? event.request.client : event.client) - 1]
   if (client === undefined) return
-  if (event._tag === 'ClientTurn' && world.clientsPaused) scheduleNextRequest(world, client)
-  else if (event._tag === 'ClientTurn') startRequest(world, client)
-  else if (event._tag === 'ClientReply') handleReply(world, client, event.request, event.reply)
-  else if (event.attempt === client.attempt) handleUnknownOutcome(world, client, null)
+  match(event)
+    .with({ _tag: 'ClientTurn' }, () => {
+      if (world.clientsPaused) scheduleNextRequest(world, client)
+      else startRequest(world, client)
+    })
+    .with({ _tag: 'ClientReply' }, ({ request, reply }) =>
+      handleReply(world, client, request, reply),
+    )
+    .with({ _tag: 'ClientTimeout' }, ({ attempt }) => {
+      if (attempt === client.attempt) handleUnknownOutcome(world, client, null)
+    })
+    .exhaustive()
 }
 
 /** Schedules each client's first request after a random think time. */

@@ -8,6 +8,7 @@
  * One cause has one name, however many fields it affects. Accepting the name does not accept the
  * opposite direction, or an unrelated difference on the same line.
  */
+import { match } from 'ts-pattern'
 import type { ActionName } from '../../raft/Actions.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
@@ -112,36 +113,34 @@ const nameForDisabled = (action: string, conjunct = ''): string => {
 }
 
 /** Returns a name for each independent cause in `reason`, most serious first. */
-export const deviationNamesOf = (reason: Reason): readonly string[] => {
-  switch (reason._tag) {
-    case 'NotEnabled':
-      return [nameForDisabled(actionOf(reason.action), reason.conjuncts[0]?.text)]
-    case 'NotAllowed':
-      return namesFor(reason.action, 'option-missing')
-    case 'OtherState':
-      return namesFor(
-        mainAction(reason.actions) ?? 'Server',
-        'disabled',
-        reason.differences.map(asLogField),
-      )
-    case 'SendsOther':
-      return namesFor(reason.type, 'not-sent', reason.differences)
-    case 'SendsMore':
-      return namesFor(typeOf(reason.observed[0]), 'sent-unexpectedly')
-    case 'NeverSent':
-      return namesFor(typeOf(reason.message), 'never-sent', reason.differences)
-    case 'Overtaken':
-      return namesFor(typeOf(reason.message), 'out-of-order')
-    case 'NotAddressed':
-      return namesFor(typeOf(reason.message), 'wrong-recipient')
-    case 'NotHandled':
-      return namesFor(reason.actions[0] ?? 'Server', 'wrong-message')
-    case 'Unconfirmed':
-      return namesFor('ServeRead', 'unconfirmed')
-    case 'Circle':
-      return namesFor(typeOf(reason.waits[0]?.message), 'received-before-sent')
-  }
-}
+export const deviationNamesOf = (reason: Reason): readonly string[] =>
+  match(reason)
+    .with({ _tag: 'NotEnabled' }, ({ action, conjuncts }) => [
+      nameForDisabled(actionOf(action), conjuncts[0]?.text),
+    ])
+    .with({ _tag: 'NotAllowed' }, ({ action }) => namesFor(action, 'option-missing'))
+    .with({ _tag: 'OtherState' }, ({ actions, differences }) =>
+      namesFor(mainAction(actions) ?? 'Server', 'disabled', differences.map(asLogField)),
+    )
+    .with({ _tag: 'SendsOther' }, ({ type, differences }) =>
+      namesFor(type, 'not-sent', differences),
+    )
+    .with({ _tag: 'SendsMore' }, ({ observed }) =>
+      namesFor(typeOf(observed[0]), 'sent-unexpectedly'),
+    )
+    .with({ _tag: 'NeverSent' }, ({ message, differences }) =>
+      namesFor(typeOf(message), 'never-sent', differences),
+    )
+    .with({ _tag: 'Overtaken' }, ({ message }) => namesFor(typeOf(message), 'out-of-order'))
+    .with({ _tag: 'NotAddressed' }, ({ message }) => namesFor(typeOf(message), 'wrong-recipient'))
+    .with({ _tag: 'NotHandled' }, ({ actions }) =>
+      namesFor(actions[0] ?? 'Server', 'wrong-message'),
+    )
+    .with({ _tag: 'Unconfirmed' }, () => namesFor('ServeRead', 'unconfirmed'))
+    .with({ _tag: 'Circle' }, ({ waits }) =>
+      namesFor(typeOf(waits[0]?.message), 'received-before-sent'),
+    )
+    .exhaustive()
 
 /** Moves the differences that `name` stands for ahead of their consequences and of unrelated ones. */
 export const withCauseFirst = (reason: Reason, name: string): Reason => {

@@ -1,4 +1,5 @@
 /** Explains why a trace line matches no action sequence of the specification. */
+import { match, P } from 'ts-pattern'
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import { explainDisabled, type ExplainedConjunct, type FunctionValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, Value } from '../../tla/Tla.ts'
@@ -169,48 +170,44 @@ const rejectionCauses = (
   return conjunctsOf(spec, condition, { args: guardArgs, state })
 }
 
-export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason => {
-  switch (mismatch._tag) {
-    case 'NotEnabled':
-      return {
-        _tag: 'NotEnabled',
-        action: `${mismatch.action}(${mismatch.args.map(showArgument).join(', ')})`,
-        conjuncts: conjunctsOf(spec, mismatch.action, mismatch),
-      }
-    case 'SendsOther': {
-      const differences = closestDifferences(mismatch.message, mismatch.observed)
+export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason =>
+  match(mismatch)
+    .returnType<Reason>()
+    .with({ _tag: 'NotEnabled' }, (disabled) => ({
+      _tag: 'NotEnabled',
+      action: `${disabled.action}(${disabled.args.map(showArgument).join(', ')})`,
+      conjuncts: conjunctsOf(spec, disabled.action, disabled),
+    }))
+    .with({ _tag: 'SendsOther' }, (send) => {
+      const differences = closestDifferences(send.message, send.observed)
       return {
         _tag: 'SendsOther',
-        action: mismatch.action,
-        type: textOf(field(mismatch.message, 'type')) ?? '',
-        message: showValue(mismatch.message),
+        action: send.action,
+        type: textOf(field(send.message, 'type')) ?? '',
+        message: showValue(send.message),
         differences,
-        because: rejectionCauses(spec, mismatch, differences),
+        because: rejectionCauses(spec, send, differences),
       }
-    }
-    case 'OtherState':
-      return {
-        _tag: 'OtherState',
-        // A deviating send takes no action of the specification.
-        actions: mismatch.actions.length > 0 ? mismatch.actions : namesOf(line),
-        differences: stateDifferences(mismatch.of, line.state ?? {}),
-      }
-    case 'NeverSent': {
-      const { _tag, message, nearest: nearestSent } = mismatch
+    })
+    .with({ _tag: 'OtherState' }, ({ actions: taken, of }) => ({
+      _tag: 'OtherState',
+      // A deviating send takes no action of the specification.
+      actions: taken.length > 0 ? taken : namesOf(line),
+      differences: stateDifferences(of, line.state ?? {}),
+    }))
+    .with({ _tag: 'NeverSent' }, ({ _tag, message, nearest: nearestSent }) => {
       const differences = nearestSent()
       return { _tag, message, ...(differences === undefined ? {} : { differences }) }
-    }
-    case 'NotAllowed': {
-      const { requires: under = [], unless } = actions[mismatch.action]
-      return { ...mismatch, under, ...(unless !== undefined && { unless }) }
-    }
-    case 'Overtaken':
-    case 'NotAddressed':
-    case 'NotHandled':
-    case 'SendsMore':
-      return mismatch
-  }
-}
+    })
+    .with({ _tag: 'NotAllowed' }, (forbidden) => {
+      const { requires: under = [], unless } = actions[forbidden.action]
+      return { ...forbidden, under, ...(unless !== undefined && { unless }) }
+    })
+    .with(
+      { _tag: P.union('Overtaken', 'NotAddressed', 'NotHandled', 'SendsMore') },
+      (plain) => plain,
+    )
+    .exhaustive()
 
 /**
  * Returns how far an attempt was from matching: the number of mismatched fields for a state or send

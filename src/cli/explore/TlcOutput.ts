@@ -2,6 +2,7 @@
  * Parses the output of TLC's `-tool` mode into an `ExplorationOutcome`. In this mode, TLC wraps
  * each message in a frame that carries a numeric code from `tlc2.output.EC`.
  */
+import { match } from 'ts-pattern'
 import type {
   Diagnostic,
   Ending,
@@ -107,28 +108,31 @@ const violationOf = (
   message: Message,
   trace: readonly TraceState[],
   messages: readonly Message[],
-): Violation | undefined => {
-  switch (message.code) {
-    case codes.invariant:
-      return { kind: 'invariant', name: nameIn(message), trace }
-    case codes.invariantInitially:
-      return { kind: 'invariant', name: nameIn(message), trace: [initialStateIn(message)] }
-    case codes.predicateInitially:
-      return { kind: 'initial predicate', name: nameIn(message), trace: [initialStateIn(message)] }
-    case codes.actionProperty:
-      return { kind: 'action property', name: nameIn(message), trace }
-    case codes.temporal:
-      return { kind: 'temporal property', name: '', trace, loop: loopOf(messages, trace) }
-    case codes.deadlock:
-      return { kind: 'deadlock', trace }
-    case codes.assertion:
-      return { kind: 'assertion', diagnostic: diagnosticOf(message), trace }
-    case codes.assumptionFalse:
-      return { kind: 'assumption', diagnostic: diagnosticOf(message) }
-    default:
-      return undefined
-  }
-}
+): Violation | undefined =>
+  match(message.code)
+    .returnType<Violation | undefined>()
+    .with(codes.invariant, () => ({ kind: 'invariant', name: nameIn(message), trace }))
+    .with(codes.invariantInitially, () => ({
+      kind: 'invariant',
+      name: nameIn(message),
+      trace: [initialStateIn(message)],
+    }))
+    .with(codes.predicateInitially, () => ({
+      kind: 'initial predicate',
+      name: nameIn(message),
+      trace: [initialStateIn(message)],
+    }))
+    .with(codes.actionProperty, () => ({ kind: 'action property', name: nameIn(message), trace }))
+    .with(codes.temporal, () => ({
+      kind: 'temporal property',
+      name: '',
+      trace,
+      loop: loopOf(messages, trace),
+    }))
+    .with(codes.deadlock, () => ({ kind: 'deadlock', trace }))
+    .with(codes.assertion, () => ({ kind: 'assertion', diagnostic: diagnosticOf(message), trace }))
+    .with(codes.assumptionFalse, () => ({ kind: 'assumption', diagnostic: diagnosticOf(message) }))
+    .otherwise(() => undefined)
 
 /**
  * Returns the output outside of message frames, without progress lines and stack traces. TLC prints
