@@ -2,6 +2,8 @@
 import { join } from 'node:path'
 import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { ExitCode } from './ExitCode.ts'
 import { EXIT_OK } from './ExitCode.ts'
 import { runInitLab } from './InitLab.ts'
@@ -36,18 +38,19 @@ type FileCopy = readonly [from: string, to: string]
  * Copies files from the package, and returns their new paths. If any file cannot be copied, writes
  * nothing and returns a `Problem`.
  */
-const copy = async (
-  io: Io,
-  copies: readonly FileCopy[],
-): Promise<E.Either<Problem, readonly string[]>> => {
-  const texts = new Map<string, string>()
-  for (const [from, to] of copies) {
-    const text = await io.readText(join(io.packageRoot, 'integrations', from))
-    if (text._tag === 'Left') return text
-    texts.set(to, text.right)
-  }
-  return E.map(() => [...texts.keys()])(await io.createFiles(texts))
-}
+const copy = (io: Io, copies: readonly FileCopy[]): Promise<E.Either<Problem, readonly string[]>> =>
+  pipe(
+    copies,
+    TE.traverseSeqArray(([from, to]) =>
+      pipe(
+        () => io.readText(join(io.packageRoot, 'integrations', from)),
+        TE.map((text) => [to, text] as const),
+      ),
+    ),
+    TE.map((entries) => new Map(entries)),
+    TE.tap((texts) => () => io.createFiles(texts)),
+    TE.map((texts) => [...texts.keys()]),
+  )()
 
 /** Returns the copies of `files` from a directory of `integrations/` into the directory `to`. */
 const copiesOf = (from: string, files: readonly string[], to: string): readonly FileCopy[] =>
@@ -71,7 +74,7 @@ const runInitRecorder = async (
   io: Io,
 ): Promise<ExitCode> => {
   const copied = await copy(io, copiesOf(join('recorders', language), files, directory))
-  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  if (E.isLeft(copied)) return reportProblem(io, options, copied.left)
   const pagePath = await docsPath(io, page)
   const next = `${io.program} check raft-traces/run1`
   if (options.json) await printJson(io, { wrote: copied.right, page: pagePath, next })
@@ -98,7 +101,7 @@ const runInitAdapter = async (
     ...copiesOf(join('recorders', language), skeleton.recorderFiles ?? [], destination),
   ]
   const copied = await copy(io, sources)
-  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  if (E.isLeft(copied)) return reportProblem(io, options, copied.left)
   const page = await docsPath(io, 'check/adapters.md')
   const fuzz = `${io.program} fuzz --adapter "${skeleton.start}"`
   const next = skeleton.build === undefined ? [fuzz] : [skeleton.build, fuzz]
@@ -122,7 +125,7 @@ export const runInit = async (
 ): Promise<ExitCode> => {
   const files = starterFiles.map(([file]) => file)
   const copied = await copy(io, copiesOf('starter', files, directory))
-  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  if (E.isLeft(copied)) return reportProblem(io, options, copied.left)
   const next = `${io.program} check ${join(directory, SAMPLE)}`
   if (options.json) await printJson(io, { wrote: copied.right, next })
   else

@@ -3,8 +3,9 @@
  * that use the labrpc package.
  */
 import { join } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { ExitCode } from './ExitCode.ts'
 import { EXIT_OK } from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
@@ -29,18 +30,18 @@ const unexported = (declaration: string): string =>
  * Returns the source of labrpc.go with the wrapped functions renamed. A source that is already
  * patched is returned unchanged. Returns a `Problem` if one of the functions is missing.
  */
-const patchLabrpc = (file: string, network: string): Either<Problem, string> => {
+const patchLabrpc = (file: string, network: string): E.Either<Problem, string> => {
   const notFound = WRAPPED_FUNCTIONS.find(
     (declaration) => !network.includes(declaration) && !network.includes(unexported(declaration)),
   )
   return notFound === undefined
-    ? right(
+    ? E.right(
         WRAPPED_FUNCTIONS.reduce(
           (text, declaration) => text.replace(declaration, unexported(declaration)),
           network,
         ),
       )
-    : left({
+    : E.left({
         file,
         message: `cannot find "${notFound}...", expected the labrpc package from the MIT labs; nothing was written. To record traces with a different RPC package, see docs/check/instrument.md`,
       })
@@ -76,35 +77,47 @@ const copiesFor = (network: string, tests: string, raftSource: string): readonly
       ]
 }
 
+/** Returns the text of each copy whose destination does not exist yet, by destination. */
+const readMissing = async (
+  io: Io,
+  copies: readonly Copy[],
+): Promise<E.Either<Problem, ReadonlyMap<string, string>>> => {
+  const missing = new Map<string, string>()
+  for (const [from, to, transform] of copies) {
+    const text = await io.readText(join(io.packageRoot, 'integrations', 'recorders', 'go', from))
+    if (E.isLeft(text)) return text
+    if (!(await io.isFile(to))) missing.set(to, transform(text.right))
+  }
+  return E.right(missing)
+}
+
 /**
  * Patches labrpc.go, creates the recorder files that do not exist yet, and returns the paths
  * written. On failure, restores labrpc.go, because a partial installation would not compile.
  */
-const install = async (
+const install = (
   io: Io,
   file: string,
   copies: readonly Copy[],
-): Promise<Either<Problem, readonly string[]>> => {
-  const network = await io.readText(file)
-  if (network._tag === 'Left') return network
-  const changed = patchLabrpc(file, network.right)
-  if (changed._tag === 'Left') return changed
-  const missing = new Map<string, string>()
-  for (const [from, to, transform] of copies) {
-    const text = await io.readText(join(io.packageRoot, 'integrations', 'recorders', 'go', from))
-    if (text._tag === 'Left') return text
-    if (!(await io.isFile(to))) missing.set(to, transform(text.right))
-  }
-  const needsPatch = changed.right !== network.right
-  const written = needsPatch ? await io.writeText(file, changed.right) : right(undefined)
-  if (written._tag === 'Left') return written
-  const created = await io.createFiles(missing)
-  if (created._tag === 'Left') {
-    await io.writeText(file, network.right)
-    return created
-  }
-  return right([...missing.keys(), ...(needsPatch ? [file] : [])])
-}
+): Promise<E.Either<Problem, readonly string[]>> =>
+  pipe(
+    TE.Do,
+    TE.bind('original', () => () => io.readText(file)),
+    TE.bind('patched', ({ original }) => TE.fromEither(patchLabrpc(file, original))),
+    TE.bind('missing', () => () => readMissing(io, copies)),
+    TE.flatMap(({ original, patched, missing }) => {
+      const needsPatch = patched !== original
+      const createOrRestore = pipe(
+        () => io.createFiles(missing),
+        TE.tapError(() => TE.fromTask(() => io.writeText(file, original))),
+      )
+      return pipe(
+        needsPatch ? () => io.writeText(file, patched) : TE.right(undefined),
+        TE.flatMap(() => createOrRestore),
+        TE.as([...missing.keys(), ...(needsPatch ? [file] : [])]),
+      )
+    }),
+  )()
 
 /** Returns the edits that the student still has to make in raft.go, as `file:line: instruction`. */
 const linesToChange = (file: string, raftSource: string): readonly string[] => {
@@ -159,12 +172,12 @@ export const runInitLab = async (
     io,
     ['raft1', 'raft'].map((name) => join(network, '..', '..', name, 'raft.go')),
   )
-  const text = raftPath === undefined ? right('') : await io.readText(raftPath)
-  if (text._tag === 'Left') return reportProblem(io, options, text.left)
+  const text = raftPath === undefined ? E.right('') : await io.readText(raftPath)
+  if (E.isLeft(text)) return reportProblem(io, options, text.left)
   const change = linesToChange(raftPath ?? 'raft.go', text.right)
   const tests = raftPath === undefined ? join(network, '..', '..', 'raft') : join(raftPath, '..')
   const wrote = await install(io, network, copiesFor(join(network, '..'), tests, text.right))
-  if (wrote._tag === 'Left') return reportProblem(io, options, wrote.left)
+  if (E.isLeft(wrote)) return reportProblem(io, options, wrote.left)
   const next = [
     `(cd ${tests} && RAFT_TRACE=traces go test -timeout 30m)`,
     `${io.program} check ${join(tests, 'traces')}`,

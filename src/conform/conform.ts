@@ -5,6 +5,7 @@
  * search is compared in random runs instead.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { explainDisabled } from '../tla/Embedding.ts'
 import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
@@ -199,6 +200,21 @@ const startChecked = (model: ConformModel, options: ConformOptions): E.Either<st
   }
 }
 
+const runToEnd = (model: ConformModel, run: Search): ConformResult => {
+  const { finding, safety } = compareModel(run, model.random)
+  const result = { ...resultOf(model, run), ...(safety && { safety }) }
+  if (finding === undefined) return result
+  const { bindings } = run.setup.sides
+  const { machine, space } = model.spec
+  const why = (number: number, row: Int32Array) => {
+    const instance = bindings.instance(number)
+    const { action } = instance.label
+    const args = bindings.argumentsOf(instance)
+    return explainDisabled(machine, action, args, space.decode(row))?.conjunct
+  }
+  return { ...result, difference: mismatchOf(run.setup, run.table, finding, why) }
+}
+
 /**
  * Compares the specification and the core on a model, stopping at the first mismatch.
  *
@@ -209,20 +225,8 @@ const startChecked = (model: ConformModel, options: ConformOptions): E.Either<st
 export const conform = (
   model: ConformModel,
   options: ConformOptions = {},
-): E.Either<string, ConformResult> => {
-  const started = startChecked(model, options)
-  if (E.isLeft(started)) return started
-  const run = started.right
-  const { finding, safety } = compareModel(run, model.random)
-  const result = { ...resultOf(model, run), ...(safety && { safety }) }
-  if (finding === undefined) return E.right(result)
-  const { bindings } = run.setup.sides
-  const { machine, space } = model.spec
-  const why = (number: number, row: Int32Array) => {
-    const instance = bindings.instance(number)
-    const { action } = instance.label
-    const args = bindings.argumentsOf(instance)
-    return explainDisabled(machine, action, args, space.decode(row))?.conjunct
-  }
-  return E.right({ ...result, difference: mismatchOf(run.setup, run.table, finding, why) })
-}
+): E.Either<string, ConformResult> =>
+  pipe(
+    startChecked(model, options),
+    E.map((run) => runToEnd(model, run)),
+  )

@@ -42,7 +42,7 @@ import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
 
 const MAX_NOTES_PER_KIND = 3
 
-interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
+export interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
   readonly verbose?: boolean | undefined
 }
 

@@ -2,13 +2,14 @@
  * The `raft-conformance/check` module lets you check a trace from JavaScript or TypeScript, for
  * example in the test suite of your Raft implementation.
  */
-import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { checkRuns } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
 import type { ReportedRun } from './Check.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { sanitizeLines } from './Sanitize.ts'
-import { suiteReport } from './Suite.ts'
+import { type SuiteOptions, suiteReport } from './Suite.ts'
 import { outcomeOf } from './TraceOutcome.ts'
 
 /** The options of `raft-conformance check` that have the same names. */
@@ -52,6 +53,21 @@ const unusable = ({ file, line, message }: InputProblem): CheckTraceResult => {
   }
 }
 
+const resultOf = (results: readonly ReportedRun[], options: SuiteOptions): CheckTraceResult => {
+  const [worst] = mostSeriousFirst(results)
+  if (worst === undefined) return unusable({ message: 'no trace files were given' })
+  const { verdict, safety, conformance } = worst
+  const { line } = outcomeOf(worst)
+  const { text, unmet } = suiteReport(results, 0, options)
+  return {
+    verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
+    safety: safety.safety,
+    ...(conformance && { conformance: conformance.conformance }),
+    ...(line !== undefined && { line }),
+    explanation: sanitizeLines(text),
+  }
+}
+
 /**
  * Checks a trace of a Raft implementation for safety and for conformance to the specification.
  *
@@ -65,27 +81,10 @@ export const checkTrace = async (
   { verbose, ...options }: CheckTraceOptions = {},
 ): Promise<CheckTraceResult> => {
   const files = Object.entries(typeof trace === 'string' ? { trace } : trace)
-  const runs = await checkRuns(
-    files.map(([name, text]) => textSource(name, text)),
-    options,
-  )
-  if (E.isLeft(runs)) return unusable(runs.left)
-  const results: ReportedRun[] = []
-  for (const { check } of runs.right) {
-    const checked = await check()
-    if (E.isLeft(checked)) return unusable(checked.left)
-    results.push(checked.right)
-  }
-  const [worst] = mostSeriousFirst(results)
-  if (worst === undefined) return unusable({ message: 'no trace files were given' })
-  const { verdict, safety, conformance } = worst
-  const { line } = outcomeOf(worst)
-  const { text, unmet } = suiteReport(results, 0, { ...options, verbose })
-  return {
-    verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
-    safety: safety.safety,
-    ...(conformance && { conformance: conformance.conformance }),
-    ...(line !== undefined && { line }),
-    explanation: sanitizeLines(text),
-  }
+  const sources = files.map(([name, text]) => textSource(name, text))
+  return pipe(
+    () => checkRuns(sources, options),
+    TE.flatMap(TE.traverseSeqArray(({ check }) => check)),
+    TE.match(unusable, (results) => resultOf(results, { ...options, verbose })),
+  )()
 }

@@ -118,10 +118,10 @@ export const nullable = <A>(of: Codec<A>): Codec<A | null> =>
 /**
  * Returns the validation errors for the child at `key`, with the key appended to the error path.
  */
-const validateChild = (key: string, part: Codec<unknown>, value: unknown, context: t.Context) => {
-  const found = part.validate(value, t.appendContext(context, key, part, value))
-  return E.isLeft(found) ? found : t.failures<never>([])
-}
+const validateChild = (key: string, part: Codec<unknown>, value: unknown, context: t.Context) =>
+  E.flatMap(part.validate(value, t.appendContext(context, key, part, value)), () =>
+    t.failures<never>([]),
+  )
 
 interface ListBounds {
   readonly min: number
@@ -311,8 +311,7 @@ export const cases = <A, B>(
       if (!isObject(value)) return t.failure(value, context)
       const chosen = choose(value)
       if (chosen === undefined) return validateChild(by, tag, value[by], context)
-      const found = chosen.validate(value, context)
-      return E.isLeft(found) ? found : t.failure(value, context)
+      return E.flatMap(chosen.validate(value, context), () => t.failure(value, context))
     },
   )
 }

@@ -3,6 +3,7 @@
  * group is checked as a separate run. Its lines keep the numbers that they have in the file.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
 import { linesOf, type Lines, type NumberedText } from '../../trace/Lines.ts'
@@ -69,13 +70,12 @@ async function* filterGroup(
   batches: AsyncIterable<Lines<NumberedText>>,
   wanted: string,
 ): AsyncGenerator<Lines<NumberedText>, void> {
-  for await (const batch of batches) {
-    if (E.isLeft(batch)) yield batch
-    else {
-      const lines = batch.right.lines.filter(({ text }) => (groupIn(text) ?? wanted) === wanted)
-      yield E.right({ ...batch.right, lines })
-    }
-  }
+  const isWanted = ({ text }: NumberedText): boolean => (groupIn(text) ?? wanted) === wanted
+  for await (const batch of batches)
+    yield pipe(
+      batch,
+      E.map((all) => ({ ...all, lines: all.lines.filter(isWanted) })),
+    )
 }
 
 /** The lines of one Raft group, or those without a group, such as the header. */

@@ -3,10 +3,12 @@
  * and present the results.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as T from 'fp-ts/lib/Task.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { findPolicyError } from '../Verdict.ts'
 import { type CheckedRun, checkRun, type RunOptions } from './checkRun.ts'
-import { groupIntoRuns, type GroupingOptions, type NamedRun } from './Grouping.ts'
+import { groupIntoRuns, type GroupingOptions } from './Grouping.ts'
 import { createGroupSelector, splitIntoGroups } from './Groups.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
@@ -33,16 +35,16 @@ export const checkRuns = async (
 ): Promise<E.Either<InputProblem, readonly PendingRun[]>> => {
   const message = findPolicyError(options)
   if (message !== undefined) return E.left({ message })
-  const grouped = await groupIntoRuns(sources, options)
-  if (E.isLeft(grouped)) return grouped
-  const runs: NamedRun[] = []
   const selectGroup = createGroupSelector()
-  for (const named of grouped.right) runs.push(...(await splitIntoGroups(named, selectGroup)))
-  return E.right(
-    runs.map(({ name, run }) => ({
-      name,
-      ...(E.isRight(run) && { run: run.right }),
-      check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, options)),
-    })),
-  )
+  return pipe(
+    () => groupIntoRuns(sources, options),
+    TE.flatMapTask(T.traverseSeqArray((named) => () => splitIntoGroups(named, selectGroup))),
+    TE.map((runs) =>
+      runs.flat().map(({ name, run }) => ({
+        name,
+        ...(E.isRight(run) && { run: run.right }),
+        check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, options)),
+      })),
+    ),
+  )()
 }

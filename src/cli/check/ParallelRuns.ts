@@ -4,6 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import {
   type CheckedRun,
   checkRun,
@@ -64,8 +65,10 @@ const claim = (owners: Int32Array, index: number, id: number): boolean =>
 
 const timed = async (io: Io, check: PendingRun['check']): Promise<Checked> => {
   const started = io.now()
-  const checked = await check()
-  return E.map((run: CheckedRun) => ({ ...run, seconds: (io.now() - started) / 1000 }))(checked)
+  return pipe(
+    await check(),
+    E.map((run) => ({ ...run, seconds: (io.now() - started) / 1000 })),
+  )
 }
 
 /** Checks unclaimed runs until none is left, and posts each result. */
@@ -85,7 +88,10 @@ export const checkInWorker = async (
     const checked = await timed(io, () => checkRun(run, { ...options, onViolation }))
     post({
       index,
-      checked: E.map(({ run: _run, recent: _recent, ...rest }: ReportedRun) => rest)(checked),
+      checked: pipe(
+        checked,
+        E.map(({ run: _run, recent: _recent, ...rest }) => rest),
+      ),
     })
   }
 }

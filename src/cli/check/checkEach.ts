@@ -1,8 +1,10 @@
 /** Checks the runs that are named on the command line, for `check` and `progress`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { EarlyViolation } from '../../check/runs/checkRun.ts'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
+import type { TraceSource } from '../../check/runs/TraceSources.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
 import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
@@ -68,17 +70,17 @@ const finishRun = async (
 }
 
 /** Groups complete files into runs. */
-const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
-  const expanded = await expandDirectories(io, paths)
-  if (E.isLeft(expanded)) return expanded
-  const files = expanded.right
-  const sources = await Promise.all(files.map((file) => sourceOf(io, file)))
+const runsIn = (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
   // Small files are read synchronously, so grouping a large suite would otherwise delay a signal.
-  const pausing = sources.map((source) => ({
+  const pausing = (source: TraceSource): TraceSource => ({
     ...source,
     open: () => options.pause?.()?.then(source.open) ?? source.open(),
-  }))
-  return checkRuns(pausing, options)
+  })
+  return pipe(
+    () => expandDirectories(io, paths),
+    TE.flatMapTask((files) => () => Promise.all(files.map((file) => sourceOf(io, file)))),
+    TE.flatMap((sources) => () => checkRuns(sources.map(pausing), options)),
+  )()
 }
 
 const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) =>

@@ -3,6 +3,8 @@
  * appending to them. ADR 0022 explains why this cannot report a false deviation.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
@@ -128,14 +130,17 @@ export const follow = async (
     for (const [file, before] of declared) {
       if ((await serversIn(io, file)).every((id) => before.includes(id))) continue
       io.stderr([`${file}: the header lists a new server; starting over`])
-      const again = await follow(io, paths, options, watch)
-      // The files form one run, because Raft groups were rejected.
-      return E.isLeft(again) ? again : (again.right[0] as PendingRun).check()
+      return pipe(
+        () => follow(io, paths, options, watch),
+        // The files form one run, because Raft groups were rejected.
+        TE.flatMap(([run]) => (run as PendingRun).check),
+      )()
     }
     const problem = watchProblem()
     return problem === undefined ? checked : E.left(problem)
   }
-  return E.isLeft(runs)
-    ? runs
-    : E.right(runs.right.map((run) => ({ ...run, check: () => checkOrStartOver(run) })))
+  return pipe(
+    runs,
+    E.map((pending) => pending.map((run) => ({ ...run, check: () => checkOrStartOver(run) }))),
+  )
 }

@@ -1,6 +1,7 @@
 /** Loads one of the bundled models and compares the specification with the Raft core on it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { excludedActions, withoutReplacedActions } from '../../conform/excludedActions.ts'
 import { memoSpecRunner } from '../../conform/memoSpecRunner.ts'
 import { directSpecRunner } from '../../conform/directSpecRunner.ts'
@@ -18,39 +19,33 @@ import { compileModelLazily } from '../spec/SpecFiles.ts'
  * Compares the Raft core with the specification on one model. Returns the result, or a `Problem` if
  * the model's files cannot be read or are invalid.
  */
-export const compareModel = async (
+export const compareModel = (
   io: Io,
   model: CatalogModel,
   progress: (progress: ConformProgress) => void,
 ): Promise<E.Either<Problem, ModelComparison>> => {
   const started = io.now()
   const { name, config, spec, library } = model
-  const text = await io.readText(config)
-  if (E.isLeft(text)) return text
   const files = { config, spec, libraries: [library] }
-  const compiled = await compileModelLazily(io, files, withoutReplacedActions)
-  if (E.isLeft(compiled)) return compiled
-  const leavesOut = excludedActions(parseConfig({ file: config, text: text.right }))
   const random = 'random' in model ? model.random : undefined
-  const compared = conform(
-    {
-      name,
-      // A random run rarely repeats a state, so memoization would only slow it down.
-      spec:
-        random === undefined ? memoSpecRunner(compiled.right) : directSpecRunner(compiled.right),
-      leavesOut,
-      random,
-    },
-    { progress },
-  )
+  // A random run rarely repeats a state, so memoization would only slow it down.
+  const runnerOf = random === undefined ? memoSpecRunner : directSpecRunner
   return pipe(
-    compared,
-    E.mapLeft((message) => ({ file: config, message })),
-    E.map((result) => ({
+    TE.Do,
+    TE.bind('text', () => () => io.readText(config)),
+    TE.bind('compiled', () => () => compileModelLazily(io, files, withoutReplacedActions)),
+    TE.flatMapEither(({ text, compiled }) => {
+      const leavesOut = excludedActions(parseConfig({ file: config, text }))
+      return pipe(
+        conform({ name, spec: runnerOf(compiled), leavesOut, random }, { progress }),
+        E.mapLeft((message) => ({ file: config, message })),
+      )
+    }),
+    TE.map((result) => ({
       result,
       seconds: (io.now() - started) / 1000,
       failures:
         'random' in model || result.difference !== undefined ? [] : failuresOf(result, model),
     })),
-  )
+  )()
 }

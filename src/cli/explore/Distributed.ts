@@ -1,7 +1,8 @@
 /** Safeguards for TLC's distributed mode. */
 import { isIP } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
-import { attempt, parseConfig } from '../../tla/Embedding.ts'
+import { identity, pipe } from 'fp-ts/lib/function.js'
+import { attempt, type ModelConfig, parseConfig } from '../../tla/Embedding.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, type Problem } from '../Problem.ts'
 
@@ -30,6 +31,14 @@ public class Bound extends java.rmi.server.RMISocketFactory {
 }
 `
 
+const findUnsupportedSection = (config: ModelConfig): Problem | undefined => {
+  const { properties, postconditions, actionConstraints, view } = config
+  const [name] = [...properties, ...postconditions, ...actionConstraints, view]
+  if (name === undefined) return undefined
+  const message = `Distributed TLC cannot reliably check a model that uses ${name.text}. Remove PROPERTY, POSTCONDITION, ACTION_CONSTRAINT, and VIEW from the configuration, or omit --distributed.`
+  return problemOfDiagnostic({ code: 'CFG115', message, span: name.span })
+}
+
 /**
  * Returns a `Problem` if `address` is not an IPv4 address, or if the configuration is invalid or
  * uses a feature for which distributed TLC can wrongly report success. Otherwise, returns
@@ -45,13 +54,14 @@ export const validateDistributedMode = async (
 ): Promise<Problem | undefined> => {
   if (isIP(address) !== 4)
     return { message: `--distributed ${address}: expected an IPv4 address of this machine` }
-  const text = await io.readText(file)
-  if (E.isLeft(text)) return text.left
-  const config = attempt(() => parseConfig({ file, text: text.right }))
-  if (E.isLeft(config)) return problemOfDiagnostic(config.left)
-  const { properties, postconditions, actionConstraints, view } = config.right
-  const [name] = [...properties, ...postconditions, ...actionConstraints, view]
-  if (name === undefined) return undefined
-  const message = `Distributed TLC cannot reliably check a model that uses ${name.text}. Remove PROPERTY, POSTCONDITION, ACTION_CONSTRAINT, and VIEW from the configuration, or omit --distributed.`
-  return problemOfDiagnostic({ code: 'CFG115', message, span: name.span })
+  return pipe(
+    await io.readText(file),
+    E.flatMap((text) =>
+      pipe(
+        attempt(() => parseConfig({ file, text })),
+        E.mapLeft(problemOfDiagnostic),
+      ),
+    ),
+    E.match(identity, findUnsupportedSection),
+  )
 }

@@ -1,5 +1,6 @@
 /** Implements `fuzz --jobs`, which searches with one seed per process and combines the results. */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { FuzzResults } from '../../fuzz/Campaign.ts'
 import { addSearch } from '../../fuzz/Fuzz.ts'
 import { parseJson } from '../../trace/Json.ts'
@@ -30,10 +31,13 @@ export const runJobs = async (
       return [outcome]
     }),
   )
-  return E.map((all: readonly FuzzResults[]) =>
-    all.reduce((results, others) => {
-      addSearch(results, others)
-      return results
-    }),
-  )(E.sequenceArray(outcomes.flat()))
+  return pipe(
+    E.sequenceArray(outcomes.flat()),
+    E.map((all) =>
+      all.reduce((results, others) => {
+        addSearch(results, others)
+        return results
+      }),
+    ),
+  )
 }

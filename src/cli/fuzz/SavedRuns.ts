@@ -1,6 +1,8 @@
 /** Reads the traces that `fuzz` replays, and saves the runs that it finds. */
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { type FuzzFinding, findingName } from '../../fuzz/Findings.ts'
 import type { SavedRun } from '../../fuzz/Fuzz.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
@@ -41,18 +43,14 @@ const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, Sav
 }
 
 /** Returns the traces in the given files, or the problem with the first one that is invalid. */
-export const readSavedRuns = async (
+export const readSavedRuns = (
   io: Io,
   files: readonly string[],
-): Promise<E.Either<Problem, readonly SavedRun[]>> => {
-  const runs: SavedRun[] = []
-  for (const file of new Set(files)) {
-    const run = await readSavedRun(io, file)
-    if (E.isLeft(run)) return run
-    runs.push(run.right)
-  }
-  return E.right(runs)
-}
+): Promise<E.Either<Problem, readonly SavedRun[]>> =>
+  pipe(
+    [...new Set(files)],
+    TE.traverseSeqArray((file) => () => readSavedRun(io, file)),
+  )()
 
 /**
  * Saves a finding's run in `directory`, and returns the path with any problem in writing to it. It never

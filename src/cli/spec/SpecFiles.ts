@@ -44,13 +44,13 @@ const findSpec = async (io: Io, config: string): Promise<E.Either<Problem, strin
   const directory = dirname(config)
   const sameName = join(directory, `${withoutExtension(config)}.tla`)
   if (await io.isFile(sameName)) return E.right(sameName)
-  const listed = await io.listDirectory(directory)
-  if (E.isLeft(listed)) return listed
-  const specs = listed.right.filter((name) => name.endsWith('.tla'))
-  const [only] = specs
-  return only !== undefined && specs.length === 1
-    ? E.right(join(directory, only))
-    : E.left(specNotFound(config, specs))
+  return E.flatMap(await io.listDirectory(directory), (names) => {
+    const specs = names.filter((name) => name.endsWith('.tla'))
+    const [only] = specs
+    return only !== undefined && specs.length === 1
+      ? E.right(join(directory, only))
+      : E.left(specNotFound(config, specs))
+  })
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Checks that the codecs accept what a server sends and stores, and reject damaged copies of it. */
-import { isLeft, isRight } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import { diskChangeCodec, messageCodec } from '../../raft/Codecs.ts'
 import type { DiskChange } from '../../raft/Effect.ts'
@@ -74,14 +74,14 @@ const makeCheck = <A>(name: string, codec: t.Type<A>, moreCopies: (value: A) => 
   return (value: A): CoreFault | undefined => {
     const json = JSON.stringify(value)
     const decoded = codec.decode(JSON.parse(json))
-    if (isLeft(decoded)) return { what: `${name} rejects the valid value ${json}`, suspect }
+    if (E.isLeft(decoded)) return { what: `${name} rejects the valid value ${json}`, suspect }
     const field = differingData('decoded', value, decoded.right)
     if (field !== undefined) return { what: `${name} changes the value ${json}`, field, suspect }
     const shape = shapeOf(json)
     if (damagedShapes.has(shape)) return undefined
     damagedShapes.add(shape)
     return firstFault([...damagedCopies('', value), ...moreCopies(value)], (copy) =>
-      isRight(codec.decode(copy))
+      E.isRight(codec.decode(copy))
         ? { what: `${name} accepts the invalid value ${JSON.stringify(copy)}`, suspect }
         : undefined,
     )

@@ -3,6 +3,7 @@
  * specification took, so a replay alone would pass a rule that lacks a condition, as in Figure 8.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { isNone } from 'fp-ts/lib/Option.js'
 import { hasRule, instancesIn, instancesWith } from '../../mapping/Correspondence.ts'
 import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
@@ -11,7 +12,7 @@ import type { Message } from '../../raft/Message.ts'
 import type { Server } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { attempt, explainDisabled } from '../../tla/Embedding.ts'
-import type { CompiledSpec, Diagnostic, State } from '../../tla/Tla.ts'
+import type { CompiledSpec, State } from '../../tla/Tla.ts'
 import { sentIn } from '../../trace/Observe.ts'
 import { ONLY_CORE } from '../Comparison.ts'
 import { faultOfThrown, firstFault } from '../Fault.ts'
@@ -69,14 +70,19 @@ export const makeGuardChecks = (
   /** Returns the specification's next state, or undefined if the action is disabled. */
   const successorOf = (server: Server, action: Label): E.Either<string, State | undefined> => {
     const { state, args } = instanceOf(server, action)
-    return E.mapLeft(
-      ({ message }: Diagnostic) =>
-        `the specification fails to evaluate ${action.action} (${message})`,
-    )(attempt(() => machine.action(action.action).run(args, state)[0]))
+    return pipe(
+      attempt(() => machine.action(action.action).run(args, state)[0]),
+      E.mapLeft(
+        ({ message }) => `the specification fails to evaluate ${action.action} (${message})`,
+      ),
+    )
   }
 
   const isEnabled = (server: Server, action: Label) =>
-    E.map((next) => next !== undefined)(successorOf(server, action))
+    pipe(
+      successorOf(server, action),
+      E.map((next) => next !== undefined),
+    )
 
   const agree = (server: Server, action: Label): boolean => {
     const next = E.getOrElseW(() => undefined)(successorOf(server, action))

@@ -100,13 +100,18 @@ const blame = (
   fault: CoreFault,
   { before, label }: AgreedAction,
   guards: GuardChecks | undefined,
-): E.Either<string, CoreFault> => {
-  const enabled = guards?.isEnabled(before, label) ?? E.right(true)
-  if (E.isLeft(enabled)) return enabled
-  if (!enabled.right) return E.left(`the specification does not enable this ${label.action}`)
-  const isEdited = fault.what === DIFFERENT_STATES && guards?.agree(before, label) === true
-  return E.right(isEdited ? { ...fault, what: EDITED } : fault)
-}
+): E.Either<string, CoreFault> =>
+  pipe(
+    guards?.isEnabled(before, label) ?? E.right(true),
+    E.filterOrElse(
+      (isEnabled) => isEnabled,
+      () => `the specification does not enable this ${label.action}`,
+    ),
+    E.map(() => {
+      const isEdited = fault.what === DIFFERENT_STATES && guards?.agree(before, label) === true
+      return isEdited ? { ...fault, what: EDITED } : fault
+    }),
+  )
 
 /** Compares the rule of each line, up to the first mismatch. */
 const replayRules = (

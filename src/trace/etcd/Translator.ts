@@ -7,6 +7,7 @@
  * etcd logs only the length of a log and the number of entries in a message, not their contents.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { EtcdEvent, EtcdMessage, NumberedEvent } from './Event.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from './Header.ts'
@@ -294,13 +295,15 @@ export const traceOfEtcd = (
     starts,
     histories.some(({ mayOmitSends }) => mayOmitSends),
   )
-  const completion = etcdHeaderCompletion([header])
-  if (E.isLeft(completion)) return E.left({ message: completion.left })
-  return E.right({
-    header: cluster.isPartial ? header : completion.right(header),
-    lines: cluster.drafts.map(({ number, line, state }) => ({
-      number,
-      line: state === undefined ? line : { ...line, state: { ...line.state, ...state } },
-    })),
-  })
+  const lines = cluster.drafts.map(({ number, line, state }) => ({
+    number,
+    line: state === undefined ? line : { ...line, state: { ...line.state, ...state } },
+  }))
+  return pipe(
+    etcdHeaderCompletion([header]),
+    E.bimap(
+      (message) => ({ message }),
+      (complete) => ({ header: cluster.isPartial ? header : complete(header), lines }),
+    ),
+  )
 }
