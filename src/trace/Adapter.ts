@@ -4,7 +4,6 @@
  * messages, and actions use the trace format, so that each response can become a trace line.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { pipe } from 'fp-ts/lib/function.js'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { OptionName } from '../raft/Constants.ts'
@@ -212,34 +211,26 @@ const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvel
       `${where} is ${show(value)}, expected a message (a JSON object); correct the value`,
     )
   const { note, ...rest } = value
-  return pipe(
-    decodeReported(ObservedMessage, 'the message', rest),
-    E.mapLeft((problem) => `${where}: ${problem}`),
-    E.flatMap((message) => {
-      const { dest } = message
-      return dest === undefined || !('type' in message)
-        ? E.left(`${where} is missing type or dest; add both so that the message can be delivered`)
-        : E.right({ message: { ...message, dest }, ...(note !== undefined && { note }) })
-    }),
-  )
+  const decoded = decodeReported(ObservedMessage, 'the message', rest)
+  if (E.isLeft(decoded)) return E.left(`${where}: ${decoded.left}`)
+  const { dest } = decoded.right
+  if (dest === undefined || !('type' in decoded.right))
+    return E.left(`${where} is missing type or dest; add both so that the message can be delivered`)
+  return E.right({ message: { ...decoded.right, dest }, ...(note !== undefined && { note }) })
 }
 
 const readEnvelopes = E.traverseReadonlyArrayWithIndex(readEnvelope)
 
-const withEnvelopes = (
-  response: RawStepResponse | RejectedResponse,
-): E.Either<string, EventResponse> =>
-  'refused' in response
-    ? E.right(response)
-    : pipe(
-        readEnvelopes(response.sent),
-        E.map((sent) => ({ ...response, sent })),
-      )
-
 /** Parses the response to an event. Returns an error message if the line is malformed. */
-export const readStepResponse = (line: string): E.Either<string, EventResponse> =>
-  E.flatMap(parseJson(line), (value) =>
-    has(value, 'lost')
-      ? decodeValue(LostResponse, 'the response', value)
-      : E.flatMap(decodeResponse(StepResponse, value), withEnvelopes),
+export const readStepResponse = (line: string): E.Either<string, EventResponse> => {
+  const value = parseJson(line)
+  if (E.isLeft(value)) return value
+  if (has(value.right, 'lost')) return decodeValue(LostResponse, 'the response', value.right)
+  const decoded = decodeResponse(StepResponse, value.right)
+  if (E.isLeft(decoded)) return decoded
+  const response = decoded.right
+  if ('refused' in response) return E.right(response)
+  return E.map((sent: readonly AdapterEnvelope[]) => ({ ...response, sent }))(
+    readEnvelopes(response.sent),
   )
+}
