@@ -139,11 +139,13 @@ const runDistributed = async (
   job: TlcRequest,
   cwd: string,
 ): Promise<E.Either<Problem, string>> => {
-  const { distributed: address = '', spec, libraries, workers } = job
+  const { distributed: address = '', spec, config, libraries, workers } = job
   const launcher = join(workDirectory, 'Bound.java')
   await writeFile(launcher, LAUNCHER_SOURCE)
+  // A worker asks the server for each file by its base name, which the server looks up in its libraries.
+  const directories = [dirname(spec), dirname(config), ...libraries]
   const start = (role: string, temporary: string): readonly string[] => [
-    ...javaArguments(jar, temporary, [dirname(spec), ...libraries], cwd),
+    ...javaArguments(jar, temporary, directories, cwd),
     `-Djava.rmi.server.hostname=${address}`,
     `-Dtlc2.tool.distributed.TLCWorker.threadCount=${workers}`,
     launcher,

@@ -111,6 +111,18 @@ test.serial('an unidentified error from distributed TLC is reported as a violati
   })
 })
 
+test.serial(
+  'distributed TLC can find a configuration outside the directory of its module',
+  async (t) => {
+    const elsewhere = { ...job, config: '/configs/M.cfg', distributed: '127.0.0.1' }
+    const run = await withPrograms({ java: fakeJava.replace('$*', '$3') }, () =>
+      runTlc('t.jar', elsewhere, '/project'),
+    )
+    const name = `-DTLA-Library=${['/project/models', '/configs', '/project/lib', '/other'].join(delimiter)}`
+    t.like(run, { right: { ending: { violation: { name } } } })
+  },
+)
+
 test.serial('the TLC server is stopped if its worker fails', async (t) => {
   t.deepEqual(
     await distributed('echo no memory'),
