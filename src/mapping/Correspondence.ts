@@ -8,7 +8,7 @@ import type { Message } from '../raft/Message.ts'
 import type { Command, Index, ServerId } from '../raft/Scalars.ts'
 import type { Options } from '../raft/Constants.ts'
 import { internalActions } from '../raft/step.ts'
-import { ACTIONS } from '../trace/RaftTrace.ts'
+import { ACTIONS, type SendName } from '../trace/RaftTrace.ts'
 
 /** Actions that have no rule in the core. `conform` implements them itself. */
 const networkActions = ['DropMessage', 'DuplicateMessage'] as const
@@ -22,6 +22,12 @@ export interface NetworkLabel {
 export type BoundAction = Label | NetworkLabel
 
 export type BoundName = BoundAction['action']
+
+/** The actions that a client, an administrator or a timer triggers, as opposed to a message or a step. */
+export type InputName = Exclude<
+  Extract<Label, { readonly i: unknown }>['action'],
+  SendName | (typeof internalActions)[number]
+>
 
 /** The names of all actions in `Next`, in order. */
 export const boundNames: readonly BoundName[] = [...ACTIONS, ...networkActions]

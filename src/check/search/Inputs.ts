@@ -3,12 +3,11 @@
  * input.
  */
 import { observedLastIndex } from '../observed/Observation.ts'
-import { type ActionName, actions, type Label } from '../../raft/Actions.ts'
+import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Constants.ts'
-import type { internalActions } from '../../raft/step.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import { isSend, type SendName } from '../../trace/RaftTrace.ts'
-import { isPossible } from '../../mapping/Correspondence.ts'
+import { isSend } from '../../trace/RaftTrace.ts'
+import { type InputName, isPossible } from '../../mapping/Correspondence.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import {
   advanceCommitIndex,
@@ -24,6 +23,7 @@ import {
 import { coversUnwrittenCommits } from '../principles/Handlers.ts'
 import { underLease } from './HeartbeatLeases.ts'
 import { isUnlikelyInput } from './GuessedInputs.ts'
+import { INPUTS, inputTraits } from './InputTraits.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
@@ -175,39 +175,6 @@ export const takeNamedAction = (
   }
 }
 
-/** The actions that a client, an administrator or a timer triggers. */
-type InputName = Exclude<
-  Extract<Label, { readonly i: unknown }>['action'],
-  SendName | (typeof internalActions)[number]
->
-
-/** The servers on which the search tries each input for a line that names no action, in this order. */
-const triedOn: Readonly<Record<InputName, 'any server' | 'leader' | 'no server'>> = {
-  Timeout: 'any server',
-  BecomePreCandidate: 'any server',
-  ClientRequest: 'any server',
-  Restart: 'any server',
-  TakeSnapshot: 'any server',
-  CompleteWrite: 'any server',
-  QuorumContactLapsed: 'leader',
-  TransferLeadership: 'leader',
-  AbortTransfer: 'leader',
-  RegisterClient: 'leader',
-  SessionRequest: 'leader',
-  BeginReadRound: 'leader',
-  LeaseLapsed: 'leader',
-  AddLearner: 'leader',
-  RemoveLearner: 'leader',
-  StartRound: 'leader',
-  ChangeConfiguration: 'leader',
-  AddServer: 'leader',
-  RemoveServer: 'leader',
-  // The search tries this action separately, for every line that depends on it.
-  LeaderContactLapsed: 'no server',
-  // This action does not change the state.
-  ServeLeaseRead: 'no server',
-}
-
 /**
  * Takes an input on a leader. If the input is not enabled, retries after advancing commitIndex as
  * far as possible, because AdvanceCommitIndex need not be logged.
@@ -229,8 +196,8 @@ const byOptions = new WeakMap<Options, readonly InputName[]>()
 const allowedInputs = (options: Options): readonly InputName[] => {
   const known = byOptions.get(options)
   if (known !== undefined) return known
-  const possible = (Object.keys(triedOn) as readonly InputName[]).filter(
-    (name) => triedOn[name] !== 'no server' && isPossible(name, options),
+  const possible = INPUTS.filter(
+    (name) => inputTraits[name].triedOn !== 'no server' && isPossible(name, options),
   )
   byOptions.set(options, possible)
   return possible
@@ -253,7 +220,8 @@ export const anyInput: SearchMove = (search, node) => [
   ...chain(allowedInputs(search.context.options), (name) => {
     if (isUnlikelyInput(search, node, name)) return []
     if (name === 'Restart' && rulesOutRestart(search, node)) return []
-    if (triedOn[name] === 'any server') return takeNamedAction(search, node, name, undefined)
+    if (inputTraits[name].triedOn === 'any server')
+      return takeNamedAction(search, node, name, undefined)
     return isLeader(node) ? takeLeaderInput(search, node, name) : []
   }),
 ]

@@ -15,6 +15,7 @@ import {
   isLeader,
   isPreCandidate,
 } from './Moves.ts'
+import { INPUTS, inputTraits } from './InputTraits.ts'
 import type { SearchNode } from './Path.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { attempt } from './Take.ts'
@@ -131,12 +132,9 @@ const hasProspectiveTerm = (m: FunctionValue): boolean => {
 export const hasHigherTerm = (m: FunctionValue, { view }: Pick<SearchNode, 'view'>): boolean =>
   numberAt(m, 'term') > view.currentTerm && !hasProspectiveTerm(m)
 
-const roleEndingActions: ReadonlySet<string> = new Set([
-  'Timeout',
-  'BecomePreCandidate',
-  'QuorumContactLapsed',
-  'Restart',
-])
+const roleEndingActions: ReadonlySet<string> = new Set(
+  INPUTS.filter((name) => inputTraits[name].endsRole),
+)
 
 /**
  * Returns true if the line's input may end a leadership or candidacy. Any deferred internal actions
