@@ -3,16 +3,22 @@
  * `fuzz` copy them through this module, so that none of them can miss one.
  */
 import type { Constants } from '../raft/Constants.ts'
-import { defaultMaxSessions } from '../raft/Server.ts'
+import { constantsOf } from '../raft/Server.ts'
 
 export type NumericConstants = Omit<Constants, 'servers' | 'initialVoters' | 'machine' | 'options'>
 
 export type NumericConstantName = keyof NumericConstants
 
-/** The value of each constant in a trace whose header omits it. */
-export const defaultNumericConstants: NumericConstants = {
-  maxSessions: defaultMaxSessions,
-}
+const {
+  servers: _servers,
+  initialVoters: _voters,
+  machine: _machine,
+  options: _options,
+  ...defaults
+} = constantsOf([])
+
+/** The value of each constant in a trace whose header omits it: the core's default. */
+export const defaultNumericConstants: NumericConstants = defaults
 
 export const NUMERIC_CONSTANTS = Object.keys(
   defaultNumericConstants,

@@ -23,6 +23,7 @@ import {
   text,
   integer,
 } from './Codec.ts'
+import type { NumericConstants } from './NumericConstants.ts'
 import {
   Command,
   Integer,
@@ -93,7 +94,7 @@ export type Completeness = (typeof COMPLETENESS)[number]
 /** The order of the lines of different servers. Each order implies the preceding ones. */
 export type LineOrder = (typeof LINE_ORDERS)[number]
 
-export interface TraceHeader {
+export interface TraceHeader extends Partial<NumericConstants> {
   readonly format: typeof FORMAT
   readonly version: typeof VERSION
   /** The IDs of all servers, including those that join later. */
