@@ -3,7 +3,7 @@
  * module and parameters in the specification, the core and the tests. Exported type names
  * must be unique.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
@@ -97,7 +97,9 @@ test('each rule is defined in the file named after its action’s TLA+ module', 
 test('each rule appears in the test file for its module', async (t) => {
   const withRules = (await actionsOfNext()).filter(({ module }) => module !== 'Network')
   for (const { name, module } of withRules) {
-    t.regex(textOf(`test/raft/${module}.test.ts`), new RegExp(`\\b${name}\\b`), name)
+    const file = `test/raft/${module}.test.ts`
+    const isTested = existsSync(file) && new RegExp(`\\b${name}\\b`).test(textOf(file))
+    t.true(isTested, `add a test of ${name} to ${file}`)
   }
 })
 

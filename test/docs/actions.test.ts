@@ -15,17 +15,20 @@ import { actionBlocks } from '../../scripts/site/SideBySide.ts'
 import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { runRule } from '../../src/raft/Actions.ts'
 import type { RunMoment } from '../../docs/site/scenario/Run.ts'
-import { ACTIONS } from '../../src/trace/RaftTrace.ts'
+import { boundNames } from '../../src/mapping/Correspondence.ts'
 import { LESSONS } from './Sections.ts'
 
 const lessons = [...new Set(Object.values(LESSONS))].map((page) => readFileSync(page, 'utf8'))
 const blocks = lessons.flatMap(actionBlocks)
 
 test('every action has exactly one block', (t) => {
+  const countOf = (name: string): number => blocks.filter(({ action }) => action === name).length
   t.deepEqual(
-    blocks.map(({ action }) => action).toSorted(),
-    [...ACTIONS, 'DropMessage', 'DuplicateMessage'].toSorted(),
+    boundNames.filter((name) => countOf(name) !== 1),
+    [],
+    'see scripts/pages/Pair.ts',
   )
+  t.is(blocks.length, boundNames.length)
 })
 
 /** Returns the actions of a step, found from its states rather than the trace that links use. */

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { compileRaftSpec, createSpecCache, fullRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
@@ -15,6 +16,21 @@ test('modelConstants assigns exactly the constants that the specification declar
     Object.keys(modelConstants({ servers: [] })).toSorted(),
     specification.constants.map(({ name }) => name).toSorted(),
   )
+})
+
+test('every model of the specification assigns all of its constants', (t) => {
+  const unassigned = ['conformance', 'liveness', 'random', 'safety'].flatMap((kind) =>
+    readdirSync(`spec/models/${kind}`)
+      .filter((name) => name.endsWith('.cfg'))
+      .flatMap((name) => {
+        const file = `spec/models/${kind}/${name}`
+        const text = readFileSync(file, 'utf8')
+        return specification.constants
+          .filter((constant) => !new RegExp(`\\b${constant.name} +(=|<-)`).test(text))
+          .map((constant) => `${constant.name} in ${file}`)
+      }),
+  )
+  t.deepEqual(unassigned, [])
 })
 
 test('constantsSection writes the constants in the syntax of a .cfg file', (t) => {
