@@ -6,8 +6,7 @@ import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { checkedRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { MODEL_CONSTANTS_FILE } from '../../src/mapping/ModelConstants.ts'
-import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'
-import { standardModules } from '../../src/tla/names/Standard.ts'
+import { loadSpecification, modulesOf, standardModules } from '../../src/tla/Embedding.ts'
 import { slowTest } from '../Sweep.ts'
 
 const { root, configuration } = checkedRaft

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { withTemporaryDirectory, run, type ProcessResult } from '../../scripts/running/Process.ts'
-import { tlcClassPath } from '../../src/cli/explore/Tlc.ts'
+import { prepareClassPath } from '../../src/cli/explore/Tlc.ts'
 
 /** The paths of a model's configuration file, root module, and library directories. */
 export interface OracleTlcJob {
@@ -19,7 +19,7 @@ export interface OracleTlcJob {
  * modules under fixed names.
  */
 export const runTlc = (jar: string, job: OracleTlcJob): Promise<ProcessResult> =>
-  withTemporaryDirectory((directory) => {
+  withTemporaryDirectory(async (directory) => {
     const temporary = join(directory, 'tmp')
     mkdirSync(temporary)
     return run('java', [
@@ -30,7 +30,7 @@ export const runTlc = (jar: string, job: OracleTlcJob): Promise<ProcessResult> =
       `-Djava.io.tmpdir=${temporary}`,
       `-DTLA-Library=${job.libraries.join(delimiter)}`,
       '-cp',
-      tlcClassPath(jar),
+      await prepareClassPath(jar, directory),
       'tlc2.TLC',
       '-tool',
       '-metadir',

@@ -1,9 +1,8 @@
 /** Runs TLC, the reference TLA+ model checker, for `explore --engine tlc`. */
 import { spawn } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ExplorationOutcome } from '../../tla/Tla.ts'
@@ -86,18 +85,24 @@ const runJava = (
   })
 
 /**
- * Returns the class path for TLC. `spec/tlc` comes last, so that its stand-in for a community module
- * is used only if the jar does not provide the real one. A library directory would take precedence.
+ * Returns the class path for TLC. It ends with the stand-in for SequencesExt, which TLC therefore uses only
+ * if the jar lacks that community module. The stand-in is copied to `workDirectory`, because Java cannot
+ * read a file that is embedded in the standalone executable.
  */
-export const tlcClassPath = (jar: string): string =>
-  [jar, fileURLToPath(new URL('spec/tlc', PACKAGE_ROOT))].join(delimiter)
+export const prepareClassPath = async (jar: string, workDirectory: string): Promise<string> => {
+  const directory = join(workDirectory, 'modules')
+  const standIn = await readFile(new URL('spec/tlc/SequencesExt.tla', PACKAGE_ROOT))
+  await mkdir(directory)
+  await writeFile(join(directory, 'SequencesExt.tla'), standIn)
+  return [jar, directory].join(delimiter)
+}
 
 /**
  * Returns the JVM arguments. Each process needs its own temporary directory, because TLC extracts
  * its standard modules there under fixed names.
  */
 const javaArguments = (
-  jar: string,
+  classPath: string,
   temporary: string,
   libraries: readonly string[],
   cwd: string,
@@ -108,7 +113,7 @@ const javaArguments = (
     ? []
     : [`-DTLA-Library=${libraries.map((path) => resolve(cwd, path)).join(delimiter)}`]),
   '-cp',
-  tlcClassPath(resolve(cwd, jar)),
+  classPath,
 ]
 
 const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): readonly string[] => [
@@ -122,9 +127,9 @@ const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): re
   resolve(cwd, job.spec),
 ]
 
-const runSingleProcess = (jar: string, workDirectory: string, job: TlcRequest, cwd: string) =>
+const runSingleProcess = (classPath: string, workDirectory: string, job: TlcRequest, cwd: string) =>
   runJava([
-    ...javaArguments(jar, join(workDirectory, 'tmp'), job.libraries, cwd),
+    ...javaArguments(classPath, join(workDirectory, 'tmp'), job.libraries, cwd),
     'tlc2.TLC',
     ...modelArguments(workDirectory, job, cwd),
   ])
@@ -134,7 +139,7 @@ const runSingleProcess = (jar: string, workDirectory: string, job: TlcRequest, c
  * it cannot connect to an unrelated server on the same port.
  */
 const runDistributed = async (
-  jar: string,
+  classPath: string,
   workDirectory: string,
   job: TlcRequest,
   cwd: string,
@@ -145,7 +150,7 @@ const runDistributed = async (
   // A worker asks the server for each file by its base name, which the server looks up in its libraries.
   const directories = [dirname(spec), dirname(config), ...libraries]
   const start = (role: string, temporary: string): readonly string[] => [
-    ...javaArguments(jar, temporary, directories, cwd),
+    ...javaArguments(classPath, temporary, directories, cwd),
     `-Djava.rmi.server.hostname=${address}`,
     `-Dtlc2.tool.distributed.TLCWorker.threadCount=${workers}`,
     launcher,
@@ -186,9 +191,10 @@ export const runTlc = async (
   const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
   try {
     await mkdir(join(workDirectory, 'tmp'))
+    const classPath = await prepareClassPath(resolve(cwd, jar), workDirectory)
     const run = job.distributed === undefined ? runSingleProcess : runDistributed
     return pipe(
-      await run(jar, workDirectory, job, cwd),
+      await run(classPath, workDirectory, job, cwd),
       E.map((output) => parseTlcOutput(output, job.module)),
     )
   } finally {

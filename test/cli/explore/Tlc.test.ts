@@ -1,9 +1,14 @@
-import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { delimiter, join, resolve } from 'node:path'
+import { delimiter, join } from 'node:path'
 import test from 'ava'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { findTlcJar, runTlc, type TlcRequest } from '../../../src/cli/explore/Tlc.ts'
+import {
+  findTlcJar,
+  prepareClassPath,
+  runTlc,
+  type TlcRequest,
+} from '../../../src/cli/explore/Tlc.ts'
 import { memoryIo } from '../memoryIo.ts'
 
 const job: TlcRequest = {
@@ -66,12 +71,12 @@ test.serial(
     if (ending._tag !== 'EvaluationError') return t.fail(ending._tag)
     const given = ending.diagnostic.details ?? []
     t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
-    t.deepEqual(given.slice(given.indexOf('-cp'), given.indexOf('-metadir')), [
-      '-cp',
-      ['/project/t.jar', resolve('spec/tlc')].join(delimiter),
-      'tlc2.TLC',
-      '-tool',
-    ])
+    const [classPath = '', ...program] = given.slice(
+      given.indexOf('-cp') + 1,
+      given.indexOf('-metadir'),
+    )
+    t.is(classPath.split(delimiter)[0], '/project/t.jar')
+    t.deepEqual(program, ['tlc2.TLC', '-tool'])
     t.deepEqual(given.slice(given.indexOf('-workers')), [
       '-workers',
       '2',
@@ -129,6 +134,18 @@ test.serial('the TLC server is stopped if its worker fails', async (t) => {
     left({ message: 'the TLC worker failed', details: ['no memory'] }),
   )
 })
+
+test.serial(
+  'the class path ends with a directory that has a copy of the SequencesExt stand-in',
+  async (t) => {
+    const directory = await mkdtemp(join(tmpdir(), 'class-path-'))
+    t.teardown(() => rm(directory, { recursive: true }))
+    const [jar, last = ''] = (await prepareClassPath('t.jar', directory)).split(delimiter)
+    t.is(jar, 't.jar')
+    t.true(last.startsWith(directory))
+    t.regex(await readFile(join(last, 'SequencesExt.tla'), 'utf8'), /^SelectLastInSeq\(/m)
+  },
+)
 
 test.serial('a missing Java installation is reported with the required version', async (t) => {
   const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
