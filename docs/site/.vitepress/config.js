@@ -47,12 +47,21 @@ const unbundledTheme = {
   },
 }
 
+/** An empty icon stops browsers from requesting /favicon.ico, which does not exist. */
+const ICON = { rel: 'icon', href: 'data:,' }
+
+/** The development server adds `head` by script, after the browser has requested an icon. */
+const earlyIcon = {
+  name: 'early-icon',
+  apply: 'serve',
+  transformIndexHtml: () => [{ tag: 'link', attrs: ICON }],
+}
+
 export default defineConfig({
   title: 'raft-conformance',
   description: 'Check your Raft implementation against a TLA+ specification',
   lang: 'en',
-  // An empty icon stops browsers from requesting /favicon.ico, which does not exist.
-  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  head: [['link', ICON]],
   srcDir: docs,
   srcExclude: ['site/**', 'adr/**'],
   outDir: 'build',
@@ -62,7 +71,7 @@ export default defineConfig({
   transformPageData: ({ relativePath }) => ({ frontmatter: FRONTMATTER[relativePath] ?? {} }),
   vite: {
     worker: { format: 'es', plugins: () => [specializedRaft()] },
-    plugins: [importedJson, unbundledTheme, specializedRaft()],
+    plugins: [earlyIcon, importedJson, unbundledTheme, specializedRaft()],
     // Find the components' dependencies at startup. A later discovery would reload the page.
     optimizeDeps: { entries: ['site/{dropATrace,playground,symbols,timing,worker}/**/*.ts'] },
     // The search index and the specification are large chunks, but both load only on demand.
