@@ -4,7 +4,7 @@ import test from 'ava'
 import { linkedStepOf, runAt } from '../../docs/site/playground/Address.ts'
 import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
 import {
-  displayedCommentOf,
+  displayedPassageOf,
   momentIndexOf,
   playerOf,
   seek,
@@ -56,7 +56,7 @@ for (const { action, text } of blocks)
     t.is(step.action, action)
     const player = seek(playerOf(run.right), step.index)
     t.is(momentIndexOf(player), step.index)
-    t.is(displayedCommentOf(player), after.prose)
+    t.is(displayedPassageOf(player)?.prose, after.prose)
     t.not(after.prose, '', 'the step needs a comment in its scenario')
     t.true(actionsTaken(before, after).includes(action))
     const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)

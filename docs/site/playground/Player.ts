@@ -85,11 +85,31 @@ const nextPauseMs = ({ run, timeline, resumeIndex }: Player): number => {
 export const commentOf = (player: Player): string =>
   (player.run[momentIndexOf(player) + 1] ?? momentOf(player)).prose
 
-/** Returns the comment of the step to which the user has jumped, or else that of the next step. */
-export const displayedCommentOf = (player: Player): string => {
-  const { isPlaying, timeMs, timeline } = player
+/** A scenario comment, and the first and last of the steps that it introduces. */
+export interface Passage {
+  readonly prose: string
+  readonly from: number
+  readonly to: number
+}
+
+/**
+ * Returns the passage that contains a step. A passage lasts until the scenario's next comment.
+ * Returns null if no comment precedes the step, or if the step is not part of the scenario.
+ */
+const passageAt = (run: ScenarioRun, index: number): Passage | null => {
+  const isStart = ({ prose, line }: RunMoment, k: number): boolean =>
+    line === 0 || (prose !== '' && prose !== run[k - 1]?.prose)
+  const from = run.findLastIndex((moment, k) => k <= index && isStart(moment, k))
+  const next = run.findIndex((moment, k) => k > index && isStart(moment, k))
+  const prose = run[from]?.prose ?? ''
+  return prose === '' ? null : { prose, from, to: (next < 0 ? run.length : next) - 1 }
+}
+
+/** Returns the passage of the step to which the user has jumped, or else that of the next step. */
+export const displayedPassageOf = (player: Player): Passage | null => {
+  const { run, isPlaying, timeMs, timeline } = player
   const isOnStep = !isPlaying && timeMs > 0 && timeline.timesMs.includes(timeMs)
-  return isOnStep ? momentOf(player).prose : commentOf(player)
+  return passageAt(run, Math.min(momentIndexOf(player) + (isOnStep ? 0 : 1), run.length - 1))
 }
 
 /**

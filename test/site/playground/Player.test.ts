@@ -18,6 +18,7 @@ import {
   runFreely,
   resume,
   commentOf,
+  displayedPassageOf,
 } from '../../../docs/site/playground/Player.ts'
 import { lastOf } from '../../../docs/site/scenario/Run.ts'
 import { atEnd, playerFor } from './playerFor.ts'
@@ -117,6 +118,16 @@ test('playback pauses before each new scenario comment', (t) => {
   t.deepEqual([paused.isPlaying, commentOf(paused)], [false, 'Two.'])
   t.is(momentIndexOf(paused), paused.run.length - 2)
   t.is(advance(resume(paused), 60_000).timeMs, endTimeMs(paused.timeline))
+})
+
+test('a comment covers the steps up to the next comment, but not those that the user adds', (t) => {
+  const text = 'cluster s1 s2\n\n# One.\ntimeout s1\ndeliver s1 s2\n\nshow\n\n# Two.\ncrash s1\n'
+  const player = after(atEnd(playerFor(text)), 'restart s1')
+  const one = { prose: 'One.', from: 1, to: 3 }
+  t.deepEqual(
+    [1, 2, 3, 4, 5].map((step) => displayedPassageOf(seek(player, step))),
+    [one, one, one, { prose: 'Two.', from: 4, to: 4 }, null],
+  )
 })
 
 test('quiet commands have already taken effect when playback starts', (t) => {

@@ -3,7 +3,8 @@ import { defineAsyncComponent, h, type VNode } from 'vue'
 import {
   momentOf,
   momentIndexOf,
-  displayedCommentOf,
+  displayedPassageOf,
+  type Passage,
   explainedIndexOf,
   narrationOf,
 } from '../Player.ts'
@@ -17,11 +18,23 @@ import type { PlaygroundModel, PlaygroundState } from './usePlayground.ts'
 /** The tour has no rule panel, so the page can start without it. */
 const RuleView = defineAsyncComponent(async () => (await import('./RuleView.ts')).RuleView)
 
-const paragraphs = (text: string): readonly VNode[] =>
-  text.split(/\n\s*\n/).map((paragraph) => h('p', paragraph))
+/** Labels a comment with its steps, because it can describe what only the last of them shows. */
+const passageParagraphs = ({ prose, from, to }: Passage): readonly VNode[] => {
+  const label = from === to ? `Step ${from}: ` : `During steps ${from}–${to}: `
+  // The comment of step 0 introduces the whole scenario.
+  return prose
+    .split(/\n\s*\n/)
+    .map((paragraph, k) => h('p', [k === 0 && from > 0 && h('b', label), paragraph]))
+}
 
-export const commentPanel = ({ player }: PlaygroundState): VNode =>
-  h('div', { class: 'prose' }, [...paragraphs(displayedCommentOf(player) || HINT)])
+export const commentPanel = ({ player }: PlaygroundState): VNode => {
+  const passage = displayedPassageOf(player)
+  return h(
+    'div',
+    { class: 'prose' },
+    passage === null ? [h('p', HINT)] : [...passageParagraphs(passage)],
+  )
+}
 
 /** Returns the actions of the rejected command, if there is one, or else of the explained step. */
 const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepAction[] => {
