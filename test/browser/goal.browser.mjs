@@ -54,7 +54,7 @@ test('a split vote is credited during playback, which then stops', async (t) => 
   t.is(await goal.locator('.reached').count(), 0)
   const play = goal.getByRole('button', { name: 'play', exact: true })
   await play.click()
-  t.regex(await goal.locator('.reached').innerText(), /^✓ The vote is split/)
+  t.regex(await goal.locator('.reached').innerText(), /^✓ The vote was split/)
   t.true(await play.isVisible())
   t.is(await goal.locator('.message').count(), 6)
   await goal.getByRole('button', { name: 'Start over' }).click()
@@ -96,9 +96,13 @@ test('the outcome of the Figure 7 exercise is in view together with the logs', a
 test('disabling a different rule in the Safety exercise shows the resulting violation', async (t) => {
   const { errors, goal } = await openGoal(t, 'learn/safety')
   await goal.getByRole('combobox').selectOption('LogMatches')
+  await goal.getByRole('button', { name: 'Disable' }).click()
   await goal.locator('s', { hasText: 'the preceding entry has the same term' }).waitFor()
   await goal.getByRole('slider').press('End')
   t.is(await goal.locator('.reached').innerText(), '✓ Violated: Log Matching.')
+  t.regex(await goal.locator('.legend').innerText(), /y is where x was committed/)
+  await goal.getByRole('button', { name: 'Start over' }).click()
+  t.regex(await goal.locator('.sentence').innerText(), /at least as up-to-date/)
   t.deepEqual(errors, [])
 })
 
@@ -110,6 +114,19 @@ test('the Safety exercise says that its run continues after the first violation'
   await play.click()
   await goal.locator('.reached').waitFor()
   t.regex(await goal.locator('.status').innerText(), /Leader Completeness\.\s+Press ▶ to continue/)
+})
+
+test('the joint consensus exercise explains its majorities, and a wrong change', async (t) => {
+  const { page, goal } = await openGoal(t, 'practice/membership-changes', NARROW)
+  await act(goal, 's2, follower', 'Replace with s4')
+  t.regex(await goal.locator('.advice').innerText(), /Start over/)
+  t.regex(
+    (await goal.locator('.majorities').innerText()).replaceAll(/\s+/g, ' '),
+    /^Entry 2 needs a majority of the old voters s1 s2 s3 ✕ and of the new voters s1 s3 s4 ✕ Bold/,
+  )
+  t.regex(await goal.locator('.legend').innerText(), /color[^]*joint[^]*config:/)
+  t.deepEqual(await violations(page, { within: '.goal' }), [])
+  t.is(await overflow(page), 0)
 })
 
 test('the link below an exercise opens the same run in the playground', async (t) => {

@@ -235,7 +235,7 @@ for (const window of [WIDE, NARROW])
 test('a scenario opens on its first action, below the collapsed instructions', async (t) => {
   const { page } = await openPage(t, `${PAGE}#JointConsensus/Figure11`, NARROW)
   await page.getByRole('button', { name: 'play', exact: true }).waitFor()
-  await page.locator('.prose', { hasText: 'So far, C-old' }).waitFor()
+  await page.locator('.prose', { hasText: 'Step 16: So far, C-old' }).waitFor()
   t.regex(await page.locator('.narration').innerText(), /^Next: step 16\s+s3 is asked to change/)
   t.regex(await page.locator('.legend').innerText(), /election timer/)
   const instructions = page.getByText('A response has a dashed arrow')
@@ -243,6 +243,11 @@ test('a scenario opens on its first action, below the collapsed instructions', a
   await page.getByText('How to use').click()
   t.true(await instructions.isVisible())
   t.is(await overflow(page), 0)
+})
+
+test('a comment is labeled with its steps, and stays until the next comment', async (t) => {
+  const { page } = await openPage(t, `${PAGE}#JointConsensus/Figure11@21`)
+  t.regex(await page.locator('.prose').innerText(), /^During steps 17–21: All three new voters/)
 })
 
 test('the focus stays in the playground when its control is disabled or removed', async (t) => {
@@ -254,6 +259,10 @@ test('the focus stays in the playground when its control is disabled or removed'
   t.true(await hasFocus(previous))
   const picker = page.getByRole('combobox', { name: 'Disable a safety rule' })
   await picker.press('ArrowDown')
+  await picker.press('ArrowDown')
+  await page.keyboard.press('Tab')
+  await page.keyboard.press('Enter')
   await picker.waitFor({ state: 'detached' })
+  t.regex(await page.locator('.sentence').innerText(), /at least as up-to-date/)
   t.true(await hasFocus(page.locator('.panel', { has: page.locator('.properties') })))
 })

@@ -2,7 +2,6 @@
  * Derives display properties, such as colors and labels, from servers, messages, and log entries.
  */
 import { type Configuration, isJoint } from '../../../src/raft/Configuration.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
 import {
   type Entry,
   isConfigurationEntry,
@@ -12,7 +11,6 @@ import {
 import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
 import type { Role, Server } from '../../../src/raft/Server.ts'
-import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import type { Node } from '../scenario/Node.ts'
 import type { RunMoment } from '../scenario/Run.ts'
@@ -99,24 +97,6 @@ export const leaderAmong = (servers: readonly Server[]): Server | undefined =>
 /** Returns the running leader with the highest term, if any. */
 export const leaderOf = (cluster: Cluster): Server | undefined =>
   leaderAmong(runningServers(cluster))
-
-/** A set of voters from which the leader needs a majority. Joint consensus has two such sets. */
-interface Majority {
-  readonly voters: readonly ServerId[]
-  /** The voters that the leader knows to have its last entry, including the leader itself. */
-  readonly acknowledged: readonly ServerId[]
-}
-
-/** Returns a leader's voter sets, of which there are two in joint consensus. */
-export const majoritiesOf = (constants: Constants, leader: Server): readonly Majority[] => {
-  const { id, role, log } = leader
-  const { voters, newVoters } = configurationOf(constants, leader)
-  const hasAcknowledged = (voter: ServerId): boolean =>
-    voter === id || (role._tag === 'Leader' && (role.matchIndex[voter] ?? 0) >= log.length)
-  return [voters, newVoters]
-    .filter((set) => set.length > 0)
-    .map((set) => ({ voters: set, acknowledged: set.filter(hasAcknowledged) }))
-}
 
 /** Returns the name of the RPC that a message type belongs to, such as "RequestVote". */
 export const rpcOf = (type: string): string => type.replace(/(Request|Response)$/, '')

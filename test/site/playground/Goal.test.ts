@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { runAt } from '../../../docs/site/playground/Address.ts'
-import { leaderOf, majoritiesOf } from '../../../docs/site/playground/Display.ts'
 import {
   advanceToGoal,
   exerciseStart,
-  outcomeOf,
+  adviceOf,
   type GoalName,
   goals,
 } from '../../../docs/site/playground/Goal.ts'
+import { changeEntriesOf } from '../../../docs/site/playground/Majority.ts'
 import { serverMenuItems } from '../../../docs/site/playground/MenuItem.ts'
 import {
   momentIndexOf,
@@ -49,7 +49,7 @@ const solutions: Readonly<
   'learn/terms': [['heartbeat s1', 'deliver first s1 s3', 'deliver first s3 s1'], /a higher term/],
   'learn/leader-election': [
     ['timeout s1', 'timeout s2', 'deliver s1 s3', 'deliver s2 s4', 'deliver'],
-    /vote is split/,
+    /vote was split in term 1/,
   ],
   'learn/log-replication': [['deliver', 'client L N', 'deliver'], /backed up/],
   'learn/committing-entries': [FIGURE_8D, /^This is Figure 8\(d\)/],
@@ -82,41 +82,74 @@ for (const [name, [commands, outcome]] of Object.entries(solutions))
   test(`the ${name} exercise starts unsolved and can be solved`, async (t) => {
     const goal = goals[name as GoalName]
     const run = await startOf(name as GoalName)
-    t.is(outcomeOf(goal, upTo(run, 0)), null)
-    t.regex(outcomeOf(goal, after(run, commands)) ?? '', outcome)
+    t.is(goal.reached(upTo(run, 0)), null)
+    const solved = after(run, commands)
+    t.regex(goal.reached(solved) ?? '', outcome)
+    // On the way to Figure 8(d), the advice says that x is not lost yet.
+    if (name !== 'learn/committing-entries')
+      for (const k of solved.keys()) t.is(adviceOf(goal, upTo(solved, k)), null)
     const page = readFileSync(new URL(`docs/${name}.md`, PACKAGE_ROOT), 'utf8')
     t.regex(page, /^<!-- component Goal -->$/m)
   })
 
 test('the Figure 8 exercise ends in Figure 8(e) if the leader commits an entry from its own term', async (t) => {
   const run = after(await startOf('learn/committing-entries'), ['client s1 z', 'deliver'])
-  t.regex(outcomeOf(goals['learn/committing-entries'], run) ?? '', /^This is Figure 8\(e\)/)
+  t.regex(goals['learn/committing-entries'].reached(run) ?? '', /^This is Figure 8\(e\)/)
 })
 
 test('the Figure 7 exercise does not credit the first leader with the work of another', async (t) => {
   const run = after(await startOf('learn/log-replication'), ['drop * *', 'timeout d', 'deliver'])
-  t.regex(outcomeOf(goals['learn/log-replication'], run) ?? '', /after another election/)
+  t.regex(goals['learn/log-replication'].reached(run) ?? '', /after another election/)
 })
 
-test('replacing a server in two changes points to the single change', async (t) => {
-  const name = 'practice/membership-changes'
-  const commands = ['change s1 to s1 s2 s3 s4', 'deliver', 'change s1 to s1 s2 s4', 'deliver']
-  const run = after(await startOf(name), commands)
-  t.regex(outcomeOf(goals[name], run) ?? '', /one change would have been enough/)
-})
-
-test('a voter counts toward a majority only after the leader receives its response', async (t) => {
+test('each entry of a change keeps the acknowledgments that the leader has received', async (t) => {
   const start = await startOf('practice/membership-changes')
   const replace = serverMenuItems(start, 's3').find(({ name }) => name === 'Replace with s4')
   const stored = after(start, [replace?.command ?? '', 'deliver s1 *'])
-  const acknowledgedIn = (run: ScenarioRun) => {
-    const { cluster } = lastOf(run)
-    const leader = leaderOf(cluster)
-    return leader && majoritiesOf(cluster.constants, leader).map((set) => set.acknowledged.join())
-  }
-  t.deepEqual(acknowledgedIn(stored), ['s1', 's1'])
-  t.deepEqual(acknowledgedIn(after(stored, ['deliver s3 s1'])), ['s1,s3', 's1'])
-  t.deepEqual(acknowledgedIn(after(stored, ['deliver s4 s1'])), ['s1', 's1,s4'])
+  const linesAfter = (...commands: readonly string[]) =>
+    changeEntriesOf(after(stored, commands)).map(({ index, isCommitted, majorities }) => [
+      index,
+      isCommitted,
+      ...majorities.map(({ name, acknowledged }) => `${name} ${acknowledged.join()}`),
+    ])
+  t.deepEqual(changeEntriesOf(start), [])
+  t.deepEqual(linesAfter(), [[2, false, 'old s1', 'new s1']])
+  t.deepEqual(linesAfter('drop s3 s1'), [[2, false, 'old s1', 'new s1']])
+  t.deepEqual(linesAfter('deliver s3 s1'), [[2, false, 'old s1,s3', 'new s1']])
+  t.deepEqual(linesAfter('deliver s4 s1', 'deliver s3 s1'), [
+    [2, true, 'old s1,s3', 'new s1,s4'],
+    [3, false, 'new s1'],
+  ])
+})
+
+const ELECT_S5 = 'restart s5; timeout s5; drop * *; timeout s5; deliver s5 *; deliver * s5'
+
+/** Runs in which x is on a minority, and the commands that still commit it. */
+const RESCUES: readonly (readonly [overwrite: string, rescue: string])[] = [
+  [
+    `crash s1; ${ELECT_S5}; exchange s5 s2`,
+    'crash s5; drop * *; restart s1; timeout s3; deliver; client s3 z; deliver',
+  ],
+  // The stale leader appends an entry from term 4, which makes its log the most up-to-date.
+  [
+    `partition s1; ${ELECT_S5}; deliver`,
+    'client s1 z; crash s5; heal; deliver; timeout s1; deliver; client s1 w; deliver',
+  ],
+]
+
+for (const [overwrite, rescue] of RESCUES)
+  test(`x is not declared lost after: ${overwrite}`, async (t) => {
+    const goal = goals['learn/committing-entries']
+    const run = after(await startOf('learn/committing-entries'), overwrite.split('; '))
+    t.is(goal.reached(run), null)
+    t.regex(adviceOf(goal, run) ?? '', /may still be committed/)
+    t.regex(goal.reached(after(run, rescue.split('; '))) ?? '', /^This is Figure 8\(e\)/)
+  })
+
+test('later steps do not change the account of how the logs of Figure 7 were repaired', async (t) => {
+  const name = 'learn/log-replication'
+  const run = after(await startOf(name), [...solutions[name][0], 'crash L'])
+  t.regex(goals[name].reached(run) ?? '', /backed up/)
 })
 
 test('solving an exercise violates a safety property if and only if a rule is disabled', async (t) => {
@@ -127,7 +160,7 @@ test('solving an exercise violates a safety property if and only if a rule is di
 })
 
 const outcomeShown = (name: GoalName, player: Player): string | null =>
-  outcomeOf(goals[name], upTo(player.run, momentIndexOf(player)))
+  goals[name].reached(upTo(player.run, momentIndexOf(player)))
 
 const playUntilPaused = (name: GoalName, start: Player, frameMs: number): Player => {
   let player = start
@@ -143,7 +176,7 @@ for (const name of Object.keys(solutions) as GoalName[])
       let player = playerOf(run)
       while (outcomeShown(name, player) === null)
         player = playUntilPaused(name, resume(player), frameMs)
-      t.is(outcomeOf(goals[name], upTo(run, momentIndexOf(player) - 1)), null)
+      t.is(goals[name].reached(upTo(run, momentIndexOf(player) - 1)), null)
       const resumed = playUntilPaused(name, resume(player), frameMs)
       t.true(momentIndexOf(resumed) > momentIndexOf(player))
       t.not(outcomeShown(name, resumed), null)
@@ -154,14 +187,14 @@ test('a free-running cluster stops at a split vote, with messages still in fligh
   const name = 'learn/leader-election'
   const run = after(await startOf(name), ['timeout s1', 'timeout s4', 'deliver s4 s3'])
   const player = playUntilPaused(name, runFreely(seek(playerOf(run), 3)), 100)
-  t.regex(outcomeShown(name, player) ?? '', /vote is split/)
+  t.regex(outcomeShown(name, player) ?? '', /vote was split in term 1/)
   t.is(lastOf(player.run).command, 'deliver first s1 s2')
   t.is(momentOf(player).cluster.inFlight.length, 6)
 })
 
 test('the stale leader can be deposed by any higher term', async (t) => {
   const run = after(await startOf('learn/terms'), ['timeout s3', 'deliver s3 s1'])
-  t.not(outcomeOf(goals['learn/terms'], run), null)
+  t.not(goals['learn/terms'].reached(run), null)
 })
 
 const NEAR_MISSES: readonly (readonly [GoalName, commands: string])[] = [
@@ -183,5 +216,33 @@ const NEAR_MISSES: readonly (readonly [GoalName, commands: string])[] = [
 
 for (const [name, commands] of NEAR_MISSES)
   test(`the ${name} exercise is not solved by: ${commands}`, async (t) => {
-    t.is(outcomeOf(goals[name], after(await startOf(name), commands.split('; '))), null)
+    t.is(goals[name].reached(after(await startOf(name), commands.split('; '))), null)
+  })
+
+const REPLACE_S3 = 'change s1 to s1 s2 s4; deliver'
+
+const DEAD_ENDS: readonly (readonly [GoalName, commands: string, reason: RegExp])[] = [
+  ['learn/terms', 'crash s1; restart s1', /s1 crashed/],
+  ['learn/terms', 'heartbeat s2; deliver s2 s1 crash after sending 1', /s1 crashed/],
+  ['learn/leader-election', 'timeout s1; timeout s4; drop s1 s3', /message was lost/],
+  ['practice/membership-changes', 'change s1 to s1 s3 s4; deliver', /a change other/],
+  ['practice/membership-changes', `${REPLACE_S3}; change s1 to s1 s2 s3`, /a change other/],
+  ['practice/membership-changes', `change s1 to s1 s2; deliver; ${REPLACE_S3}`, /a change other/],
+  ['practice/log-compaction', 'restart s3; heartbeat s1; deliver', /received entries/],
+  ['practice/linearizable-reads', 'heartbeat s2; deliver', /before it received a read/],
+  ['practice/linearizable-reads', 'read s1; drop * *; heartbeat s2; deliver s2 s1', /read round/],
+  [
+    'practice/linearizable-reads',
+    'heartbeat s1; deliver s1 *; read s1; deliver s2 s1',
+    /read round/,
+  ],
+]
+
+for (const [name, commands, reason] of DEAD_ENDS)
+  test(`the ${name} exercise suggests starting over after: ${commands}`, async (t) => {
+    const run = after(await startOf(name), commands.split('; '))
+    const advice = adviceOf(goals[name], run) ?? ''
+    t.is(goals[name].reached(run), null)
+    t.regex(advice, reason)
+    t.regex(advice, /Start over/)
   })

@@ -6,12 +6,12 @@ import {
   advanceToGoal,
   type ExerciseStart,
   exerciseStart,
-  outcomeOf,
+  adviceOf,
   type ExerciseGoal,
   goals,
 } from '../Goal.ts'
 import { frameOf } from '../ClusterFrame.ts'
-import { leaderOf, majoritiesOf } from '../Display.ts'
+import { type ChangeEntry, changeEntriesOf } from '../Majority.ts'
 import {
   seek,
   isRewound,
@@ -42,12 +42,14 @@ const loadExercise = async (goal: ExerciseGoal): Promise<ExerciseStart> => {
 
 /**
  * Renders the exercise's outcome if the goal is reached, and a description of the step otherwise.
+ * Adds any advice for a run that is off course.
  */
-const statusLine = (outcome: string | null, player: Player): VNode => {
+const statusLine = (outcome: string | null, advice: string | null, player: Player): VNode => {
   const index = momentIndexOf(player)
   const prose = commentOf(player)
   // A scenario comment describes the steps that have not been played yet.
-  const comment = prose !== '' && isRewound(player) ? `Press ▶ to continue: ${prose}` : prose
+  const prefix = isRewound(player) ? 'Press ▶ to continue: ' : 'Playing: '
+  const comment = prose !== '' && index < player.run.length - 1 ? `${prefix}${prose}` : prose
   // Drop the message details, which are available on the message itself.
   const narration = narrationOf(momentOf(player)).map((line) =>
     line.replace(/( receives from \w+): .*/, '$1'),
@@ -58,28 +60,34 @@ const statusLine = (outcome: string | null, player: Player): VNode => {
       : h('p', { class: 'reached' }, `✓ ${outcome}`),
     // A scenario can continue after its first outcome.
     outcome !== null && isRewound(player) && h('p', comment),
+    advice !== null && h('p', { class: 'advice' }, advice),
   ])
 }
 
-/**
- * Shows which voters have acknowledged the leader's last entry. Joint consensus needs two separate
- * majorities.
- */
-const majorities = (player: Player): VNode | null => {
-  const { cluster } = momentOf(player)
-  const leader = leaderOf(cluster)
-  if (leader === undefined || !cluster.constants.options.JointConsensus) return null
-  return h('p', { class: 'majorities' }, [
-    `Entry ${leader.log.length} needs acknowledgments from a majority of`,
-    ...majoritiesOf(cluster.constants, leader).map(({ voters, acknowledged }) => {
+/** Shows which voters have acknowledged a configuration entry. A joint one needs two majorities. */
+const majorityLine = ({ index, isCommitted, majorities }: ChangeEntry): VNode =>
+  h('p', [
+    h('span', `Entry ${index} ${isCommitted ? 'was committed by' : 'needs'} a majority of `),
+    ...majorities.map(({ name, voters, acknowledged }, k) => {
       const agree = acknowledged.length * 2 > voters.length
       return h('span', { class: { agree } }, [
+        h('span', `${k > 0 ? ' and of ' : ''}the ${name} voters `),
         ...voters.map((id) => h(acknowledged.includes(id) ? 'b' : 'span', `${id} `)),
         agree ? '✓' : '✕',
       ])
     }),
   ])
-}
+
+const changeProgress = (entries: readonly ChangeEntry[]): VNode | false =>
+  entries.length > 0 &&
+  h('div', { class: 'majorities' }, [
+    ...entries.map(majorityLine),
+    h(
+      'p',
+      { class: 'hint' },
+      'Bold voters have acknowledged the entry. ✓ means that they are a majority, and ✕ that they are not.',
+    ),
+  ])
 
 /**
  * Loads the exercise for a page such as `learn/terms` and returns its component. Rejects if the page has none.
@@ -98,16 +106,20 @@ export const goalView = async (name: string) => {
     // These change with each step, whereas the player changes with each animation frame.
     const run = computed(() => controls.current.value.player.run)
     const index = computed(() => momentIndexOf(controls.current.value.player))
-    const outcome = computed(() => outcomeOf(goal, upTo(run.value, index.value)))
-    const startOver = (): void => {
+    const played = computed(() => upTo(run.value, index.value))
+    const outcome = computed(() => goal.reached(played.value))
+    const advice = computed(() => adviceOf(goal, played.value))
+    const changeEntries = computed(() => changeEntriesOf(played.value))
+    const begin = (start: ExerciseStart): void => {
+      exercise.value = start
       controls.select(null)
-      controls.setPlayer(seek(playerOf(exercise.value.run), 0))
+      controls.setPlayer(seek(playerOf(start.run), 0))
+    }
+    const startOver = (): void => {
+      begin(first)
     }
     const picker = rulePicker('Disable a different rule', (rule) => {
-      void loadExercise({ ...goal, scenario: `Safety/Without${rule}` }).then((next) => {
-        exercise.value = next
-        startOver()
-      })
+      void loadExercise({ ...goal, scenario: `Safety/Without${rule}` }).then(begin)
     })
     const onKeydown = ({ key }: KeyboardEvent): void => {
       if (key === 'Escape') controls.select(null)
@@ -118,7 +130,7 @@ export const goalView = async (name: string) => {
       const [start = player.run[0], ...others] = [...exercise.value.before, ...player.run]
       const props = { ref: root, class: 'playground goal', 'aria-label': 'Exercise', onKeydown }
       return h('section', props, [
-        statusLine(outcome.value, player),
+        statusLine(outcome.value, advice.value, player),
         timeBar(player, false, controls.setPlayer),
         renderFrame({
           frame: frameOf(player),
@@ -126,9 +138,10 @@ export const goalView = async (name: string) => {
           select: controls.select,
           popover: selected === null ? null : menu(controls, selected),
         }),
-        majorities(player),
+        changeProgress(changeEntries.value),
         legend({
           hasGlobalView: true,
+          hasViolation: momentOf(player).violated.length > 0,
           options: player.run[0].cluster.constants.options,
         }),
         h('footer', [

@@ -3,7 +3,7 @@ import { defineComponent, h, onMounted, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Scalars.ts'
 import { chartOf } from '../Chart.ts'
 import { frameOf } from '../ClusterFrame.ts'
-import { seek, momentIndexOf } from '../Player.ts'
+import { seek, momentIndexOf, momentOf } from '../Player.ts'
 import { nextTask, type Tour } from '../Tour.ts'
 import { chartView } from './ChartView.ts'
 import { clientPanel } from './ClientPanel.ts'
@@ -61,7 +61,7 @@ const cluster = (model: PlaygroundModel): VNode => {
 const tourPage = (tour: Tour, model: PlaygroundModel): readonly VNode[] => [
   tourHeader(tour, model),
   cluster(model),
-  legend({ hasGlobalView: true }),
+  legend({ hasGlobalView: true, hasViolation: momentOf(tour.player).violated.length > 0 }),
   timeBar(tour.player, true, model.setPlayer),
   propertyList(tour.player),
   tourFooter(tour, model),
@@ -78,6 +78,7 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
         cluster(model),
         legend({
           hasGlobalView: true,
+          hasViolation: momentOf(player).violated.length > 0,
           options: player.run[0].cluster.constants.options,
         }),
       ]),

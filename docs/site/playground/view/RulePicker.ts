@@ -6,17 +6,26 @@ import {
   strikableRules,
 } from '../../scenario/StrikableRule.ts'
 
-/** Renders a drop-down list of the rules and calls `disable` with the rule that the user picks. */
+/**
+ * Renders a drop-down list of the rules, and a button that calls `disable` with the chosen rule. An
+ * arrow key changes the choice, so choosing alone must not disable a rule.
+ */
 export const rulePicker = (prompt: string, disable: (name: StrikableRuleName) => void): VNode => {
-  const onChange = ({ target }: Event): void => {
-    const { value } = target as HTMLSelectElement
-    if (isStrikableRuleName(value)) disable(value)
+  const onSubmit = (event: Event): void => {
+    event.preventDefault()
+    const form = event.target as HTMLFormElement
+    const rule = new FormData(form).get('rule')
+    form.reset()
+    if (typeof rule === 'string' && isStrikableRuleName(rule)) disable(rule)
   }
-  return h('select', { 'aria-label': prompt, onChange }, [
-    h('option', { value: '', selected: true }, `${prompt}…`),
-    ...Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
-      h('option', { value: name }, `${prefix} ${condition}`),
-    ),
+  return h('form', { class: 'rule-picker', onSubmit }, [
+    h('select', { name: 'rule', required: true, 'aria-label': prompt }, [
+      h('option', { value: '' }, `${prompt}…`),
+      ...Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
+        h('option', { value: name }, `${prefix} ${condition}`),
+      ),
+    ]),
+    h('button', { class: 'secondary' }, 'Disable'),
   ])
 }
 

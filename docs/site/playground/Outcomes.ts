@@ -1,0 +1,241 @@
+/**
+ * Judges a run of each exercise. A message stays on the screen while the run continues, so it must
+ * either describe the past or be withdrawn when it stops being true.
+ */
+import { isJoint } from '../../../src/raft/Configuration.ts'
+import {
+  type Entry,
+  isConfigurationEntry,
+  lastTerm,
+  termAt,
+  toEntries,
+} from '../../../src/raft/Log.ts'
+import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { Server } from '../../../src/raft/Server.ts'
+import type { Cluster } from '../scenario/Cluster.ts'
+import { lastOf, type RunMoment, type ScenarioRun } from '../scenario/Run.ts'
+import { losesMessage, receivedAt } from './Delivery.ts'
+import { leaderOf, runningServers } from './Display.ts'
+
+export interface ExerciseJudge {
+  /** Returns an explanation of the outcome if the run has reached the goal, and null otherwise. */
+  readonly reached: (run: ScenarioRun) => string | null
+  /** Explains why a run that has not reached the goal is off course. Returns null if it is not. */
+  readonly advice?: (run: ScenarioRun) => string | null
+}
+
+const START_OVER = 'Press “Start over” to try again.'
+
+const serverIn = (moment: RunMoment | undefined, id: ServerId): Server | undefined =>
+  moment?.cluster.nodes[id]?.server
+
+const serversOf = ({ nodes }: Cluster): readonly Server[] =>
+  Object.values(nodes).map(({ server }) => server)
+
+/** Returns the step in which s1 stops leading term 1, or -1 if it is still running as that leader. */
+const stepDownIndex = (run: ScenarioRun): number =>
+  run.findIndex(({ cluster }) =>
+    runningServers(cluster).every(
+      ({ role, currentTerm }) => role._tag !== 'Leader' || currentTerm !== 1,
+    ),
+  )
+
+export const staleLeader: ExerciseJudge = {
+  reached: (run) => {
+    const s1 = run[stepDownIndex(run)]?.cluster.nodes['s1']
+    return s1?.up === true && s1.server.currentTerm > 1
+      ? 's1 saw a higher term, adopted it, and became a follower. As a stale leader, it could no longer commit entries.'
+      : null
+  },
+  advice: (run) =>
+    stepDownIndex(run) < 0
+      ? null
+      : `s1 crashed, but the task is to make it step down without a crash. ${START_OVER}`,
+}
+
+const latestTerm = ({ cluster }: RunMoment): number =>
+  Math.max(...serversOf(cluster).map(({ currentTerm }) => currentTerm))
+
+const votesFor = (servers: readonly Server[], id: ServerId): number =>
+  servers.filter(({ votedFor }) => votedFor === id).length
+
+/** Returns true if a message was lost by `moment`, during the latest term of that moment. */
+const hasLostMessage = (run: ScenarioRun, moment: RunMoment): boolean =>
+  run
+    .slice(0, run.indexOf(moment) + 1)
+    .some((earlier) => losesMessage(earlier) && latestTerm(earlier) === latestTerm(moment))
+
+/**
+ * Returns true if every server has voted in the latest term and no candidate has a majority. The
+ * messages still in flight cannot change any vote.
+ */
+const isSplitVote = (moment: RunMoment): boolean => {
+  const servers = serversOf(moment.cluster)
+  const term = latestTerm(moment)
+  return (
+    servers.every(({ currentTerm, votedFor }) => currentTerm === term && votedFor !== null) &&
+    servers.every(({ id }) => votesFor(servers, id) * 2 <= servers.length)
+  )
+}
+
+export const splitVote: ExerciseJudge = {
+  reached: (run) => {
+    const split = run.find((moment) => isSplitVote(moment) && !hasLostMessage(run, moment))
+    return split === undefined
+      ? null
+      : `The vote was split in term ${latestTerm(split)}. After a split vote, the servers time out and try again, and randomized timeouts make another split unlikely.`
+  },
+  advice: (run) =>
+    hasLostMessage(run, lastOf(run))
+      ? `A message was lost in this term, but the task is to split the vote without losing any. ${START_OVER}`
+      : null,
+}
+
+const allLogsMatch = ({ cluster }: RunMoment): boolean =>
+  new Set(serversOf(cluster).map(({ log }) => JSON.stringify(toEntries(log)))).size === 1
+
+/** The leader of term 8 can repair the logs, but electing c or d is also a solution. */
+export const figure7: ExerciseJudge = {
+  reached: (run) => {
+    const repaired = run.find(allLogsMatch)
+    if (repaired === undefined) return null
+    return Math.max(...repaired.history.leaders.keys()) === 8
+      ? 'The leader backed up until each log matched its own. Servers c and d kept their extra entries until a new entry conflicted with them.'
+      : 'The logs matched after another election. A follower deletes an entry only if it conflicts with an entry from the leader.'
+  },
+}
+
+/** In Figure 8, x is the only entry from term 2, and is at index 2. */
+const isX = ({ term }: Entry): boolean => term === 2
+
+const holdsX = ({ log }: Server): boolean => log.length >= 2 && termAt(log, 2) === 2
+
+/** Returns true if x is in a log, or in a request that is not too old for its recipient. */
+const hasCopyOfX = (cluster: Cluster): boolean =>
+  serversOf(cluster).some(holdsX) ||
+  cluster.inFlight.some(
+    (m) =>
+      m.type === 'AppendEntriesRequest' &&
+      m.entries.some(isX) &&
+      m.term >= (cluster.nodes[m.dest]?.server.currentTerm ?? 0),
+  )
+
+/**
+ * Returns true if x can never be committed. Either no copy is left, or a majority would deny its
+ * votes to any server that has x, because their logs end in a higher term.
+ */
+const hasLostX = (run: ScenarioRun): boolean => {
+  // The highest term in which a log with x has ended. Its entries may still be in flight.
+  let highestTerm = 0
+  for (const { cluster } of run) {
+    const servers = serversOf(cluster)
+    highestTerm = Math.max(highestTerm, ...servers.filter(holdsX).map(({ log }) => lastTerm(log)))
+    // Even a stale leader can append an entry from its term, and a candidate may become one.
+    const appendableTerms = runningServers(cluster)
+      .filter((server) => holdsX(server) && server.role._tag !== 'Follower')
+      .map(({ currentTerm }) => currentTerm)
+    const bestTerm = Math.max(highestTerm, ...appendableTerms)
+    const deniers = servers.filter(({ log }) => lastTerm(log) > bestTerm)
+    if (deniers.length * 2 > servers.length || !hasCopyOfX(cluster)) return true
+  }
+  return false
+}
+
+export const figure8: ExerciseJudge = {
+  reached: (run) => {
+    if (lastOf(run).history.committed.some(({ entry }) => isX(entry)))
+      return 'This is Figure 8(e): x is committed along with an entry from the leader’s own term. A server without x can no longer be elected.'
+    return hasLostX(run)
+      ? 'This is Figure 8(d): x was on a majority, but y has overwritten it on so many servers that it can never be committed. Committing x required an entry from the leader’s own term.'
+      : null
+  },
+  advice: (run) =>
+    serversOf(lastOf(run).cluster).filter(holdsX).length < 3
+      ? 'x is no longer on a majority, but it may still be committed by a server that has a copy. To lose x, replicate y to the other servers.'
+      : null,
+}
+
+export const twoLeaders: ExerciseJudge = {
+  reached: (run) =>
+    lastOf(run).violated.includes('Election Safety')
+      ? 'Two leaders in one term: a server lost its vote in a crash and voted again. A server must persist its vote before it responds.'
+      : null,
+}
+
+export const anyViolation: ExerciseJudge = {
+  reached: (run) => {
+    const { violated } = lastOf(run)
+    return violated.length > 0 ? `Violated: ${violated.join(', ')}.` : null
+  },
+}
+
+const committedEntriesOf = ({ history }: RunMoment): readonly Entry[] =>
+  history.committed.map(({ entry }) => entry)
+
+/** Returns true if a change to any voters but s1, s2, and s4 is committed or in the leader's log. */
+const hasOtherChange = (moment: RunMoment): boolean => {
+  const leader = leaderOf(moment.cluster)
+  return [...committedEntriesOf(moment), ...(leader === undefined ? [] : toEntries(leader.log))]
+    .filter(isConfigurationEntry)
+    .map(({ configuration }) => configuration)
+    .some((each) => (isJoint(each) ? each.newVoters : each.voters).join() !== 's1,s2,s4')
+}
+
+export const replacement: ExerciseJudge = {
+  reached: (run) => {
+    const moment = lastOf(run)
+    const committed = committedEntriesOf(moment).filter(isConfigurationEntry)
+    return committed.length === 2 && !hasOtherChange(moment)
+      ? 'One change took two entries. The joint configuration required separate majorities of the old and new voters. The new configuration required only the new voters.'
+      : null
+  },
+  advice: (run) =>
+    hasOtherChange(lastOf(run))
+      ? 'This run has a change other than replacing s3 with s4. Press “Start over”, and choose “Replace with s4” in the menu of s3.'
+      : null,
+}
+
+/** Returns the first state of s3 in which its log is not empty, if there is one. */
+const firstProgressOfS3 = (run: ScenarioRun): Server | undefined =>
+  run.map((moment) => serverIn(moment, 's3')).find((s3) => s3 !== undefined && s3.log.length > 0)
+
+export const snapshotSent: ExerciseJudge = {
+  reached: (run) =>
+    (firstProgressOfS3(run)?.snapshot.lastIncludedIndex ?? 0) > 0
+      ? 'The leader had compacted the entries that s3 needed, so it sent a snapshot instead.'
+      : null,
+  advice: (run) =>
+    firstProgressOfS3(run) === undefined
+      ? null
+      : `s3 received entries instead of a snapshot, because the leader still had them. ${START_OVER}`,
+}
+
+/** Returns the read round that a read at s1 waits for, or null if s1 has no such read. */
+const pendingRoundIn = (moment: RunMoment | undefined): number | null => {
+  const role = serverIn(moment, 's1')?.role
+  return role?._tag === 'Leader' && role.readIndex > 0 ? role.readRound : null
+}
+
+/** Returns true if s1 steps down on a response to a request that it sent after a read arrived. */
+const isDeposedByReadRound = (run: ScenarioRun): boolean => {
+  const response = receivedAt(run, stepDownIndex(run))
+  const firstRound = run.map(pendingRoundIn).find((round) => round !== null)
+  if (response?.type !== 'AppendEntriesResponse' || firstRound === undefined) return false
+  const sentIndex = run.findIndex(({ cluster }) => cluster.inFlight.includes(response))
+  const request = receivedAt(run, sentIndex)
+  return request?.type === 'AppendEntriesRequest' && request.readRound >= firstRound
+}
+
+export const deposedRead: ExerciseJudge = {
+  reached: (run) =>
+    isDeposedByReadRound(run)
+      ? 's1 did not serve the read. It first checked whether it was still the leader, and learned of a higher term.'
+      : null,
+  advice: (run) => {
+    const index = stepDownIndex(run)
+    if (index < 0) return null
+    return pendingRoundIn(run[index - 1]) === null
+      ? `s1 lost its leadership before it received a read. ${START_OVER}`
+      : `s1 lost its leadership before it received a response to its read round. ${START_OVER}`
+  },
+}
