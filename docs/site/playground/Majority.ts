@@ -3,8 +3,7 @@ import { isJoint } from '../../../src/raft/Configuration.ts'
 import { isConfigurationEntry, toEntries } from '../../../src/raft/Log.ts'
 import type { Index, ServerId } from '../../../src/raft/Scalars.ts'
 import type { Server } from '../../../src/raft/Server.ts'
-import { lastOf, type ScenarioRun } from '../scenario/Run.ts'
-import { receivedAt } from './Delivery.ts'
+import type { Cluster } from '../scenario/Cluster.ts'
 import { leaderOf } from './Display.ts'
 
 /** A set of voters from which the leader needs a majority. */
@@ -22,22 +21,12 @@ export interface ChangeEntry {
   readonly majorities: readonly Majority[]
 }
 
-/**
- * Returns the servers that have acknowledged an entry to the leader. The leader's matchIndex would
- * not do, because the leader stops tracking an old voter once the joint entry is committed.
- */
-const acknowledgersOf = (run: ScenarioRun, leader: Server, index: Index): readonly ServerId[] => [
-  leader.id,
-  ...run.flatMap((_, k) => {
-    const m = receivedAt(run, k)
-    const isResponse = m?.type === 'AppendEntriesResponse' && m.term === leader.currentTerm
-    return isResponse && m.matchIndex >= index ? [m.source] : []
-  }),
-]
+const hasAcknowledged = ({ id, role }: Server, voter: ServerId, index: Index): boolean =>
+  voter === id || (role._tag === 'Leader' && (role.matchIndex[voter] ?? 0) >= index)
 
 /** Returns the entries of the latest change that the current leader has appended in its term. */
-export const changeEntriesOf = (run: ScenarioRun): readonly ChangeEntry[] => {
-  const leader = leaderOf(lastOf(run).cluster)
+export const changeEntriesOf = (cluster: Cluster): readonly ChangeEntry[] => {
+  const leader = leaderOf(cluster)
   if (leader === undefined) return []
   const entries = toEntries(leader.log)
   const start = entries.findLastIndex(
@@ -46,11 +35,10 @@ export const changeEntriesOf = (run: ScenarioRun): readonly ChangeEntry[] => {
   return entries.flatMap((entry, k) => {
     if (k < start || entry.term !== leader.currentTerm || !isConfigurationEntry(entry)) return []
     const index = leader.snapshot.lastIncludedIndex + k + 1
-    const acknowledgers = acknowledgersOf(run, leader, index)
     const majority = (name: Majority['name'], voters: readonly ServerId[]): Majority => ({
       name,
       voters,
-      acknowledged: voters.filter((id) => acknowledgers.includes(id)),
+      acknowledged: voters.filter((id) => hasAcknowledged(leader, id, index)),
     })
     const { voters, newVoters } = entry.configuration
     const majorities = isJoint(entry.configuration)

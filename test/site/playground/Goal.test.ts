@@ -107,12 +107,14 @@ test('each entry of a change keeps the acknowledgments that the leader has recei
   const replace = serverMenuItems(start, 's3').find(({ name }) => name === 'Replace with s4')
   const stored = after(start, [replace?.command ?? '', 'deliver s1 *'])
   const linesAfter = (...commands: readonly string[]) =>
-    changeEntriesOf(after(stored, commands)).map(({ index, isCommitted, majorities }) => [
-      index,
-      isCommitted,
-      ...majorities.map(({ name, acknowledged }) => `${name} ${acknowledged.join()}`),
-    ])
-  t.deepEqual(changeEntriesOf(start), [])
+    changeEntriesOf(lastOf(after(stored, commands)).cluster).map(
+      ({ index, isCommitted, majorities }) => [
+        index,
+        isCommitted,
+        ...majorities.map(({ name, acknowledged }) => `${name} ${acknowledged.join()}`),
+      ],
+    )
+  t.deepEqual(changeEntriesOf(lastOf(start).cluster), [])
   t.deepEqual(linesAfter(), [[2, false, 'old s1', 'new s1']])
   t.deepEqual(linesAfter('drop s3 s1'), [[2, false, 'old s1', 'new s1']])
   t.deepEqual(linesAfter('deliver s3 s1'), [[2, false, 'old s1,s3', 'new s1']])

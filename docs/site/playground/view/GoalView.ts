@@ -109,7 +109,6 @@ export const goalView = async (name: string) => {
     const played = computed(() => upTo(run.value, index.value))
     const outcome = computed(() => goal.reached(played.value))
     const advice = computed(() => adviceOf(goal, played.value))
-    const changeEntries = computed(() => changeEntriesOf(played.value))
     const begin = (start: ExerciseStart): void => {
       exercise.value = start
       controls.select(null)
@@ -138,7 +137,7 @@ export const goalView = async (name: string) => {
           select: controls.select,
           popover: selected === null ? null : menu(controls, selected),
         }),
-        changeProgress(changeEntries.value),
+        changeProgress(changeEntriesOf(momentOf(player).cluster)),
         legend({
           hasGlobalView: true,
           hasViolation: momentOf(player).violated.length > 0,
