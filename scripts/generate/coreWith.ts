@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { actions } from '../../src/raft/Actions.ts'
 import { OPTIONS } from '../../src/trace/RaftTrace.ts'
+import { messageTypes } from '../../src/trace/Variables.ts'
 import { specializeCore } from './fold/Core.ts'
 import type { SpecializedSpec } from './fold/Specification.ts'
 import type { CoreAssumptions } from './fold/Values.ts'
@@ -119,6 +120,7 @@ export const coreWith = (options: readonly string[], specification: SpecializedS
     .filter(([name]) => !(changesMembers && name === 'snapshot'))
     .map(([name, tokens]) => [name, VALUES[tokens]] as const)
   const applicable = SIMPLIFICATIONS.filter(({ unless }) => !unless.some(isEnabled))
+  const unhandled = messageTypes.filter((type) => removed.has(`Handle${type}`))
   const text = concatenate(modules)
   return specializeCore(
     isEnabled('LeaderNoOp') ? text : withoutNoOps(text),
@@ -131,7 +133,10 @@ export const coreWith = (options: readonly string[], specification: SpecializedS
       fields: new Map([...fields, ['accepts', undefined]]),
       calls: Object.fromEntries(applicable.flatMap(({ calls = {} }) => Object.entries(calls))),
       wrappers: applicable.flatMap(({ wrappers = [] }) => wrappers),
-      tags: applicable.flatMap(({ tags = [] }) => tags),
+      tags: [
+        ...applicable.flatMap(({ tags = [] }) => tags),
+        ...(options.length === 0 ? unhandled : []),
+      ],
     },
     options.length === 0 ? filterComment : (comment) => comment,
   )
