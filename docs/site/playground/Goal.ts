@@ -83,7 +83,7 @@ export interface ExerciseStart {
 /**
  * Splits a scenario into hidden setup moments and the playable run. With `stopAt`, the playable run
  * is the single moment before that comment. Otherwise, it starts at the last `quietly` or `strike`
- * command and continues to the end of the scenario.
+ * command and continues to the end of the scenario, except for a closing `show`.
  */
 export const exerciseStart = (
   { stopAt }: ExerciseGoal,
@@ -94,7 +94,8 @@ export const exerciseStart = (
   const prefix = stopIndex < 0 ? scenarioRun : scenarioRun.slice(0, stopIndex)
   const isSetup = ({ quiet, command }: RunMoment): boolean => quiet || command.startsWith('strike')
   const at = stopIndex < 0 ? Math.max(0, prefix.findLastIndex(isSetup)) : stopIndex - 1
-  const [first = scenarioRun[0], ...others] = prefix.slice(at)
+  const end = prefix.findLastIndex(({ command }) => !command.startsWith('show'))
+  const [first = scenarioRun[0], ...others] = prefix.slice(at, Math.max(at, end) + 1)
   return { before: prefix.slice(0, at), run: [first, ...others] }
 }
 

@@ -15,7 +15,7 @@ import type { Server } from '../../../src/raft/Server.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
 import { lastOf, type RunMoment, type ScenarioRun } from '../scenario/Run.ts'
 import { losesMessage, receivedAt } from './Delivery.ts'
-import { leaderOf, runningServers } from './Display.ts'
+import { runningServers } from './Display.ts'
 
 export interface ExerciseJudge {
   /** Returns an explanation of the outcome if the run has reached the goal, and null otherwise. */
@@ -144,7 +144,7 @@ const hasLostX = (run: ScenarioRun): boolean => {
 export const figure8: ExerciseJudge = {
   reached: (run) => {
     if (lastOf(run).history.committed.some(({ entry }) => isX(entry)))
-      return 'This is Figure 8(e): x is committed along with an entry from the leader’s own term. A server without x can no longer be elected.'
+      return 'This is Figure 8(e): x is committed along with an entry from the leader’s own term. Every leader of a later term will have x.'
     return hasLostX(run)
       ? 'This is Figure 8(d): x was on a majority, but y has overwritten it on so many servers that it can never be committed. Committing x required an entry from the leader’s own term.'
       : null
@@ -172,25 +172,23 @@ export const anyViolation: ExerciseJudge = {
 const committedEntriesOf = ({ history }: RunMoment): readonly Entry[] =>
   history.committed.map(({ entry }) => entry)
 
-/** Returns true if a change to any voters but s1, s2, and s4 is committed or in the leader's log. */
-const hasOtherChange = (moment: RunMoment): boolean => {
-  const leader = leaderOf(moment.cluster)
-  return [...committedEntriesOf(moment), ...(leader === undefined ? [] : toEntries(leader.log))]
+/** Returns true if a log has a change to any voters but s1, s2, and s4. */
+const hasOtherChange = ({ cluster }: RunMoment): boolean =>
+  serversOf(cluster)
+    .flatMap(({ log }) => toEntries(log))
     .filter(isConfigurationEntry)
     .map(({ configuration }) => configuration)
     .some((each) => (isJoint(each) ? each.newVoters : each.voters).join() !== 's1,s2,s4')
-}
 
 export const replacement: ExerciseJudge = {
   reached: (run) => {
-    const moment = lastOf(run)
-    const committed = committedEntriesOf(moment).filter(isConfigurationEntry)
-    return committed.length === 2 && !hasOtherChange(moment)
+    const committed = committedEntriesOf(lastOf(run)).filter(isConfigurationEntry)
+    return committed.length === 2 && !run.some(hasOtherChange)
       ? 'One change took two entries. The joint configuration required separate majorities of the old and new voters. The new configuration required only the new voters.'
       : null
   },
   advice: (run) =>
-    hasOtherChange(lastOf(run))
+    run.some(hasOtherChange)
       ? 'This run has a change other than replacing s3 with s4. Press “Start over”, and choose “Replace with s4” in the menu of s3.'
       : null,
 }
@@ -218,8 +216,13 @@ const pendingRoundIn = (moment: RunMoment | undefined): number | null => {
 
 /** Returns true if s1 steps down on a response to a request that it sent after a read arrived. */
 const isDeposedByReadRound = (run: ScenarioRun): boolean => {
-  const response = receivedAt(run, stepDownIndex(run))
-  const firstRound = run.map(pendingRoundIn).find((round) => round !== null)
+  const index = stepDownIndex(run)
+  const response = receivedAt(run, index)
+  // If s1 is elected again, its read rounds start over.
+  const firstRound = run
+    .slice(0, index)
+    .map(pendingRoundIn)
+    .find((round) => round !== null)
   if (response?.type !== 'AppendEntriesResponse' || firstRound === undefined) return false
   const sentIndex = run.findIndex(({ cluster }) => cluster.inFlight.includes(response))
   const request = receivedAt(run, sentIndex)

@@ -97,6 +97,15 @@ test('the Figure 8 exercise ends in Figure 8(e) if the leader commits an entry f
   t.regex(goals['learn/committing-entries'].reached(run) ?? '', /^This is Figure 8\(e\)/)
 })
 
+test('Figure 8(e) allows for a server without x that wins an earlier term on delayed votes', async (t) => {
+  const name = 'learn/committing-entries'
+  const votes = 'restart s5; timeout s5; drop * *; timeout s5; deliver s5 *'
+  const commit = 'timeout s1; exchange s1 s2 s3; client s1 z; exchange s1 s2 s3'
+  const run = after(await startOf(name), `${votes}; ${commit}; exchange s2 s3 s5`.split('; '))
+  t.is(lastOf(run).history.leaders.get(5), 's5')
+  t.regex(goals[name].reached(run) ?? '', /^This is Figure 8\(e\).*leader of a later term/)
+})
+
 test('the Figure 7 exercise does not credit the first leader with the work of another', async (t) => {
   const run = after(await startOf('learn/log-replication'), ['drop * *', 'timeout d', 'deliver'])
   t.regex(goals['learn/log-replication'].reached(run) ?? '', /after another election/)
@@ -194,6 +203,11 @@ test('a free-running cluster stops at a split vote, with messages still in fligh
   t.is(momentOf(player).cluster.inFlight.length, 6)
 })
 
+test('the Safety exercise has no step left to play after its last violation', async (t) => {
+  const run = await startOf('learn/safety')
+  t.is(lastOf(run).narration.at(-1), 'State Machine Safety is violated')
+})
+
 test('the stale leader can be deposed by any higher term', async (t) => {
   const run = after(await startOf('learn/terms'), ['timeout s3', 'deliver s3 s1'])
   t.not(goals['learn/terms'].reached(run), null)
@@ -230,8 +244,14 @@ const DEAD_ENDS: readonly (readonly [GoalName, commands: string, reason: RegExp]
   ['practice/membership-changes', 'change s1 to s1 s3 s4; deliver', /a change other/],
   ['practice/membership-changes', `${REPLACE_S3}; change s1 to s1 s2 s3`, /a change other/],
   ['practice/membership-changes', `change s1 to s1 s2; deliver; ${REPLACE_S3}`, /a change other/],
+  ['practice/membership-changes', `${REPLACE_S3}; change s1 to s1 s4; crash s1`, /a change other/],
   ['practice/log-compaction', 'restart s3; heartbeat s1; deliver', /received entries/],
   ['practice/linearizable-reads', 'heartbeat s2; deliver', /before it received a read/],
+  [
+    'practice/linearizable-reads',
+    'heartbeat s1; deliver; heartbeat s2; deliver; timeout s1; deliver; read s1',
+    /before it received a read/,
+  ],
   ['practice/linearizable-reads', 'read s1; drop * *; heartbeat s2; deliver s2 s1', /read round/],
   [
     'practice/linearizable-reads',
