@@ -16,6 +16,8 @@ const fileOf = (url) => {
   )
 }
 
+const ONE_DAY_MS = 24 * 60 * 60 * 1000
+
 /**
  * Opens a page of the site, and waits until it is interactive. Returns the page and a live list of
  * its errors, which include uncaught exceptions, missing files, and requests to other hosts.
@@ -33,7 +35,11 @@ export const openPage = async (t, path, { isClockPaused = false, ...options } = 
     errors.push(`request for a missing or external resource: ${url}`)
     return route.abort()
   })
-  if (isClockPaused) await page.clock.pauseAt(0)
+  if (isClockPaused) {
+    // The clock runs until it is paused, and cannot go back. Pausing at its start fails on a busy machine.
+    await page.clock.install({ time: 0 })
+    await page.clock.pauseAt(ONE_DAY_MS)
+  }
   page.on('pageerror', (error) => errors.push(String(error)))
   await page.goto(`${HOST}${path}`)
   // The prerendered page ignores input until Vue has mounted, which can follow the load event.
