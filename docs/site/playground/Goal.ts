@@ -5,7 +5,7 @@ import { type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
 import {
   anyViolation,
   deposedRead,
-  type ExerciseJudge,
+  type ExerciseCheck,
   figure7,
   figure8,
   replacement,
@@ -16,7 +16,7 @@ import {
 } from './Outcomes.ts'
 import { advance, momentIndexOf, type Player, playerOf, seek } from './Player.ts'
 
-export interface ExerciseGoal extends ExerciseJudge {
+export interface ExerciseGoal extends ExerciseCheck {
   /** The text of the starting scenario, or the name of a scenario in `traces/scenarios`. */
   readonly scenario: string
   /**

@@ -1,5 +1,5 @@
 /**
- * Judges a run of each exercise. A message stays on the screen while the run continues, so it must
+ * Checks a run of each exercise. A message stays on the screen while the run continues, so it must
  * either describe the past or be withdrawn when it stops being true.
  */
 import { isJoint } from '../../../src/raft/Configuration.ts'
@@ -17,7 +17,7 @@ import { lastOf, type RunMoment, type ScenarioRun } from '../scenario/Run.ts'
 import { losesMessage, receivedAt } from './Delivery.ts'
 import { runningServers } from './Display.ts'
 
-export interface ExerciseJudge {
+export interface ExerciseCheck {
   /** Returns an explanation of the outcome if the run has reached the goal, and null otherwise. */
   readonly reached: (run: ScenarioRun) => string | null
   /** Explains why a run that has not reached the goal is off course. Returns null if it is not. */
@@ -40,7 +40,7 @@ const stepDownIndex = (run: ScenarioRun): number =>
     ),
   )
 
-export const staleLeader: ExerciseJudge = {
+export const staleLeader: ExerciseCheck = {
   reached: (run) => {
     const s1 = run[stepDownIndex(run)]?.cluster.nodes['s1']
     return s1?.up === true && s1.server.currentTerm > 1
@@ -78,7 +78,7 @@ const isSplitVote = (moment: RunMoment): boolean => {
   )
 }
 
-export const splitVote: ExerciseJudge = {
+export const splitVote: ExerciseCheck = {
   reached: (run) => {
     const split = run.find((moment) => isSplitVote(moment) && !hasLostMessage(run, moment))
     return split === undefined
@@ -95,7 +95,7 @@ const allLogsMatch = ({ cluster }: RunMoment): boolean =>
   new Set(serversOf(cluster).map(({ log }) => JSON.stringify(toEntries(log)))).size === 1
 
 /** The leader of term 8 can repair the logs, but electing c or d is also a solution. */
-export const figure7: ExerciseJudge = {
+export const figure7: ExerciseCheck = {
   reached: (run) => {
     const repaired = run.find(allLogsMatch)
     if (repaired === undefined) return null
@@ -141,7 +141,7 @@ const hasLostX = (run: ScenarioRun): boolean => {
   return false
 }
 
-export const figure8: ExerciseJudge = {
+export const figure8: ExerciseCheck = {
   reached: (run) => {
     if (lastOf(run).history.committed.some(({ entry }) => isX(entry)))
       return 'This is Figure 8(e): x is committed along with an entry from the leader’s own term. Every leader of a later term will have x.'
@@ -155,14 +155,14 @@ export const figure8: ExerciseJudge = {
       : null,
 }
 
-export const twoLeaders: ExerciseJudge = {
+export const twoLeaders: ExerciseCheck = {
   reached: (run) =>
     lastOf(run).violated.includes('Election Safety')
       ? 'Two leaders in one term: a server lost its vote in a crash and voted again. A server must persist its vote before it responds.'
       : null,
 }
 
-export const anyViolation: ExerciseJudge = {
+export const anyViolation: ExerciseCheck = {
   reached: (run) => {
     const { violated } = lastOf(run)
     return violated.length > 0 ? `Violated: ${violated.join(', ')}.` : null
@@ -180,7 +180,7 @@ const hasOtherChange = ({ cluster }: RunMoment): boolean =>
     .map(({ configuration }) => configuration)
     .some((each) => (isJoint(each) ? each.newVoters : each.voters).join() !== 's1,s2,s4')
 
-export const replacement: ExerciseJudge = {
+export const replacement: ExerciseCheck = {
   reached: (run) => {
     const committed = committedEntriesOf(lastOf(run)).filter(isConfigurationEntry)
     return committed.length === 2 && !run.some(hasOtherChange)
@@ -197,7 +197,7 @@ export const replacement: ExerciseJudge = {
 const firstProgressOfS3 = (run: ScenarioRun): Server | undefined =>
   run.map((moment) => serverIn(moment, 's3')).find((s3) => s3 !== undefined && s3.log.length > 0)
 
-export const snapshotSent: ExerciseJudge = {
+export const snapshotSent: ExerciseCheck = {
   reached: (run) =>
     (firstProgressOfS3(run)?.snapshot.lastIncludedIndex ?? 0) > 0
       ? 'The leader had compacted the entries that s3 needed, so it sent a snapshot instead.'
@@ -229,7 +229,7 @@ const isDeposedByReadRound = (run: ScenarioRun): boolean => {
   return request?.type === 'AppendEntriesRequest' && request.readRound >= firstRound
 }
 
-export const deposedRead: ExerciseJudge = {
+export const deposedRead: ExerciseCheck = {
   reached: (run) =>
     isDeposedByReadRound(run)
       ? 's1 did not serve the read. It first checked whether it was still the leader, and learned of a higher term.'
