@@ -1,6 +1,14 @@
 /** Specializes Raft to the options of each run in the lessons, for the playground's rule panel. */
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, join } from 'node:path'
 import { runOf } from '../../docs/site/playground/Address.ts'
 import { counterexampleOf } from '../../docs/site/playground/Counterexample.ts'
@@ -94,7 +102,10 @@ export const specializedJson = async (options: readonly string[]): Promise<strin
   const file = join(OUTPUT, specializedFileOf(options))
   if (!existsSync(file)) {
     process.stderr.write(`specializing Raft to ${options.join(', ') || 'no options'} ...\n`)
-    writeFileSync(file, JSON.stringify(await specializeRaft(options)))
+    const json = JSON.stringify(await specializeRaft(options))
+    // If the process were killed during a direct write, every later start would use the truncated file.
+    writeFileSync(`${file}.partial`, json)
+    renameSync(`${file}.partial`, file)
   }
   return textOf(file)
 }
