@@ -4,6 +4,7 @@
 import test from 'ava'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
+import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { pairs } from './pairs.ts'
 
 /**
@@ -15,7 +16,12 @@ const reason = (a: OptionName, b: OptionName): string | undefined =>
 
 test('every pair of compatible options takes effect together in some model', (t) => {
   const compatible = pairs().filter(([a, b]) => reason(a, b) === undefined)
-  t.true(compatible.length > 100)
+  const conflicting = pairs().filter(([a, b]) => reason(a, b) !== undefined)
+  t.is(pairs().length, (OPTIONS.length * (OPTIONS.length - 1)) / 2)
+  t.deepEqual(conflicting, [
+    ['JointConsensus', 'SingleServerChanges', []],
+    ['AsynchronousStorage', 'ConfigurationAppliedLate', []],
+  ])
   t.deepEqual(
     compatible.filter(([, , models]) => models.length === 0).map(([a, b]) => `${a} + ${b}`),
     [],
