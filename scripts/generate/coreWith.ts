@@ -135,6 +135,7 @@ export const coreWith = (options: readonly string[], specification: SpecializedS
       wrappers: applicable.flatMap(({ wrappers = [] }) => wrappers),
       tags: [
         ...applicable.flatMap(({ tags = [] }) => tags),
+        // Only basic Raft is compiled, so only its message types must match its handlers.
         ...(options.length === 0 ? unhandled : []),
       ],
     },

@@ -23,7 +23,7 @@ export type BoundAction = Label | NetworkLabel
 
 export type BoundName = BoundAction['action']
 
-/** The actions that a client, an administrator or a timer triggers, as opposed to a message or a step. */
+/** The actions that a client, an administrator or a timer triggers. Restart and CompleteWrite count too. */
 export type InputName = Exclude<
   Extract<Label, { readonly i: unknown }>['action'],
   SendName | (typeof internalActions)[number]
