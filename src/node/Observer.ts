@@ -59,6 +59,8 @@ export interface Observer {
    * does not blame the peers for a pause of the leader.
    */
   readonly missedHeartbeats: Map<ServerId, number>
+  /** The terms in which the server has been sent a snapshot since its commitIndex last advanced. */
+  readonly transferTerms: Set<Term>
   server: Server
   role: NodeRole
   leader: ServerId | null
@@ -84,6 +86,7 @@ export const createObserver = (
     requestsOverloaded: 0,
   },
   missedHeartbeats: new Map(),
+  transferTerms: new Set(),
   server,
   role: server.role._tag,
   leader: null,
@@ -148,7 +151,10 @@ const observeMembers = (observer: Observer, step: HostStep): void => {
 }
 
 /** Warns about each transfer that a new snapshot restarts, because the next one may fare no better. */
-const observeTransfers = ({ warn }: Observer, { event, before: { role } }: HostStep): void => {
+const observeOutgoingTransfers = (
+  { warn }: Observer,
+  { event, before: { role } }: HostStep,
+): void => {
   if (event._tag !== 'TakeSnapshot' || role._tag !== 'Leader') return
   for (const [peer, offset] of Object.entries(role.snapshotOffset))
     if (offset > 0)
@@ -156,6 +162,22 @@ const observeTransfers = ({ warn }: Observer, { event, before: { role } }: HostS
         `a new snapshot restarted the transfer to ${peer}. If that server is up but does not catch up, ` +
           'raise maxLogBytes or slow down the writes.',
       )
+}
+
+/** Warns if new terms keep restarting the transfer to this server. One restart is an ordinary failover. */
+const observeIncomingTransfer = ({ warn, transferTerms }: Observer, step: HostStep): void => {
+  const { before, after, event } = step
+  if (transferTerms.size > 0 && after.commitIndex > before.commitIndex) transferTerms.clear()
+  if (event._tag !== 'Receive' || event.message.type !== 'InstallSnapshotRequest') return
+  const { source, term, lastIncludedIndex } = event.message
+  if (lastIncludedIndex <= after.commitIndex || transferTerms.has(term)) return
+  const restarts = transferTerms.size
+  transferTerms.add(term)
+  if (restarts > 1)
+    warn(
+      `new terms have restarted the snapshot transfer to this server ${restarts} times. ` +
+        `Check the link from ${source}, split the state into smaller chunks, or raise electionTimeoutMs.`,
+    )
 }
 
 /** Records a step, given the host that it led to. A stopped server stays stopped. */
@@ -169,7 +191,8 @@ export const observeStep = (observer: Observer, host: Host<unknown>, step: HostS
     counters[event._tag === 'Receive' ? 'snapshotsInstalled' : 'snapshotsTaken']++
   observeLeadership(observer, after.role._tag, O.toNullable(leaderOf(settings, host)))
   observeMembers(observer, step)
-  observeTransfers(observer, step)
+  observeOutgoingTransfers(observer, step)
+  observeIncomingTransfer(observer, step)
 }
 
 export const countResult = ({ counters }: Observer, result: HostResult): void => {

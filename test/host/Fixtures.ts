@@ -21,6 +21,7 @@ import type { OptionName } from '../../src/raft/Constants.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
+import { type MessageLink, newHardware } from '../../src/sim/Hardware.ts'
 import { completeWriteNow } from '../../src/sim/Interventions.ts'
 import { deliver } from '../../src/sim/Machine.ts'
 import { US_PER_MS } from '../../src/sim/Rng.ts'
@@ -140,6 +141,13 @@ export const withLeader: typeof quietCluster = (options, overrides) => {
   cluster.runUntil(150)
   assert.equal(cluster.leaderAt('s2'), 's1')
   return cluster
+}
+
+/** Sends all further messages through `link`, which returns each one's arrival time, or null to drop it. */
+export const replaceLinks = ({ world }: QuietCluster, link: MessageLink): void => {
+  const hardware = newHardware(SERVERS, { latencyMs: 0, bytesPerMs: 1, maxBacklogBytes: 0 }, 0)
+  for (const { linkTo } of hardware.values()) for (const dest of SERVERS) linkTo.set(dest, link)
+  Object.assign(world, { hardware })
 }
 
 export const sentIn = (effects: Effects): readonly Message[] =>

@@ -6,6 +6,7 @@ import {
   observeStep,
   unreachablePeers,
 } from '../../src/node/Observer.ts'
+import { dataOf } from '../../src/raft/StateMachine.ts'
 import { suspendFor } from '../../src/sim/Interventions.ts'
 import {
   changeTo,
@@ -92,4 +93,32 @@ test('a leader warns if its log fills up before a snapshot transfer has finished
   t.deepEqual(warnings, [])
   commit('c')
   t.regex(warnings.join(), /^a new snapshot restarted the transfer to s3/)
+})
+
+test('a follower warns if new terms restart its snapshot transfer more than once', (t) => {
+  const c = quietCluster(['Compaction'])
+  const warnings: string[] = []
+  const observer = createObserver(c.settings, c.server('s3'), (text) => warnings.push(text))
+  c.onStep.set('s3', (host, step) => observeStep(observer, host, step))
+  const chunks = dataOf(c.settings.constants, c.server('s1').machine)
+  const send = (term: number, lastIncludedIndex: number, done: boolean) =>
+    c.deliver({
+      type: 'InstallSnapshotRequest',
+      source: 's1',
+      dest: 's3',
+      term,
+      lastIncludedIndex,
+      lastIncludedTerm: 1,
+      configuration: c.configurationAt('s1'),
+      offset: 0,
+      data: done ? chunks : chunks.slice(0, 1),
+      done,
+    })
+  send(1, 5, false)
+  send(2, 5, true)
+  for (const term of [3, 3, 4, 4]) send(term, 9, false)
+  t.deepEqual(warnings, [])
+  for (const term of [5, 5]) send(term, 9, false)
+  t.is(warnings.length, 1)
+  t.regex(warnings.join(), /^new terms have restarted the snapshot transfer .* 2 times\. .* s1,/)
 })

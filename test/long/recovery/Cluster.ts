@@ -142,5 +142,19 @@ export const newCluster = (seed: number, observers: Pick<SimulatedWorld, 'record
   const hangDisk = (id: ServerId): void => {
     devicesOf(hardware, id).syncMs = Infinity
   }
-  return { world, disturb, isolate, hangDisk, heal }
+  /** Makes one chunk of each snapshot so large that it takes several election timeouts to reach `id`. */
+  const slowDownTransfersTo = (id: ServerId): void => {
+    const [offset, chunkBytes] = [pick(rng, 0, 1, 3), pick(rng, 4e6, 8e6)]
+    for (const source of servers) {
+      const slow = newLink({ ...link, bytesPerMs: 20 * MBIT })
+      degraded.push([source, id])
+      devicesOf(hardware, source).linkTo.set(id, (nowMs, bytes, m) =>
+        slow(
+          nowMs,
+          m.type === 'InstallSnapshotRequest' && m.offset === offset ? chunkBytes : bytes,
+        ),
+      )
+    }
+  }
+  return { world, disturb, isolate, hangDisk, slowDownTransfersTo, heal }
 }

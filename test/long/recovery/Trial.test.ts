@@ -10,7 +10,12 @@ test("clusters with the runtime's settings recover from faults", (t) => {
     for (const [name, n] of counts) if (n > 0) exercised.add(name)
   }
   if (!isFullRun) return
-  for (const name of ['crashes', 'committed configurations', 'snapshots installed'])
+  for (const name of [
+    'crashes',
+    'committed configurations',
+    'snapshots installed',
+    'slow transfers that the quorum needed',
+  ])
     t.true(exercised.has(name), name)
 })
 

@@ -9,7 +9,7 @@ import {
   type Tuning,
 } from '../../../src/host/Host.ts'
 import { entryBytes } from '../../../src/host/LogSize.ts'
-import { membersOf } from '../../../src/raft/Configuration.ts'
+import { membersOf, withoutServers } from '../../../src/raft/Configuration.ts'
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Index, ServerId } from '../../../src/raft/Scalars.ts'
 import type { Server } from '../../../src/raft/Server.ts'
@@ -156,10 +156,25 @@ export const runTrial = (seed: number): SimulatedRecovery => {
     const longest = Math.max(...world.nodes.map(({ host }) => host.server.commitIndex))
     eventually(world, 'after healing, under load', changeComplete, appliedThrough(longest + 5))
   }
+  /** Requires a commit from a bare majority that includes a lagging follower on a slow link. */
+  const writeWithBareMajority = (leader: Server, lagging: ServerId): void => {
+    const { voters } = configurationOf(constants, leader)
+    const spares = Math.ceil(voters.length / 2) - 1
+    const installed = stats.installed
+    cluster.heal()
+    cluster.slowDownTransfersTo(lagging)
+    withoutServers(voters, [leader.id, lagging]).slice(0, spares).forEach(cluster.isolate)
+    eventually(world, `after ${lagging} became part of every quorum`, ({ log, commitIndex }) => {
+      if (log.length === leader.log.length) submitBurst(world, 1)
+      return commitIndex > leader.log.length ? undefined : 'nothing has been committed'
+    })
+    count('slow transfers that the quorum needed', stats.installed > installed ? 1 : 0)
+  }
   /** Requires new commands to commit, and the leader to compact them even if a follower is away. */
   const writeWithoutFollower = (before: Server): void => {
     const { voters } = configurationOf(constants, before)
-    if (voters.length >= 3) cluster.isolate(pick(rng, ...voters.filter((id) => id !== before.id)))
+    const away = voters.length >= 3 ? pick(rng, ...withoutServers(voters, [before.id])) : null
+    if (away !== null) cluster.isolate(away)
     const limit = 2 * settings.snapshotEvery
     // Entries in flight never postpone a snapshot, so some runs first fill the follower's window.
     const lastLarge = before.log.length + pick(rng, 0, WINDOW_BURST)
@@ -172,7 +187,8 @@ export const runTrial = (seed: number): SimulatedRecovery => {
       }
       return commitIndex < goal ? `${commitIndex} of ${goal} entries are committed` : undefined
     }
-    eventually(world, 'after new commands', committed, (leader) => compacted(leader, limit))
+    const leader = eventually(world, 'after new commands', committed, (s) => compacted(s, limit))
+    if (away !== null && rng.happens(0.5)) writeWithBareMajority(leader, away)
     cluster.heal()
   }
 
