@@ -47,7 +47,7 @@ export type RejectionReason =
   /** An earlier membership change has not finished. */
   | 'ChangeInProgress'
   /**
-   * A new voter did not respond or was too slow (dissertation §4.2.1). The voters are unchanged, but
+   * A new voter made no progress or was too slow (dissertation §4.2.1). The voters are unchanged, but
    * learners that were already added or removed stay that way. The new voter remains a learner.
    */
   | 'CatchUpFailed'

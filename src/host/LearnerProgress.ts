@@ -1,0 +1,75 @@
+/**
+ * Tells a slow learner from one that responds but will never catch up (dissertation, Figure 4.1). For
+ * example, a server with an older build may answer every heartbeat and drop a command that it cannot decode.
+ */
+import type { Index, ServerId } from '../raft/Scalars.ts'
+import { ofPeer } from '../raft/Server.ts'
+import type { HostSettings } from './HostSettings.ts'
+import type { HostStep } from './HostStep.ts'
+
+/** The leader's record of a learner that is catching up. */
+export interface LearnerProgress {
+  /** The time of its last response, but no earlier than the start of the record. */
+  readonly respondedAtMs: number
+  /** How long it has kept responding since it last made progress. */
+  readonly stalledMs: number
+  /** The lowest prevLogIndex that the leader has tried in its search for the end of their common log. */
+  readonly lowestProbe: Index
+  /** The number of snapshot transfers whose first chunk it has acknowledged. */
+  readonly transfers: number
+}
+
+/** How long a learner may be silent, or respond without progress, in maximum election timeouts. */
+const MAX_STALLED_TIMEOUTS = 20
+/** Each chunk counts as progress, so a transfer that keeps starting over needs its own limit. */
+const MAX_TRANSFERS = 10
+
+/** Returns the record of a learner that starts to catch up. */
+export const startProgress = (nowMs: number): LearnerProgress => ({
+  respondedAtMs: nowMs,
+  stalledMs: 0,
+  lowestProbe: Infinity,
+  transfers: 0,
+})
+
+const probesIn = ({ effects }: HostStep, j: ServerId): readonly Index[] =>
+  effects
+    .flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
+    .flatMap((m) => (m.type === 'AppendEntriesRequest' && m.dest === j ? [m.prevLogIndex] : []))
+
+/** Returns the record of learner `j` after a leader's step, given the time of its last response. */
+export const progressAfter = (
+  { heartbeatMs }: HostSettings,
+  last: LearnerProgress,
+  step: HostStep,
+  j: ServerId,
+  lastResponseMs: number,
+): LearnerProgress => {
+  const [was, is] = [step.before.role, step.after.role]
+  if (was._tag !== 'Leader' || is._tag !== 'Leader') return last
+  const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
+  const gainedEntries = ofPeer(is.matchIndex, j) > ofPeer(was.matchIndex, j)
+  const gainedChunks = ofPeer(is.snapshotOffset, j) > ofPeer(was.snapshotOffset, j)
+  const hasAdvanced = gainedEntries || gainedChunks || lowestProbe < last.lowestProbe
+  const waitsForLeader = ofPeer(is.matchIndex, j) === step.after.log.length
+  const respondedAtMs = Math.max(lastResponseMs, last.respondedAtMs)
+  // A long gap between responses counts as one heartbeat interval. On a slow link, new data can wait for
+  // minutes behind the copies of a large request that the leader presumed lost.
+  const elapsedMs = Math.min(respondedAtMs - last.respondedAtMs, heartbeatMs)
+  const startedTransfer = gainedChunks && ofPeer(was.snapshotOffset, j) === 0
+  return {
+    respondedAtMs,
+    stalledMs: hasAdvanced || waitsForLeader ? 0 : last.stalledMs + elapsedMs,
+    lowestProbe,
+    transfers: startedTransfer ? last.transfers + 1 : last.transfers,
+  }
+}
+
+/** Returns true if the leader should give up on a learner. */
+export const hasStalled = (
+  { electionTimeoutMs }: HostSettings,
+  { respondedAtMs, stalledMs, transfers }: LearnerProgress,
+  nowMs: number,
+): boolean =>
+  Math.max(nowMs - respondedAtMs, stalledMs) > MAX_STALLED_TIMEOUTS * electionTimeoutMs.most ||
+  transfers > MAX_TRANSFERS
