@@ -6,7 +6,8 @@ import type { Index, ServerId, Term } from './Scalars.ts'
 import type { Snapshot } from './Server.ts'
 
 /**
- * An instruction to the host. The host must perform effects in the order in which they are listed.
+ * An instruction to the host. The host must perform effects in the order in which they are listed,
+ * except that it restarts a timer as soon as `step` returns.
  */
 export type Effect =
   /**
@@ -21,7 +22,11 @@ export type Effect =
   | { readonly _tag: 'Write'; readonly change: LogChange }
   /** Send the message. It may be lost, duplicated, delayed or reordered, but not corrupted. */
   | { readonly _tag: 'Send'; readonly message: Message }
-  /** Restart the election timer with a new random timeout (§5.2). */
+  /**
+   * Restart the election timer with a new random timeout (§5.2). Do not wait for a Persist, and
+   * discard any undelivered timeout of the old timer. With `LeaseRead`, a follower whose old timer
+   * expires during the write would otherwise confirm the leader's lease and then campaign.
+   */
   | { readonly _tag: 'ResetElectionTimer' }
   /** Restart the lease timer (dissertation §6.4.1). Deliver LeaseTimeout when it expires. */
   | { readonly _tag: 'ResetLeaseTimer' }
