@@ -10,6 +10,7 @@ import { stable } from '../../src/raft/Configuration.ts'
 import type { InstallSnapshotRequest, InstallSnapshotResponse } from '../../src/raft/Message.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
 import type { Snapshot } from '../../src/raft/Server.ts'
+import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import type { AppliedState, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   aCandidate,
@@ -17,6 +18,7 @@ import {
   aLeader,
   configurationEntry,
   entries,
+  fromPlain,
   leaderRole,
   type PlainServer,
   run,
@@ -50,7 +52,7 @@ test('TakeSnapshot replaces the applied entries with a snapshot and keeps later 
   const s = aFollower({
     currentTerm: 2,
     log: entries(1, 1, 2),
-    commitIndex: 2,
+    commitIndex: 3,
     lastApplied: 2,
     machine: machineWith('x'),
   })
@@ -209,6 +211,21 @@ test('a follower installs the snapshot when the last chunk arrives', (t) => {
     server: aFollower(installed),
     effects: [persisted(snapshotAt(2, 1)), resetElectionTimer, response({ done: true })],
   })
+})
+
+test('an installed snapshot replaces an older snapshot, its state and its configuration', (t) => {
+  const machine = machineWith('old')
+  const older = { snapshot: snapshotAt(1, 1, { machine }), commitIndex: 1, lastApplied: 1, machine }
+  const configuration = stable(['s1', 's2'])
+  const snapshot = snapshotAt(2, 1, { configuration })
+  const installed = { snapshot, commitIndex: 2, lastApplied: 2, machine: machineWith('x') }
+  const s = followerWithChunks([sessionsChunk], older)
+  const after = handleRequest(s, lastChunk({ configuration }))
+  t.deepEqual(after, {
+    server: aFollower({ ...installed, currentTerm: 2 }),
+    effects: [persisted(snapshot), resetElectionTimer, response({ done: true })],
+  })
+  t.deepEqual(configurationOf(compacting, fromPlain(after?.server ?? s)), configuration)
 })
 
 test('bug 32: an out-of-order or duplicate chunk only resets the election timer', (t) => {

@@ -58,7 +58,7 @@ test('a leader has no election timeout', (t) => {
 
 // §5.2
 test('a RequestVote request carries the last log index and term of the candidate', (t) => {
-  const s = aCandidate(['s1'], { currentTerm: 3, log: entries(1, 2) })
+  const s = aCandidate(['s1'], { currentTerm: 3, log: entries(1, 1, 1, 2) })
   t.deepEqual(run(RequestVote, s, { j: 's3' }), {
     server: s,
     effects: [
@@ -68,7 +68,7 @@ test('a RequestVote request carries the last log index and term of the candidate
           source: 's1',
           dest: 's3',
           term: 3,
-          lastLogIndex: 2,
+          lastLogIndex: 4,
           lastLogTerm: 2,
         }),
       },
@@ -276,6 +276,19 @@ test('a new voter may campaign before the joint configuration that adds it is co
   const constants = constantsOf(['s1', 's2', 's3'], { initialVoters: ['s2', 's3'] })
   const log = [configurationEntry(1, joint(['s2', 's3'], ['s1', 's2']))]
   t.not(run(Timeout, aFollower({ currentTerm: 1, log }), {}, constants), null)
+})
+
+// §6
+test('a server that is only an old voter or only a new voter can win in a joint configuration', (t) => {
+  const withS1 = ['s1', 's2']
+  const withoutS1 = ['s2', 's3']
+  for (const configuration of [joint(withS1, withoutS1), joint(withoutS1, withS1)]) {
+    const committed = { log: [configurationEntry(1, configuration)], commitIndex: 1 }
+    const follower = aFollower({ ...committed, currentTerm: 1 })
+    t.is(run(Timeout, follower, {})?.server.role._tag, 'Candidate')
+    const candidate = aCandidate(['s1', 's2', 's3'], { ...committed, currentTerm: 2 })
+    t.is(run(BecomeLeader, candidate, {})?.server.role._tag, 'Leader')
+  }
 })
 
 // Covers the bug reported in etcd-io/etcd#7280.

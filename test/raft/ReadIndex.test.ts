@@ -40,9 +40,10 @@ const readyLeader = (
 
 // Dissertation §6.4
 test('a new read round records commitIndex as its read index and clears readAcks', (t) => {
-  const before = readyLeader({ readRound: 3, readIndex: 1, readAcks: ['s2', 's3'] })
+  const busy = { log: entries(1, 2, 2), commitIndex: 2, lastApplied: 1 }
+  const before = readyLeader({ readRound: 3, readIndex: 1, readAcks: ['s2', 's3'] }, busy)
   t.deepEqual(run(BeginReadRound, before, {}, constants), {
-    server: readyLeader({ readRound: 4, readIndex: 2, readAcks: [] }),
+    server: readyLeader({ readRound: 4, readIndex: 2, readAcks: [] }, busy),
     effects: [],
   })
 })

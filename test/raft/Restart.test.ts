@@ -19,7 +19,7 @@ test('bug 46: a restarted leader keeps its term, vote and log, and resets commit
   const s = aLeader(
     { s2: 3, s3: 1 },
     { s2: 2, s3: 0 },
-    { ...durable, commitIndex: 2, lastApplied: 2 },
+    { ...durable, commitIndex: 2, lastApplied: 2, machine: { state: '2.2', sessions: [] } },
   )
   t.deepEqual(run(Restart, s, {}), { server: aFollower(durable), effects: [] })
 })
