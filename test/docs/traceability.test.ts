@@ -14,8 +14,8 @@ const tableRows = page
 const rows = tableRows
   .filter((cells) => cells.length > 3)
   .map((cells) => {
-    const [title = '', code = '', specification = '', , line] = cells.toReversed()
-    return { line, specification, code, title }
+    const [tests = '', code = '', specification = '', , line] = cells.toReversed()
+    return { line, specification, code, titles: tests.split('; ') }
   })
 
 const differences = tableRows.filter((cells) => cells.length === 3)
@@ -90,7 +90,7 @@ test('every difference refers to a line of a figure or a section of the paper', 
 test('every test in the traceability tables exists', (t) => {
   t.true(rows.length > 100)
   t.deepEqual(
-    rows.map(({ title }) => title).filter((title) => !testTitles.includes(title)),
+    rows.flatMap(({ titles }) => titles).filter((title) => !testTitles.includes(title)),
     [],
   )
 })
