@@ -20,8 +20,8 @@ const withCommands = (count: number, options: readonly OptionName[]) => {
   return c
 }
 
-for (const options of [[], ['Pipelining', 'ConflictHint']] as const)
-  test(`with {${options.join(', ')}}, a change fails if the learner answers heartbeats but stores nothing`, (t) => {
+test('a change fails if the learner answers heartbeats but stores nothing', (t) => {
+  for (const options of [[], ['Pipelining', 'ConflictHint']] as const) {
     const c = withCommands(3, options)
     replaceLinks(c, (nowMs, _bytes, m) =>
       m.dest === 's4' && 'entries' in m && m.entries.length > 0 ? null : nowMs,
@@ -31,7 +31,8 @@ for (const options of [[], ['Pipelining', 'ConflictHint']] as const)
     t.false(c.results.has('change'))
     c.runUntil(1.25 * LIMIT_MS)
     t.deepEqual(c.results.get('change'), failed)
-  })
+  }
+})
 
 for (const [data, options] of [
   ['entries', []],
