@@ -9,19 +9,19 @@ import type { HostStep } from './HostStep.ts'
 
 /** The leader's record of a learner that is catching up. */
 export interface LearnerProgress {
-  /** The time of its last response, but no earlier than the start of the record. */
+  /** The time of its last response that counted, but no earlier than the start of the record. */
   readonly respondedAtMs: number
   /** How long it has kept responding since it last made progress. */
   readonly stalledMs: number
   /** The lowest prevLogIndex that the leader has tried in its search for the end of their common log. */
   readonly lowestProbe: Index
-  /** The number of snapshot transfers whose first chunk it has acknowledged. */
+  /** The number of snapshot transfers whose first chunk it has acknowledged since it last gained entries. */
   readonly transfers: number
 }
 
 /** How long a learner may be silent, or respond without progress, in maximum election timeouts. */
 const MAX_STALLED_TIMEOUTS = 20
-/** Each chunk counts as progress, so a transfer that keeps starting over needs its own limit. */
+/** Chunks count only in this many transfers, or one that keeps starting over would seem to progress forever. */
 const MAX_TRANSFERS = 10
 
 /** Returns the record of a learner that starts to catch up. */
@@ -47,8 +47,10 @@ export const progressAfter = (
 ): LearnerProgress => {
   const [was, is] = [step.before.role, step.after.role]
   if (was._tag !== 'Leader' || is._tag !== 'Leader') return last
-  const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
   const gainedEntries = ofPeer(is.matchIndex, j) > ofPeer(was.matchIndex, j)
+  const transfers = gainedEntries ? 0 : last.transfers
+  if (transfers > MAX_TRANSFERS) return last
+  const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
   const gainedChunks = ofPeer(is.snapshotOffset, j) > ofPeer(was.snapshotOffset, j)
   const hasAdvanced = gainedEntries || gainedChunks || lowestProbe < last.lowestProbe
   const waitsForLeader = ofPeer(is.matchIndex, j) === step.after.log.length
@@ -61,15 +63,14 @@ export const progressAfter = (
     respondedAtMs,
     stalledMs: hasAdvanced || waitsForLeader ? 0 : last.stalledMs + elapsedMs,
     lowestProbe,
-    transfers: startedTransfer ? last.transfers + 1 : last.transfers,
+    transfers: startedTransfer ? transfers + 1 : transfers,
   }
 }
 
 /** Returns true if the leader should give up on a learner. */
 export const hasStalled = (
   { electionTimeoutMs }: HostSettings,
-  { respondedAtMs, stalledMs, transfers }: LearnerProgress,
+  { respondedAtMs, stalledMs }: LearnerProgress,
   nowMs: number,
 ): boolean =>
-  Math.max(nowMs - respondedAtMs, stalledMs) > MAX_STALLED_TIMEOUTS * electionTimeoutMs.most ||
-  transfers > MAX_TRANSFERS
+  Math.max(nowMs - respondedAtMs, stalledMs) > MAX_STALLED_TIMEOUTS * electionTimeoutMs.most

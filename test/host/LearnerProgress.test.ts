@@ -69,7 +69,7 @@ test('the search for the end of the common log counts as progress', (t) => {
   t.deepEqual(c.results.get('change'), done)
 })
 
-test('a change fails if the snapshot transfer starts over ten times', (t) => {
+test('a change fails if the snapshot transfer starts over ten times, and then for the whole time limit', (t) => {
   const resultAfter = (restarts: number) => {
     const c = withCommands(2, ['Compaction'])
     let remaining = restarts
@@ -85,7 +85,7 @@ test('a change fails if the snapshot transfer starts over ten times', (t) => {
     c.runUntil(c.nowMs() + 400)
     return c.results.get('change')
   }
-  t.deepEqual([resultAfter(9), resultAfter(10)], [done, failed])
+  t.deepEqual([resultAfter(9 + LIMIT_MS / 400), resultAfter(11 + LIMIT_MS / 400)], [done, failed])
 })
 
 test('a learner that responds is not blamed while the leader cannot commit', (t) => {
