@@ -6,6 +6,7 @@ import { defaultTuning } from '../../src/host/Host.ts'
 import { withRules } from '../../src/host/ReplacedRules.ts'
 import { RUNTIME_OPTIONS } from '../../src/node/RuntimeSettings.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
+import { isVoter } from '../../src/raft/Configuration.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import {
@@ -15,7 +16,7 @@ import {
   resumeDisk,
   stallDisk,
 } from '../../src/sim/Interventions.ts'
-import { changeTo, done, put, SERVERS, type QuietCluster, withLeader } from './Fixtures.ts'
+import { changeTo, done, put, read, SERVERS, type QuietCluster, withLeader } from './Fixtures.ts'
 
 const { heartbeatMs, electionTimeoutMs } = defaultTuning
 const RECOVERY_MS = 5 * electionTimeoutMs.most
@@ -158,4 +159,65 @@ test('with ConfigurationAppliedLate, a server that has applied its removal can b
   t.false(commits(c))
   c.isolated.clear()
   t.true(commits(c))
+})
+
+for (const protocol of ['JointConsensus', 'SingleServerChanges'] as const)
+  test(`a learner does not block elections after two leaders fail during its promotion, with ${protocol}`, (t) => {
+    const c = withLeader(
+      RUNTIME_OPTIONS.map((name) => (name === 'JointConsensus' ? protocol : name)),
+    )
+    // Only s1 has the entry that promotes s4.
+    c.onStep.set('s1', () => {
+      if (isVoter(c.configurationAt('s1'), 's4')) c.isolated.add('s1')
+    })
+    // s2 wins the next term, and from then on reaches only s4.
+    c.onStep.set('s2', ({ server }) => {
+      if (server.role._tag === 'Leader') c.isolated.add('s3')
+    })
+    c.submit('s1', { promote: changeTo(['s1', 's2', 's3', 's4']) })
+    runFor(c, RECOVERY_MS)
+    t.deepEqual([...c.isolated], ['s1', 's3'])
+    t.deepEqual(c.configurationAt('s4').learners, ['s4'])
+    t.is(c.server('s4').currentTerm, 2)
+
+    c.onStep.clear()
+    c.isolated.clear()
+    c.isolated.add('s2')
+    t.true(commits(c))
+  })
+
+test('a lagging learner waits for the first commit of a busy leader, and then needs no snapshot', (t) => {
+  const c = withLeader(RUNTIME_OPTIONS, { snapshotEvery: 20 })
+  c.submit('s1', { add: changeTo(['s1', 's2', 's3'], ['s4']) })
+  runFor(c, 2 * heartbeatMs)
+  // The log of s4 ends two entries after the snapshot, and one before the other logs.
+  appendThrough(c, 20)
+  runFor(c, 2 * heartbeatMs)
+  appendThrough(c, 22)
+  runFor(c, 2 * heartbeatMs)
+  c.isolated.add('s4')
+  appendThrough(c, 23)
+  c.settle()
+  // s2 takes over, and cannot commit while the disk of s3 is stalled.
+  c.isolated.add('s1')
+  const sent: Message[] = []
+  c.onStep.set('s2', ({ server }, { effects }) => {
+    if (server.role._tag === 'Leader' && c.server('s3').log.length === 23) stallDisk(c.world, 's3')
+    for (const effect of effects)
+      if (effect._tag === 'Send' && effect.message.dest === 's4') sent.push(effect.message)
+  })
+  runFor(c, electionTimeoutMs.most)
+  t.like(c.server('s2'), { role: { _tag: 'Leader' }, snapshot: { lastIncludedIndex: 20 } })
+  c.isolated.delete('s4')
+  for (let k = 0; k < 10; k++) {
+    c.submit('s2', { [`early ${k}`]: put('x'), [`read ${k}`]: read })
+    c.tick('s2')
+  }
+  runFor(c, heartbeatMs)
+  t.is(c.server('s4').log.length, 22)
+
+  resumeDisk(c.world, 's3')
+  runFor(c, 2 * heartbeatMs)
+  t.is(c.server('s4').lastApplied, 34)
+  t.false(sent.some(({ type }) => type === 'InstallSnapshotRequest'))
 })
