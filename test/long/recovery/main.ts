@@ -2,15 +2,17 @@
 import { parseArgs } from 'node:util'
 import { parseIntegerOption, printLine, reportError } from '../../../scripts/running/CommandLine.ts'
 import { buildPorcupine } from '../../../scripts/running/Porcupine.ts'
+import { describeModel, LARGE_MODELS, MEDIUM_MODELS, SMALL_MODELS } from './elections/Models.ts'
+import { searchModel } from './elections/Search.ts'
 import { livenessMutants, UNDETECTABLE } from './majority/livenessMutants.ts'
 import { detectMutant, searchSeed, STATES_PER_SEED } from './majority/Search.ts'
 import { runTrial } from './Trial.ts'
 
-const DEFAULT_SEEDS = { runtime: 1250, majority: 6000, mutants: 600 }
+const DEFAULT_SEEDS = { runtime: 1250, majority: 6000, mutants: 600, elections: 0 }
 
-const USAGE = `npm run verify -- recovery [runtime | majority | mutants]... [--seeds N] [--first SEED]
+const USAGE = `npm run verify -- recovery [runtime | majority | mutants | elections]... [--seeds N] [--first SEED]
 
-Check that clusters make progress again after faults. With no names, runs all three checks.
+Check that clusters make progress again after faults. With no names, runs all checks.
 
   runtime    Simulate clusters with the Node runtime's settings on slow links and disks. Each cluster
              must recover from random faults, and Porcupine must find its client history linearizable.
@@ -19,6 +21,8 @@ Check that clusters make progress again after faults. With no names, runs all th
   majority   Run the core with random options and faults. From ${STATES_PER_SEED} states per seed, a quorum must make
              progress while the other servers stay down. (${DEFAULT_SEEDS.majority} seeds)
   mutants    Require that the majority check detects planted liveness bugs. (up to ${DEFAULT_SEEDS.mutants} seeds each)
+  elections  Enumerate the logs that membership changes can produce in small clusters. Every quorum must
+             be able to elect a leader. (no seeds)
 
   --seeds N      the number of consecutive seeds for each check
   --first SEED   the first seed (default: 1)
@@ -89,10 +93,24 @@ const checkMutants = (seeds: readonly number[]): boolean => {
   return passed
 }
 
+const checkElections = (): boolean => {
+  let passed = true
+  for (const model of [...SMALL_MODELS, ...MEDIUM_MODELS, ...LARGE_MODELS]) {
+    const { states, deadEnd } = searchModel(model)
+    if (deadEnd === null) printLine(`✓ ${describeModel(model)}: ${states} states`)
+    else {
+      printLine([`✗ ${describeModel(model)}: no live server can win`, ...deadEnd].join('\n    '))
+      passed = false
+    }
+  }
+  return passed
+}
+
 const CHECKS = [
   ['runtime', checkRuntime],
   ['majority', checkMajority],
   ['mutants', checkMutants],
+  ['elections', checkElections],
 ] as const
 
 /** Runs the selected checks and returns the exit code described in USAGE. */

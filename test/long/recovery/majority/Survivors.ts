@@ -44,7 +44,8 @@ const hasAppliedQuorums = ({ constants, servers, mostCommitted }: CoreCluster): 
   return live.every((s) => isQuorum(configurationOf(constants, s), counted))
 }
 
-const mustMakeProgress = (cluster: CoreCluster): boolean =>
+/** Returns true if the live servers are enough for the cluster to make progress. */
+export const mustMakeProgress = (cluster: CoreCluster): boolean =>
   requiredConfigurations(cluster).every((each) => isQuorum(each, [...cluster.servers.keys()])) &&
   (!cluster.constants.options.ConfigurationAppliedLate || hasAppliedQuorums(cluster))
 
