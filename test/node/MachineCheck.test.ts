@@ -1,5 +1,6 @@
 /** A faulty state machine is reported, and damages neither the storage nor a follower. */
 import assert from 'node:assert/strict'
+import { runInNewContext } from 'node:vm'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
@@ -10,6 +11,9 @@ import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts
 const bankCodec = io.array(io.array(io.type({ balance: io.number })))
 type Bank = io.TypeOf<typeof bankCodec>
 type Machine = StateMachine<Bank, string, number[]>
+
+/** A number of accounts that only a check in the background covers. */
+const LARGE = 30_000
 
 const account = (bank: Bank) => bank.at(-1)?.at(-1) ?? assert.fail()
 const withBalance = (bank: Bank, balance: number): Bank =>
@@ -82,15 +86,12 @@ const start = async (
   return { node, warnings, read, repeat }
 }
 
+const READ_ONLY = { message: /read only property 'balance'/ }
+
 const hasCheckpoint = (storage: StableStorage): boolean =>
   JSON.stringify(storage.recover()[0]).includes('"snapshot"')
 
 for (const [machine, command, message] of [
-  [
-    bankOf(),
-    'deposit in place',
-    'state[1][0].balance was modified in place: it was 0, and is now 1',
-  ],
   [bankOf(), 'divide', 'state[1][0].balance is NaN, which JSON cannot store'],
   [bankOf(), 'respond with NaN', 'response[0] is NaN, which JSON cannot store'],
   [
@@ -114,11 +115,37 @@ for (const [machine, command, message] of [
     'chunks.split returned an invalid chunk: chunk[1][0].balance is NaN',
   ],
 ] as const)
-  test(`the first command fails if ${message}`, async (t) => {
-    const { node } = await start(t, machine)
-    t.like(await node.propose(command), { left: { _tag: 'OutcomeUnknown' } })
+  test(`the first command causes one warning if ${message}`, async (t) => {
+    const { node, warnings } = await start(t, machine)
+    t.true(E.isRight(await node.propose(command)))
+    t.true(E.isRight(await node.propose('')))
     const expected = `after entry 2, ${message}`
-    t.is((await t.throwsAsync(node.stopped)).message.slice(0, expected.length), expected)
+    t.deepEqual(
+      warnings.map((warning) => warning.slice(0, expected.length)),
+      [expected],
+    )
+  })
+
+const sloppyApply = runInNewContext(
+  '(state) => { state[1][0].balance++; return { state, response: [] } }',
+) as Machine['apply']
+
+const catchingApply: Machine['apply'] = (state) => {
+  E.tryCatch(() => account(state).balance++, E.toError)
+  return { state, response: [] }
+}
+
+for (const [manner, apply] of [
+  ['in strict mode', bankOf().apply],
+  ['outside strict mode', sloppyApply],
+  ['and catches exceptions', catchingApply],
+] as const)
+  test(`the first command fails if apply modifies its state ${manner}`, async (t) => {
+    const { node } = await start(t, { ...bankOf(), apply })
+    t.like(await node.propose('deposit in place'), { left: { _tag: 'OutcomeUnknown' } })
+    await t.throwsAsync(node.stopped, {
+      message: /entry 2: state\[1\]\[0\].balance was modified in place: it was 0, and is now 1/,
+    })
   })
 
 test('a server does not start with an initial state that JSON cannot store', async (t) => {
@@ -129,17 +156,9 @@ test('a server does not start with an initial state that JSON cannot store', asy
 })
 
 test('a modification at the end of a large state is found at the first command', async (t) => {
-  const { node } = await start(t, bankOf(240_000))
+  const { node } = await start(t, bankOf(LARGE))
   await node.propose('deposit in place')
-  await t.throwsAsync(node.stopped, { message: /^after entry 2, state\[1\]\[119999\].balance was/ })
-})
-
-test('a modified result of read is found at the next command', async (t) => {
-  const { node, read } = await start(t, bankOf())
-  await node.propose('deposit')
-  account(await read()).balance = 5
-  await node.propose('deposit')
-  await t.throwsAsync(node.stopped, { message: /it was 1, and is now 5/ })
+  await t.throwsAsync(node.stopped, READ_ONLY)
 })
 
 test('a caller may modify a response, even one that a session has saved', async (t) => {
@@ -151,19 +170,66 @@ test('a caller may modify a response, even one that a session has saved', async 
   t.deepEqual(await propose(), [0])
 })
 
-for (const source of ['read', 'status'] as const)
-  test(`a late modification of a result of ${source} is found, although a command replaces it`, async (t) => {
-    const storage = oldStorage()
-    const { node, read, repeat } = await start(t, bankOf(), storage)
-    await eventually(() => hasCheckpoint(storage))
-    await node.propose('deposit')
-    account(source === 'read' ? await read() : (await node.status()).state).balance = 500
-    await repeat('deposit')
-    await t.throwsAsync(node.stopped, {
-      message: /state\[1\]\[0\].balance .* was 1, and is now 500/,
-    })
-    t.true(account(await (await start(t, correctedBank(), storage)).read()).balance <= 11)
+for (const [age, storageOfAge] of [
+  ['new', storageOf],
+  ['old', oldStorage],
+] as const) {
+  test(`a reader cannot modify the state in a cluster that is ${age}`, async (t) => {
+    const { node, read } = await start(t, bankOf(), storageOfAge())
+    for (const balance of [0, 1]) {
+      for (const bank of [await read(), (await node.status()).state])
+        t.throws(() => account(bank).balance++, READ_ONLY)
+      t.is(account(await read()).balance, balance)
+      await node.propose('deposit')
+    }
   })
+
+  test(`an invalid response is returned once and blocks no snapshot in a cluster that is ${age}`, async (t) => {
+    const cycle: unknown[] = []
+    cycle.push(cycle, cycle)
+    const { proxy, revoke } = Proxy.revocable({}, {})
+    revoke()
+    const responses = [
+      [NaN],
+      Object,
+      Object.prototype,
+      Buffer.from('a'),
+      cycle,
+      [proxy],
+      [1n],
+      'text',
+    ]
+    const apply: Machine['apply'] = (state, command) => ({
+      state,
+      response: responses[Number(command)] as number[],
+    })
+    const storage = storageOfAge()
+    const { node, repeat } = await start(t, { ...bankOf(), apply }, storage)
+    for (const k of responses.keys()) {
+      const session = { clientId: await onLeader([node], node.openSession), sequenceNum: 1 }
+      t.true(E.isRight(await node.propose(String(k), session)))
+      t.deepEqual(await node.propose(String(k), session), E.left({ _tag: 'ResponseNotSaved' }))
+    }
+    await repeat('0')
+    await eventually(() => !JSON.stringify(storage.recover().slice(1)).includes('sequenceNum'))
+  })
+}
+
+test('apply cannot modify a response that a session has saved', async (t) => {
+  const response: number[] = []
+  const { node } = await start(t, { ...bankOf(), apply: (state) => ({ state, response }) })
+  await node.propose('', { clientId: await onLeader([node], node.openSession), sequenceNum: 1 })
+  t.true(Object.isFrozen(response))
+})
+
+test('a state is frozen after a restart from a checkpoint', async (t) => {
+  const storage = oldStorage()
+  const { node } = await start(t, bankOf(), storage)
+  await eventually(() => hasCheckpoint(storage))
+  await node.stop()
+  const bank = await (await start(t, bankOf(), storage)).read()
+  t.throws(() => account(bank).balance++, READ_ONLY)
+})
 
 for (const split of [(bank: Bank) => bank.map((page) => [page]), (bank: Bank) => [bank]])
   test(`a merge may consume its ${split([[], []]).length === 1 ? 'only chunk' : 'chunks'}`, async (t) => {
@@ -172,16 +238,6 @@ for (const split of [(bank: Bank) => bank.map((page) => [page]), (bank: Bank) =>
     await repeat('deposit')
     t.deepEqual(await read(), [[{ balance: 0 }], [{ balance: 10 }]])
   })
-
-test('a late modification is found even if the command after the snapshot undoes it', async (t) => {
-  const storage = oldStorage()
-  const { node } = await start(t, bankOf(), storage)
-  await eventually(() => hasCheckpoint(storage))
-  for (let k = 0; k < 9; k++) await node.propose('')
-  await node.propose('deposit in place')
-  await node.propose('withdraw in place')
-  await t.throwsAsync(node.stopped, { message: /^in the snapshot at entry 1011, .* is now 1/ })
-})
 
 test('a late modification does not reach the checkpoint that is being written', async (t) => {
   const storage = oldStorage()
@@ -194,26 +250,31 @@ test('a late modification does not reach the checkpoint that is being written', 
   const { node } = await start(t, bankOf(), { ...storage, replace })
   const finish = await eventually(() => resume)
   const { length } = storage.recover()
-  t.true(E.isRight(await node.propose('deposit in place')))
+  await node.propose('deposit in place')
   finish()
   await eventually(() => hasCheckpoint(storage))
-  await node.stop()
+  await t.throwsAsync(node.stopped, READ_ONLY)
   t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })
 
-test('a late modification of old data stops the server before it deletes any entry', async (t) => {
+test('a late modification stops the server before a command can undo it, and keeps its entry', async (t) => {
   const storage = oldStorage()
-  const { node, repeat } = await start(t, bankOf(), storage)
+  const { node } = await start(t, bankOf(), storage)
   await eventually(() => hasCheckpoint(storage))
   await node.propose('deposit in place')
-  await repeat('')
+  await node.propose('withdraw in place')
   await t.throwsAsync(node.stopped, {
-    message: /^in the snapshot at entry 1011, state\[1\]\[0\].balance was modified in place/,
+    message: /^apply threw an exception at entry 1002: .* read only property 'balance'/,
   })
   t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })
 
 for (const [command, machine, warning] of [
+  [
+    'deposit',
+    withChunks({ split: (bank) => [account(bank).balance > 0 ? bank.reverse() : bank] }),
+    /could not take a snapshot.*read only/,
+  ],
   ['divide', bankOf(), /could not take a snapshot.*balance is NaN/],
   [
     'deposit',
@@ -232,6 +293,19 @@ for (const [command, machine, warning] of [
     await repeat('reset')
     await eventually(() => !hasCommand())
   })
+
+test('a large state that is not JSON is neither written nor sent, and survives a restart', async (t) => {
+  const [storage, network] = [storageOf(), memoryNetwork()]
+  const { node, warnings, repeat } = await start(t, bankOf(LARGE), storage, network)
+  await repeat('divide')
+  t.regex(await eventually(() => warnings[0]), /^could not write a snapshot.*balance is NaN/)
+  await start(t, bankOf(), storageOf('s2'), network)
+  void node.changeMembership({ voters: ['s1'], learners: ['s2'] })
+  await eventually(() => warnings.some((text) => /^cannot send .*: state\S+ is NaN/.test(text)))
+  t.notRegex(JSON.stringify([network.sent, storage.recover()]), /balance/)
+  await node.stop()
+  t.is(account(await (await start(t, bankOf(LARGE), storage)).read()).balance, NaN)
+})
 
 /** Starts a leader with a snapshot that it never writes, so that only a transfer checks that snapshot. */
 const startTransfer = async (t: ExecutionContext, machine: Machine, command: string) => {
@@ -260,12 +334,13 @@ test('a leader sends no chunks that do not add up to its state', async (t) => {
 
 test('a leader sends no chunks of a modified state', async (t) => {
   const { leader, hasSentState } = await startTransfer(t, bankOf(), 'deposit in place')
-  await t.throwsAsync(leader.node.stopped, { message: /balance was modified in place/ })
+  await t.throwsAsync(leader.node.stopped, READ_ONLY)
   t.false(hasSentState())
 })
 
-test('a leader sends the chunks of a correct machine', async (t) => {
+test('a leader sends the chunks of a correct machine, and the follower freezes their state', async (t) => {
   const { follower, hasSentState } = await startTransfer(t, bankOf(), 'deposit')
   await eventually(async () => account((await follower.node.status()).state).balance === 1)
   t.true(hasSentState())
+  t.true(Object.isFrozen((await follower.node.status()).state[0]?.[0]))
 })
