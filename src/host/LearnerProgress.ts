@@ -2,6 +2,7 @@
  * Tells a slow learner from one that responds but will never catch up (dissertation, Figure 4.1). For
  * example, a server with an older build may answer every heartbeat and drop a command that it cannot decode.
  */
+import { mustWait } from '../raft/Policy.ts'
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import { ofPeer } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
@@ -39,7 +40,7 @@ const probesIn = ({ effects }: HostStep, j: ServerId): readonly Index[] =>
 
 /** Returns the record of learner `j` after a leader's step, given the time of its last response. */
 export const progressAfter = (
-  { heartbeatMs }: HostSettings,
+  { constants, heartbeatMs }: HostSettings,
   last: LearnerProgress,
   step: HostStep,
   j: ServerId,
@@ -53,7 +54,8 @@ export const progressAfter = (
   const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
   const gainedChunks = ofPeer(is.snapshotOffset, j) > ofPeer(was.snapshotOffset, j)
   const hasAdvanced = gainedEntries || gainedChunks || lowestProbe < last.lowestProbe
-  const waitsForLeader = ofPeer(is.matchIndex, j) === step.after.log.length
+  const waitsForLeader =
+    ofPeer(is.matchIndex, j) === step.after.log.length || mustWait(constants, step.after, j)
   const respondedAtMs = Math.max(lastResponseMs, last.respondedAtMs)
   // A long gap between responses counts as one heartbeat interval. On a slow link, new data can wait for
   // minutes behind the copies of a large request that the leader presumed lost.
