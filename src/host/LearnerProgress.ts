@@ -16,13 +16,15 @@ export interface LearnerProgress {
   readonly stalledMs: number
   /** The lowest prevLogIndex that the leader has tried in its search for the end of their common log. */
   readonly lowestProbe: Index
-  /** The number of snapshot transfers whose first chunk it has acknowledged since it last gained entries. */
+  /** The number of snapshot transfers whose first chunk it has acknowledged. */
   readonly transfers: number
+  /** The most chunks that it has acknowledged in any of them. */
+  readonly mostChunks: number
 }
 
 /** How long a learner may be silent, or respond without progress, in maximum election timeouts. */
 const MAX_STALLED_TIMEOUTS = 20
-/** Chunks count only in this many transfers, or one that keeps starting over would seem to progress forever. */
+/** Any later transfer must get further than these, or one that keeps starting over would seem to progress forever. */
 const MAX_TRANSFERS = 10
 
 /** Returns the record of a learner that starts to catch up. */
@@ -31,6 +33,7 @@ export const startProgress = (nowMs: number): LearnerProgress => ({
   stalledMs: 0,
   lowestProbe: Infinity,
   transfers: 0,
+  mostChunks: 0,
 })
 
 const probesIn = ({ effects }: HostStep, j: ServerId): readonly Index[] =>
@@ -49,10 +52,10 @@ export const progressAfter = (
   const [was, is] = [step.before.role, step.after.role]
   if (was._tag !== 'Leader' || is._tag !== 'Leader') return last
   const gainedEntries = ofPeer(is.matchIndex, j) > ofPeer(was.matchIndex, j)
-  const transfers = gainedEntries ? 0 : last.transfers
-  if (transfers > MAX_TRANSFERS) return last
+  const chunks = ofPeer(is.snapshotOffset, j)
+  if (last.transfers > MAX_TRANSFERS && chunks <= last.mostChunks && !gainedEntries) return last
   const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
-  const gainedChunks = ofPeer(is.snapshotOffset, j) > ofPeer(was.snapshotOffset, j)
+  const gainedChunks = chunks > ofPeer(was.snapshotOffset, j)
   const hasAdvanced = gainedEntries || gainedChunks || lowestProbe < last.lowestProbe
   const waitsForLeader =
     ofPeer(is.matchIndex, j) === step.after.log.length || mustWait(constants, step.after, j)
@@ -65,7 +68,8 @@ export const progressAfter = (
     respondedAtMs,
     stalledMs: hasAdvanced || waitsForLeader ? 0 : last.stalledMs + elapsedMs,
     lowestProbe,
-    transfers: startedTransfer ? transfers + 1 : transfers,
+    transfers: startedTransfer ? last.transfers + 1 : last.transfers,
+    mostChunks: Math.max(last.mostChunks, chunks),
   }
 }
 
