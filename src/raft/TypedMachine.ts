@@ -101,7 +101,9 @@ export const defaultMaxResponseBytes = 2048
  * `JSON.stringify` overflows the stack.
  */
 const fitsIn = (maxBytes: number, response: Json): boolean => {
-  if (isDeeperThan(MAX_COMMAND_DEPTH, response)) return false
+  // Reading a response throws if it contains a revoked proxy, such as a finished immer draft.
+  const isTooDeep = O.tryCatch(() => isDeeperThan(MAX_COMMAND_DEPTH, response))
+  if (O.isNone(isTooDeep) || isTooDeep.value) return false
   // A response can exceed the maximum length of a string. Every code unit takes at least one byte.
   const prefix = O.tryCatch(() => JSON.stringify(response).slice(0, maxBytes + 1))
   return O.isSome(prefix) && new TextEncoder().encode(prefix.value).length <= maxBytes

@@ -53,3 +53,12 @@ test('a response is saved only if it has at most 64 levels', (t) => {
   const nested = (levels: number) => JSON.parse('['.repeat(levels) + ']'.repeat(levels)) as []
   t.deepEqual([64, 65].map(nested).map(encodeMachine(list).canSave), [true, false])
 })
+
+test('a response that cannot be read is returned but not saved', (t) => {
+  const { proxy, revoke } = Proxy.revocable({}, {})
+  revoke()
+  const response = [proxy] as never
+  const machine = encodeMachine({ ...list, apply: (state) => ({ state, response }) }, 4)
+  t.true(machine.apply([], '{"add":"a"}').response === response)
+  t.false(machine.canSave(response))
+})
