@@ -48,7 +48,11 @@ const formatPath = (keys: readonly Key[]): string =>
 const describe = (value: unknown): string => {
   if (Array.isArray(value)) return `an array of length ${value.length}`
   if (isPlainObject(value)) return 'an object'
-  if (isObject(value)) return `an instance of ${value.constructor.name}`
+  // A client's key "__proto__" can give an object any JSON value as its constructor.
+  if (isObject(value))
+    return typeof value.constructor === 'function'
+      ? `an instance of ${value.constructor.name}`
+      : 'an object with a custom prototype'
   if (typeof value === 'number' || typeof value === 'boolean') return String(value)
   return value === null || value === undefined ? String(value) : `a ${typeof value}`
 }
@@ -82,7 +86,7 @@ const advance = (stack: Frame[]): Frame | undefined => {
   return undefined
 }
 
-const isScalar = (value: unknown): boolean =>
+export const isScalar = (value: unknown): boolean =>
   typeof value === 'string' ||
   typeof value === 'boolean' ||
   value === null ||
@@ -124,7 +128,8 @@ export function* findNonJson(roots: Members): SteppedSearch {
 /** Copies the arrays and objects of a value that has passed `findNonJson`. The copy is not frozen. */
 export const copyJson = <A>(value: A): A => {
   if (!isObject(value)) return value
-  if (Array.isArray(value)) return value.map(copyJson) as A
+  // A client's key "__proto__" can leave an array without its methods.
+  if (Array.isArray(value)) return Array.from(value, copyJson) as A
   const members = Object.entries(value).filter(([, member]) => member !== undefined)
   const copy = Object.fromEntries(members.map(([key, member]) => [key, copyJson(member)]))
   // A dictionary without a prototype must not gain members such as "constructor".

@@ -74,3 +74,14 @@ test('a difference is named with its path', (t) => {
   ] as const)
     t.deepEqual(differenceOf({ a: before }, { a: after }), { path, expected, actual })
 })
+
+test('a prototype from a request makes no check throw', (t) => {
+  for (const constructor of ['null', '{"name":{"toString":null}}']) {
+    const request = JSON.parse(`{"__proto__":{"constructor":${constructor}}}`) as object
+    t.regex(
+      mistakeIn(Object.assign({}, request)) ?? '',
+      /^state is an object with a custom prototype/,
+    )
+    t.deepEqual(copyJson(Object.assign([1], request)), [1])
+  }
+})
