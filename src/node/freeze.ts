@@ -2,7 +2,7 @@
  * Freezes a state in a time that depends on what a command has changed. `Object.isFrozen` cannot tell which
  * parts to skip, because the application may have frozen an object without its members.
  */
-import { isObject, isPlain, type Members } from './JsonValues.ts'
+import { isObject, isPlain, isScalar, type Members } from './JsonValues.ts'
 
 /** A part with fewer values is visited again if it moves. Remembering every row would slow the garbage collector. */
 const MIN_REMEMBERED_VALUES = 64
@@ -11,60 +11,91 @@ const MAX_RECURSION = 64
 /** The number of searches for moved elements in one array. Without a limit, sorting would take quadratic time. */
 const MAX_SEARCHES = 16
 
-/** Large or deep parts that need no further visit. */
-const remembered = new WeakSet<object>()
+/** Large or deep parts that need no further visit, each with `Walk.isSuspect` at the end of its visit. */
+const remembered = new WeakMap<object, boolean>()
+/** The results of `freeze` that may contain a value that JSON cannot store. */
+const suspects = new WeakSet<object>()
+
+/** The state of one call of `freeze`. */
+interface Walk {
+  readonly later: Members[]
+  /** True if a visited value is not JSON, or a skipped one may not be. */
+  isSuspect: boolean
+}
 
 /** A client's key "__proto__" can put Object.prototype into a state. Freezing it would break the whole process. */
 const isPrototype = (value: object): boolean =>
   typeof value.constructor === 'function' && value.constructor.prototype === value
 
-const visitArray = (array: unknown[], old: unknown, depth: number, later: Members[]): number => {
+const visitArray = (array: unknown[], old: unknown, depth: number, walk: Walk): number => {
   const olds: readonly unknown[] = Array.isArray(old) ? old : []
   let count = array.length
   let searches = 0
   for (let k = 0, at = 0; k < array.length; k++, at++) {
     const element = array[k]
     // An array with holes can have a length of billions, so visit its keys instead.
-    if (element === undefined)
-      return count + visitObject({ ...(array as object) }, old, depth, later)
-    if (Object.is(element, olds[at]) || !isObject(element)) continue
+    if (element === undefined) {
+      walk.isSuspect = true
+      return count + visitObject({ ...(array as object) }, old, depth, walk)
+    }
+    if (Object.is(element, olds[at]) || isScalar(element)) continue
     // Inserting or removing a row moves all later rows by the same distance.
     const mayHaveMoved = Object.isFrozen(element) && searches++ < MAX_SEARCHES
-    const position = mayHaveMoved ? olds.indexOf(element) : -1
+    const position = mayHaveMoved ? Array.prototype.indexOf.call(olds, element) : -1
     if (position >= 0) at = position
-    else count += visit(element, olds[at], depth + 1, later)
+    else count += visit(element, olds[at], depth + 1, walk)
   }
   return count
 }
 
-const visitObject = (object: Members, old: unknown, depth: number, later: Members[]): number => {
+const visitObject = (object: Members, old: unknown, depth: number, walk: Walk): number => {
   const olds = isPlain(old) ? old : undefined
   const keys = Object.keys(object)
   let count = keys.length
   for (const key of keys) {
     const member = object[key]
-    if (isObject(member)) count += visit(member, olds?.[key], depth + 1, later)
+    if (isObject(member)) count += visit(member, olds?.[key], depth + 1, walk)
+    else if (!isScalar(member) && member !== undefined) walk.isSuspect = true
   }
   return count
 }
 
-const freezePart = (part: Members, old: unknown, depth: number, later: Members[]): number => {
+const freezePart = (part: Members, old: unknown, depth: number, walk: Walk): number => {
   const count = Array.isArray(part)
-    ? visitArray(part, old, depth, later)
-    : visitObject(part, old, depth, later)
+    ? visitArray(part, old, depth, walk)
+    : visitObject(part, old, depth, walk)
   Object.freeze(part)
   return count
 }
 
-/** Freezes a value or adds it to `later`. Returns the number of visited values outside remembered parts. */
-const visit = (value: unknown, old: unknown, depth: number, later: Members[]): number => {
-  if (value === old || !isPlain(value) || remembered.has(value) || isPrototype(value)) return 0
+/** Freezes a value or adds it to `walk.later`. Returns the number of visited values outside remembered parts. */
+const visit = (value: unknown, old: unknown, depth: number, walk: Walk): number => {
+  if (value === old) return 0
+  if (!isPlain(value)) {
+    walk.isSuspect = true
+    return 0
+  }
+  if (remembered.has(value) || isPrototype(value)) {
+    walk.isSuspect ||= remembered.get(value) === true
+    return 0
+  }
   if (depth < MAX_RECURSION) {
-    const count = freezePart(value, old, depth, later)
+    const count = freezePart(value, old, depth, walk)
     if (count < MIN_REMEMBERED_VALUES) return count
-  } else later.push(value)
-  remembered.add(value)
+  } else walk.later.push(value)
+  remembered.set(value, walk.isSuspect)
   return 0
+}
+
+/**
+ * Returns true if `freeze` has met a value such as NaN or a Map in this state or in one that led to it.
+ * It does not look for cycles, deep nesting or named properties of arrays.
+ */
+export const isSuspect = (state: unknown): boolean => isObject(state) && suspects.has(state)
+
+/** Records that a search of the whole state has found only JSON. */
+export const clearSuspicion = (state: unknown): void => {
+  if (isObject(state)) suspects.delete(state)
 }
 
 /**
@@ -74,8 +105,10 @@ const visit = (value: unknown, old: unknown, depth: number, later: Members[]): n
  * @param old an earlier result of this function. The parts that `value` shares with it are skipped.
  */
 export const freeze = <A>(value: A, old?: unknown): A => {
-  const later: Members[] = []
-  visit(value, old, 0, later)
-  for (const part of later) freezePart(part, undefined, 0, later)
+  if (!isObject(value)) return value
+  const walk: Walk = { later: [], isSuspect: isSuspect(old) }
+  visit(value, old, 0, walk)
+  for (const part of walk.later) freezePart(part, undefined, 0, walk)
+  if (walk.isSuspect) suspects.add(value)
   return value
 }

@@ -120,7 +120,8 @@ test('the interval between checkpoints grows with the state, and shrinks with th
 test('a restart replays only about a second of slow commands', async (t) => {
   const storage = memoryStorage(identity)
   const apply: Rows['apply'] = (state, command) => {
-    advance(command)
+    // Ignore the extra calls on a copy, which only the first entries of a cluster get.
+    if (Object.isFrozen(state)) advance(command)
     return { state, response: 0 }
   }
   const { node } = await start(t, storage, { ...rows, apply }, 10_000)
@@ -132,7 +133,10 @@ test('a restart replays only about a second of slow commands', async (t) => {
   await node.stop()
   mock.restoreAll()
   const replayed: number[] = []
-  const record: Rows['apply'] = (state, command) => ({ state, response: replayed.push(command) })
+  const record: Rows['apply'] = (state, command) => {
+    if (Object.isFrozen(state)) replayed.push(command)
+    return { state, response: 0 }
+  }
   await start(t, storage, { ...rows, apply: record }, 10_000)
   t.is(replayed.filter((command) => command === 60).length, 16)
 })

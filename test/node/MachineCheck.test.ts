@@ -148,6 +148,18 @@ for (const [manner, apply] of [
     })
   })
 
+for (const [outcome, applyToCopy] of [
+  ['result', (state: Bank) => ({ state, response: [1] })],
+  ['exception', () => assert.fail()],
+] as const)
+  test(`the ${outcome} of apply on a copy of the state is discarded`, async (t) => {
+    const apply: Machine['apply'] = (state, command) =>
+      Object.isFrozen(state) ? bankOf().apply(state, command) : applyToCopy(state)
+    const { node, read } = await start(t, { ...bankOf(), apply })
+    t.deepEqual(await node.propose('deposit'), E.right([0]))
+    t.is(account(await read()).balance, 1)
+  })
+
 test('a server does not start with an initial state that JSON cannot store', async (t) => {
   const machine = { ...bankOf(), initial: [[{ balance: NaN }]] }
   await t.throwsAsync(start(t, machine), {
@@ -264,7 +276,7 @@ test('a late modification stops the server before a command can undo it, and kee
   await node.propose('deposit in place')
   await node.propose('withdraw in place')
   await t.throwsAsync(node.stopped, {
-    message: /^apply threw an exception at entry 1002: .* read only property 'balance'/,
+    message: /^apply threw an exception at entry 1002: .*'balance'.* state is frozen, so copy/,
   })
   t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })
@@ -275,6 +287,7 @@ for (const [command, machine, warning] of [
     withChunks({ split: (bank) => [account(bank).balance > 0 ? bank.reverse() : bank] }),
     /could not take a snapshot.*read only/,
   ],
+  ['divide', bankOf(LARGE), /could not take a snapshot.*14999..balance is NaN/],
   ['divide', bankOf(), /could not take a snapshot.*balance is NaN/],
   [
     'deposit',
@@ -294,17 +307,22 @@ for (const [command, machine, warning] of [
     await eventually(() => !hasCommand())
   })
 
-test('a large state that is not JSON is neither written nor sent, and survives a restart', async (t) => {
+test('a large state with a named array property is neither written nor sent, and survives a restart', async (t) => {
   const [storage, network] = [storageOf(), memoryNetwork()]
-  const { node, warnings, repeat } = await start(t, bankOf(LARGE), storage, network)
-  await repeat('divide')
-  t.regex(await eventually(() => warnings[0]), /^could not write a snapshot.*balance is NaN/)
+  const machine: Machine = {
+    ...bankOf(LARGE),
+    apply: (bank) => ({ state: [...bank, Object.assign([], { owner: 'a' })], response: [] }),
+  }
+  const { node, warnings, repeat } = await start(t, machine, storage, network)
+  await repeat('')
+  t.regex(await eventually(() => warnings[0]), /^could not write a snapshot.*named properties/)
   await start(t, bankOf(), storageOf('s2'), network)
   void node.changeMembership({ voters: ['s1'], learners: ['s2'] })
-  await eventually(() => warnings.some((text) => /^cannot send .*: state\S+ is NaN/.test(text)))
+  await eventually(() => warnings.some((text) => /^cannot send .*named properties/.test(text)))
   t.notRegex(JSON.stringify([network.sent, storage.recover()]), /balance/)
   await node.stop()
-  t.is(account(await (await start(t, bankOf(LARGE), storage)).read()).balance, NaN)
+  const bank = await (await start(t, machine, storage)).read()
+  t.deepEqual(Object.keys(bank.at(-1) ?? []), ['owner'])
 })
 
 /** Starts a leader with a snapshot that it never writes, so that only a transfer checks that snapshot. */

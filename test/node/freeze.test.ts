@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm'
 import test from 'ava'
-import { freeze } from '../../src/node/freeze.ts'
+import { clearSuspicion, freeze, isSuspect } from '../../src/node/freeze.ts'
 
 const isDeeplyFrozen = (value: unknown): boolean =>
   typeof value !== 'object' ||
@@ -58,4 +58,22 @@ test('shared rows are not visited again, even if they or their table have moved'
   freeze({ rows: [{}, ...rows.slice(100), ...rows.slice(10, 100)] }, old)
   freeze({ archive: [rows] }, old)
   t.is(visits, 200)
+})
+
+test('a value that is not JSON makes later states suspect until one is cleared', (t) => {
+  for (const value of [NaN, undefined, new Map(), { a: Infinity }, { a: Object }, 1n]) {
+    const rows = [...Array<number>(100).fill(0), value]
+    const next = freeze({ rows }, freeze({ rows }))
+    t.true(isSuspect(next))
+    const corrected = freeze({}, next)
+    clearSuspicion(corrected)
+    t.false(isSuspect(freeze({ a: undefined, b: [null, '', 1, true] }, corrected)))
+    t.true(isSuspect(freeze({ rows }, corrected)))
+  }
+})
+
+test('a row can move in an array that has lost its methods', (t) => {
+  const row = {}
+  const old: unknown = freeze(Object.setPrototypeOf([0, row], null))
+  t.true(isDeeplyFrozen(freeze([row], old)))
 })
