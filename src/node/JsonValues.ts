@@ -130,8 +130,13 @@ export const copyJson = <A>(value: A): A => {
   if (!isObject(value)) return value
   // A client's key "__proto__" can leave an array without its methods.
   if (Array.isArray(value)) return Array.from(value, copyJson) as A
-  const members = Object.entries(value).filter(([, member]) => member !== undefined)
-  const copy = Object.fromEntries(members.map(([key, member]) => [key, copyJson(member)]))
+  // A spread defines its keys, so a member named "__proto__" stays a member.
+  const copy: Members = { ...value }
+  for (const key of Object.keys(copy)) {
+    const member = copy[key]
+    if (member === undefined) Reflect.deleteProperty(copy, key)
+    else if (isObject(member)) copy[key] = copyJson(member)
+  }
   // A dictionary without a prototype must not gain members such as "constructor".
   if (Object.getPrototypeOf(value) === null) Object.setPrototypeOf(copy, null)
   return copy as A

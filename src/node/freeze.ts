@@ -4,22 +4,25 @@
  */
 import { isObject, isPlain, isScalar, type Members } from './JsonValues.ts'
 
-/** A part with fewer values is visited again if it moves. Remembering every row would slow the garbage collector. */
+/** A part with fewer values is visited every time that it moves. */
 const MIN_REMEMBERED_VALUES = 64
 /** The depth at which a part is left for later, so that a long list or a cycle cannot overflow the stack. */
 const MAX_RECURSION = 64
 /** The number of searches for moved elements in one array. Without a limit, sorting would take quadratic time. */
 const MAX_SEARCHES = 16
 
-/** Large or deep parts that need no further visit, each with `Walk.isSuspect` at the end of its visit. */
-const remembered = new WeakMap<object, boolean>()
+/**
+ * Deep parts, and large parts that have moved, which need no further visit. Remembering the new parts of
+ * every state would lengthen the garbage collector's pauses.
+ */
+const remembered = new WeakSet<object>()
 /** The results of `freeze` that may contain a value that JSON cannot store. */
 const suspects = new WeakSet<object>()
 
 /** The state of one call of `freeze`. */
 interface Walk {
   readonly later: Members[]
-  /** True if a visited value is not JSON, or a skipped one may not be. */
+  /** True if a visited value is not JSON, or the previous state was suspect. */
   isSuspect: boolean
 }
 
@@ -75,15 +78,13 @@ const visit = (value: unknown, old: unknown, depth: number, walk: Walk): number 
     walk.isSuspect = true
     return 0
   }
-  if (remembered.has(value) || isPrototype(value)) {
-    walk.isSuspect ||= remembered.get(value) === true
-    return 0
-  }
+  if (remembered.has(value) || isPrototype(value)) return 0
   if (depth < MAX_RECURSION) {
+    const isNew = !Object.isFrozen(value)
     const count = freezePart(value, old, depth, walk)
-    if (count < MIN_REMEMBERED_VALUES) return count
+    if (isNew || count < MIN_REMEMBERED_VALUES) return count
   } else walk.later.push(value)
-  remembered.set(value, walk.isSuspect)
+  remembered.add(value)
   return 0
 }
 

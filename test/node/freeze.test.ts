@@ -46,7 +46,7 @@ test('cycles, long lists and parts with many paths to them are frozen', (t) => {
   t.true([end, cycle].every(Object.isFrozen))
 })
 
-test('shared rows are not visited again, even if they or their table have moved', (t) => {
+test('rows that move within their table are not visited again, and a table that keeps moving only once', (t) => {
   let visits = 0
   const row = () => ({
     get id() {
@@ -56,8 +56,9 @@ test('shared rows are not visited again, even if they or their table have moved'
   const rows = Array.from({ length: 200 }, row)
   const old = freeze({ rows })
   freeze({ rows: [{}, ...rows.slice(100), ...rows.slice(10, 100)] }, old)
-  freeze({ archive: [rows] }, old)
   t.is(visits, 200)
+  freeze({ trash: rows }, freeze({ archive: [rows] }, old))
+  t.is(visits, 400)
 })
 
 test('a value that is not JSON makes later states suspect until one is cleared', (t) => {
@@ -65,10 +66,11 @@ test('a value that is not JSON makes later states suspect until one is cleared',
     const rows = [...Array<number>(100).fill(0), value]
     const next = freeze({ rows }, freeze({ rows }))
     t.true(isSuspect(next))
-    const corrected = freeze({}, next)
+    const valid = rows.slice(0, -1)
+    const corrected = freeze({ valid }, next)
     clearSuspicion(corrected)
     t.false(isSuspect(freeze({ a: undefined, b: [null, '', 1, true] }, corrected)))
-    t.true(isSuspect(freeze({ rows }, corrected)))
+    t.false(isSuspect(freeze({ moved: valid }, corrected)))
   }
 })
 
