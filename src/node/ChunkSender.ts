@@ -31,8 +31,13 @@ export interface ChunkSender {
   readonly hasHeldSince: (timeMs: number) => boolean
 }
 
-export const createChunkSender = (context: CheckedServer, transport: Transport): ChunkSender => {
+export const createChunkSender = (
+  context: CheckedServer,
+  transport: Pick<Transport, 'send'>,
+): ChunkSender => {
   let latest: TransferCheck | undefined
+  /** The latest request to each follower that had no part of the state. */
+  const openings = new Map<ServerId, InstallSnapshotRequest>()
   const start = (snapshot: Snapshot): TransferCheck => {
     const index = snapshot.lastIncludedIndex
     const check: TransferCheck = { index, isPassed: false, endMs: Infinity, held: new Map() }
@@ -55,10 +60,17 @@ export const createChunkSender = (context: CheckedServer, transport: Transport):
   return {
     send: (request, snapshot) => {
       // A dead follower never gets past the sessions, and must not cost a check of every snapshot.
-      if (request.data.every((chunk) => 'sessions' in chunk)) return transport.send(request)
+      if (request.data.every((chunk) => 'sessions' in chunk)) {
+        openings.set(request.dest, request)
+        return transport.send(request)
+      }
       if (latest?.index !== snapshot.lastIncludedIndex) latest = start(snapshot)
-      if (latest.isPassed) transport.send(request)
-      else latest.held.set(request.dest, request)
+      if (latest.isPassed) return transport.send(request)
+      latest.held.set(request.dest, request)
+      // Checking a large state can take a minute. A duplicate gives a new server something to respond to
+      // meanwhile, or the leader would take it for dead and give up the membership change.
+      const opening = openings.get(request.dest)
+      if (opening !== undefined && latest.endMs === Infinity) transport.send(opening)
     },
     hasHeldSince: (timeMs) => latest !== undefined && latest.endMs >= timeMs,
   }
