@@ -19,6 +19,8 @@ export interface CoreFault {
   readonly isAroundRules?: boolean | undefined
   /** The function that returned a wrong result, if it is not a rule. */
   readonly suspect?: CoreFunction | undefined
+  /** The next step, if the difference may be intended. */
+  readonly hint?: string | undefined
 }
 
 /** Checks the items in order, and returns the first fault, if any. */

@@ -104,6 +104,7 @@ export const showFault = (fault: Omit<ConformMismatch, 'steps'>, format: Failure
     ...showField(fault, format),
     ...(fault.why === undefined ? [] : showWhy(fault.why, format)),
     ...showLocations(fault, format.files),
+    ...(fault.hint === undefined ? [] : labeled('Hint: ', fault.hint, format)),
   ],
 })
 

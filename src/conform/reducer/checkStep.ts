@@ -49,6 +49,40 @@ const differingState = ({ server: expected }: Outcome, { server: actual }: Outco
     ? undefined
     : differingData('server', withLogContents(expected), withLogContents(actual))
 
+const SEND_ACTIONS: ReadonlySet<Label['action']> = new Set([
+  'AppendEntries',
+  'InstallSnapshot',
+  'RequestPreVote',
+  'RequestVote',
+  'TimeoutNow',
+])
+
+/** Returns true if the actions differ, but only in the requests that the policy chooses. */
+const differOnlyInSends = (expected: Outcome, actual: Outcome): boolean => {
+  const others = ({ labels }: Outcome) => labels.filter(({ action }) => !SEND_ACTIONS.has(action))
+  return (
+    !sameStructure(expected.labels, actual.labels) &&
+    sameStructure(others(expected), others(actual))
+  )
+}
+
+/** Describes a call of `step` whose outcome differs from the reference, and names the likely cause. */
+const describeFault = (
+  call: string,
+  { event, isInvalid = false }: StepInput,
+  isOnlySends: boolean,
+): CoreFault => {
+  const shown = JSON.stringify(event)
+  if (isOnlySends && !isInvalid)
+    return {
+      what: `${call} differs in the requests that it sends after the event ${shown}`,
+      suspect: { module: 'Policy', name: 'sendActions' },
+      hint: 'The expected requests come from src/conform/reducer/referenceStep.ts. If you changed Policy.ts on purpose, make the same change there.',
+    }
+  const verb = isInvalid ? 'does not ignore the invalid' : 'mishandles the'
+  return { what: `${call} ${verb} event ${shown}`, suspect: { module: 'step', name: 'step' } }
+}
+
 /** Calls `step`. Returns its outcome, and a fault if that differs from the reference. */
 export const checkedStep = (
   constants: Constants,
@@ -64,11 +98,11 @@ export const checkedStep = (
     differingData('effects', expected.effects, actual.effects) ??
     differingState(expected, actual)
   if (field === undefined) return { ...actual, fault: undefined }
-  const verb = input.isInvalid === true ? 'does not ignore the invalid' : 'mishandles the'
   const paced = policy?.pace === undefined ? '' : ' and a pace function'
   const limits = policy === undefined ? '' : ` with the policy ${JSON.stringify(policy)}${paced}`
-  const what = `step() on ${before.id}${limits} ${verb} event ${JSON.stringify(input.event)}`
-  return { ...actual, fault: { what, field, suspect: { module: 'step', name: 'step' } } }
+  const call = `step() on ${before.id}${limits}`
+  const fault = describeFault(call, input, differOnlyInSends(expected, actual))
+  return { ...actual, fault: { ...fault, field } }
 }
 
 /** Checks `step` with the default policy, and with others if they can make a difference. */
