@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { array, number, string, unknown } from 'io-ts'
 import { initialServer } from '../../src/raft/Disk.ts'
 import type { BatchableEvent, Event } from '../../src/raft/Event.ts'
-import { defaultPolicy } from '../../src/raft/Policy.ts'
+import { defaultPolicy, type Policy } from '../../src/raft/Policy.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import { configure } from '../../src/raft/Settings.ts'
 import { step } from '../../src/raft/step.ts'
@@ -82,8 +82,8 @@ test('a new member must have a valid id', (t) => {
 })
 
 test('a policy cannot send a negative or fractional number of entries', (t) => {
-  for (const maxEntries of [-1, -0.5, NaN]) {
-    const policy = { ...defaultPolicy, maxEntries }
+  for (const n of [-1, -0.5, 0.5, NaN]) {
+    const policy: Policy = { ...defaultPolicy, pace: (_s, label) => [{ ...label, n }] }
     t.deepEqual(
       actions(
         on(

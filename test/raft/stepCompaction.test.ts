@@ -96,4 +96,5 @@ test('an InstallSnapshot request carries the remaining chunks, up to maxChunks',
   t.deepEqual(chunkCounts(1, 0), [1])
   t.deepEqual(chunkCounts(8, 0), [2])
   t.deepEqual(chunkCounts(8, 1), [1])
+  for (const limit of [1.9, 0.5, 0, -1, NaN]) t.deepEqual(chunkCounts(limit, 0), [1])
 })

@@ -9,6 +9,9 @@
  *
  * A function is measured once, with arguments of one unit. All accepted arithmetic is linear, so
  * arguments of n units multiply its bounds by at most n.
+ *
+ * Each rule is measured on its own. `runRule` counts as doing no arithmetic, because the numbers that
+ * pass between `step` and a rule are assumed to be at most one unit, like those between two steps.
  */
 import ts from 'typescript'
 import { demand, within } from './Rejection.ts'
@@ -21,7 +24,7 @@ const MAX_UNITS = 16
 interface Bounds {
   /** The bound on every number in the value, including its fields and elements. */
   readonly value: number
-  /** The bound on the value and on all intermediate results. */
+  /** The bound on every result of arithmetic. A variable's own result counts where it is declared. */
   readonly peak: number
 }
 
@@ -83,11 +86,13 @@ const invokedBy = (sources: CoreSources, node: ts.CallExpression): ts.Expression
     : node.expression
 
 const measureCall = ({ sources, measure }: Measurer, node: ts.CallExpression): Bounds => {
+  const method = arrayMethodOf(sources, node)
+  // A sort uses only the sign of `b - a`, which rounding cannot change.
+  if (method === 'toSorted') return measure(node.expression)
   const parts = [node.expression, ...node.arguments]
   const invoked = invokedBy(sources, node)
   const inputs = largest(parts.filter((part) => part !== invoked).map(measure))
   const body = invoked === undefined ? ONE : measure(invoked)
-  const method = arrayMethodOf(sources, node)
   if (method === 'push') demandNoGrowth(body, inputs)
   demand(
     method !== 'reduce' || body.value === 1,
@@ -104,7 +109,7 @@ const measureName = ({ sources, measure }: Measurer, node: ts.Identifier): Bound
   )
   demand(declaration !== undefined, 'expected a variable or a parameter')
   const { value, peak } = measure(declaration)
-  return { value, peak: functionOf(sources, node) === undefined ? value : peak }
+  return { value, peak: functionOf(sources, node) === undefined ? 1 : peak }
 }
 
 const measureNode = (measurer: Measurer, node: ts.Node): Bounds => {
@@ -117,6 +122,8 @@ const measureNode = (measurer: Measurer, node: ts.Node): Bounds => {
   if (ts.isArrowFunction(node)) return measure(node.body)
   if (ts.isPropertyAccessExpression(node)) return measure(node.expression)
   if (ts.isVariableDeclaration(node) && node.initializer) return measure(node.initializer)
+  if (ts.isVariableDeclaration(node) && ts.isForOfStatement(node.parent.parent))
+    return measure(node.parent.parent.expression)
   if (ts.isPropertyAssignment(node) && ts.isIdentifier(node.name)) return measure(node.initializer)
   // Everything else only selects or copies numbers, or changes their sign.
   return largest(node.getChildren().map(measure))
@@ -149,7 +156,7 @@ export const magnitudeCheck = (sources: CoreSources): ((constant: ts.Node) => vo
         `JavaScript could round a number that may be ${peak} times as large as the inputs (the limit is ${MAX_UNITS})`,
       )
       demand(
-        peak === 1 || !escapes(sources, node),
+        (value === 1 && peak === 1) || !escapes(sources, node),
         'expected a function with arithmetic to be called directly, so that its results can be bounded',
       )
       const bounds = { value: value > 1 && isBoolean(sources, node) ? 1 : value, peak }

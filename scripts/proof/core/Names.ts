@@ -13,11 +13,13 @@ const KEYWORDS = new Set(
   universe unless unsafe until using variable where while with`.split(/\s+/),
 )
 
+/** The structure for the type `Label`. In Lean, `Label` itself has a constructor for each rule. */
+export const LABEL = 'PlainLabel'
+
 /** The names that the generated code uses for its own purposes. */
 const RESERVED = new Set(
-  'Bool Core Empty Inhabited Int Js List Option String Unit _root_ decide loop max min none some'.split(
-    ' ',
-  ),
+  `Bool Core Empty Inhabited Int Js List Option ${LABEL} String Unit _root_ decide loop max min none
+  runLabel some`.split(/\s+/),
 )
 
 /** The start of the name of each structure whose type has no name in TypeScript. */

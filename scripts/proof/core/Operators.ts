@@ -1,6 +1,7 @@
 /** Translates operators. Each one takes only the types for which JavaScript converts nothing. */
 import ts from 'typescript'
 import { convert, fieldOf, isOptional } from './Conversions.ts'
+import { LABEL } from './Names.ts'
 import { demand, reject } from './Rejection.ts'
 import { type CoreScope, infer, narrowed, termOf, typeAt } from './Scope.ts'
 import {
@@ -14,6 +15,7 @@ import {
   optionOf,
   required,
   sameType,
+  showType,
   type TypedTerm,
 } from './Types.ts'
 import { alternativesOf } from './TypeTable.ts'
@@ -52,6 +54,7 @@ const fallback = (scope: CoreScope, node: ts.BinaryExpression, hint?: CoreType):
 const hasProperty = (scope: CoreScope, { left, right }: ts.BinaryExpression): string => {
   demand(ts.isStringLiteral(left), 'expected a string literal before `in`')
   const { term, type } = infer(scope, right)
+  demand(showType(type) !== LABEL, 'a label may have more fields than its action needs')
   const field = fieldOf(type, left.text)
   demand(isOptional(field), 'expected a field that can be missing')
   // The value may be any member of the larger union, but the compiler narrows as if it could not.

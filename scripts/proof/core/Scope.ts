@@ -32,6 +32,27 @@ export const typeAt = ({ sources, types }: CoreScope, node: ts.Node): CoreType =
 export const mayBe = ({ sources }: CoreScope, node: ts.Node, flags: ts.TypeFlags): boolean =>
   alternativesOf(sources.checker.getTypeAtLocation(node)).some((type) => type.flags & flags)
 
+/** Returns true if the compiler's type for a node allows only the given strings. */
+export const isOneOf = (
+  { sources }: CoreScope,
+  node: ts.Node,
+  values: readonly string[],
+): boolean =>
+  alternativesOf(sources.checker.getTypeAtLocation(node)).every(
+    (type) => type.isStringLiteral() && values.includes(type.value),
+  )
+
+/** Returns the type that a call expects at a position, which may be wider than the argument's. */
+export const parameterType = (
+  { sources: { checker }, types }: CoreScope,
+  node: ts.CallExpression,
+  position: number,
+): CoreType => {
+  const parameter = checker.getResolvedSignature(node)?.parameters[position]
+  demand(parameter !== undefined, 'a parameter is missing')
+  return translateType(types, checker.getTypeOfSymbol(parameter))
+}
+
 /**
  * Translates an expression. A literal takes the type `hint`, but other results may differ from it.
  */

@@ -17,6 +17,7 @@ import {
   type Server,
   withPeers,
 } from '../../../../src/raft/Server.ts'
+import type { Policy } from '../../../../src/raft/Policy.ts'
 import { step } from '../../../../src/raft/step.ts'
 
 const heartbeat: Event = { _tag: 'HeartbeatTimeout' }
@@ -64,6 +65,13 @@ export const elect = (constants: Constants, s: Server, term: Term): Server =>
       step(constants, asFollower(s, term - 1), { _tag: 'ElectionTimeout' }).server,
     )
 
+/** Returns a policy that, unlike `maxEntries` alone, can also limit a request to no entries. */
+const sendingAtMost = (maxEntries: number): Policy => ({
+  maxEntries,
+  maxChunks: 1,
+  pace: (_s, request) => [{ ...request, n: Math.min(request.n, maxEntries) }],
+})
+
 /** Returns the peer after one request from the leader, for each limit on its size in ascending order. */
 export const replicate = (
   constants: Constants,
@@ -74,9 +82,7 @@ export const replicate = (
   const nextIndex = forEachPeer(constants, leader.id, match + 1)
   const sender = withProgress(constants, leader, { nextIndex })
   return Array.from({ length: leader.log.length - match + 1 }, (_, n) => n)
-    .flatMap(
-      (maxEntries) => step(constants, sender, heartbeat, { maxEntries, maxChunks: 1 }).effects,
-    )
+    .flatMap((maxEntries) => step(constants, sender, heartbeat, sendingAtMost(maxEntries)).effects)
     .filter((effect) => effect._tag === 'Send')
     .filter(({ message }) => message.dest === peer.id)
     .map(({ message }) => receive(constants, asFollower(peer, leader.currentTerm), message))
