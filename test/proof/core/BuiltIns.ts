@@ -1,4 +1,7 @@
-/** Edge cases for the built-in functions of `Js.lean`. */
+/** Edge cases for the built-in functions of `Js.lean` and `Libraries.lean`. */
+import { tailRec } from 'fp-ts/lib/ChainRec.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { isPositiveInteger, isServerId } from '../../../src/raft/Validation.ts'
 import type { ComparedCall } from './Program.ts'
 
 const ARRAYS = [[], [0], [-1], [0, 1, 2], [2, 1, 0], [5, 6, 7, 8]]
@@ -64,6 +67,7 @@ function* keyCalls(keys: readonly string[]): Generator<ComparedCall> {
   const entries = keys.map((key, k) => [key, k] as const)
   const map = Object.fromEntries(entries)
   yield { name: 'Js.keys', args: [entries], result: Object.keys(map) }
+  yield { name: 'Js.values', args: [entries], result: Object.values(map) }
   for (const key of KEYS) {
     const repeated = [key, ...keys.toReversed(), 'a', key]
     yield { name: 'Js.distinct', args: [repeated], result: [...new Set(repeated)] }
@@ -85,7 +89,23 @@ function* keyCalls(keys: readonly string[]): Generator<ComparedCall> {
   }
 }
 
+function* libraryCalls(): Generator<ComparedCall> {
+  for (const array of [...ARRAYS, [9, 10, -1, 9, 2 ** 48, -2, 100]])
+    yield { name: 'Js.descending', args: [array], result: array.toSorted((a, b) => b - a) }
+  for (const id of [...KEYS, 'a\n', '\u007f', '\u{1f600}', 'a'.repeat(255), 'a'.repeat(256)])
+    yield { name: 'Js.isServerId', args: [id], result: isServerId(id) }
+  for (const n of [-1, 0, 1, 2 ** 48, 2 ** 48 + 1])
+    yield { name: 'Js.isPositiveInteger', args: [n], result: isPositiveInteger(n) }
+  for (const start of [0, 1, 101])
+    yield {
+      name: 'Js.tailRec (fun n => if n > 0 then .inl (n - 3) else .inr (n - 1))',
+      args: [start],
+      result: tailRec(start, (n) => (n > 0 ? left(n - 3) : right(n - 1))),
+    }
+}
+
 export function* builtInCalls(): Generator<ComparedCall> {
+  yield* libraryCalls()
   for (const array of ARRAYS) yield* arrayCalls(array)
   for (const keys of [[], ['b', '10', '__proto__', '9'], KEYS, KEYS.toReversed()])
     yield* keyCalls(keys)
