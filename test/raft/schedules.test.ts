@@ -166,8 +166,8 @@ test('Restart is always enabled, and recovers the state on disk', (t) => {
   })
 })
 
-// The proof covers the rules, but neither `step` nor the host. The next tests check that those two
-// stay within the cluster that spec/proof/Core/Cluster.lean defines.
+// The proof covers the translation of `step`, but not the host. The next tests check that both, as
+// Node runs them, stay within the cluster that spec/proof/Core/Cluster.lean defines.
 
 test('a step equals a replay of its labels', (t) => {
   always(t, ({ before, after, labels, effects }, constants) => {
