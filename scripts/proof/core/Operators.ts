@@ -55,6 +55,7 @@ const hasProperty = (scope: CoreScope, { left, right }: ts.BinaryExpression): st
   demand(ts.isStringLiteral(left), 'expected a string literal before `in`')
   const { term, type } = infer(scope, right)
   demand(showType(type) !== LABEL, 'a label may have more fields than its action needs')
+  demand(showType(type) !== 'Event', 'an event may have more fields than its tag needs')
   const field = fieldOf(type, left.text)
   demand(isOptional(field), 'expected a field that can be missing')
   // The value may be any member of the larger union, but the compiler narrows as if it could not.

@@ -131,4 +131,7 @@ def Cluster.answers (x : Cluster) (c : Call) : List String :=
     ("b", .session 1 1 "x", ["Executed initial"]),
     ("b", .read, ["x"])]
 
+/-- The theorems also cover a host that passes no policy. -/
+example : defaultPolicy.WellTyped := by simp [Policy.WellTyped, defaultPolicy]
+
 end Core.StepExample
