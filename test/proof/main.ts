@@ -12,6 +12,7 @@ import { exitOnSignals, reportError } from '../../scripts/running/CommandLine.ts
 import { coreAgrees } from './core/Differential.ts'
 import { coreProofMutants } from './core/Mutants.ts'
 import { coreProofRejects } from './core/Recheck.ts'
+import { stepProofMutants } from './core/StepMutants.ts'
 import { translationAgrees } from './Differential.ts'
 import { proofMutants, proofRejects } from './Mutants.ts'
 import { witnessesHold } from './WitnessTheorems.ts'
@@ -27,7 +28,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
     return reportError('Usage: npm run verify -- proof [--mutants [NAME...]]')
   const source = await specificationSource()
   const specMutants = values.mutants ? proofMutants(source) : []
-  const coreMutants = coreProofMutants.map((mutant) => ({ ...mutant, name: `core/${mutant.name}` }))
+  const coreMutants = [...coreProofMutants, ...stepProofMutants].map((mutant) => ({
+    ...mutant,
+    name: `core/${mutant.name}`,
+  }))
   const known = ['core', ...[...coreMutants, ...specMutants].map(({ name }) => name)]
   const unknown = names.find((name) => !known.includes(name))
   if (unknown !== undefined)

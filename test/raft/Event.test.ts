@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { actionsFor } from '../../src/conform/reducer/Events.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import { eventActions } from '../../src/raft/step.ts'
 import { isValidEvent } from '../../src/raft/Validation.ts'
+import { messageTypes } from '../../src/trace/Variables.ts'
 import { aFollower, aLeader, appendResponse, threeServers } from './Fixtures.ts'
 import { on } from './Stepping.ts'
 
@@ -63,3 +65,12 @@ for (const [_tag, payload] of Object.entries(PAYLOADS))
     for (const fields of [...Object.values(PAYLOADS), INVALID])
       t.deepEqual(resultsOf(withFields(event, fields)), expected)
   })
+
+test('Event.Possible in spec/proof/Step/Cluster.lean lists every type of event and message', (t) => {
+  const model = readFileSync('spec/proof/Step/Cluster.lean', 'utf8')
+  const listAfter = (start: string): readonly string[] =>
+    JSON.parse(new RegExp(`${start}\\s+(\\[[^\\]]*\\])`).exec(model)?.[1] ?? '[]') as string[]
+  const tags = [...listAfter('tag : e._tag ∈'), ...listAfter('def batchableTags :=')]
+  t.deepEqual(tags.toSorted(), Object.keys(PAYLOADS).toSorted())
+  t.deepEqual(listAfter('type ∈').toSorted(), messageTypes.toSorted())
+})

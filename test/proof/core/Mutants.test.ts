@@ -2,9 +2,10 @@ import test from 'ava'
 import { sessionMutants } from '../../../scripts/mutants/ClientSessions.ts'
 import { readIndexMutants, readResponseMutants } from '../../../scripts/mutants/ReadIndex.ts'
 import { CORE_EXEMPTIONS, coreProofMutants, editedSource, HARMLESS_EDIT } from './Mutants.ts'
+import { stepProofMutants } from './StepMutants.ts'
 
 test('every edit applies to the core', (t) => {
-  for (const edit of [HARMLESS_EDIT, ...coreProofMutants])
+  for (const edit of [HARMLESS_EDIT, ...coreProofMutants, ...stepProofMutants])
     t.notThrows(() => editedSource(edit), edit.name)
 })
 

@@ -1,5 +1,5 @@
 /** Checks that each mutant of the core breaks the lemma that it should. */
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { translateCore } from '../../../scripts/proof/core/Translation.ts'
 import { type Lake, PROOF_DIRECTORY } from '../../../scripts/proof/Lean.ts'
@@ -14,7 +14,7 @@ import {
   HARMLESS_EDIT,
 } from './Mutants.ts'
 
-const TRANSLATION = 'Generated.Core'
+const [RULES, STEP] = ['Generated.Core', 'Generated.Step']
 
 /**
  * Compiles the edited core and the given modules in a copy of the built proof. The modules assume
@@ -25,8 +25,10 @@ const recheck = (edit: CoreEdit, modules: readonly string[], lake: Lake): Promis
     const core = translateCore(editedSource(edit))
     if (isLeft(core)) return { result: 'error', detail: core.left }
     cpSync(PROOF_DIRECTORY, project, { recursive: true })
-    writeFileSync(pathOf(project, TRANSLATION), core.right.text)
-    for (const module of [TRANSLATION, ...modules]) {
+    const changesRules = readFileSync(pathOf(project, RULES), 'utf8') !== core.right.text
+    writeFileSync(pathOf(project, RULES), core.right.text)
+    writeFileSync(pathOf(project, STEP), core.right.stepText)
+    for (const module of [changesRules ? RULES : STEP, ...modules]) {
       const outcome = await compile(lake, project, module)
       if (outcome.result !== 'proved') return outcome
     }
