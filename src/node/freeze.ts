@@ -1,21 +1,20 @@
 /**
- * Freezes a state in a time that depends on what a command has changed. `Object.isFrozen` cannot tell which
+ * Freezes a state in a time that depends on what a command has changed or moved. `Object.isFrozen` cannot tell which
  * parts to skip, because the application may have frozen an object without its members.
  */
 import { isObject, isPlain, isScalar, type Members } from './JsonValues.ts'
 
 /** A part with fewer values is visited every time that it moves. */
 const MIN_REMEMBERED_VALUES = 64
+/** The same limit for a new part. Remembering a few parts of every state would slow the garbage collector. */
+const MIN_REMEMBERED_NEW_VALUES = 4096
 /** The depth at which a part is left for later, so that a long list or a cycle cannot overflow the stack. */
 const MAX_RECURSION = 64
 /** The number of searches for moved elements in one array. Without a limit, sorting would take quadratic time. */
 const MAX_SEARCHES = 16
 
-/**
- * Deep parts, and large parts that have moved, which need no further visit. Remembering the new parts of
- * every state would lengthen the garbage collector's pauses.
- */
-const remembered = new WeakSet<object>()
+/** Large or deep parts that need no further visit. */
+let remembered = new WeakSet<object>()
 /** The results of `freeze` that may contain a value that JSON cannot store. */
 const suspects = new WeakSet<object>()
 
@@ -80,9 +79,9 @@ const visit = (value: unknown, old: unknown, depth: number, walk: Walk): number 
   }
   if (remembered.has(value) || isPrototype(value)) return 0
   if (depth < MAX_RECURSION) {
-    const isNew = !Object.isFrozen(value)
+    const least = Object.isFrozen(value) ? MIN_REMEMBERED_VALUES : MIN_REMEMBERED_NEW_VALUES
     const count = freezePart(value, old, depth, walk)
-    if (isNew || count < MIN_REMEMBERED_VALUES) return count
+    if (count < least) return count
   } else walk.later.push(value)
   remembered.add(value)
   return 0
@@ -96,7 +95,8 @@ export const isSuspect = (state: unknown): boolean => isObject(state) && suspect
 
 /** Records that a search of the whole state has found only JSON. */
 export const clearSuspicion = (state: unknown): void => {
-  if (isObject(state)) suspects.delete(state)
+  // A remembered part may hold the invalid value, and a later command could put that part back.
+  if (isObject(state) && suspects.delete(state)) remembered = new WeakSet()
 }
 
 /**

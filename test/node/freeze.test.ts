@@ -63,7 +63,7 @@ test('rows that move within their table are not visited again, and a table that 
 
 test('a value that is not JSON makes later states suspect until one is cleared', (t) => {
   for (const value of [NaN, undefined, new Map(), { a: Infinity }, { a: Object }, 1n]) {
-    const rows = [...Array<number>(100).fill(0), value]
+    const rows = [...Array<number>(5000).fill(0), value]
     const next = freeze({ rows }, freeze({ rows }))
     t.true(isSuspect(next))
     const valid = rows.slice(0, -1)
@@ -71,6 +71,7 @@ test('a value that is not JSON makes later states suspect until one is cleared',
     clearSuspicion(corrected)
     t.false(isSuspect(freeze({ a: undefined, b: [null, '', 1, true] }, corrected)))
     t.false(isSuspect(freeze({ moved: valid }, corrected)))
+    t.true(isSuspect(freeze({ rows }, corrected)))
   }
 })
 
