@@ -8,7 +8,7 @@ import { ofPeer } from '../raft/Server.ts'
 import type { HostSettings } from './HostSettings.ts'
 import type { HostStep } from './HostStep.ts'
 
-/** The leader's record of a learner that is catching up. */
+/** The leader's record of a learner that is catching up. It starts over whenever the learner gains entries. */
 export interface LearnerProgress {
   /** The time of its last response that counted, but no earlier than the start of the record. */
   readonly respondedAtMs: number
@@ -51,15 +51,15 @@ export const progressAfter = (
 ): LearnerProgress => {
   const [was, is] = [step.before.role, step.after.role]
   if (was._tag !== 'Leader' || is._tag !== 'Leader') return last
-  const gainedEntries = ofPeer(is.matchIndex, j) > ofPeer(was.matchIndex, j)
+  const respondedAtMs = Math.max(lastResponseMs, last.respondedAtMs)
+  if (ofPeer(is.matchIndex, j) > ofPeer(was.matchIndex, j)) return startProgress(respondedAtMs)
   const chunks = ofPeer(is.snapshotOffset, j)
-  if (last.transfers > MAX_TRANSFERS && chunks <= last.mostChunks && !gainedEntries) return last
+  if (last.transfers > MAX_TRANSFERS && chunks <= last.mostChunks) return last
   const lowestProbe = Math.min(last.lowestProbe, ...probesIn(step, j))
   const gainedChunks = chunks > ofPeer(was.snapshotOffset, j)
-  const hasAdvanced = gainedEntries || gainedChunks || lowestProbe < last.lowestProbe
+  const hasAdvanced = gainedChunks || lowestProbe < last.lowestProbe
   const waitsForLeader =
     ofPeer(is.matchIndex, j) === step.after.log.length || mustWait(constants, step.after, j)
-  const respondedAtMs = Math.max(lastResponseMs, last.respondedAtMs)
   // A long gap between responses counts as one heartbeat interval. On a slow link, new data can wait for
   // minutes behind the copies of a large request that the leader presumed lost.
   const elapsedMs = Math.min(respondedAtMs - last.respondedAtMs, heartbeatMs)
