@@ -77,7 +77,7 @@ const describeFault = (
     return {
       what: `${call} differs in the requests that it sends after the event ${shown}`,
       suspect: { module: 'Policy', name: 'sendActions' },
-      hint: 'The expected requests come from src/conform/reducer/referenceStep.ts. If you changed Policy.ts on purpose, make the same change there.',
+      hint: 'The expected requests come from src/conform/reducer/referenceStep.ts. If you changed Policy.ts on purpose, make the same change there. Otherwise, also check how step.ts calls sendActions.',
     }
   const verb = isInvalid ? 'does not ignore the invalid' : 'mishandles the'
   return { what: `${call} ${verb} event ${shown}`, suspect: { module: 'step', name: 'step' } }
