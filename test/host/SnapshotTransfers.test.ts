@@ -1,9 +1,10 @@
 import test from 'ava'
-import { defaultTuning } from '../../src/host/Host.ts'
+import { advance, defaultTuning } from '../../src/host/Host.ts'
 import { lacksCommittedEntry } from '../../src/host/SnapshotTransfers.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
+import { nodeOf } from '../../src/sim/World.ts'
 import { aFollower, entries, fromPlain } from '../raft/Fixtures.ts'
-import { executed, put, type QuietCluster, withLeader, replaceLinks } from './Fixtures.ts'
+import { changeTo, executed, put, type QuietCluster, withLeader, replaceLinks } from './Fixtures.ts'
 
 const OPTIONS: readonly OptionName[] = ['CheckQuorum', 'LeaderNoOp', 'PreVote']
 
@@ -79,4 +80,17 @@ test("a server lacks a committed entry if its log ends before the snapshot's las
   const lacks = (...terms: readonly number[]) =>
     lacksCommittedEntry(transfers, fromPlain(aFollower({ log: entries(...terms) })))
   t.deepEqual([lacks(1), lacks(1, 1, 1), lacks(1, 2), lacks(1, 2, 3)], [true, true, false, false])
+})
+
+test('lowering snapshotEvery between steps does not restart a transfer', (t) => {
+  const c = withLeader(['Compaction', 'JointConsensus'], { snapshotEvery: 2 })
+  c.submit('s1', { a: put('a'), b: put('b') })
+  c.runUntil(300)
+  replaceLinks(c, (nowMs, _bytes, m) => ('data' in m && m.offset > 0 ? null : nowMs))
+  c.submit('s1', { add: changeTo(['s1', 's2', 's3'], ['s4']) })
+  c.runUntil(400)
+  const lowered = { ...c.settings, snapshotEvery: 1 }
+  const moment = { nowMs: 400, random: 0 }
+  const { host } = advance(lowered, nodeOf(c.world, 's1').host, { _tag: 'Tick' }, moment)
+  t.like(host.server, { lastApplied: 3, role: { snapshotOffset: { s4: 1 } } })
 })
