@@ -39,7 +39,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     styles: ['Starts with entries or a snapshot'],
     runs: [
       'scenario LostRepeatedReplaced: inconclusive',
-      'simulation 3 SingleServerChanges Compaction CatchUp: inconclusive',
+      'simulation 1 SingleServerChanges Compaction CatchUp: inconclusive',
     ],
   },
   {
