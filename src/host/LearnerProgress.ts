@@ -60,8 +60,8 @@ export const progressAfter = (
   const hasAdvanced = gainedChunks || lowestProbe < last.lowestProbe
   const waitsForLeader =
     ofPeer(is.matchIndex, j) === step.after.log.length || mustWait(constants, step.after, j)
-  // A long gap between responses counts as one heartbeat interval. On a slow link, new data can wait for
-  // minutes behind the copies of a large request that the leader presumed lost.
+  // A long gap between responses counts as one heartbeat interval. On a slow link, resent copies of a
+  // large request can delay new data for minutes.
   const elapsedMs = Math.min(respondedAtMs - last.respondedAtMs, heartbeatMs)
   const startedTransfer = gainedChunks && ofPeer(was.snapshotOffset, j) === 0
   return {

@@ -1,5 +1,5 @@
 import Step.Termination
-/-! # What every rule but Restart preserves, so that a step's last state can stand for the others -/
+/-! # Properties that every rule but Restart preserves, so a step's last state can stand for the others -/
 namespace Core
 
 def Server.WellFormed (s : Server) := s.HasRole ∧ s.lastApplied ≤ s.commitIndex
