@@ -17,19 +17,24 @@ export type Verdict = 'passed' | 'failed' | 'inconclusive'
 /** The user's choices about which results pass. */
 export interface CheckPolicy extends Pick<TraceHeader, 'accept' | 'waive'> {
   readonly strict?: boolean
-  /** The safety rules that every run must fully check, and the situations that some run must reach. */
+  /**
+   * The safety rules that some run must exercise, and the situations that some run must reach.
+   * Every run that exercises such a rule must check it fully.
+   */
   readonly require?: readonly string[]
 }
 
 export const isWaived = ({ rule }: SafetyViolation, { waive = [] }: CheckPolicy): boolean =>
   waive.includes(rule)
 
-/** Returns the required rules that were not fully checked. */
+/** Returns the required rules that a run exercises but does not fully check. */
 export const unmetRequirements = (
   { rules }: Pick<SafetyResult, 'rules'>,
   { require = [] }: CheckPolicy,
 ): readonly SafetyRule[] =>
-  SAFETY_RULE_NAMES.filter((rule) => require.includes(rule) && rules[rule].status !== 'checked')
+  SAFETY_RULE_NAMES.filter(
+    (rule) => require.includes(rule) && !['checked', 'not exercised'].includes(rules[rule].status),
+  )
 
 /** Returns the overall result. `conformance` is absent if only the safety monitor ran. */
 export const verdictOf = (

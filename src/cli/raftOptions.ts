@@ -55,5 +55,5 @@ export const waiveOption = (): Option =>
 export const requireOption = (): Option =>
   namesOption(
     'require',
-    'comma-separated safety rules that every run must fully check, and situations that some run must reach, or the result is inconclusive',
+    'comma-separated safety rules and situations that some run must exercise. Every run that exercises such a rule must check it fully, or the result is inconclusive',
   )

@@ -47,13 +47,13 @@ const commandOf = ({ level, title, path, line, text }: Annotation): string => {
 
 /**
  * Returns the workflow command that annotates a trace, including a trailing newline. The annotation
- * is a warning for an inconclusive trace and an error otherwise. Returns '' if the trace passed.
+ * is a warning for an inconclusive or empty trace and an error otherwise. Returns '' if the trace passed.
  *
  * @param path the trace's path in the repository, or undefined for standard input
  */
 export const annotationOf = (outcome: TraceOutcome, path: string | undefined): string => {
   const { verdict, line, text } = outcome
-  const level = verdict === 'inconclusive' ? 'warning' : 'error'
+  const level = verdict === 'inconclusive' || verdict === 'empty' ? 'warning' : 'error'
   return verdict === 'passed' ? '' : commandOf({ level, title: verdict, path, line, text })
 }
 

@@ -2,12 +2,13 @@
 import { element, textOf, type Markup } from './Markup.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
 
-/** The element for each verdict. A run without a result is an error, so that it does not pass. */
+/** The element for each verdict. A run without a result never counts as a pass. */
 const ELEMENTS = {
   passed: 'system-out',
   failed: 'failure',
   inconclusive: 'error',
   unusable: 'error',
+  empty: 'skipped',
 }
 
 const testCase = ({ name, verdict, headline, text, seconds }: TraceOutcome): Markup => {
@@ -23,7 +24,7 @@ export const junitOf = (suite: string, cases: readonly TraceOutcome[]): string =
     tests: cases.length,
     failures: count('failure'),
     errors: count('error'),
-    skipped: 0,
+    skipped: count('skipped'),
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })
   const lines = cases.flatMap((test) => [newLine('    '), testCase(test)])

@@ -13,7 +13,7 @@ export interface ReportSection {
 }
 
 /** The verdicts, most serious first. */
-export const VERDICTS = ['failed', 'unusable', 'inconclusive', 'passed'] as const
+export const VERDICTS = ['failed', 'unusable', 'inconclusive', 'passed', 'empty'] as const
 
 /** Sorts sections by how serious they are. Equally serious sections keep their order. */
 export const mostSeriousFirst = <A extends { readonly verdict: (typeof VERDICTS)[number] }>(

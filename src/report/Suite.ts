@@ -37,7 +37,7 @@ import {
 } from './Reach.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { showOutOfOrder } from './Safety.ts'
-import type { TraceOutcome } from './TraceOutcome.ts'
+import { showEmptyRun, type TraceOutcome } from './TraceOutcome.ts'
 import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
 
 const MAX_NOTES_PER_KIND = 3
@@ -46,12 +46,20 @@ export interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
   readonly verbose?: boolean | undefined
 }
 
+/** The runs of a suite that have no result. */
+interface UncheckedRuns {
+  /** The number of runs whose input is invalid. */
+  readonly unusable: number
+  /** The names of the runs without events. */
+  readonly empty: readonly string[]
+}
+
 export interface SuiteReport {
   /** The whole report. */
   readonly text: readonly string[]
   /** The logging gaps and the situations of all runs. */
   readonly coverage: readonly string[]
-  /** Present if no run reached some required situation. Reports list it as an additional run. */
+  /** Present if no run exercised some required rule or situation. Reports list it as an additional run. */
   readonly unmet: { readonly outcome: TraceOutcome; readonly json: object } | undefined
 }
 
@@ -135,18 +143,24 @@ const showRepeat = (run: ReportedRun): readonly string[] =>
     .map((section) => `${locationOf(run, section)}: ${section.headline} (as above; see --verbose)`)
 
 /** Formats the runs with findings, most serious first, and then counts all runs. */
-const showRuns = (runs: readonly ReportedRun[], unusable: number, verbose: boolean) => {
+const showRuns = (
+  runs: readonly ReportedRun[],
+  { unusable, empty }: UncheckedRuns,
+  verbose: boolean,
+) => {
   const isShown = (run: ReportedRun): boolean => verbose || hasFindings(run)
   const repeats = findRepeats(verbose ? [] : runs)
   const verdicts = [
     ...runs.map(({ verdict }) => verdict),
     ...Array.from({ length: unusable }, () => 'unusable' as const),
+    ...empty.map(() => 'empty' as const),
   ]
   return [
     ...mostSeriousFirst(runs.filter(isShown)).flatMap((run) =>
       repeats.has(run) ? showRepeat(run) : showCheckedRun(run, verbose, { isInSuite: true }),
     ),
     ...showAcceptForAll(runs),
+    ...empty.map(showEmptyRun),
     `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}`,
     ...showToleratedDeviations(runs),
     ...titled('Notes:', [
@@ -165,6 +179,13 @@ const showOmissions = (
     ? showEtcdLimits(situations, names)
     : showMissingFields(situations, names)
 
+const NOT_EXERCISED = 'No run exercised these safety rules:'
+
+const unexercisedRules = (runs: readonly ReportedRun[]): readonly string[] =>
+  SAFETY_RULE_NAMES.filter((rule) =>
+    runs.every(({ safety }) => safety.rules[rule].status === 'not exercised'),
+  )
+
 const showFullReach = (
   runs: readonly ReportedRun[],
   situations: SituationCounts,
@@ -173,14 +194,11 @@ const showFullReach = (
   const missed = notReached(situations)
   const hasSnapshots = runs.some(({ header }) => header.options?.includes('Compaction'))
   const families = hasSnapshots ? [RESTART_FAMILY] : [RESTART_FAMILY, SNAPSHOT_FAMILY]
-  const rules = SAFETY_RULE_NAMES.filter((rule) =>
-    runs.every(({ safety }) => safety.rules[rule].status === 'not exercised'),
-  )
   const isSafetyOnly = runs.every(({ conformance }) => conformance === undefined)
   return showReach(showReachedSituations(situations), [
     ...showFaults(missed, verbose ? [] : families),
     ...showOmissions(runs, situations, missed),
-    ...titledList('No run exercised these safety rules:', rules),
+    ...titledList(NOT_EXERCISED, unexercisedRules(runs)),
     ...(isSafetyOnly
       ? [
           '  To check conformance, omit --safety-only, which can miss a bug even in a reached situation.',
@@ -206,7 +224,10 @@ const findUnmet = (
 ): SuiteReport['unmet'] => {
   const missedFor = (name: string) =>
     requiredSituations(name).filter((each) => situations[each].steps === 0)
-  const required = [...new Set(options.require)].filter((name) => missedFor(name).length > 0)
+  const rules = unexercisedRules(runs).filter((rule) => options.require?.includes(rule))
+  const required = [...new Set(options.require)].filter(
+    (name) => rules.includes(name) || missedFor(name).length > 0,
+  )
   if (required.length === 0) return undefined
   const missed = [...new Set(required.flatMap(missedFor))]
   const reachable = missed.filter((each) => !situations[each].unused)
@@ -214,20 +235,21 @@ const findUnmet = (
   const headline = `${verdict}: no run fully tested ${required.join(', ')}`
   const text = [
     `${name}: ${headline}`,
+    ...titledList(NOT_EXERCISED, rules),
     ...showFaults(reachable),
     ...showOmissions(runs, situations, reachable),
     ...showUnusedFeatures(situations, missed),
   ]
   return {
     outcome: { name, file: '-', verdict, headline, text, events: 0, seconds: 0 },
-    json: { file: name, verdict, situations: situationsToJson(situations, missed) },
+    json: { file: name, verdict, rules, situations: situationsToJson(situations, missed) },
   }
 }
 
-/** Returns the report for the checked runs, given the number of other runs whose input was invalid. */
+/** Returns the report for all runs of a suite. */
 export const suiteReport = (
   runs: readonly ReportedRun[],
-  unusable: number,
+  unchecked: UncheckedRuns,
   options: SuiteOptions,
 ): SuiteReport => {
   const { verbose = false } = options
@@ -244,8 +266,8 @@ export const suiteReport = (
         ]
   const unmet = runs.length === 0 ? undefined : findUnmet(runs, situations, options)
   const body =
-    runs.length + unusable > 1
-      ? [...showRuns(runs, unusable, verbose), ...coverage]
+    runs.length + unchecked.unusable + unchecked.empty.length > 1
+      ? [...showRuns(runs, unchecked, verbose), ...coverage]
       : runs.flatMap((run) => showSingleRun(run, verbose))
   return { text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet }
 }

@@ -14,7 +14,7 @@ export interface TraceOutcome {
    * The trace line that the verdict refers to. Absent if the verdict applies to the entire file.
    */
   readonly line?: number
-  readonly verdict: Verdict | 'unusable'
+  readonly verdict: Verdict | 'unusable' | 'empty'
   /** The headlines of the report, most serious first, without their locations. */
   readonly headline: string
   /** The full report, as printed to the terminal. */
@@ -60,6 +60,21 @@ export const unusable = (
   verdict: 'unusable',
   headline: `unusable: ${message}`,
   text: [message],
+  events: 0,
+  seconds: 0,
+})
+
+const EMPTY = 'empty: no server logged a step, so nothing was checked'
+
+export const showEmptyRun = (name: string): string => `${name}: ${EMPTY}`
+
+/** Returns the outcome for a run without events, in a suite that has other runs. */
+export const emptyRun = (name: string): TraceOutcome => ({
+  name,
+  file: name,
+  verdict: 'empty',
+  headline: EMPTY,
+  text: [showEmptyRun(name)],
   events: 0,
   seconds: 0,
 })

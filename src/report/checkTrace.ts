@@ -2,9 +2,8 @@
  * The `raft-conformance/check` module lets you check a trace from JavaScript or TypeScript, for
  * example in the test suite of your Raft implementation.
  */
-import { pipe } from 'fp-ts/lib/function.js'
-import * as TE from 'fp-ts/lib/TaskEither.js'
-import { checkRuns } from '../check/runs/checkRuns.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { checkRuns, isEmptyRun } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
 import type { ReportedRun } from './Check.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
@@ -53,12 +52,16 @@ const unusable = ({ file, line, message }: InputProblem): CheckTraceResult => {
   }
 }
 
-const resultOf = (results: readonly ReportedRun[], options: SuiteOptions): CheckTraceResult => {
+const resultOf = (
+  results: readonly ReportedRun[],
+  empty: readonly string[],
+  options: SuiteOptions,
+): CheckTraceResult => {
   const [worst] = mostSeriousFirst(results)
   if (worst === undefined) return unusable({ message: 'no trace files were given' })
   const { verdict, safety, conformance } = worst
   const { line } = outcomeOf(worst)
-  const { text, unmet } = suiteReport(results, 0, options)
+  const { text, unmet } = suiteReport(results, { unusable: 0, empty }, options)
   return {
     verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
     safety: safety.safety,
@@ -82,9 +85,18 @@ export const checkTrace = async (
 ): Promise<CheckTraceResult> => {
   const files = Object.entries(typeof trace === 'string' ? { trace } : trace)
   const sources = files.map(([name, text]) => textSource(name, text))
-  return pipe(
-    () => checkRuns(sources, options),
-    TE.flatMap(TE.traverseSeqArray(({ check }) => check)),
-    TE.match(unusable, (results) => resultOf(results, { ...options, verbose })),
-  )()
+  const runs = await checkRuns(sources, options)
+  if (E.isLeft(runs)) return unusable(runs.left)
+  const results: ReportedRun[] = []
+  const empty: string[] = []
+  for (const { name, check } of runs.right) {
+    const outcome = await check()
+    if (E.isRight(outcome)) results.push(outcome.right)
+    else if (!isEmptyRun(outcome)) return unusable(outcome.left)
+    else {
+      empty.push(name)
+      if (empty.length === runs.right.length) return unusable(outcome.left)
+    }
+  }
+  return resultOf(results, empty, { ...options, verbose })
 }

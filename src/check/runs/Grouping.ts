@@ -39,7 +39,7 @@ type Grouped = E.Either<InputProblem, readonly NamedRun[]>
 const PREVIEW_LINES = 1000
 const SHORT_PREVIEW_LINES = 16
 
-/** A file's preview, or the problem with its header. */
+/** A file's preview, or the problem with its header or first event. */
 interface Previewed {
   readonly file: string
   readonly preview: E.Either<InputProblem, TracePreview>
@@ -52,10 +52,13 @@ const previewSource = async (source: TraceSource, maxLines: number): Promise<Pre
   const { header, batches, close } = trace.right
   const lines: TraceLine[] = []
   const silent = new Set(header.servers)
+  let problem: InputProblem | undefined
   if (maxLines > 0)
     for await (const batch of batches) {
-      // The check reports an invalid line later, when it reaches the line.
-      if (E.isLeft(batch)) break
+      if (E.isLeft(batch)) {
+        problem = { file, ...batch.left }
+        break
+      }
       for (const { line } of batch.right.lines) {
         lines.push(line)
         silent.delete(line.server)
@@ -63,6 +66,9 @@ const previewSource = async (source: TraceSource, maxLines: number): Promise<Pre
       if (lines.length >= maxLines || silent.size === 0) break
     }
   await close()
+  // A file whose first event is invalid must not pass for that of an idle server. The check
+  // reports any later invalid line when it reaches the line.
+  if (problem !== undefined && lines.length === 0) return { file, preview: E.left(problem) }
   return { file, preview: E.right(previewOf(source, header, lines.slice(0, maxLines))) }
 }
 
@@ -105,23 +111,55 @@ const byDirectory = (files: readonly Previewed[]): Groups => {
   return [...new Set(names)].map((name) => files.filter((_, k) => names[k] === name))
 }
 
+const isIdle = ({ preview }: Previewed): boolean =>
+  E.isRight(preview) && preview.right.servers.length === 0
+
+/** Returns true if the files form a valid run in which no server hears from one without a file. */
+const isSelfContained = (files: readonly Previewed[]): boolean => {
+  const previews = previewsOf(files)
+  const logged = previews.flatMap(({ servers }) => servers)
+  return (
+    previews.every(({ otherSenders }) => otherSenders.every((id) => logged.includes(id))) &&
+    E.isRight(combine(files))
+  )
+}
+
+/**
+ * Returns the directories that hold runs of their own. Each of the others may belong to one server,
+ * as in `node1/trace.ndjson`, so their files have to be considered together.
+ */
+const runDirectories = (directories: Groups): Groups => {
+  if (directories.length <= 1) return []
+  const withParts = directories.filter(belongTogether)
+  return withParts.length > 0
+    ? withParts
+    : directories.filter((files) => files.every(isIdle) || isSelfContained(files))
+}
+
 /** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */
 const split = (files: readonly Previewed[]): Groups => {
-  if (!belongTogether(files)) return files.map((file) => [file])
-  if (E.isRight(combine(files))) return [files]
-  const previews = previewsOf(files)
-  const whole = files.filter(
-    ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),
-  )
-  const parts = files.filter((file) => !whole.includes(file))
-  if (whole.length > 0 && belongTogether(parts))
-    return [...whole.map((file) => [file]), ...split(parts)]
   const directories = byDirectory(files)
-  const runs = directories.filter(belongTogether)
-  if (directories.length === 1 || runs.length === 0) return [files]
-  // If each server has its own directory, no directory shows that its files are parts of a run.
+  const active = files.filter((file) => !isIdle(file))
+  const hasParts = belongTogether(files)
+  if (hasParts) {
+    // A file with only a header fits into any run. If that were enough to join two directories,
+    // a test that takes no step would be mistaken for an idle server of another test.
+    const mayBeOneRun =
+      directories.length === 1 || directories.filter((each) => !each.every(isIdle)).length > 1
+    if (mayBeOneRun && E.isRight(combine(files))) return [files]
+    const previews = previewsOf(files)
+    const whole = files.filter(
+      ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),
+    )
+    const parts = files.filter((file) => !whole.includes(file))
+    if (whole.length > 0 && belongTogether(parts))
+      return [...whole.map((file) => [file]), ...split(parts)]
+  }
+  const runs = runDirectories(directories)
   const others = directories.filter((directory) => !runs.includes(directory))
-  return [...runs, others.flat()].flatMap(split)
+  if (runs.length > 0) return [...runs, others.flat()].flatMap(split)
+  const isInvalidRun = hasParts && (active.length <= 1 || belongTogether(active))
+  return isInvalidRun ? [files] : files.map((file) => [file])
 }
 
 const directoryOf = (path: string): string => path.replace(/(^|[\\/])[^\\/]*$/, '')

@@ -1,6 +1,9 @@
 /** Recognizes trace files that are parts of one run, and combines them (ADR 0009). */
 import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import * as RNEA from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { numericConstantsOf } from '../../trace/NumericConstants.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/etcd/Header.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
@@ -49,7 +52,7 @@ export interface RunFiles<Source = TraceSource> {
   readonly name: string
   /** The header of the single file, or the combined header of the per-server files. */
   readonly header: TraceHeader
-  readonly files: readonly [RunFile<Source>, ...RunFile<Source>[]]
+  readonly files: RNEA.ReadonlyNonEmptyArray<RunFile<Source>>
   /** The Raft group whose lines the run consists of, if the lines name groups. */
   readonly group?: string
   readonly initialStates?: DeclaredStates
@@ -62,11 +65,13 @@ export interface RunFiles<Source = TraceSource> {
 type DeclaredStates = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
 
 /** Returns the run with the source of each file replaced. */
-export const mapFiles = <A, B>(run: RunFiles<A>, replace: (source: A) => B): RunFiles<B> => {
-  const [first, ...others] = run.files
-  const replaced = (file: RunFile<A>): RunFile<B> => ({ ...file, source: replace(file.source) })
-  return { ...run, files: [replaced(first), ...others.map(replaced)] }
-}
+export const mapFiles = <A, B>(run: RunFiles<A>, replace: (source: A) => B): RunFiles<B> => ({
+  ...run,
+  files: pipe(
+    run.files,
+    RNEA.map((file) => ({ ...file, source: replace(file.source) })),
+  ),
+})
 
 /** Returns the file and line of a server's line. Line 1 is the header that declares its state. */
 export const locate = (
@@ -182,6 +187,33 @@ const missingAmong = (absent: readonly string[], files: readonly TracePreview[])
   return senders.length > 0 && files.some(({ servers }) => servers.length === 0) ? senders : absent
 }
 
+/** Returns each file with its server, or a problem if there are too many or too few files. */
+const assignServers = (
+  files: RNEA.ReadonlyNonEmptyArray<TracePreview>,
+): E.Either<InputProblem, RunFiles['files']> => {
+  const { header } = files[0]
+  const active = files.filter(({ servers }) => servers.length > 0)
+  const idle = files.filter(({ servers }) => servers.length === 0)
+  const absent = header.servers.filter((id) => !active.some(({ servers }) => servers.includes(id)))
+  const withServers = RNEA.map((file: TracePreview): RunFile => ({
+    source: file.source,
+    server: file.servers[0] ?? absent[idle.indexOf(file)] ?? '',
+  }))
+  if (idle.length === absent.length || !RA.isNonEmpty(active)) return E.right(withServers(files))
+  const surplus = idle[absent.length]
+  if (surplus !== undefined)
+    return E.left({
+      file: surplus.file,
+      message: `the file has no events and every server already has a file, expected one file per server; remove the file, ${SEPARATE_RUNS_HINT}`,
+    })
+  // A header does not say who wrote it, so the idle files are left out. Otherwise, one of them
+  // could stand in for the forgotten file of a server that sent messages.
+  if (mayLackFiles(header)) return E.right(withServers(active))
+  return E.left({
+    message: `no trace file for ${missingAmong(absent, files).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
+  })
+}
+
 /**
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
@@ -213,23 +245,8 @@ export const combineIntoRun = (
     return E.left({
       message: `the headers list ${ids.length} servers, expected at most ${MAX_SERVERS}; record a run with fewer servers, ${SEPARATE_RUNS_HINT}`,
     })
-  const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
-  const idle = files.filter(({ servers }) => servers.length === 0)
-  const surplus = idle[absent.length]
-  if (surplus !== undefined)
-    return E.left({
-      file: surplus.file,
-      message: `the file has no events and every server already has a file, expected one file per server; remove the file, ${SEPARATE_RUNS_HINT}`,
-    })
-  if (absent.length !== idle.length && !(idle.length === 0 && mayLackFiles(first.header)))
-    return E.left({
-      message: `no trace file for ${missingAmong(absent, files).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
-    })
-  const idleServers = absent[Symbol.iterator]()
-  const fileOf = ({ source, servers }: TracePreview): RunFile => ({
-    source,
-    server: servers[0] ?? idleServers.next().value ?? '',
-  })
+  const assigned = assignServers([first, ...others])
+  if (E.isLeft(assigned)) return assigned
   const accept = files.flatMap(({ header }) => header.accept ?? [])
   const waive = files.flatMap(({ header }) => header.waive ?? [])
   return E.right({
@@ -239,7 +256,7 @@ export const combineIntoRun = (
       ...(waive.length > 0 && { waive }),
     },
     initialStates: declared.right,
-    files: [fileOf(first), ...others.map(fileOf)],
+    files: assigned.right,
   })
 }
 

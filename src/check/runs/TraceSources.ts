@@ -4,8 +4,13 @@ import type { Lines, NumberedText, TraceProblem } from '../../trace/Lines.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
 import { openLines, openTrace } from '../../trace/Read.ts'
 
-/** An error in the input. `file` is absent if it concerns several files. */
-export type InputProblem = TraceProblem & { readonly file?: string }
+/** An error in the input. */
+export interface InputProblem extends TraceProblem {
+  /** Absent if the error concerns several files. */
+  readonly file?: string
+  /** Set if the run is valid but has no events, which a suite with other runs tolerates. */
+  readonly isEmptyRun?: true
+}
 
 type Opened = Promise<E.Either<InputProblem, AsyncIterable<Uint8Array>>>
 

@@ -387,7 +387,11 @@ export const checkRun = async (
   const monitored = await runCheckers(run, reporting, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
   const { safety, progress, tornLines, skipped } = monitored.right
-  if (safety.events === 0) return E.left({ file: run.name, ...noEvent })
+  if (safety.events === 0) {
+    // A server whose only lines are cut off or unknown did take steps.
+    const isIdle = tornLines.length === 0 && skipped.length === 0 && violation() === undefined
+    return E.left({ file: run.name, ...noEvent, ...(isIdle && { isEmptyRun: true }) })
+  }
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
   const review = { strict: policy.strict, isInferred: given.header.options === undefined }

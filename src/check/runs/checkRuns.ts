@@ -48,3 +48,7 @@ export const checkRuns = async (
     ),
   )()
 }
+
+/** Returns true if a run could not be checked only because no server logged a step. */
+export const isEmptyRun = (outcome: E.Either<InputProblem, unknown>): boolean =>
+  E.isLeft(outcome) && outcome.left.isEmptyRun === true

@@ -13,7 +13,7 @@ import type { Io } from '../io/Io.ts'
 import { acceptOption, requireOption, waiveOption } from '../raftOptions.ts'
 import { integer, outputPath, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import { runsArgument } from '../TraceFiles.ts'
-import { checkEach, type CheckFilesOptions } from './checkEach.ts'
+import { checkEach, type CheckFilesOptions, emptyRunNames } from './checkEach.ts'
 import { htmlOption, junitOption, type ReportOptions, writeReports } from './CheckReports.ts'
 import { prepareOutputs } from './prepareOutputs.ts'
 
@@ -50,7 +50,9 @@ export const runCheck = async (
     toJson: checkedRunToJson,
     summarize: (results) => {
       const runs = results.flatMap(({ outcome }) => (E.isRight(outcome) ? [outcome.right] : []))
-      const suite = suiteReport(runs, results.length - runs.length, options)
+      const empty = emptyRunNames(results)
+      const unusable = results.length - runs.length - empty.length
+      const suite = suiteReport(runs, { unusable, empty }, options)
       return {
         text: suite.text,
         json: suite.unmet === undefined ? [] : [suite.unmet.json],

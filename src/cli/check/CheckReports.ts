@@ -2,9 +2,10 @@
 import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import { isEmptyRun } from '../../check/runs/checkRuns.ts'
 import { junitOf } from '../../report/Junit.ts'
 import type { SuiteReport } from '../../report/Suite.ts'
-import { outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
+import { emptyRun, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './GitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -29,10 +30,12 @@ export const htmlOption = (): Option =>
     `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
   ).argParser(outputPath)
 
-const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): TraceOutcome =>
-  E.isRight(outcome)
-    ? outcomeOf(outcome.right, verbose)
+const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): TraceOutcome => {
+  if (E.isRight(outcome)) return outcomeOf(outcome.right, verbose)
+  return isEmptyRun(outcome)
+    ? emptyRun(file)
     : unusable(outcome.left.file ?? file, outcome.left.line, outcome.left.message)
+}
 
 const writeHtmlReport = async (
   io: Io,

@@ -3,10 +3,17 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { EarlyViolation } from '../../check/runs/checkRun.ts'
-import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
+import {
+  checkRuns,
+  type CheckRunsOptions,
+  isEmptyRun,
+  type PendingRun,
+} from '../../check/runs/checkRuns.ts'
 import type { TraceSource } from '../../check/runs/TraceSources.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
+import { showEmptyRun } from '../../report/TraceOutcome.ts'
+import { noEvent } from '../../trace/Read.ts'
 import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { type Problem, showProblem } from '../Problem.ts'
@@ -83,8 +90,31 @@ const runsIn = (io: Io, paths: readonly string[], options: CheckFilesOptions) =>
   )()
 }
 
-const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) =>
-  E.isLeft(outcome) ? { file, verdict: 'unusable', problem: outcome.left } : toJson(outcome.right)
+const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) => {
+  if (E.isRight(outcome)) return toJson(outcome.right)
+  return isEmptyRun(outcome)
+    ? { file, verdict: 'empty' }
+    : { file, verdict: 'unusable', problem: outcome.left }
+}
+
+const exitCodeOf = ({ exit }: Presenter, { outcome }: RunOutcome): ExitCode => {
+  if (E.isRight(outcome)) return exit(outcome.right)
+  return isEmptyRun(outcome) ? EXIT_OK : EXIT_INVALID_INPUT
+}
+
+export const emptyRunNames = (results: readonly RunOutcome[]): readonly string[] =>
+  results.filter(({ outcome }) => isEmptyRun(outcome)).map(({ file }) => file)
+
+/**
+ * Reports the runs as invalid input if all of them are empty. One test may take no step, but if
+ * none does, the servers are not logging.
+ */
+const rejectIfAllEmpty = (io: Io, results: readonly RunOutcome[]): readonly RunOutcome[] => {
+  if (emptyRunNames(results).length < results.length) return results
+  const problems = results.map(({ file }) => ({ file, ...noEvent }))
+  io.stderr(problems.flatMap(showProblem))
+  return problems.map((problem) => ({ file: problem.file, outcome: E.left(problem) }))
+}
 
 /** The time between lines of progress if standard error is not a terminal. Most checks end sooner. */
 const PROGRESS_LOG_INTERVAL_MS = 30_000
@@ -102,6 +132,7 @@ const createLiveOutput = (io: Io, options: CheckFilesOptions, presenter: Present
   const listener: RunListener = {
     onResult: (index, outcome) => {
       finished.push({ file: (runs[index] as PendingRun).name, outcome })
+      if (isEmptyRun(outcome)) return
       const isReportNext = runs.length === 1 && options.cause === undefined
       if (E.isLeft(outcome)) print(showProblem(outcome.left))
       else if (!isReportNext && exit(outcome.right) === EXIT_FAILED)
@@ -191,22 +222,21 @@ export const checkEach = async (
   io: Io,
   presenter: Presenter,
 ): Promise<ExitCode> => {
-  const { exit, summarize } = presenter
   const checked = await checkAll(paths, options, io, presenter)
   if (E.isLeft(checked)) return reportProblem(io, options, checked.left)
-  const results = checked.right
-  const summary = summarize?.(results)
+  const results = rejectIfAllEmpty(io, checked.right)
+  const summary = presenter.summarize?.(results)
   if (options.json)
     await printJson(io, [
       ...results.map((result) => documentOf(presenter, result)),
       ...(summary?.json ?? []),
     ])
-  else if (summary !== undefined) await io.stdout(summary.text)
+  else await io.stdout(summary?.text ?? emptyRunNames(results).map(showEmptyRun))
   const problems = (await summary?.write()) ?? []
   for (const problem of problems) io.stderr(showProblem(problem))
   if (problems.length > 0) return EXIT_INVALID_INPUT
   return mostSevere([
     summary?.exit ?? EXIT_OK,
-    ...results.map(({ outcome }) => (E.isLeft(outcome) ? EXIT_INVALID_INPUT : exit(outcome.right))),
+    ...results.map((result) => exitCodeOf(presenter, result)),
   ])
 }

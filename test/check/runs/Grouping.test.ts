@@ -23,8 +23,12 @@ const wins = (server: string, more: Partial<TraceLine> = {}): readonly TraceLine
   },
 ]
 
-const etcdLog = (nid: string): string =>
-  ndjson([...bootstrapped, event('Ready')].map((it) => ({ tag: 'trace', event: { ...it, nid } })))
+const etcdLog = (nid: string): string => {
+  const candidate = { role: 'StateCandidate', state: { term: 2, vote: nid, commit: 1 } } as const
+  const campaign = [event('BecomeCandidate', candidate), event('Ready', candidate)]
+  const events = [...bootstrapped, event('Ready'), ...campaign]
+  return ndjson(events.map((it) => ({ tag: 'trace', event: { ...it, nid } })))
+}
 
 const [a, b] = [file(wins('a')), file(wins('b'))]
 const whole = file([...wins('a'), { server: 'b' }, { server: 'c' }])
@@ -83,7 +87,6 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
     },
     /^the file has lines from both/,
   ],
-  'they are etcd logs': [{ 1: etcdLog('1'), 2: etcdLog('2') }, /^no trace file for .*3,/],
   'the lines name Raft groups': [
     { a: file(wins('a', { group: 'g' })), b: file(wins('b', { group: 'g' })) },
     /^no trace file for c,/,
@@ -131,6 +134,10 @@ const startingWith = (server: string, first: Partial<TraceLine> = {}): string =>
     ...['a', 'b', 'c'].map((id) => ({ server: id })),
   ])
 
+/** A cluster of one server, whose header also lists the servers that could join. */
+const GROWING = { initialVoters: ['a'], complete: ['received'] } as const
+const [idle, founder, spare] = [file([]), file(wins('a'), GROWING), file([], GROWING)]
+
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
   'a whole trace is next to an incomplete run': [
@@ -145,6 +152,27 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
     { x: startingWith('a'), y: startingWith('b'), z: startingWith('c') },
     ['x', 'y', 'z'],
   ],
+  'one of several single-server tests is idle': [
+    { '1/a': founder, '2/a': founder, '3/a': spare },
+    ['1/a', '2/a', '3/a'],
+  ],
+  'the idle tests are as many as the servers that could join': [
+    { '1/a': founder, '2/a': spare, '3/a': spare },
+    ['1/a', '2/a', '3/a'],
+  ],
+  'single-server tests use different servers': [
+    { '1/a': founder, '2/b': file(wins('b'), { ...GROWING, initialVoters: ['b'] }) },
+    ['1/a', '2/b'],
+  ],
+  'an idle test has as many files as another test lacks': [
+    { '1/a': a, '1/b': b, '2/a': idle },
+    ['1: no trace file for c', '2/a'],
+  ],
+  'an idle test starts only some servers': [{ whole, '1/a': idle, '1/b': idle }, ['1', 'whole']],
+  'an idle test is among tests with one file each': [{ x: a, y: a, idle }, ['idle', 'x', 'y']],
+  'a spare server is idle, and another has no file': [{ '1/a': founder, '1/b': spare }, ['1']],
+  'an idle server has its own directory': [{ '1/a/t': a, '1/b/t': b, '1/c/t': idle }, ['1']],
+  'an etcd server has no log': [{ 1: etcdLog('1'), 2: etcdLog('2') }, ['1 + 2']],
   'one directory lacks a file': [
     { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
     ['1: no trace file for c', '2'],
@@ -158,6 +186,26 @@ for (const [title, [files, runs]] of Object.entries(MIXED))
 
 const receiving = (dest: string): Partial<TraceLine> => ({
   message: { type: 'RequestVoteRequest', source: dest === 'a' ? 'b' : 'a', dest, term: 1 },
+})
+
+test('an idle file does not stand in for the forgotten file of a sender', async (t) => {
+  const files = { a: file([{ server: 'a', ...receiving('a') }], GROWING), c: spare }
+  t.regex((await checkTrace(files)).explanation, /from b, which has no trace file/)
+})
+
+test('a file whose first event is invalid is not that of an idle server', async (t) => {
+  const files = { a: founder, b: `${spare}{"server":"z"}\n` }
+  t.like(await checkTrace(files, { safetyOnly: true }), { verdict: 'unusable', line: 2 })
+})
+
+test('two leaders of one term are found in their own directories, next to an idle one', async (t) => {
+  const header = { ...FIVE, initialVoters: FIVE.servers, complete: ['received'] } as const
+  const files = {
+    'a/t': file(wins('a'), header),
+    'b/t': file(wins('b'), header),
+    'c/t': file([], header),
+  }
+  t.regex((await checkTrace(files, { safetyOnly: true })).explanation, /violates ElectionSafety/)
 })
 
 /** Returns two directories, each with a file that is named after each server. */

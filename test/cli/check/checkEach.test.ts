@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { memoryIo } from '../memoryIo.ts'
 import { sweep } from '../../Sweep.ts'
 import { filesOf, RUNS, traceOf } from './RunCheck.ts'
@@ -9,13 +10,53 @@ import { filesOf, RUNS, traceOf } from './RunCheck.ts'
 const inDirectory = (directory: string, files: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(files).map(([file, text]) => [`${directory}/${file}`, text]))
 
-test('a run whose files have no events is named', async (t) => {
-  const { io, stderr } = memoryIo({
-    ...inDirectory('suite/election', filesOf(RUNS.conforming)),
-    ...inDirectory('suite/start-and-stop', filesOf([])),
+const IDLE = inDirectory('suite/idle', filesOf([]))
+const WITH_IDLE = { ...inDirectory('suite/election', filesOf(RUNS.conforming)), ...IDLE }
+
+test('an empty run is named and counted, and does not fail a suite', async (t) => {
+  const { io, stdout, stderr } = memoryIo(WITH_IDLE)
+  t.is(await main(['check', 'suite'], io), 0)
+  t.regex(stdout(), /^suite\/idle: empty: no server logged a step.*\n2 runs: 1 passed, 1 empty\n/)
+  t.is(stderr(), '')
+  t.deepEqual((await checkTrace(WITH_IDLE)).explanation.trim(), stdout().trim())
+})
+
+test('no report counts an empty run as a pass', async (t) => {
+  const { io, stdout } = memoryIo(WITH_IDLE)
+  t.is(await main(['check', 'suite', '--json', '--junit=out.xml'], io), 0)
+  t.like(JSON.parse(stdout()), [{ verdict: 'passed' }, { file: 'suite/idle', verdict: 'empty' }])
+  t.regex(JSON.stringify(await io.readText('out.xml')), /skipped=\\"1.*<skipped /)
+})
+
+test('progress names an empty run', async (t) => {
+  const { io, stdout } = memoryIo(WITH_IDLE)
+  t.not(await main(['progress', 'suite'], io), 2)
+  t.regex(stdout(), /\nsuite\/idle: empty: /)
+})
+
+const BROKEN_LOGGING = {
+  'every run is empty': { ...IDLE, ...inDirectory('suite/other', filesOf([])) },
+  'the only event of a run is cut off': {
+    ...WITH_IDLE,
+    'suite/idle/s1.ndjson': `${traceOf([])}{"server":"s1","act`,
+  },
+  'the only event of a run is invalid': {
+    ...WITH_IDLE,
+    'suite/idle/s1.ndjson': `${traceOf([])}{"server":"s9"}\n`,
+  },
+}
+
+for (const [title, files] of Object.entries(BROKEN_LOGGING))
+  test(`a suite is invalid if ${title}`, async (t) => {
+    const { io, stderr } = memoryIo(files)
+    t.is(await main(['check', 'suite'], io), 2)
+    t.regex(stderr(), /^suite\/idle/)
+    t.like(await checkTrace(files), { verdict: 'unusable' })
   })
-  t.is(await main(['check', 'suite'], io), 2)
-  t.regex(stderr(), /^suite\/start-and-stop: the trace has no complete event/)
+
+test('an empty run does not hide the failure of another', async (t) => {
+  const { io } = memoryIo({ ...IDLE, ...inDirectory('suite/bug', filesOf(RUNS.twoLeaders)) })
+  t.is(await main(['check', 'suite'], io), 1)
 })
 
 const LONG = [

@@ -89,11 +89,12 @@ test('--require exits with 3 unless every named rule is fully checked', async (t
   )
   const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
   t.is(code, 3)
-  t.regex(stdout, /in 2 events, but 2 required rules were not fully checked\n/)
+  t.regex(stdout, /in 2 events, but 1 required rule was not fully checked\n/)
   t.regex(
     stdout,
-    /^ {4}LeaderAppendOnly: not checked .* state\.lastLogIndex is not logged \(line 2\)\.\n {4}ReadFreshness: not exercised/m,
+    /^ {4}LeaderAppendOnly: not checked .* state\.lastLogIndex is not logged \(line 2\)\.$/m,
   )
+  t.regex(stdout, /No run exercised these safety rules:\n {4}ReadFreshness\n/)
   t.is((await requiring('ReadFreshness', TWO_LEADERS)).code, 1)
   t.is((await requiring('Freshness')).code, 2)
 })

@@ -38,6 +38,19 @@ test('a required rule that no run put to the test is inconclusive', async (t) =>
   )
 })
 
+test('a required rule needs one run that checks it, and none that could hide a violation', async (t) => {
+  const state = { currentTerm: 0, role: 'Follower' }
+  const started = traceOf([{ server: 's1', action: 'Restart', state }], { complete: ['steps'] })
+  const withoutRole = traceOf([{ server: 's1', state: { currentTerm: 1 } }])
+  const withoutVotes = traceOf([{ server: 's1', state: { currentTerm: 1, role: 'Leader' } }])
+  const codeOf = async (files: Readonly<Record<string, string>>) =>
+    (await checkFiles(files, '--safety-only', '--separate-runs', '--require=ElectionQuorum')).code
+  t.is(await codeOf({ calm, started, empty: traceOf([]) }), 0)
+  t.is(await codeOf({ started, again: started }), 3)
+  t.is(await codeOf({ calm, started, withoutRole }), 3)
+  t.is(await codeOf({ calm, started, withoutVotes }), 3)
+})
+
 test('a calm run meets only the required rules that need no fault', async (t) => {
   for (const [name, rule, code] of [
     ['read-without-quorum', 'ElectionQuorum', 0],
@@ -156,7 +169,7 @@ test('a suite shows every kind of note on its passing runs', async (t) => {
     tornLines: [{ ...at, line }],
   }))
   const unordered = { ...passed, safety: { ...passed.safety, outOfOrderAt: at } }
-  const text = suiteReport([...torn, unordered], 0, {}).text.join('\n')
+  const text = suiteReport([...torn, unordered], { unusable: 0, empty: [] }, {}).text.join('\n')
   t.regex(text, /a:7 receives a response before/)
   t.regex(text, /is incomplete.*\n {2}and 17 more/)
 })
