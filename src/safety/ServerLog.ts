@@ -92,6 +92,10 @@ const deliveredBy = (step: MonitoredStep): number =>
 const maxLengthAfter = (step: MonitoredStep): number =>
   mayAppendAsLeader(step) ? Infinity : Math.max(step.server.maxLogLength, deliveredBy(step))
 
+/** Returns true if the step may have installed a snapshot that the line does not show. */
+const mayHideSnapshot = (step: MonitoredStep, { snapshotIndex }: ShownLog): boolean =>
+  snapshotIndex === undefined && mayInstallSnapshot(step)
+
 /**
  * Returns an index through which the log is still a prefix of the same leader's log as before the
  * step. A server gains entries only as a leader or from one, so other steps can only remove them.
@@ -100,7 +104,7 @@ const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: Shown
   const { server, message } = step
   const owner = server.logOwner
   if (owner === undefined) return 0
-  if (log.snapshotIndex === undefined && mayInstallSnapshot(step)) return 0
+  if (mayHideSnapshot(step, log)) return 0
   const delivered = deliveredBy(step)
   if (step.leadableTerm === owner && delivered === 0) return Infinity
   const existing = mayAppendAsLeader(step) ? (server.logLength ?? 0) : server.maxLogLength
@@ -125,6 +129,16 @@ const termBeforeTail = (
   if (index === snapshotIndex) return server.snapshot?.lastIncludedTerm
   if (index > untouched || knownLess(index, snapshotIndex)) return undefined
   return server.logOwner === undefined ? undefined : termAt(logs, server.logOwner, index)
+}
+
+/** Returns the reason that the entries before the logged tail are unknown. */
+const gapBeforeTail = (
+  { header }: MonitorState,
+  step: MonitoredStep,
+  log: ShownLog,
+): CoverageGap => {
+  if (!header.complete?.includes('changes')) return 'predecessor'
+  return mayHideSnapshot(step, log) ? 'snapshot' : 'beforeTail'
 }
 
 /** Records the entries that the line shows. Returns the term of the last entry, if it is known. */
@@ -153,7 +167,7 @@ const readEntries = (
       count(
         monitor.findings,
         'LogMatching',
-        tail.from === 1 || previousTerm !== undefined || 'predecessor',
+        tail.from === 1 || previousTerm !== undefined || gapBeforeTail(monitor, step, log),
       )
   }
   if (length === 0) return 0
@@ -183,11 +197,13 @@ const rejects = ({ inputUnknown, message, minTerm, sent }: MonitoredStep): boole
 
 /** Marks Log Matching as not fully checked if a line omits entries that may be new. */
 const countHiddenEntries = (
-  { findings, logsChanges, logged }: MonitorState,
+  monitor: MonitorState,
   step: MonitoredStep,
-  { tail, length, snapshotIndex = 0 }: ShownLog,
+  log: ShownLog,
   untouched: number,
 ): void => {
+  const { findings, logsChanges, logged } = monitor
+  const { tail, length, snapshotIndex = 0 } = log
   const { leaderTerm, lengthBefore, restarts, inputUnknown, line } = step
   // A Restart can recover entries from a step whose line was lost, and which thus logged no change.
   const mayRecover = restarts && inputUnknown
@@ -198,7 +214,7 @@ const countHiddenEntries = (
     : untouched
   const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
   if (lastHidden <= Math.max(known, snapshotIndex) || endsInCrash(line)) return
-  const gap = tail === undefined ? 'logTail' : 'predecessor'
+  const gap = tail === undefined ? 'logTail' : gapBeforeTail(monitor, step, log)
   count(findings, 'LogMatching', mayRecover && logged.logTail ? 'recoveredLog' : gap)
 }
 

@@ -11,7 +11,7 @@ import {
   stateDifferences,
   type FieldDifference,
 } from '../observed/Observation.ts'
-import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
+import type { ActionAttempt, Mismatch, PlainMismatch, SearchNode } from '../search/Path.ts'
 import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
@@ -129,6 +129,12 @@ const closestDifferences = (
     .sort((a, b) => Number(differsInDest(a)) - Number(differsInDest(b)) || a.length - b.length)
   return compared[0] ?? []
 }
+
+/** Returns the number of fields in which the messages of a path differ from the logged ones. */
+export const wrongSentFields = ({ mismatches }: SearchNode): number =>
+  mismatches.flatMap((each) =>
+    each._tag === 'SendsOther' ? closestDifferences(each.message, each.observed) : [],
+  ).length
 
 const showArgument = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Function' ? 'm' : showValue(value)

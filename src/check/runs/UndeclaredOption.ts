@@ -1,10 +1,12 @@
 /** Finds an option that the header lacks and that would explain a run's first failing line. */
 import type { OptionName } from '../../raft/Constants.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates } from '../../trace/Read.ts'
 import { createChecker } from '../Checker.ts'
 import { createTally } from '../ConformanceResult.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
 import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import type { FailingLine } from './Omissions.ts'
@@ -22,6 +24,18 @@ const SYMPTOMS: Readonly<Partial<Record<OptionName, RegExp>>> = {
   LeaderNoOp: /\.(log-longer|entries-longer|prevLogIndex-higher)$/,
 }
 
+const NO_READS: ObservedState = { readRound: 0, readIndex: 0, readAcks: [], leaseWindow: 'Closed' }
+
+/**
+ * Adds the variables that an initial state needs with another option. The header had no reason to give them,
+ * so the server starts with no write or read in progress.
+ */
+const withIdleDefaults = (state: ObservedState): ObservedState => ({
+  durableIndex: observedLastIndex(state) ?? state.snapshot?.lastIncludedIndex ?? 0,
+  ...(state.role === 'Leader' && NO_READS),
+  ...state,
+})
+
 const passes = (spec: CompiledSpec, header: TraceHeader, lines: readonly TraceLine[]): boolean => {
   const checker = createChecker(spec, header)
   const tally = createTally(header)
@@ -38,6 +52,9 @@ export const findUndeclaredOption = async (
 ): Promise<OptionName | undefined> => {
   if (prefix.length > MAX_RECHECKED_LINES) return undefined
   const { options = [] } = header
+  const initial = Object.fromEntries(
+    Object.entries(header.initial ?? {}).map(([id, state]) => [id, withIdleDefaults(state)]),
+  )
   const specFor = createSpecCache(await raftSpecification())
   return OPTIONS.find((option) => {
     if (options.includes(option) || !names.some((name) => SYMPTOMS[option]?.test(name)))
@@ -46,7 +63,11 @@ export const findUndeclaredOption = async (
       return false
     const required: readonly OptionName[] =
       option === 'LeaseRead' ? ['CheckQuorum', 'ReadIndex'] : []
-    const extended = { ...header, options: [...new Set([...options, ...required, option])] }
+    const extended = {
+      ...header,
+      initial,
+      options: [...new Set([...options, ...required, option])],
+    }
     return checkInitialStates(extended) === undefined && passes(specFor(extended), extended, prefix)
   })
 }

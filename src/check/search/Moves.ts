@@ -17,6 +17,7 @@ import {
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/ReadValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
+import { wrongSentFields } from '../reasons/Divergence.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { afterEntries, beforeEntries, beforeSnapshot, withNextIndexOf } from './NextIndex.ts'
@@ -310,7 +311,10 @@ const sendMatching = (
     return step === undefined ? [] : [deviate(node, step)]
   }
   const safe = sendDeviating(search, node, to)
-  return safe.length > 0 ? safe : reached.slice(0, 1)
+  if (safe.length > 0) return safe
+  // A whole snapshot with a wrong term must be compared with the whole snapshot. Its first chunk
+  // would differ in `done` as well.
+  return reached.toSorted((a, b) => wrongSentFields(a) - wrongSentFields(b)).slice(0, 1)
 }
 
 /** Takes the send action `name` to match the first unmatched send of the corresponding type. */

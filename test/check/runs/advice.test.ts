@@ -1,0 +1,59 @@
+/** A report points at the cause of a failure or a gap, and its advice fits the header. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { checkedRunOf, failuresOf } from '../TestTraces.ts'
+
+const read = (name: string) => readFileSync(`test/check/cases/${name}.ndjson`, 'utf8')
+const reportOn = async (trace: string) => (await checkTrace(trace)).explanation
+
+test('a gap asks for "changes" only if the header does not declare it', async (t) => {
+  const trace = read('gap-asks-for-declared-changes/run')
+  const report = await reportOn(trace)
+  t.regex(report, /state\.snapshot is not logged/)
+  t.notRegex(report, /"changes"|logTail/)
+  t.regex(await reportOn(trace.replace(',"changes"', '')), /"complete":\["changes"\]/)
+})
+
+test('a logTail that skips an entry is not blamed on a declared "changes"', async (t) => {
+  const trace = read('gap-asks-for-declared-changes/run')
+    .replace('"Compaction"', '')
+    .replace('"lastLogIndex":2', '"lastLogIndex":3')
+    .replace('"from":2', '"from":3')
+  const report = await reportOn(trace)
+  t.regex(report, /do not show the entry before state\.logTail/)
+  t.notRegex(report, /"changes"/)
+})
+
+test('AsynchronousStorage is suggested although an initial state has no durableIndex', async (t) => {
+  const { verdict, explanation } = await checkTrace(read('storage-hint-lost-with-initial/initial'))
+  t.is(verdict, 'failed')
+  t.regex(explanation, /Declaring AsynchronousStorage explains/)
+})
+
+test('LeaseRead is suggested although an initial leader has no read variables', async (t) => {
+  const follower = { currentTerm: 1, votedFor: 's1', role: 'Follower' }
+  const s1 = {
+    ...follower,
+    role: 'Leader',
+    nextIndex: { s2: 1, s3: 1 },
+    matchIndex: { s2: 0, s3: 0 },
+  }
+  const initial = { s1, s2: follower, s3: follower }
+  const request = { type: 'RequestVoteRequest', source: 's3', term: 2 }
+  const run = await checkedRunOf([
+    { format: 'raft-trace', version: 1, servers: Object.keys(initial), options: [], initial },
+    { server: 's2', action: 'Restart' },
+    { server: 's3', action: 'Timeout' },
+    { server: 's2', message: request, state: { currentTerm: 1 }, sent: [] },
+  ])
+  t.is(run.undeclaredOption, 'LeaseRead')
+})
+
+test('a snapshot with a wrong term is compared with the same chunks', async (t) => {
+  const trace = read('snapshot-blames-done/run')
+  for (const done of ['"done":true', '"done":false'])
+    t.deepEqual(failuresOf(await checkedRunOf(trace.replace('"done":true', done))), [
+      'InstallSnapshotRequest.lastIncludedTerm-lower at 27',
+    ])
+})
