@@ -92,7 +92,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
     'AppendEntriesRequest.sent-unexpectedly at 19',
     'HandleRequestVoteResponse.log-longer at 19',
   ],
-  'raft-rs-0.7.0': ['next-index-out-of-range at 152'],
+  'raft-rs-0.7.0': ['next-index-too-low at 152'],
   'raft-tlaplus-lost-entry': [
     'LeaderCompleteness',
     'AcknowledgedEntriesKept',

@@ -16,7 +16,7 @@ test('commitIndex may decrease on a restart but not on other lines', async (t) =
     { server: 's1', actions, state: { commitIndex: 2 } },
     { server: 's1', actions: ['ClientRequest'], state: { commitIndex: 1 } },
   ])
-  t.deepEqual(results.map(deviationsOf), [[], [], [], ['commit-index-behind']])
+  t.deepEqual(results.map(deviationsOf), [[], [], [], ['commit-index-lowered']])
 })
 
 const firstDivergence = async (initial: ObservedState) => {

@@ -16,7 +16,7 @@ test('bakwc/PySyncObj#166: a follower lowers its commitIndex to that of a new le
 
 test('bakwc/PySyncObj#167: a leader lowers nextIndex to an entry that the follower already has', async (t) => {
   const { failures, violations } = await findingsIn('0.3.11-167')
-  t.deepEqual(failures, ['next-index-out-of-range at 35'])
+  t.deepEqual(failures, ['next-index-too-low at 35'])
   t.deepEqual(violations, [])
 })
 

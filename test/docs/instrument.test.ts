@@ -80,7 +80,7 @@ test('a learner that is added early needs the options to tell whether that is a 
 for (const name of ['early-change-cascade', 'omitted-new-voters'])
   test(`a configuration that lists no newVoters has one finding in ${name}`, async (t) => {
     const trace = readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')
-    const accept = ['entry-appended-without-cause']
+    const accept = ['membership-changed-early']
     t.is((await checkTrace(trace)).verdict, 'failed')
     t.is((await checkTrace(trace, { accept })).verdict, 'passed')
   })

@@ -26,7 +26,7 @@ const unguarded = () => {
 
 test('a forbidden request fails a server that carries it out, and its line says that it was forbidden', async (t) => {
   const run = await runOn(unguarded(), earlyRemoval)
-  t.is(run.failure && failureName(run.failure), 'entry-appended-without-cause')
+  t.is(run.failure && failureName(run.failure), 'membership-changed-early')
   t.deepEqual(run.lines.at(-1)?.note, { forbidden: true })
 })
 

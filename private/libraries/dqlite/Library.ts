@@ -22,11 +22,14 @@ const accepted = {
     'The target of a leadership transfer retries a failed election with the flag of the transfer, and without a pre-vote (`src/convert.c:158-159`, `tickCandidate`). That can depose a leader, but the library has no leases that depend on it. The name is accepted only for such a retry.',
   ...because(
     'A delayed rejection can lower nextIndex to matchIndex. The leader only resends entries.',
-    'next-index-out-of-range',
+    'next-index-too-low',
     'StaleRejectionLowersNextIndex',
   ),
-  'message-ignored':
+  ...because(
     'A second delayed rejection leaves such a nextIndex as it is. A server that learns of a term from TimeoutNow adopts the term, but does not campaign if its log is behind (`src/recv_timeout_now.c:47-61`). The name is accepted only for these messages.',
+    'message-ignored',
+    'higher-term-ignored',
+  ),
   FollowerCommitsPastLastNewEntry:
     'The test shortens a request. The library always sends through the end of its log (`src/replication.c:83`), so leaderCommit never exceeds the last entry of a real request.',
 }
@@ -68,6 +71,7 @@ export const dqlite: Library = {
   accepted,
   acceptedIf: {
     'message-unusual': deniesPreVoteOrKeepsFlag,
+    'higher-term-ignored': ignoresTimeoutNowOrRejection,
     'message-ignored': ignoresTimeoutNowOrRejection,
     'campaigned-without-cause': retriesWithFlag,
   },

@@ -30,7 +30,7 @@ const reported = (name: string) => ({ report: `dqlite-${name}`, reproduce: repro
 
 /** The first symptoms of a server that uses another configuration than the latest one in its log. */
 const WRONG_CONFIGURATION =
-  /^(omitted-Become(Candidate|Leader)|campaigned-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.configuration-different|Handle(PreVote|RequestVote)Response\.(currentTerm-higher|role-(Candidate|Leader)))$/
+  /^(omitted-Become(Candidate|Leader)|(campaigned|pre-vote)-without-cause|message-unusual|(PreVote|RequestVote|AppendEntries)Request\.sent-unexpectedly|\w+\.configuration-different|Handle(PreVote|RequestVote)Response\.(currentTerm-higher|role-(Candidate|Leader)))$/
 
 /** The symptoms of a membership change that begins before the previous one is committed. */
 const SECOND_CHANGE = /^(OneChangeAtATime|(Add|Remove)(Server|Learner)\.disabled-by-commitIndex)$/
@@ -50,7 +50,7 @@ export const bugs: readonly LibraryBug[] = [
     code: 'src/membership.c:13-33',
     status: `No report found. ${STILL_OCCURS}`,
     pattern:
-      /^(ChangeAfterOwnCommit|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-(commitIndex|currentTerm))$/,
+      /^(ChangeAfterOwnCommit|membership-changed-early|entry-appended-without-cause|(Add|Remove)Server\.disabled-by-(commitIndex|currentTerm))$/,
     condition: changesBeforeOwnCommit,
     galleryTests: ['MembershipChangeBeforeCommitInTerm'],
     ...reported('change-too-early'),

@@ -41,7 +41,7 @@ export const dragonboat: Library = {
     'As with etcd-io/raft, a run is inconclusive if a removed leader leaves the remaining servers unable to win an election.',
   ],
   accepted: {
-    'next-index-out-of-range': STALE_REJECTION,
+    'next-index-too-low': STALE_REJECTION,
     StaleRejectionLowersNextIndex: STALE_REJECTION,
   },
   bugs: [

@@ -98,12 +98,16 @@ const accepted: Library['accepted'] = {
     'message-unusual',
   ),
   [CANDIDATE_STAYS]:
-    'A candidate keeps its role when it installs a snapshot from the leader of its term. That is outside the proof, because a membership change in the snapshot could let it win too. The name is accepted only if the term has had no such change. For a pre-candidate, the step is safe and is named `campaigned-without-cause`.',
+    'A candidate keeps its role when it installs a snapshot from the leader of its term. That is outside the proof, because a membership change in the snapshot could let it win too. The name is accepted only if the term has had no such change.',
+  'pre-vote-without-cause':
+    'A pre-candidate keeps its role when it installs a snapshot from the leader of its term.',
 }
 
 const acceptedIf: Library['acceptedIf'] = {
   'stepped-down-without-cause': (lines) => lines.at(-1)?.action === 'QuorumContactLapsed',
   'campaigned-without-cause': (lines) =>
+    lines.slice(-1).some((line) => receivedAs(line, 'TimeoutNowRequest')),
+  'pre-vote-without-cause': (lines) =>
     lines
       .slice(-1)
       .some(

@@ -54,22 +54,6 @@ export const appendsDuringTransfer = atLastStep(({ action = '', before, after })
   )
 })
 
-/** Returns true if the last line's server has led its term, and loses only uncommitted entries from it. */
-export const losesOwnEntries = (lines: readonly TraceLine[]): boolean => {
-  const states = lines.flatMap(
-    ({ server, state }) => (server === lines.at(-1)?.server && state) || [],
-  )
-  const [before = {}, after = {}] = states.slice(-2)
-  const kept = lastIndexOf(after)
-  return (
-    states.some(
-      ({ role, currentTerm }) => role === 'Leader' && currentTerm === after.currentTerm,
-    ) &&
-    states.every(({ commitIndex = 0 }) => commitIndex <= kept) &&
-    (termAt(before, kept + 1) ?? after.currentTerm) === after.currentTerm
-  )
-}
-
 /** Returns true if a server outside the voters wins a vote or pre-vote that is one short of a majority. */
 const winsWithOwnVote = (step: RunStep, earlier: readonly RunStep[]): boolean => {
   const { server, action, before, after, sent } = step

@@ -1,4 +1,4 @@
-import { type Library } from '../runner/Library.ts'
+import { because, type Library } from '../runner/Library.ts'
 import { buildAdapter, reproducer } from './Build.ts'
 import * as conditions from './Conditions.ts'
 
@@ -38,17 +38,20 @@ export const microRaft: Library = {
   accepted: {
     'committed-by-unusual-quorum':
       'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run counts as a bug.',
-    'entry-appended-without-cause':
-      'During a leadership transfer, a leader accepts a membership change, and also commands while a change is uncommitted (`RaftNodeImpl.canReplicateNewOperation`). This can only delay the transfer. The name is accepted only in these two cases, and only if the request would be allowed without the transfer.',
-    'Restart.log-shorter':
-      'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps. The name is accepted only if the server has led its current term, and loses only uncommitted entries from that term.',
+    ...because(
+      'During a leadership transfer, a leader accepts a membership change, and also commands while a change is uncommitted (`RaftNodeImpl.canReplicateNewOperation`). This can only delay the transfer. The names are accepted only in these two cases, and only if the request would be allowed without the transfer.',
+      'entry-appended-without-cause',
+      'membership-changed-early',
+    ),
+    'Restart.own-entries-lost':
+      'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps.',
     'HandleAppendEntriesResponse.readIndex-lower':
       'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The proof does not cover such reads. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. Only the gallery detects a read that is served too early but is not stale.',
     ResponseFromBeforeRemovalCounts:
       'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
   },
   acceptedIf: {
-    'Restart.log-shorter': conditions.losesOwnEntries,
+    'membership-changed-early': (lines) => conditions.appendsDuringTransfer({ lines }),
     'entry-appended-without-cause': (lines) => conditions.appendsDuringTransfer({ lines }),
   },
   bugs: [

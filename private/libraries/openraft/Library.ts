@@ -98,7 +98,7 @@ export const openraft: Library = {
         'After a crash between the two writes, the follower has the last log ID of the snapshot, but its old state machine and membership. It can win an election with the old voters, and we observed a lost write. If the snapshot conflicts with its log, it first deletes its uncommitted entries, as documented. The search counts a crash at that point under this bug, although we have not shown a lost write from it.',
       code: 'src/engine/handler/following_handler/mod.rs:310, 321-325, src/engine/command.rs:193',
       status: 'No report found. In the source of 0.10.2, the purge waits for the snapshot.',
-      pattern: /^Restart\.(snapshot-higher|log-shorter)$/,
+      pattern: /^Restart\.(snapshot-higher|log-shorter|own-entries-lost)$/,
       traceCondition: crashedInInstall,
       report: 'openraft-early-purge',
       reproduce: reproducer('early_purge', debugAssertions('validit', false)),

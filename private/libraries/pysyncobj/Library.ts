@@ -52,7 +52,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1070-1082',
     status: NO_REPORT,
     pattern:
-      /^(AcknowledgedEntriesHeld$|next-index-out-of-range$|HandleAppendEntriesResponse\.(match|next)Index-higher)/,
+      /^(AcknowledgedEntriesHeld$|next-index-too-(low|high)$|HandleAppendEntriesResponse\.(match|next)Index-higher)/,
     condition: conditions.countsEarlierResponse,
     galleryTests: ['ResponseOfAnEarlierTermCounts'],
     report: 'pysyncobj-stale-response',
@@ -86,7 +86,7 @@ const bugs: readonly LibraryBug[] = [
     code: 'syncobj.py:1022-1025',
     status: NO_REPORT,
     pattern:
-      /^(AcknowledgedEntriesKept$|commit-index-behind$|HandleInstallSnapshotRequest\.((snapshot|commitIndex|lastApplied)-lower|log-shorter))/,
+      /^(AcknowledgedEntriesKept$|commit-index-lowered$|HandleInstallSnapshotRequest\.((snapshot|commitIndex|lastApplied)-lower|log-shorter))/,
     condition: conditions.installsStaleSnapshot,
     report: 'pysyncobj-stale-snapshot',
     reproduce: reproducer('stale_snapshot'),

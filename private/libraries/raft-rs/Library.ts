@@ -59,7 +59,7 @@ export const raftRs: Library = {
     'Election priorities, group commit, `request_snapshot` and the demotion of voters are not tested, because the specification has no actions for them.',
   ],
   accepted: {
-    'next-index-out-of-range': STALE_REJECTION,
+    'next-index-too-low': STALE_REJECTION,
     'stepped-down-without-cause':
       'A candidate steps down if a vote request shows that a membership change is committed (`maybe_commit_by_vote`). It keeps its term and its vote.',
     StaleRejectionLowersNextIndex: STALE_REJECTION,

@@ -46,8 +46,11 @@ export const ratis: Library = {
     'The pipelined log appender of the gRPC transport, snapshots of several chunks, snapshot notifications, leases and priorities are not used.',
   ],
   accepted: {
-    'campaigned-without-cause':
+    ...because(
       'A server that is not a voter starts a campaign, and shuts down before it sends a request. A sole voter that is adding a second one needs no pre-vote from it.',
+      'campaigned-without-cause',
+      'pre-vote-without-cause',
+    ),
     ...because(
       'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. The proof requires a quorum of both sides of a joint configuration. These names are accepted only in that configuration.',
       ...SINGLE_MODE_FAILURES,

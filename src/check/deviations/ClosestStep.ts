@@ -35,6 +35,7 @@ import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
 import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
+import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
 import { resynchronize } from './Resynchronize.ts'
 
 /**
@@ -225,6 +226,22 @@ const showsOnlyOldEntries = (
   )
 }
 
+/** Returns the name of the known design that a deviation belongs to, or else the given name. */
+const specificName = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  closest: SearchNode,
+  name: string,
+): string => {
+  if (name.endsWith('.matchIndex-higher') && startsMatchAtSnapshot(line, closest))
+    return name.replace(/higher$/, 'at-snapshot')
+  const isOwnLoss =
+    name === 'Restart.log-shorter' &&
+    losesOwnEntries(checkerState.context, line, closest) &&
+    showsOnlyOldEntries(checkerState, line, closest)
+  return isOwnLoss ? 'Restart.own-entries-lost' : name
+}
+
 /** A line's differences from the closest valid step, and the end of that step. */
 export interface Comparison {
   readonly divergence: Divergence
@@ -269,7 +286,11 @@ export const compareWithClosest = (
       .filter((reason) => !isExcused(reason))
       .map((reason) => blameMissingSend(checkerState, reason)),
   )
-  return { divergence, closest }
+  const unexplained = divergence.unexplained.map(({ name, reason }) => ({
+    name: specificName(checkerState, line, closest, name),
+    reason,
+  }))
+  return { divergence: { ...divergence, unexplained }, closest }
 }
 
 /** Advances past an unexplained line, using the state that it logs. Returns that state as `node`. */

@@ -35,6 +35,8 @@ const CONDITIONS = [
   'never-sent',
   'received-before-sent',
   'unconfirmed',
+  'own-entries-lost',
+  'matchIndex-at-snapshot',
 ] as const
 
 /** Returns a logged message's type, or "Message" if the type was not logged. */

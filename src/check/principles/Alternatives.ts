@@ -127,8 +127,9 @@ const ifDisabled =
 const ALTERNATIVES: Partial<Record<ActionName, Alternative>> = {
   Timeout: ({ before, expected }) => [skipTerms(before, expected) ?? campaignOnTimeout(before)],
   BecomePreCandidate: (attempt) => [
-    campaignOnTimeout(attempt.before),
+    // A line that shows no new term fits both, and takes the name of the first.
     ...ifDisabled(preCampaign)(attempt),
+    campaignOnTimeout(attempt.before),
   ],
   BecomeCandidate: ({ before, expected }) => [
     expected === undefined ? campaignWithoutQuorum(before) : skipTerms(before, expected),

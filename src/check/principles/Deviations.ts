@@ -46,6 +46,12 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a handler that returns too early. One ignored message is like a lost one, but ignoring all of its kind can stall the cluster',
   },
+  'higher-term-ignored': {
+    principle: 0,
+    summary: 'A server does not adopt the higher term of a message.',
+    suggests:
+      'a handler that does not compare terms, which keeps a stale leader or candidate in its role',
+  },
   'response-missing': {
     principle: 0,
     summary: 'A server grants a vote or accepts entries, but does not respond.',
@@ -104,6 +110,12 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a leaderCommit that is not capped at matchIndex. Without a consistency check, the follower commits wrong entries as soon as its log differs from the leader’s',
   },
+  'pre-vote-for-outdated-log': {
+    principle: 1,
+    summary: 'A server grants a pre-vote although its own log is more up to date.',
+    suggests:
+      'a pre-vote without the log check, which lets a server that cannot win raise the term',
+  },
   'message-unusual': {
     principle: 1,
     summary:
@@ -121,11 +133,17 @@ export const SAFE_DEVIATIONS = {
     summary:
       'A leader lowers matchIndex to the value in a late response, or resets it for a server that rejoins.',
   },
-  'next-index-out-of-range': {
+  'next-index-too-low': {
     principle: 2,
-    summary: 'A leader sets nextIndex to matchIndex or below, or beyond the end of its log.',
+    summary: 'A leader sets nextIndex to matchIndex or below.',
     suggests:
       'a leader that acts on stale rejections. Replication stalls if nothing brings nextIndex back',
+  },
+  'next-index-too-high': {
+    principle: 2,
+    summary: 'A leader sets nextIndex more than one past its last entry.',
+    suggests:
+      'a nextIndex that is taken from a stale response or a longer log. The leader has no entry at prevLogIndex for its next request',
   },
   'match-index-forgotten': {
     principle: 2,
@@ -188,10 +206,17 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a single count of votes and pre-votes, which can elect a leader that has no quorum of real votes',
   },
+  'pre-vote-without-cause': {
+    principle: 4,
+    summary:
+      'A server starts or continues a pre-vote although it is not a voter or has a leader. Its term does not change.',
+    suggests:
+      'a missing check before a pre-vote, or a pre-candidate that does not follow its leader',
+  },
   'campaigned-without-cause': {
     principle: 4,
     summary:
-      'A server campaigns although it is not a voter, has a leader, lacks pre-votes, or received a TimeoutNow from another term.',
+      'A server starts an election although it is not a voter, has a leader, lacks pre-votes, or received a TimeoutNow from another term.',
     suggests: 'a missing check before an election, which lets this server disrupt a healthy leader',
   },
 
@@ -200,11 +225,16 @@ export const SAFE_DEVIATIONS = {
     summary:
       'A leader appends a no-op that replaces no command, repeats its configuration, keeps removed voters as learners, or makes a requested change at another moment than the paper does.',
   },
+  'membership-changed-early': {
+    principle: 5,
+    summary: 'A leader makes a requested membership change while it should wait.',
+    suggests: 'a missing check before a membership change, which can let two changes compete',
+  },
   'entry-appended-without-cause': {
     principle: 5,
     summary:
-      'A leader appends an entry that no client asked for, or changes the membership while it should wait.',
-    suggests: 'a request that is lost or altered, or a missing check before a membership change',
+      'A leader appends an entry that no client asked for, or a command while it should wait.',
+    suggests: 'a request that is lost or altered',
   },
 
   'committed-by-earlier-voters': {
@@ -249,9 +279,14 @@ export const SAFE_DEVIATIONS = {
   },
   'commit-index-behind': {
     principle: 7,
-    summary: 'A server lowers commitIndex or lastApplied, or does not follow leaderCommit.',
-    suggests:
-      'a commitIndex that is overwritten instead of raised, which applies entries twice, or one that is stuck',
+    summary:
+      'A server does not raise commitIndex or lastApplied as far as its step calls for, but lowers neither.',
+    suggests: 'a commitIndex that is stuck, so that committed entries are never applied',
+  },
+  'commit-index-lowered': {
+    principle: 7,
+    summary: 'A server lowers commitIndex or lastApplied.',
+    suggests: 'a commitIndex that is overwritten instead of raised, which applies entries twice',
   },
 
   'log-repaired': {

@@ -27,6 +27,7 @@ import {
   after,
   type Extension,
   hasRole,
+  named,
   type PartialStep,
   serversIn,
   take,
@@ -66,8 +67,11 @@ const adoptProgress = (step: PartialStep, j: Value): PartialStep | undefined => 
     return undefined
   const to = next ?? matched + 1
   const set = (name: SafeDeviation) => take(step, name, 'SetProgress', server, j, matched, to)
-  if (to <= matched || to > lastIndex(view) + 1) return set('next-index-out-of-range')
-  return set(matched === oldMatch ? 'next-index-moved' : nameOfLowerMatch(step, j, matched))
+  const ofMatch = matched === oldMatch ? undefined : nameOfLowerMatch(step, j, matched)
+  if (to > matched && to <= lastIndex(view) + 1) return set(ofMatch ?? 'next-index-moved')
+  const moved = set(to <= matched ? 'next-index-too-low' : 'next-index-too-high')
+  // Accepting a leader that only resends entries must not accept one that also resets matchIndex.
+  return moved && ofMatch ? named(moved, ofMatch) : moved
 }
 
 export const adoptLoggedProgress: Extension = (step) => {
@@ -118,7 +122,7 @@ export const commitOtherwise = (step: PartialStep, n: number): PartialStep | und
   const { context, server, state, view } = step
   if (!hasRole(step, 'Leader') || n > lastIndex(view)) return undefined
   if (n < viewAtStart(step).commitIndex)
-    return forget(step, 'commit-index-behind', n, Math.min(view.lastApplied, n))
+    return forget(step, 'commit-index-lowered', n, Math.min(view.lastApplied, n))
   if (n <= view.commitIndex) return undefined
   if (termOfEntry(view, n) !== view.currentTerm) return learn(step, 'earlier-commit-repeated', n)
   const commit = (name: SafeDeviation, asOf: number) =>
@@ -175,11 +179,11 @@ export const adoptLowerCommit: Extension = (step) => {
     line.state ?? {}
   if (commitIndex >= view.commitIndex && lastApplied >= view.lastApplied) return undefined
   const before = viewAtStart(step)
+  // A follower that commits late may catch up. One that obeys a delayed heartbeat undoes a commit.
+  if (commitIndex < before.commitIndex || lastApplied < before.lastApplied)
+    return forget(step, 'commit-index-lowered', commitIndex, lastApplied)
   const waitsForOwnTerm =
-    commitIndex >= before.commitIndex &&
-    lastApplied >= before.lastApplied &&
-    view.snapshot === before.snapshot &&
-    termOfEntry(view, view.commitIndex) !== view.currentTerm
+    view.snapshot === before.snapshot && termOfEntry(view, view.commitIndex) !== view.currentTerm
   const name = waitsForOwnTerm ? 'commit-index-delayed' : 'commit-index-behind'
   return forget(step, name, commitIndex, lastApplied)
 }

@@ -113,7 +113,7 @@ export const adoptLoggedRole: Extension = (step) => {
   const { line, server, view } = step
   const { role, currentTerm = view.currentTerm } = line.state ?? {}
   if (role === 'PreCandidate' && !hasRole(step, role) && currentTerm === view.currentTerm)
-    return take(step, 'campaigned-without-cause', 'PreCampaign', server)
+    return take(step, 'pre-vote-without-cause', 'PreCampaign', server)
   if (role === 'Candidate' && hasRole(step, 'Follower')) return remainCandidate(step)
   if (role !== 'Follower' && (role !== undefined || currentTerm <= view.currentTerm))
     return undefined
@@ -282,7 +282,7 @@ export const campaignOnTimeout: Extension = (step) => {
 }
 
 export const preCampaign: Extension = (step) =>
-  take(step, 'campaigned-without-cause', 'PreCampaign', step.server)
+  take(step, 'pre-vote-without-cause', 'PreCampaign', step.server)
 
 /** Obeys a TimeoutNow request that Raft ignores, or whose term Raft adopts first. */
 export const campaignWhenTold = (step: PartialStep, m: FunctionValue): PartialStep | undefined =>

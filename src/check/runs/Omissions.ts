@@ -83,9 +83,9 @@ const endsWithNewEntry = ({ line: { state = {} }, before }: Evidence): boolean =
 
 const WRONG_REQUEST = [/^AppendEntriesRequest\.(?!term-)/]
 
-const WRONG_VOTE = [/^(campaigned|stepped-down)-without-cause$/, /^PreVoteResponse\./]
+const WRONG_VOTE = [/^(campaigned|pre-vote|stepped-down)-without-cause$/, /^PreVoteResponse\./]
 
-const WRONG_FOLLOWER_COMMIT = [/^commit-index-(behind|unverified)$/]
+const WRONG_FOLLOWER_COMMIT = [/^commit-index-(behind|lowered|unverified)$/]
 
 const WRONG_LEADER_COMMIT = [
   /^(HandleAppendEntriesResponse|CompleteWrite|Server)\.(commitIndex|matchIndex)-higher$/,
@@ -95,7 +95,7 @@ const WRONG_LEADER_COMMIT = [
 
 const WRONG_ENTRIES = [
   ...WRONG_FOLLOWER_COMMIT,
-  /^(log-changed-without-cause|message-ignored|acknowledged-beyond-request)$/,
+  /^(log-changed-without-cause|(message|higher-term)-ignored|acknowledged-beyond-request)$/,
   /^AppendEntriesResponse\.(matchIndex|success)-/,
   /^HandleAppendEntriesRequest\.(log-longer|log-higher|commitIndex-higher)$/,
 ]
@@ -194,7 +194,7 @@ const OMISSIONS: readonly Omission[] = [
     remedy: 'the "options" in the header',
     applies: ({ line, guessesMembership }) =>
       guessesMembership && namesOf(line).some((name) => name.endsWith('Learner')),
-    causes: [/^entry-appended-without-cause$/],
+    causes: [/^membership-changed-early$/],
   },
   {
     remedy: 'the "action" of each line',

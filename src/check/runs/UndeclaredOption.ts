@@ -16,11 +16,11 @@ export const MAX_RECHECKED_LINES = 2_000
 
 /** The deviations that a correct server shows if it has an option that its lines do not reveal. */
 const SYMPTOMS: Readonly<Partial<Record<OptionName, RegExp>>> = {
-  AsynchronousStorage: /^(response-missing|Restart\.log-shorter)$/,
-  PreVote: /^campaigned-without-cause$/,
-  CheckQuorum: /^message-ignored$/,
+  AsynchronousStorage: /^(response-missing|Restart\.(log-shorter|own-entries-lost))$/,
+  PreVote: /^(campaigned|pre-vote)-without-cause$/,
+  CheckQuorum: /^(message|higher-term)-ignored$/,
   // With leases, a server denies votes for a while after it restarts.
-  LeaseRead: /^message-ignored$/,
+  LeaseRead: /^(message|higher-term)-ignored$/,
   LeaderNoOp: /\.(log-longer|entries-longer|prevLogIndex-higher)$/,
 }
 

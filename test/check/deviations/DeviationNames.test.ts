@@ -63,6 +63,9 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.currentTerm-lower': [restarts({ currentTerm: 0 })],
   'Restart.log-longer': [restarts({ lastLogIndex: 3 })],
   'Restart.log-shorter': [restarts({ logLength: 1, log: entries.slice(0, 1) })],
+  'Restart.own-entries-lost': [restarts({ lastLogIndex: 1 }, 's1')],
+  'next-index-too-low': [sends({}, { nextIndex: { s3: 1 } })],
+  'next-index-too-high': [sends({}, { nextIndex: { s3: 4 } })],
   'Restart.log-different': [restarts({ log: entries.toReversed() })],
   'Restart.votedFor-set': [restarts({ votedFor: 's2' }, 's3')],
   'Restart.votedFor-cleared': [restarts({ votedFor: null })],
@@ -121,6 +124,38 @@ test('one cause has one name, however many fields it affects', async (t) => {
   t.deepEqual(await namesIn(...campaigns({ lastLogIndex: 3, lastLogTerm: 2 })), [
     'RequestVoteRequest.lastLogIndex-higher',
   ])
+})
+
+test('a leader that loses a committed entry or its disk has not merely lost its own entries', async (t) => {
+  const losses = [
+    restarts({ lastLogIndex: 0 }, 's1'),
+    restarts({ log: entries.slice(1) }, 's1'),
+    { ...restarts({ lastLogIndex: 1 }, 's1'), diskLost: true },
+  ]
+  for (const line of losses) t.deepEqual(await namesIn(line), ['Restart.log-shorter'])
+})
+
+test('a nextIndex that is too low does not hide a forgotten matchIndex', async (t) => {
+  const leader = { ...header.initial.s1, matchIndex: { s2: 1, s3: 2 } }
+  const run = await checkedRunOf([
+    { ...header, initial: { ...header.initial, s1: leader } },
+    sends({}, { nextIndex: { s3: 1 }, matchIndex: { s3: 1 } }),
+  ])
+  t.deepEqual(findingsOf(run).suspicious, ['next-index-too-low at 2', 'match-index-forgotten at 2'])
+})
+
+test('a new leader’s matchIndex has its own name only at the end of its snapshot', async (t) => {
+  const s1 = { ...state, role: 'Candidate', votesGranted: ['s1', 's2'] }
+  const startingAt = async (s3: number) => {
+    const run = await checkedRunOf([
+      { ...header, options: ['Compaction'], initial: { ...header.initial, s1 } },
+      { server: 's1', action: 'TakeSnapshot', state: { role: 'Candidate' } },
+      { server: 's1', action: 'BecomeLeader', state: { matchIndex: { s2: 1, s3 } } },
+    ])
+    return findingsOf(run).unexplained
+  }
+  t.deepEqual(await startingAt(1), ['BecomeLeader.matchIndex-at-snapshot at 3'])
+  t.deepEqual(await startingAt(2), ['BecomeLeader.matchIndex-higher at 3'])
 })
 
 test('a difference in the opposite direction has its own cause', async (t) => {
@@ -230,7 +265,7 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
 for (const [name, reported, seed = 9] of sweep(
   [
     ['AcknowledgesPastLastNewEntry', 'acknowledged-beyond-request'],
-    ['PreVoteWithoutLogCheck', 'message-unusual'],
+    ['PreVoteWithoutLogCheck', 'pre-vote-for-outdated-log'],
     ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
     ['DeniedPreVoteCounts', 'campaigned-without-cause'],
     ['JointPreVoteByUnionMajority', 'campaigned-without-cause', 10],

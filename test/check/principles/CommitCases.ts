@@ -98,7 +98,7 @@ export const COMMIT_CASES = {
   },
   'leader lowers its commitIndex': {
     benign: [],
-    suspicious: ['commit-index-behind'],
+    suspicious: ['commit-index-lowered'],
     cases: [
       {
         before: COMMITTED,

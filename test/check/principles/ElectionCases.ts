@@ -188,7 +188,7 @@ export const ELECTION_CASES = {
   },
   'vote request disregarded': {
     benign: ['term-disregarded'],
-    suspicious: ['message-ignored'],
+    suspicious: ['higher-term-ignored'],
     cases: [
       {
         variant: 'not after a request from an earlier term',
@@ -243,7 +243,7 @@ export const ELECTION_CASES = {
   },
   'pre-vote granted without need': {
     benign: ['vote-granted-freely'],
-    suspicious: ['message-unusual'],
+    suspicious: ['pre-vote-for-outdated-log'],
     cases: [
       {
         header: PRE_VOTE,
@@ -254,6 +254,18 @@ export const ELECTION_CASES = {
           ...COMMITTED.slice(ELECTED.length),
           receive(rivalPoll, [preVote(rivalPoll, true)]),
         ],
+      },
+    ],
+  },
+  'pre-vote by a non-voter': {
+    benign: [],
+    suspicious: ['pre-vote-without-cause'],
+    cases: [
+      {
+        header: { options: ['PreVote', 'SingleServerChanges'], initialVoters: ['s1', 's2'] },
+        before: [],
+        benign: [],
+        nearMiss: [act('s3', 'BecomePreCandidate')],
       },
     ],
   },

@@ -111,7 +111,7 @@ export const PROGRESS_CASES = {
   },
   'commitIndex behind leaderCommit': {
     benign: ['commit-index-delayed', 'commit-index-learned'],
-    suspicious: ['commit-index-behind'],
+    suspicious: ['commit-index-behind', 'commit-index-lowered'],
     cases: [
       {
         before: [...COMMITTED, send(announcement)],

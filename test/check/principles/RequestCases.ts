@@ -101,6 +101,13 @@ const TRANSFERRING_TO_REMOVED: Pick<DeviationCase, 'header' | 'before'> = {
   ],
 }
 
+const removeS3DuringTransfer = (...voters: string[]): Behavior['cases'][number] => ({
+  header: { options: ['SingleServerChanges', 'LeadershipTransfer'] },
+  before: [...COMMITTED, { ...act('s1', 'TransferLeadership'), args: { j: 's2' } }],
+  benign: [],
+  nearMiss: [removeS3({ term: 1, configuration: { voters } })],
+})
+
 export const REQUEST_CASES = {
   'pipelined append': {
     benign: ['next-index-moved'],
@@ -112,7 +119,7 @@ export const REQUEST_CASES = {
   },
   'nextIndex lowered': {
     benign: ['next-index-moved'],
-    suspicious: ['next-index-out-of-range'],
+    suspicious: ['next-index-too-low'],
     cases: [
       {
         before: [...COMMITTED, ...elect(challenge)],
@@ -124,6 +131,19 @@ export const REQUEST_CASES = {
         nearMiss: [
           ...replicate(ofTerm2(append('s1', [2, 1]))),
           act('s2', 'AppendEntries', { nextIndex: { s1: 2 } }, [ofTerm2(append('s3', [2, 1]))]),
+        ],
+      },
+    ],
+  },
+  'nextIndex beyond the log': {
+    benign: [],
+    suspicious: ['next-index-too-high'],
+    cases: [
+      {
+        before: COMMITTED,
+        benign: [],
+        nearMiss: [
+          act('s1', 'AppendEntries', { nextIndex: { s3: 4 } }, [append('s2', [2, 1], [], 2)]),
         ],
       },
     ],
@@ -240,6 +260,16 @@ export const REQUEST_CASES = {
         nearMissHeader: { options: ['SingleServerChanges'] },
       },
     ],
+  },
+  'requested change during a transfer': {
+    benign: [],
+    suspicious: ['membership-changed-early'],
+    cases: [removeS3DuringTransfer('s1', 's2')],
+  },
+  'another change during a transfer': {
+    benign: [],
+    suspicious: ['entry-appended-without-cause'],
+    cases: [removeS3DuringTransfer('s1', 's3')],
   },
   'change replaced by no-op': {
     benign: ['entry-appended'],

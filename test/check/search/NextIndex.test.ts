@@ -100,12 +100,12 @@ test('a nextIndex beyond the last log index plus one is suspicious', async (t) =
     ...noFailure,
     benign: ['next-index-moved at 6'],
   })
-  t.deepEqual((await findings(...election, moves(3))).suspicious, ['next-index-out-of-range at 6'])
+  t.deepEqual((await findings(...election, moves(3))).suspicious, ['next-index-too-high at 6'])
 })
 
 test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is suspicious', async (t) => {
   const run = await checkedRunOf(readFileSync('traces/libraries/etcd-3.5.0.ndjson', 'utf8'))
-  t.deepEqual(failuresOf(run), ['next-index-out-of-range at 90'])
+  t.deepEqual(failuresOf(run), ['next-index-too-low at 90'])
   t.deepEqual(run.safety.violations, [])
 })
 
@@ -120,7 +120,7 @@ test('a nextIndex that stays at matchIndex is reported only on the line that put
   ])
   t.like(
     conformance?.deviations.filter(({ kind }) => kind !== 'benign'),
-    { length: 1, 0: { name: 'next-index-out-of-range', lines: 1, first: { line: 7 } } },
+    { length: 1, 0: { name: 'next-index-too-low', lines: 1, first: { line: 7 } } },
   )
 })
 
@@ -156,7 +156,7 @@ test('with Pipelining, a change of nextIndex that no request explains is still a
       benign: ['next-index-moved at 7'],
     })
   const overshoots = { ...appends('y'), state: { nextIndex: { s2: 4 } } }
-  t.like(await pipelinedFindings(overshoots), { suspicious: ['next-index-out-of-range at 6'] })
+  t.like(await pipelinedFindings(overshoots), { suspicious: ['next-index-too-high at 6'] })
 })
 
 test('with Pipelining, requests of unknown length do not multiply the possible states', async (t) => {

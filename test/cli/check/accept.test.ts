@@ -42,13 +42,13 @@ for (const [name, deviation] of Object.entries(BENIGN))
 
 /** The name that the report offers, and the one without actions if it differs. */
 const OFFERED: Readonly<Record<string, readonly [string, string?]>> = {
-  'safe-election-designs/late-denial-ignored': ['HandleRequestVoteResponse.message-ignored'],
+  'safe-election-designs/late-denial-ignored': ['HandleRequestVoteResponse.higher-term-ignored'],
   'safe-election-designs/late-pre-vote': ['HandlePreVoteResponse.campaigned-without-cause'],
   'safe-election-designs/pre-candidate-wins': ['HandleRequestVoteResponse.pre-candidate-elected'],
-  'canonical-spec/follower-lowers-commit': ['HandleAppendEntriesRequest.commit-index-behind'],
+  'canonical-spec/follower-lowers-commit': ['HandleAppendEntriesRequest.commit-index-lowered'],
   'canonical-spec/leader-lowers-commit': [
-    'AdvanceCommitIndex.commit-index-behind',
-    'Server.commit-index-behind',
+    'AdvanceCommitIndex.commit-index-lowered',
+    'Server.commit-index-lowered',
   ],
   'canonical-spec/vote-after-timeout': ['Timeout.votedFor-cleared'],
 }
@@ -61,6 +61,16 @@ for (const [name, [logged, inferred = logged]] of sweep(Object.entries(OFFERED),
       t.deepEqual([code, offeredBy(stdout)], [1, offered], stdout)
       t.like(await checkFiles(files, '--accept', offered), { code: 0 })
     })
+
+test('accepting a late commit does not accept a lowered commitIndex', async (t) => {
+  const accept = ['--accept', 'HandleAppendEntriesRequest.commit-index-behind']
+  for (const files of Object.values(variantsOf('late-commit-shares-name/late')))
+    t.like(await checkFiles(files, ...accept), { code: 0 })
+  for (const files of Object.values(variantsOf('late-commit-shares-name/lowered'))) {
+    const { code, stdout } = await checkFiles(files, ...accept)
+    t.deepEqual([code, offeredBy(stdout)], [1, 'HandleAppendEntriesRequest.commit-index-lowered'])
+  }
+})
 
 const NAME = 'stepped-down-without-cause'
 const IN_TWO_ACTIONS = [

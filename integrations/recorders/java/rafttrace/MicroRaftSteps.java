@@ -23,7 +23,7 @@ import java.util.function.Function;
 /** Translates the steps of a MicroRaft server into trace lines. */
 final class MicroRaftSteps {
     /** A learner requests pre-votes when it starts, but ignores the responses. */
-    private static final List<String> HARMLESS_DEVIATIONS = List.of("campaigned-without-cause");
+    private static final List<String> HARMLESS_DEVIATIONS = List.of("pre-vote-without-cause");
 
     private final RaftState state;
     private final RaftLog log;

@@ -91,7 +91,7 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     errors: [
       ['args.LastIncludedIndex > rf.commitIndex', 'args.LastIncludedIndex >= rf.lastIncludedIndex'],
     ],
-    pattern: /commit-index-behind|HandleInstallSnapshotRequest.commitIndex-lower/,
+    pattern: /commit-index-lowered|HandleInstallSnapshotRequest.commitIndex-lower/,
     design: FULL_DESIGN,
     seed: 17,
   },
