@@ -9,6 +9,7 @@ import type { Reason } from '../check/reasons/Divergence.ts'
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { MessageType } from '../trace/Variables.ts'
+import { fromFirstDifference } from '../trace/explain.ts'
 import { abbreviate } from './Format.ts'
 
 type Sentences<Name extends string> = Readonly<Partial<Record<Name, string>>>
@@ -114,18 +115,11 @@ export const showFigure2Rule = (reason: Reason): readonly string[] => {
 const MAX_VALUE_CHARS = 60
 const MAX_FIELDS = 3
 
-/** The number of shared characters to show before the first one that differs. */
-const CONTEXT_CHARS = 20
+const excerpt = (value: string, other: string): string =>
+  abbreviate(fromFirstDifference(value, other, MAX_VALUE_CHARS), MAX_VALUE_CHARS)
 
-const describeField = ({ field, element = field, expected, observed }: FieldDifference): string => {
-  let shared = 0
-  while (shared < expected.length && expected[shared] === observed[shared]) shared++
-  // Two long commands often differ only near the end, which abbreviating them would cut off.
-  const isFarIn = shared > MAX_VALUE_CHARS - CONTEXT_CHARS
-  const excerpt = (value: string): string =>
-    abbreviate(isFarIn ? `... ${value.slice(shared - CONTEXT_CHARS)}` : value, MAX_VALUE_CHARS)
-  return `${element} = ${excerpt(observed)} (expected ${excerpt(expected)})`
-}
+const describeField = ({ field, element = field, expected, observed }: FieldDifference): string =>
+  `${element} = ${excerpt(observed, expected)} (expected ${excerpt(expected, observed)})`
 
 const describeFields = (differences: readonly FieldDifference[]): string =>
   differences.slice(0, MAX_FIELDS).map(describeField).join(' and ')

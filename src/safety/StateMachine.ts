@@ -1,5 +1,5 @@
 /** The safety rules for applying entries (§5.3). */
-import { show } from '../trace/explain.ts'
+import { showDiffering } from '../trace/explain.ts'
 import { check, count, locationOf, recordGap } from './Findings.ts'
 import { mayInstallSnapshot, type MonitoredStep } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState } from './MonitorState.ts'
@@ -48,7 +48,7 @@ const compareDigest = (
   if (known.digest === digest && !(isSecondMachine && index > 0)) return
   known.compared = true
   check(findings, 'StateMachineDigest', known.digest === digest, () => [
-    `After applying entry ${index}, ${known.server} has the digest ${show(known.digest)}, but ${server.id} has ${show(digest)}.`,
+    `After applying entry ${index}, ${known.server} has the digest ${showDiffering(known.digest, digest)}, but ${server.id} has ${showDiffering(digest, known.digest)}.`,
     known.at,
     at,
   ])

@@ -23,11 +23,28 @@ const limitDepth = (value: unknown, levels = MAX_SHOWN_LENGTH): unknown => {
       )
 }
 
+const truncate = (json: string): string =>
+  json.length > MAX_SHOWN_LENGTH ? `${json.slice(0, MAX_SHOWN_LENGTH)}...` : json
+
 /** Formats a value as JSON, truncated to 40 characters. Returns `missing` for undefined. */
-export const show = (value: unknown): string => {
-  const json = value === undefined ? 'missing' : JSON.stringify(limitDepth(value))
-  return json.length > MAX_SHOWN_LENGTH ? `${json.slice(0, MAX_SHOWN_LENGTH)}...` : json
+export const show = (value: unknown): string =>
+  value === undefined ? 'missing' : truncate(JSON.stringify(limitDepth(value)))
+
+/**
+ * Returns a value without most of the start that it shares with `other`, so that their first difference
+ * is still visible after truncation to `maxLength` characters.
+ */
+export const fromFirstDifference = (value: string, other: string, maxLength: number): string => {
+  const context = Math.floor(maxLength / 3)
+  let shared = 0
+  while (shared < value.length && value[shared] === other[shared]) shared++
+  if (shared <= maxLength - context) return value
+  return `... ${value.slice(shared - context).replace(/^[\uDC00-\uDFFF]/, '')}`
 }
+
+/** Like `show`, but keeps the first difference from `other` visible. */
+export const showDiffering = (value: string, other: string): string =>
+  truncate(fromFirstDifference(JSON.stringify(value), JSON.stringify(other), MAX_SHOWN_LENGTH))
 
 const segment = (key: string): string => {
   if (/^\d+$/.test(key)) return `[${key}]`

@@ -83,6 +83,18 @@ test('servers with the same lastApplied must report the same digest', async (t) 
   t.false(await isViolation(shows('s3', 'a')))
 })
 
+test('two long digests are printed from their first difference', async (t) => {
+  const lines = ['s1', 's2'].map((server) => ({
+    server,
+    state: { lastApplied: 0 },
+    digest: `${'"v", '.repeat(20)}only-${server}${', "v"'.repeat(20)}`,
+  }))
+  const { explanation } = await checkTrace(
+    [header, ...lines].map((line) => JSON.stringify(line)).join('\n'),
+  )
+  t.regex(explanation, /s1 has the digest \.\.\. .*only-s1.*, but s2 has \.\.\. .*only-s2/)
+})
+
 test('a digest without lastApplied is rejected as invalid input', async (t) => {
   const { verdict, explanation } = await checkTrace(
     `${JSON.stringify(header)}\n{"server":"s1","digest":"a"}`,
