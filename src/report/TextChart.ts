@@ -1,4 +1,5 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
+import { observedLastIndex } from '../check/observed/Observation.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { abbreviate } from './Format.ts'
@@ -62,13 +63,32 @@ const INITIAL_STATE: ObservedState = {
   snapshot: { lastIncludedIndex: 0 },
 }
 
-const showStep = (line: TraceLine, before: ObservedState): string => {
-  const { message, args = {}, state = before } = line
+/** Returns the ID of the session that a step opens, which is the index of its entry (dissertation §6.3). */
+const openedSession = ({ state = {} }: TraceLine, before: ObservedState): number | undefined => {
+  const last = (state.log ?? state.logTail?.entries)?.at(-1)
+  const index = observedLastIndex(state, before.snapshot?.lastIncludedIndex)
+  return last?.registration && index !== observedLastIndex(before) ? index : undefined
+}
+
+/** Formats the input of a step that receives no message, with a label for each number. */
+const showLocalInput = (line: TraceLine, before: ObservedState): string => {
   const [action = 'step'] = namesOf(line)
   const isHeartbeat = /^(AppendEntries|InstallSnapshot)$/.test(action) && line.args === undefined
-  const local = isHeartbeat ? 'Heartbeat timeout' : [action, ...Object.values(args)].join(' ')
+  if (isHeartbeat) return 'Heartbeat timeout'
+  const { c, n, N, ...others } = line.args ?? {}
+  const numbers = fieldsOf({
+    client: action === 'RegisterClient' ? openedSession(line, before) : c,
+    [action === 'SessionRequest' ? 'request' : 'count']: n,
+    index: N,
+  })
+  const name = [action, ...Object.values(others)].join(' ')
+  return numbers.length === 0 ? name : `${name} (${numbers.join(', ')})`
+}
+
+const showStep = (line: TraceLine, before: ObservedState): string => {
+  const { message, state = before } = line
   const shortened = line.shortened === true ? ', shortened' : ''
-  const input = message ? showMessage(message) + shortened : local
+  const input = message ? showMessage(message) + shortened : showLocalInput(line, before)
   const known = summaryOf(before)
   const isNewTerm = state.currentTerm !== before.currentTerm
   const changes = summaryOf(state).filter(
