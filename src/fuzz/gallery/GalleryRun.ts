@@ -26,6 +26,7 @@ import {
   testForBugs,
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
+import type { RecordedRun } from './Playback.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { type FuzzStage, isInStage, NEEDS_LATER_STAGE } from '../Stages.ts'
 
@@ -40,6 +41,8 @@ export interface GalleryResults {
   readonly failed: readonly FailedGalleryTest[]
   /** The last run of each test that passed. */
   readonly passed: readonly RunResult[]
+  /** The runs without a reported symptom, by the name of their test. A test has one run per crash point. */
+  readonly recorded: ReadonlyMap<string, readonly RecordedRun[]>
 }
 
 interface Recording {
@@ -48,12 +51,14 @@ interface Recording {
   failure?: RunFailure | undefined
   protocolError?: AdapterFailure
   hangs: number
+  /** The runs of the current test. */
+  readonly runs: RecordedRun[]
 }
 
 /** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
 export const MAX_HANGS = 3
 
-/** Returns a subject that records its most recent run. A failure of the process aborts that run. */
+/** Returns a subject that records its runs. A failure of the process aborts the current run. */
 const recordingSubject = (
   client: AdapterClient,
   recording: Recording,
@@ -78,6 +83,7 @@ const recordingSubject = (
       if ('refused' in ready) return ready
       const header = withStage(headerOf(cluster, ready), stage)
       Object.assign(recording, { header, transcript: createTranscript(header, ready) })
+      recording.runs.push({ cluster, ready, exchanges: [] })
       return ready
     },
     ask: async (input) => {
@@ -92,7 +98,9 @@ const recordingSubject = (
             abort({ kind: 'protocol', message, request: inputText(input), stderr: '' })
           transcript?.lines.push(line)
         }
-      return E.isLeft(response) ? abort(response.left, input) : response.right
+      if (E.isLeft(response)) return abort(response.left, input)
+      recording.runs.at(-1)?.exchanges.push({ input, response: response.right })
+      return response.right
     },
   }
 }
@@ -109,20 +117,27 @@ export const runGallery = async (
   stopsAtCrash: boolean,
   stage?: FuzzStage,
 ): AdapterResult<GalleryResults> => {
-  const recording: Recording = { header: headerOf({ servers: [], options: [] }), hangs: 0 }
+  const recording: Recording = {
+    header: headerOf({ servers: [], options: [] }),
+    hangs: 0,
+    runs: [],
+  }
   const bugs: GalleryFinding[] = []
   const failed: FailedGalleryTest[] = []
   const passed: RunResult[] = []
+  const recorded = new Map<string, readonly RecordedRun[]>()
   for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
     const { header, transcript, failure, protocolError } = recording
     if (protocolError !== undefined) return E.left(protocolError)
     bugs.push(bug)
     const run = uncheckedRun(header, transcript?.lines ?? [], failure)
+    const runs = recording.runs.splice(0).filter(({ exchanges }) => exchanges.length > 0)
+    recorded.set(bug.name, bug.verdict === 'affected' ? runs.slice(0, -1) : runs)
     if (bug.verdict === 'affected' || failure !== undefined) failed.push({ bug, run })
     else if (bug.verdict === 'not affected') passed.push(run)
     if (failure !== undefined && stopsAtCrash) break
   }
-  return E.right({ bugs, failed, passed })
+  return E.right({ bugs, failed, passed, recorded })
 }
 
 /**

@@ -11,7 +11,8 @@ const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 /** Returns an adapter that behaves like the core but has a fixed response to one kind of request. */
 const withResponse = (kind: 'init' | 'event', response: string): Responder => {
   const core = basic()
-  return (line) => (line.startsWith(`{"${kind}"`) ? response : core(line))
+  const request = kind === 'init' ? /^\{"(init|reset)"/ : /^\{"event"/
+  return (line) => (request.test(line) ? response : core(line))
 }
 
 for (const [title, kind, response, message] of [
