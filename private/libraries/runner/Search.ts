@@ -8,9 +8,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
-import { executeRun } from '../../../src/fuzz/AdapterRun.ts'
+import { executeRun, type Harness, type RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import { type AdapterFailure, createClient } from '../../../src/fuzz/Client.ts'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import { type GalleryResults, runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
+import { createPlayback } from '../../../src/fuzz/gallery/Playback.ts'
 import { probe, searchPlans } from '../../../src/fuzz/search/Plans.ts'
 import type { RuleOutcome } from '../../../src/safety/Coverage.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/Read.ts'
@@ -18,7 +20,7 @@ import { headerText, lineText } from '../../../src/trace/Write.ts'
 import { falseDeclarations } from '../../../test/integrations/recorders/Declarations.ts'
 import { checkFiles, tracesIn } from '../../../test/integrations/recorders/suites/CheckOutput.ts'
 import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
-import { attributedFailure, attributedTraceFailure } from './Attribution.ts'
+import { attributedFailure, attributedTraceFailure, isExplained } from './Attribution.ts'
 import type { Library, SteppedHarness, ThreadedHarness } from './Library.ts'
 import { checkRecordings, copyRecording } from './Recordings.ts'
 import { TIMEOUT_SECONDS } from './Tools.ts'
@@ -106,15 +108,66 @@ const orThrow = E.getOrElseW(({ message, request, stderr }: AdapterFailure) => {
   throw new Error(`the adapter failed: ${message}\nrequest: ${request}\n${stderr}`)
 })
 
+const recorderDirectoryOf = (library: Library): string =>
+  resolve(traceDirectoryOf(library), 'recorder')
+
+const connect = async (library: Library, adapter: string) => {
+  const command = `export RAFT_TRACE='${recorderDirectoryOf(library)}'; ${adapter}`
+  const client = createClient(() => spawnAdapter(command, MAX_LINE_LENGTH), {
+    initTimeout: TIMEOUT_SECONDS,
+    responseTimeout: TIMEOUT_SECONDS,
+  })
+  const specFor = createSpecCache(await raftSpecification())
+  return { client, specFor, policy: { accept: acceptedDeviations(library) } }
+}
+
+const saveRun = (path: string, { header, lines }: RunResult): void =>
+  writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
+
+/** Saves each of the gallery's runs whose failure no known bug explains, and returns a message for it. */
+const checkGalleryRuns = async (
+  library: Library,
+  harness: Harness,
+  { recorded }: GalleryResults,
+) => {
+  const problems: string[] = []
+  for (const [name, runs] of recorded)
+    for (const [k, each] of runs.entries()) {
+      const { plan, client } = createPlayback(each, undefined)
+      const run = orThrow(await executeRun({ ...harness, client }, plan))
+      if ('refused' in run) continue
+      const failure = attributedFailure(library, run, harness.specFor(run.header))
+      if (failure === undefined || isExplained(library, failure)) continue
+      const path = join(traceDirectoryOf(library), `${name}-${k + 1}`)
+      saveRun(path, run)
+      problems.push(`${path}: no known bug explains ${failure}`)
+    }
+  return problems
+}
+
+/** Returns the outcome of each gallery test. With `checksSteps`, also checks the runs as `fuzz` does. */
+export const testGallery = async (
+  library: Library,
+  { adapter }: SteppedHarness,
+  checksSteps: boolean,
+) => {
+  const harness = await connect(library, adapter)
+  const results = orThrow(
+    await runGallery(harness.client, gallery, false).finally(harness.client.close),
+  )
+  return {
+    outcomes: Object.fromEntries(
+      results.bugs.map((it) => [it.name, 'why' in it ? it.why : it.verdict]),
+    ),
+    problems: checksSteps ? await checkGalleryRuns(library, harness, results) : [],
+  }
+}
+
 const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHarness) => {
   const { library, seed, continues, totals } = search
-  const live = resolve(traceDirectoryOf(library), 'recorder')
-  const client = createClient(
-    () => spawnAdapter(`export RAFT_TRACE='${live}'; ${adapter}`, MAX_LINE_LENGTH),
-    { initTimeout: TIMEOUT_SECONDS, responseTimeout: TIMEOUT_SECONDS },
-  )
-  const specFor = createSpecCache(await raftSpecification())
-  const harness = { client, specFor, policy: { accept: acceptedDeviations(library) } }
+  const live = recorderDirectoryOf(library)
+  const harness = await connect(library, adapter)
+  const { client, specFor } = harness
   const recordings: string[] = []
   try {
     const plans = searchPlans(seed, orThrow(await probe(client)), new Map())
@@ -130,8 +183,7 @@ const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHa
         failure,
         isInconclusive: !run.hasRecovered,
       })
-      if (path !== undefined)
-        writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
+      if (path !== undefined) saveRun(path, run)
       const isRecorded = hasRecorder && !existsSync(join(live, 'torn'))
       if (isRecorded && failure === undefined && recordings.length < RECORDED_RUNS) {
         recordings.push(`${live}-${totals.runs}`)

@@ -7,10 +7,7 @@ import {
   report,
   reportError,
 } from '../../../scripts/running/CommandLine.ts'
-import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
-import type { GalleryFinding } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { count } from '../../../src/report/Format.ts'
-import { runJson } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { LIBRARIES } from './Libraries.ts'
 import type { Library } from './Library.ts'
 import { writeResultsPages } from './Pages.ts'
@@ -22,8 +19,7 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { searchLibrary, traceDirectoryOf } from './Search.ts'
-import { TIMEOUT_SECONDS } from './Tools.ts'
+import { searchLibrary, testGallery, traceDirectoryOf } from './Search.ts'
 
 const IDS = LIBRARIES.map(({ id }) => id).join(', ')
 
@@ -34,7 +30,7 @@ Run the bug gallery and a random search on each library, and compare the finding
   NAME           any of: ${IDS}
   --stepped      select the libraries that run deterministically (default: all)
   --runs N       number of runs in the search (default: 6)
-  --seconds N    duration of the search, instead of --runs
+  --seconds N    duration of the search, instead of --runs; also check every step of the gallery
   --seed N       random seed (default: 1)
   --publish      save the results that are as expected, and regenerate the pages in docs/results
   --reproducers  instead, run each bug's stand-alone program with and without its fix
@@ -46,30 +42,6 @@ interface SearchBudget {
   readonly seed: number
   readonly runs: number
   readonly seconds: number | undefined
-}
-
-const runGallery = async (
-  library: Library,
-  adapter: string,
-): Promise<LibraryResults['gallery']> => {
-  const directory = traceDirectoryOf(library)
-  const { gallery: findings } = (await runJson([
-    'fuzz',
-    '--adapter',
-    `export RAFT_TRACE="$PWD/${directory}/recorder"; ${adapter}`,
-    '--only',
-    'gallery',
-    '--save',
-    directory,
-    // The results are the same if a bug is accepted, but `fuzz` spends no time on shrinking its run.
-    '--accept',
-    gallery.map(({ name }) => name).join(),
-    '--init-timeout',
-    String(TIMEOUT_SECONDS),
-    '--response-timeout',
-    String(TIMEOUT_SECONDS),
-  ])) as { readonly gallery: readonly GalleryFinding[] }
-  return Object.fromEntries(findings.map((it) => [it.name, 'why' in it ? it.why : it.verdict]))
 }
 
 const summaryOf = (library: Library, results: LibraryResults): string => {
@@ -96,15 +68,17 @@ const testLibrary = async (library: Library, budget: SearchBudget, publish: bool
     seed: budget.seed,
     continues: (runs) => (budget.seconds ? elapsed() < budget.seconds : runs < budget.runs),
   })
-  const results: LibraryResults = {
-    seconds: Math.round(elapsed()),
-    ...totals,
-    gallery: 'adapter' in harness ? await runGallery(library, harness.adapter) : {},
-  }
+  const seconds = Math.round(elapsed())
+  const gallery =
+    'adapter' in harness
+      ? await testGallery(library, harness, budget.seconds !== undefined)
+      : undefined
+  const results: LibraryResults = { seconds, ...totals, gallery: gallery?.outcomes ?? {} }
   const text = `${JSON.stringify(results, undefined, 2)}\n`
   writeFileSync(`${traceDirectoryOf(library)}/results.json`, text)
   const isExpected = report(summaryOf(library, results), [
     ...problems,
+    ...(gallery?.problems ?? []),
     ...unexplainedResults(library, results),
     ...(publish ? [] : changedResults(library, results)),
   ])
