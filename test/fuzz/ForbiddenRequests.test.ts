@@ -92,3 +92,19 @@ test('a leader that is asked to add a voter again may repeat its configuration, 
   t.deepEqual(await outcomeWith(['s1']), [2, undefined])
   t.deepEqual(await outcomeWith(['s1', 's1']), [2, 'checked'])
 })
+
+test('a leader must not remove the last voter', async (t) => {
+  const options = ['LeaderNoOp', 'SingleServerChanges'] as const
+  const plan = replayOf(options, [
+    { server: 's1', action: 'Timeout' },
+    { server: 's1', action: 'RemoveServer', args: { j: 's1' }, note: { forbidden: true } },
+  ])
+  const runWith = (rules: Rules) =>
+    runOn(coreAdapter({ grain: 'step', rules }), { ...plan, cluster: { servers: ['s1'], options } })
+  t.like(await runWith({}), { skipped: 0, failure: undefined })
+  const { failure } = await runWith({
+    RemoveServer: (constants, s) =>
+      appendConfiguration(constants, s, { voters: [], newVoters: [], learners: [] }),
+  })
+  t.deepEqual(failure, { kind: 'checked', names: ['entry-appended-without-cause'] })
+})
