@@ -8,6 +8,7 @@ import {
   countsFormerVoter,
   echoesStaleProbe,
   noOpOmitsLearners,
+  removesLastVoter,
   snapshotsItself,
 } from './Conditions.ts'
 
@@ -100,6 +101,20 @@ export const raftIo: Library = {
       galleryTests: ['UncommittedRemovalStopsCampaigns'],
       report: 'raft-io-removal-deadlock',
       reproduce: reproducer('removal_deadlock'),
+    },
+    {
+      title: 'A leader removes the last voter',
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
+      details:
+        'The only voter is asked to remove itself. We observed that the cluster commits nothing afterward, even after a request to add the server back and a restart.',
+      code: 'src/node.rs:1860',
+      status: 'No report found',
+      pattern: /^entry-appended-without-cause$/,
+      condition: removesLastVoter,
+      reproduce: reproducer('last_voter'),
     },
     {
       title: 'A leadership transfer never times out',
