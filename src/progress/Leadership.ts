@@ -65,7 +65,7 @@ export interface ElectionStatus extends Partial<ElectionView> {
 
 /** The cluster's leadership after a trace line. */
 export interface Leadership {
-  /** The number of the last trace line that was read. */
+  /** The highest number of a trace line that was read. */
   readonly line: number
   /** True if the search stopped at that line, so that no later line was read. */
   readonly hasStopped: boolean
@@ -359,17 +359,18 @@ export interface LeadershipStep extends NumberedLine {
  */
 export const createLeadershipTracker = (
   viewsOf: (id: ServerId) => readonly ElectionView[],
-  { servers, options = [], mayLoseLines = false }: TraceHeader,
+  { servers, options = [], mayLoseLines = false, order }: TraceHeader,
 ) => {
-  const reachability = createReachability(servers)
+  const isOrdered = order !== 'per-server'
+  const reachability = createReachability(servers, isOrdered)
   const contacts: Contacts = { heard: new Map(), refused: new Map() }
-  const votes = createSeenVotes()
+  const votes = createSeenVotes(isOrdered)
   let last = 1
   let hasStopped = false
   return {
     add: ({ line, number, role, currentTerm, stops }: LeadershipStep): void => {
-      reachability.observe(line, number)
-      last = number
+      reachability.observe(line, number, role)
+      last = Math.max(last, number)
       hasStopped ||= stops
       votes.add(line)
       if (role === 'Leader') votes.forget(line.server)

@@ -4,20 +4,11 @@
  * time.
  */
 import type { ActionName } from '../raft/Actions.ts'
-import type { ServerId } from '../raft/Scalars.ts'
+import type { Index, ServerId } from '../raft/Scalars.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
-
-/**
- * A link counts as partitioned once it loses more than this many messages in a row. Only messages
- * separated by a timeout are counted, because a burst may simply still be in flight.
- */
-const MAX_LOST_MESSAGES = 3
-
-/**
- * The assumed election timeout, in heartbeat intervals. A server that is up but receives nothing
- * for this long starts an election, which appears in the trace.
- */
-const ELECTION_TIMEOUT_HEARTBEATS = 6
+import { ELECTION_TIMEOUT_HEARTBEATS, linkKey, type LinkEstimate } from './Links.ts'
+import { createOrderedLinks } from './OrderedLinks.ts'
+import { createUnorderedLinks } from './UnorderedLinks.ts'
 
 /** The actions that a timer can trigger, each with the timer's duration in heartbeat intervals. */
 const timerHeartbeats: Partial<Record<ActionName, number>> = {
@@ -28,33 +19,9 @@ const timerHeartbeats: Partial<Record<ActionName, number>> = {
   AppendEntries: 1,
 }
 
-/** The messages sent on a link since the last message was received on that link. */
-interface Undelivered {
-  /**
-   * The number of undelivered messages. Messages sent with no timeout on the sender or recipient in
-   * between count as one.
-   */
-  readonly count: number
-  /**
-   * The total number of timeouts that had fired on the sender and the recipient when `count` last
-   * increased.
-   */
-  readonly timeouts: number
-  /** Heartbeat intervals that have passed since the recipient's latest trace line, `lastLine`. */
-  readonly idleHeartbeats: number
-  readonly lastLine: number
-}
-
-export interface Reachability {
-  /** Updates the estimate with the next trace line. */
-  readonly observe: (line: TraceLine, number: number) => void
-  /** Returns true if the link has lost too many consecutive messages in this direction. */
-  readonly isPartitioned: (from: ServerId, to: ServerId) => boolean
-  /**
-   * Returns true if a server has logged nothing for several election timeouts, although another
-   * server kept sending it messages.
-   */
-  readonly isDown: (server: ServerId) => boolean
+export interface Reachability extends Omit<LinkEstimate, 'observe'> {
+  /** Updates the estimate with the next trace line, after which its server has `role`. */
+  readonly observe: (line: TraceLine, number: number, role: string | undefined) => void
   readonly lastLine: (server: ServerId) => number | undefined
   /** Returns true if any of the server's trace lines shows the messages that it sent. */
   readonly logsSends: (server: ServerId) => boolean
@@ -66,50 +33,42 @@ const receivers = (line: TraceLine): readonly (ServerId | undefined)[] | undefin
   return line.sent?.map(({ dest }) => dest) ?? (to === undefined ? undefined : [to])
 }
 
-export const createReachability = (servers: readonly ServerId[]): Reachability => {
-  const lastLines = new Map<ServerId, number>()
-  const timeouts = new Map<ServerId, number>()
-  const undelivered = new Map<string, Undelivered>()
-  const loggingSends = new Set<ServerId>()
-  const link = (from: ServerId, to: ServerId): string => JSON.stringify([from, to])
-  const isPartitioned = (from: ServerId, to: ServerId): boolean =>
-    (undelivered.get(link(from, to))?.count ?? 0) > MAX_LOST_MESSAGES
-  const lastLineOf = (server: ServerId): number => lastLines.get(server) ?? 0
-  const send = (from: ServerId, to: ServerId, heartbeats: number): void => {
-    const now = (timeouts.get(from) ?? 0) + (timeouts.get(to) ?? 0)
-    const before = undelivered.get(link(from, to))
-    if (before?.timeouts === now) return
-    const lastLine = lastLineOf(to)
-    const idleHeartbeats =
-      before?.lastLine === lastLine ? before.idleHeartbeats + heartbeats : heartbeats
-    const count = (before?.count ?? 0) + 1
-    undelivered.set(link(from, to), { count, timeouts: now, idleHeartbeats, lastLine })
+/** Records where each request of a line ends. Returns true if one goes beyond its predecessor. */
+const recordEntries = (ends: Map<string, Index>, { server, sent = [] }: TraceLine): boolean => {
+  let hasNewEntries = false
+  for (const { dest, prevLogIndex, entries = [] } of sent) {
+    if (dest === undefined || prevLogIndex === undefined || entries.length === 0) continue
+    const [link, end] = [linkKey(server, dest), prevLogIndex + entries.length]
+    hasNewEntries ||= end > (ends.get(link) ?? 0)
+    ends.set(link, end)
   }
+  return hasNewEntries
+}
+
+/** @param isOrdered true if the lines of different servers come in the order of their steps */
+export const createReachability = (
+  servers: readonly ServerId[],
+  isOrdered: boolean,
+): Reachability => {
+  const links = isOrdered ? createOrderedLinks(servers) : createUnorderedLinks(servers)
+  const lastLines = new Map<ServerId, number>()
+  const loggingSends = new Set<ServerId>()
+  const requestEnds = new Map<string, Index>()
   return {
-    observe: (line, number) => {
+    ...links,
+    observe: (line, number, role) => {
       const { server, message } = line
       lastLines.set(server, number)
-      if (message?.source !== undefined) undelivered.delete(link(message.source, server))
-      // Messages lost while the server was down are not evidence of a partition.
-      if (namesOf(line).includes('Restart'))
-        for (const from of servers) undelivered.delete(link(from, server))
       const [first] = namesOf(line)
-      const heartbeats =
-        message === undefined && first !== undefined ? timerHeartbeats[first] : undefined
-      if (heartbeats !== undefined) timeouts.set(server, (timeouts.get(server) ?? 0) + 1)
+      // A replication thread sends new entries at once, so a burst of them takes no time.
+      const hasNewEntries = recordEntries(requestEnds, line)
+      const mayBeTimeout = message === undefined && first !== undefined && !hasNewEntries
+      const heartbeats = mayBeTimeout ? timerHeartbeats[first] : undefined
       const to = receivers(line)
       if (to !== undefined) loggingSends.add(server)
-      for (const dest of to ?? []) if (dest !== undefined) send(server, dest, heartbeats ?? 1)
+      const recipients = (to ?? []).filter((id) => id !== undefined)
+      links.observe({ line, number, role, heartbeats, recipients })
     },
-    isPartitioned,
-    isDown: (server) =>
-      servers.some((from) => {
-        const sent = undelivered.get(link(from, server))
-        return (
-          sent?.lastLine === lastLineOf(server) &&
-          sent.idleHeartbeats > MAX_LOST_MESSAGES * ELECTION_TIMEOUT_HEARTBEATS
-        )
-      }),
     lastLine: (server) => lastLines.get(server),
     logsSends: (server) => loggingSends.has(server),
   }

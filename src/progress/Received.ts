@@ -11,6 +11,9 @@ export const receivedType = (line: TraceLine): MessageType | undefined =>
 export const isLeaderRequest = (type: MessageType | undefined): boolean =>
   type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'
 
+export const isResponse = (type: MessageType | undefined): boolean =>
+  type?.endsWith('Response') === true
+
 /** Returns the term of a denied vote or pre-vote, if the line receives one and keeps a lower term. */
 export const ignoredTermOn = ({ message = {}, state = {} }: TraceLine): Term | undefined => {
   const { voteGranted, term = 0 } = message

@@ -31,14 +31,17 @@ const record = (tally: Tally, response: ObservedMessage, isTermIgnored: boolean)
   tally.set(candidate, byVoter)
 }
 
-export const createSeenVotes = () => {
+/** @param isOrdered true if the lines of different servers come in the order of their steps */
+export const createSeenVotes = (isOrdered: boolean) => {
   // A trace can log a response at both ends, so the two are counted separately.
   const sent: Tally = new Map()
   const received: Tally = new Map()
   return {
     add: (line: TraceLine): void => {
-      for (const message of line.sent ?? [])
-        record(sent, { ...message, source: line.server }, false)
+      // Without that order, a voter's line may be from before the candidate last had a leader.
+      if (isOrdered)
+        for (const message of line.sent ?? [])
+          record(sent, { ...message, source: line.server }, false)
       const type = receivedType(line)
       if (type !== 'PreVoteResponse' && type !== 'RequestVoteResponse') return
       const isTermIgnored = ignoredTermOn(line) !== undefined
