@@ -9,6 +9,16 @@ interface Chunk {
   readonly offset: number
 }
 
+/** The attempts to send a follower a snapshot that it has not acknowledged. */
+interface Transfer {
+  /** The last index that the latest snapshot covers, or 0 if it is not logged. */
+  readonly index: Index
+  /** True if data may be flowing that no response shows. */
+  mayAdvance: boolean
+  /** True if the leader has sent a last chunk since the previous response. */
+  hasSentLastChunk: boolean
+}
+
 /** A follower, as the lines of its leader show it during one term. */
 export interface TrackedFollower {
   /** The highest index that the follower is known to have acknowledged. */
@@ -26,7 +36,9 @@ export interface TrackedFollower {
   showsProbe: boolean
   /** True if the trace does not show how the leader reacted to the latest rejection. */
   hidesProbe: boolean
-  furthestChunk: Chunk
+  transfer: Transfer | undefined
+  /** The highest offset that the follower has acknowledged in any snapshot since `match` rose. */
+  furthestOffset: number
   lastChunk: Chunk
   /** The number of requests that the leader has sent since the previous response. */
   unanswered: number
@@ -34,6 +46,10 @@ export interface TrackedFollower {
   response: { readonly outline: ResponseOutline; readonly at: TraceLocation } | undefined
   /** The exchanges since the last one that had an effect, or may have had one. */
   ineffective: Repetition | undefined
+  /** The responses with a hidden effect since the follower last advanced or was up to date. */
+  hiddenResponses: number
+  /** True if every response in the current exchange has had a hidden effect. */
+  isExchangeOpen: boolean
   /** The exchanges since the leader could have advanced its commitIndex. */
   uncommitted: Repetition | undefined
 }
@@ -47,12 +63,15 @@ export const newFollower = (): TrackedFollower => ({
   lowestProbe: Infinity,
   showsProbe: false,
   hidesProbe: false,
-  furthestChunk: NO_CHUNK,
+  transfer: undefined,
+  furthestOffset: 0,
   lastChunk: NO_CHUNK,
   unanswered: 0,
   request: undefined,
   response: undefined,
   ineffective: undefined,
+  hiddenResponses: 0,
+  isExchangeOpen: false,
   uncommitted: undefined,
 })
 
@@ -74,6 +93,10 @@ export const recordMatch = (follower: TrackedFollower, index: Index): boolean =>
   follower.regained = index
   follower.lowestProbe = Infinity
   follower.hidesProbe = false
+  // A late acknowledgment of earlier entries does not end a transfer.
+  if (index >= (follower.transfer?.index ?? 0)) follower.transfer = undefined
+  follower.furthestOffset = 0
+  follower.hiddenResponses = 0
   follower.ineffective = undefined
   return true
 }
@@ -87,11 +110,22 @@ export const recordProbe = (follower: TrackedFollower, prevLogIndex: Index): voi
   follower.ineffective = undefined
 }
 
+const recordSentChunk = (follower: TrackedFollower, index: Index, isLast: boolean): void => {
+  // Turning to a snapshot may end a stall, but sending one again does not.
+  if (follower.transfer === undefined) follower.ineffective = undefined
+  const hasSentLastChunk = isLast || follower.transfer?.hasSentLastChunk === true
+  follower.transfer = { index, mayAdvance: true, hasSentLastChunk }
+}
+
 export const recordRequest = (follower: TrackedFollower, request: RequestOutline): void => {
   follower.unanswered += 1
   follower.request = request
-  if (request.type !== 'AppendEntriesRequest') return
+  if (request.type === 'InstallSnapshotRequest') {
+    recordSentChunk(follower, request.lastIncludedIndex ?? 0, request.done === true)
+    return
+  }
   const { prevLogIndex, entries = 0 } = request
+  if (entries > 0 && follower.transfer) follower.transfer.mayAdvance = false
   if (prevLogIndex === undefined) return
   follower.showsProbe = true
   // Some leaders send heartbeats at matchIndex or at 0 while they search at a higher index.
@@ -102,21 +136,22 @@ export const recordRequest = (follower: TrackedFollower, request: RequestOutline
 /**
  * The effect of a response on `ineffective`, the count of consecutive exchanges without progress.
  *
- * - `progress` resets it. The follower advanced, may have advanced, or was already up to date.
+ * - `progress` resets it. The follower advanced, or was already up to date.
  * - `unclear` leaves it unchanged.
+ * - `hidden` leaves it unchanged too, but many such responses make the result inconclusive.
  * - `stalled` increments it, once per exchange.
  */
-type ResponseEffect = 'progress' | 'unclear' | 'stalled'
-
-const isAfter = (a: Chunk, b: Chunk): boolean => (a.index - b.index || a.offset - b.offset) > 0
+type ResponseEffect = 'progress' | 'unclear' | 'hidden' | 'stalled'
 
 /** A transfer that starts over counts as one exchange without effect, however many chunks it has. */
 const recordChunk = (follower: TrackedFollower, chunk: Chunk): ResponseEffect => {
-  const { lastChunk, furthestChunk } = follower
+  const { lastChunk, furthestOffset } = follower
   follower.lastChunk = chunk
-  if (!isAfter(chunk, furthestChunk)) return isAfter(chunk, lastChunk) ? 'unclear' : 'stalled'
-  follower.furthestChunk = chunk
-  return 'progress'
+  follower.furthestOffset = Math.max(furthestOffset, chunk.offset)
+  if (chunk.offset > furthestOffset) return 'progress'
+  // A newer snapshot is not progress, because a busy leader may replace each one before it arrives.
+  if (chunk.index > lastChunk.index && chunk.offset > 0) return 'hidden'
+  return chunk.index === lastChunk.index && chunk.offset > lastChunk.offset ? 'unclear' : 'stalled'
 }
 
 /** Returns true if the latest request carried only entries that the follower had acknowledged. */
@@ -154,25 +189,81 @@ interface Receipt {
 
 /** Records that a response may have acknowledged anything up to `lastLogIndex`. */
 export const recordUnknownResponse = (follower: TrackedFollower, lastLogIndex: Index): void => {
+  if (follower.match < lastLogIndex) follower.hiddenResponses += 1
   follower.hiddenMatch = Math.max(lastLogIndex, 1)
   follower.lowestProbe = Infinity
   follower.ineffective = undefined
 }
 
+/** Judges a response without `success`, such as one to a heartbeat, by the leader's matchIndex. */
+const recordBareResponse = (
+  follower: TrackedFollower,
+  matchIndex: Index,
+  lastLogIndex: Index,
+): ResponseEffect => {
+  if (recordMatch(follower, matchIndex)) return 'progress'
+  const { request, showsProbe, regained, match } = follower
+  // The leader's matchIndex stands still while a follower receives a lost log again.
+  if (!lacks(follower, lastLogIndex) || regained < match) return 'hidden'
+  // The response may be a rejection in a search for a match that the trace does not show.
+  const isHeartbeat = request?.type === 'AppendEntriesRequest' && request.entries === 0
+  return isHeartbeat || showsProbe ? 'stalled' : 'hidden'
+}
+
+/**
+ * Judges a response that does not show how far a transfer is. A healthy transfer can take any number of
+ * chunks and heartbeats, but it has only one last chunk.
+ */
+const effectDuringTransfer = ({ transfer }: TrackedFollower): ResponseEffect =>
+  transfer?.hasSentLastChunk === true ? 'stalled' : 'hidden'
+
+const recordAppendResponse = (
+  follower: TrackedFollower,
+  response: Extract<ResponseOutline, { type: 'AppendEntriesResponse' }>,
+  { lastLogIndex, matchIndex }: Receipt,
+): ResponseEffect | undefined => {
+  if (response.success === false) return recordRejection(follower)
+  if (response.success === undefined)
+    return matchIndex === undefined
+      ? undefined
+      : recordBareResponse(follower, matchIndex, lastLogIndex)
+  const index = response.matchIndex ?? matchIndex
+  return index === undefined ? undefined : recordSuccess(follower, index, lastLogIndex)
+}
+
+const recordSnapshotResponse = (
+  follower: TrackedFollower,
+  {
+    lastIncludedIndex: index,
+    offset,
+    done,
+  }: Extract<ResponseOutline, { type: 'InstallSnapshotResponse' }>,
+  { lastLogIndex, matchIndex }: Receipt,
+): ResponseEffect | undefined => {
+  if (index !== undefined && done === true) return recordSuccess(follower, index, lastLogIndex)
+  if (done === false)
+    return index === undefined || offset === undefined
+      ? effectDuringTransfer(follower)
+      : recordChunk(follower, { index, offset })
+  if (matchIndex === undefined) return undefined
+  return recordMatch(follower, matchIndex) ? 'progress' : effectDuringTransfer(follower)
+}
+
+/** Returns the effect of a response, or undefined if it may have acknowledged any index. */
 const effectOf = (
   follower: TrackedFollower,
   response: ResponseOutline,
-  { lastLogIndex, matchIndex }: Receipt,
+  receipt: Receipt,
 ): ResponseEffect | undefined => {
-  if (response.type === 'AppendEntriesResponse') {
-    if (response.success === false) return recordRejection(follower)
-    const index = response.success === true ? (response.matchIndex ?? matchIndex) : undefined
-    return index === undefined ? undefined : recordSuccess(follower, index, lastLogIndex)
+  const { transfer } = follower
+  if (response.type === 'InstallSnapshotResponse') {
+    const effect = recordSnapshotResponse(follower, response, receipt)
+    if (transfer) transfer.mayAdvance = effect === 'hidden'
+    return effect
   }
-  const { lastIncludedIndex: index, offset, done } = response
-  if (index === undefined || done === undefined) return undefined
-  if (done) return recordSuccess(follower, index, lastLogIndex)
-  return offset === undefined ? undefined : recordChunk(follower, { index, offset })
+  const effect = recordAppendResponse(follower, response, receipt)
+  const isWaiting = transfer?.mayAdvance === true && effect !== undefined && effect !== 'progress'
+  return isWaiting ? effectDuringTransfer(follower) : effect
 }
 
 export const recordResponse = (
@@ -180,12 +271,20 @@ export const recordResponse = (
   outline: ResponseOutline,
   receipt: Receipt,
 ): void => {
-  const { at, lastLogIndex, endsExchange } = receipt
+  const { at, lastLogIndex } = receipt
   const effect = effectOf(follower, outline, receipt)
+  // The response to a heartbeat may arrive just before the rejection of the entries sent with it.
+  const endsExchange = receipt.endsExchange || follower.isExchangeOpen
+  follower.isExchangeOpen = endsExchange && effect === 'hidden'
   follower.response = { outline, at }
   follower.unanswered = 0
+  if (follower.transfer) follower.transfer.hasSentLastChunk = false
   if (effect === undefined) recordUnknownResponse(follower, lastLogIndex)
-  else if (effect === 'progress') follower.ineffective = undefined
-  else if (effect === 'stalled' && endsExchange)
+  else if (effect === 'progress') {
+    follower.ineffective = undefined
+    follower.hiddenResponses = 0
+  } else if (effect === 'stalled' && endsExchange)
     follower.ineffective = repeated(follower.ineffective, at)
+  else if (effect === 'hidden' && (follower.transfer?.mayAdvance || lacks(follower, lastLogIndex)))
+    follower.hiddenResponses += 1
 }

@@ -5,6 +5,7 @@ import type { LoggedMessage } from '../safety/MonitoredStep.ts'
 import { isQuorum, type VoterSets } from '../safety/Voters.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
+import { newSentRequests, recordRequests, type SentRequests } from './Abandonment.ts'
 import {
   lacks,
   newFollower,
@@ -44,6 +45,7 @@ export interface LeaderTerm {
   readonly id: ServerId
   readonly term: Term
   readonly followers: Map<ServerId, TrackedFollower>
+  readonly requests: SentRequests
   /** The voters of the latest configuration that the leader has logged. */
   voters: VoterSets | undefined
   /** The value of `configuredUpTo` when the leader logged that configuration. */
@@ -67,8 +69,6 @@ export interface LeaderTerm {
   showsCommitIndex: boolean
   /** The number of the leader's lines with uncommitted entries since commitIndex rose, if it has. */
   linesSinceCommit: number
-  /** An index that the leader could commit but has not. */
-  committable: Index | undefined
   read: UnservedRead | undefined
   /** The variables that keep their values until they are logged again. */
   readonly carried: { commitIndex: boolean; matchIndex: boolean; nextIndex: boolean }
@@ -84,6 +84,7 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   id,
   term,
   followers: new Map(),
+  requests: newSentRequests(),
   voters: undefined,
   votersAt: undefined,
   learners: undefined,
@@ -96,7 +97,6 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   commitIndex: undefined,
   showsCommitIndex: false,
   linesSinceCommit: Infinity,
-  committable: undefined,
   read: undefined,
   carried: { commitIndex: false, matchIndex: false, nextIndex: false },
   logsSends: false,
@@ -153,7 +153,6 @@ const recordCommitIndex = (leader: LeaderTerm, index: Index, isExact: boolean): 
   if (before === undefined ? !isExact && index === 0 : index <= before) return
   leader.commitIndex = index
   if (before !== undefined) leader.linesSinceCommit = 0
-  leader.committable = undefined
   for (const follower of leader.followers.values()) follower.uncommitted = undefined
 }
 
@@ -201,7 +200,7 @@ const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void 
     follower,
     type === 'AppendEntriesRequest'
       ? { type, prevLogIndex, entries: entries?.length }
-      : { type, lastIncludedIndex, offset },
+      : { type, lastIncludedIndex, offset, done: m.done },
   )
 }
 
@@ -232,7 +231,7 @@ export const quorumTestOf = (run: RunTraits, leader: LeaderTerm): QuorumTest => 
 }
 
 /** Returns the first index that the leader could commit (§5.4.2), if there is known to be one. */
-const findCommittable = (run: RunTraits, leader: LeaderTerm) => {
+export const findCommittable = (run: RunTraits, leader: LeaderTerm) => {
   const index = Math.max((leader.commitIndex ?? Infinity) + 1, leader.ownFrom)
   const stores = (id: ServerId): boolean =>
     (id === leader.id ? leader.durableIndex : (leader.followers.get(id)?.match ?? 0)) >= index
@@ -370,12 +369,12 @@ export const recordLeaderLine = (
   recordMembers(run, leader, line)
   recordPeers(run, leader, state)
   for (const m of sent ?? []) recordSend(run, leader, m)
+  recordRequests(leader.requests, line, at)
   if (configurationIn(run, state)?.voters) leader.votersAt = configuredUpTo(run, leader)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
   recordRead(leader, line, responder, at)
   if (responder === undefined) return
-  leader.committable = findCommittable(run, leader)
-  if (leader.committable === undefined) responder.uncommitted = undefined
+  if (findCommittable(run, leader) === undefined) responder.uncommitted = undefined
   else if (leader.showsCommitIndex || leader.carried.commitIndex)
     responder.uncommitted = repeated(responder.uncommitted, at)
   leader.showsCommitIndex = false

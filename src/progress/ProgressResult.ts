@@ -27,6 +27,7 @@ export type RequestOutline =
       readonly type: 'InstallSnapshotRequest'
       readonly lastIncludedIndex: Index | undefined
       readonly offset: number | undefined
+      readonly done: boolean | undefined
     }
 
 /** The logged fields of a response that show the request's outcome. */
@@ -78,6 +79,12 @@ export interface IgnoredLeader extends Stall {
   readonly follower: ServerId
 }
 
+/** The leader sends a voter no requests, although it has received `exchanges` vote requests from it. */
+export interface AbandonedFollower extends Stall {
+  readonly kind: 'follower-abandoned'
+  readonly follower: ServerId
+}
+
 /** The leader does not serve a read. `since` is the line on which the read began. */
 export interface ReadStall extends Stall {
   readonly kind: 'read-stalled'
@@ -105,7 +112,7 @@ export interface ElectionStall extends Repetition {
 }
 
 export type ProgressWarning =
-  FollowerStall | CommitStall | IgnoredLeader | ReadStall | ElectionStall
+  FollowerStall | CommitStall | IgnoredLeader | AbandonedFollower | ReadStall | ElectionStall
 
 export interface FollowerProgress {
   readonly server: ServerId
@@ -131,6 +138,8 @@ export type ProgressGap =
   | 'leader'
   | 'responses'
   | 'silence'
+  | 'requests'
+  | 'transfer'
   | 'matchIndex'
   | 'nextIndex'
   | 'lastLogIndex'

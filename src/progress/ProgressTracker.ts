@@ -13,11 +13,13 @@ import type { LoggedMessage } from '../safety/MonitoredStep.ts'
 import { sameVoters, type VoterSets } from '../safety/Voters.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import { isSkipped } from './Abandonment.ts'
 import { lacks, newFollower, type TrackedFollower } from './Exchanges.ts'
 import {
   allVoters,
   configurationIn,
   currentVoters,
+  findCommittable,
   type LeaderTerm,
   logEndOf,
   newLeaderTerm,
@@ -60,8 +62,9 @@ const followerStalls = ({ id, term, followers, lastLogIndex }: LeaderTerm) =>
     return [{ kind, leader: id, term, follower: server, ...ineffective, ...details }]
   })
 
-const commitStalls = (leader: LeaderTerm): readonly ProgressWarning[] => {
-  const { id, term, followers, commitIndex, committable } = leader
+const commitStalls = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, followers, commitIndex } = leader
+  const committable = findCommittable(run, leader)
   const [longest] = [...followers.values()]
     .flatMap(({ uncommitted }) => uncommitted ?? [])
     .toSorted((a, b) => b.exchanges - a.exchanges)
@@ -96,6 +99,37 @@ const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =
       : []
   })
 
+const isBehind = ({ followers, lastLogIndex }: LeaderTerm, id: ServerId): boolean =>
+  lacks(followers.get(id) ?? newFollower(), lastLogIndex)
+
+/** Returns the voters that keep asking the leader for its vote, and to which it sends no requests. */
+const abandonedFollowers = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
+  const { id, term, requests, logsSends, hidesRecipients } = leader
+  if (!logsSends || hidesRecipients || run.mayLoseLines) return []
+  // A removed server may campaign forever, and the leader is right to send it nothing.
+  const voters = allVoters(currentVoters(run, leader))
+  return [...requests.voteRequests]
+    .filter(([follower]) => voters.includes(follower))
+    .filter(([follower]) => requests.hasHeartbeat || isBehind(leader, follower))
+    .map(([follower, heard]) => ({
+      kind: 'follower-abandoned',
+      leader: id,
+      term,
+      follower,
+      ...heard,
+    }))
+}
+
+/** Returns true if the leader has long sent nothing to a server that is behind and may be a member. */
+const skipsFollower = (run: RunTraits, leader: LeaderTerm): boolean => {
+  const { requests, learners = [] } = leader
+  const voters = currentVoters(run, leader)
+  const members = voters
+    ? [...allVoters(voters), ...learners]
+    : [...leader.followers.keys(), ...requests.voteRequests.keys()]
+  return members.some((id) => id !== leader.id && isBehind(leader, id) && isSkipped(requests, id))
+}
+
 const warningsOf = (
   run: RunTraits,
   leader: LeaderTerm | undefined,
@@ -106,10 +140,11 @@ const warningsOf = (
     leader === undefined
       ? []
       : [
-          ...commitStalls(leader),
+          ...commitStalls(run, leader),
           ...readStalls(run, leader),
           ...followerStalls(leader),
           ...ignoredRequests(run, leader, servers),
+          ...abandonedFollowers(run, leader),
         ]
   return [...(elections === undefined ? [] : [elections]), ...stalls].filter(
     ({ exchanges }) => exchanges >= STALL_EXCHANGES,
@@ -145,10 +180,16 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
   const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
   const isSilent = (follower: TrackedFollower): boolean =>
     follower.unanswered >= STALL_EXCHANGES && lacks(follower, lastLogIndex)
+  const unclear = followers.filter(({ hiddenResponses }) => hiddenResponses >= STALL_EXCHANGES)
+  const hidesMatch =
+    followers.some(({ match, hiddenMatch }) => hiddenMatch > match) ||
+    unclear.some(({ transfer }) => transfer === undefined)
   const gaps: readonly (ProgressGap | false)[] = [
     !isAlone && !leader.hasResponse && 'responses',
     leader.hasResponse && followers.some(isSilent) && 'silence',
-    followers.some(({ match, hiddenMatch }) => hiddenMatch > match) && 'matchIndex',
+    skipsFollower(run, leader) && 'requests',
+    unclear.some(({ transfer }) => transfer !== undefined) && 'transfer',
+    hidesMatch && 'matchIndex',
     followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
     !showsLogEnd && 'lastLogIndex',
     commitIndex === undefined ? 'commitIndex' : !commits && 'commit',
@@ -164,6 +205,7 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
       if (leader.omittedFields.has('message.source')) return ['message.source']
       return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
     })
+    .with('requests', () => (currentVoters(run, leader) ? [] : ['state.configuration']))
     .with('matchIndex', () => [...leader.omittedFields])
     .with('nextIndex', () => {
       const requests = leader.logsSends ? 'prevLogIndex in sent' : 'sent requests'
@@ -174,7 +216,7 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
       if (leader.hidesRecipients) return ['type and dest in sent']
       return currentVoters(run, leader) === undefined ? ['state.configuration'] : []
     })
-    .with('leader', 'silence', 'commit', () => [])
+    .with('leader', 'silence', 'transfer', 'commit', () => [])
     .exhaustive()
 
 /** Returns the result if there is a leader and no warning. */

@@ -51,6 +51,10 @@ const headlineOf = (warning: ProgressWarning): string => {
       { kind: 'leader-ignored' },
       ({ follower }) => `${follower} is running but ignores ${leader}`,
     )
+    .with(
+      { kind: 'follower-abandoned' },
+      ({ follower }) => `${leader} has stopped replicating to ${follower}`,
+    )
     .with({ kind: 'read-stalled' }, ({ read }) => `${leader} does not serve read ${read}`)
     .exhaustive()
 }
@@ -95,6 +99,9 @@ const detailsOf = (warning: ProgressWarning): readonly string[] =>
     .with({ kind: 'leader-ignored' }, (stall) => [
       `It received ${spanOf(stall, 'request')}, and the trace shows no response.`,
     ])
+    .with({ kind: 'follower-abandoned' }, (stall) => [
+      `${stall.follower} is running: the leader received its ${spanOf(stall, 'vote or pre-vote request')}, but sent it no entries, heartbeat or snapshot.`,
+    ])
     .with({ kind: 'read-stalled' }, (stall) => [
       stall.unasked.length === 0
         ? `A quorum kept responding for up to ${spanOf(stall)}.`
@@ -122,6 +129,9 @@ const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
   leader: 'No server is known to be the leader at the end.',
   responses: 'The trace shows no response to this leader.',
   silence: `A follower is behind and has not responded to ${STALL_EXCHANGES} requests or more. It is down or partitioned, or it drops them without logging them.`,
+  requests: 'A server is behind, and the leader has long sent requests only to the others.',
+  transfer:
+    'A snapshot transfer has not finished, and no message.offset in its responses shows that it is advancing. Record a longer run.',
   matchIndex: 'Some responses do not show how far the follower is.',
   nextIndex: 'The trace does not show how the leader reacts to a rejection.',
   lastLogIndex: "The trace does not show where the leader's log ends.",

@@ -62,9 +62,26 @@ test('a warning needs 16 exchanges without effect', (t) => {
   t.deepEqual(kindsOf(rejections(16)), ['follower-stuck'])
 })
 
+/** Leaves out s3, which would count as skipped because the leader sends it nothing. */
+const PAIR = { servers: ['s1', 's2'] }
+
+const AT_9 = { matchIndex: { s2: 9 } }
+
+/** Returns the lines of a heartbeat in etcd's style. */
+const heartbeat = (state: ObservedState = AT_9): Lines => [
+  send({ type: 'AppendEntriesRequest', entries: [] }, state),
+  receive({ type: 'AppendEntriesResponse' }, state),
+]
+
+const sendChunk = (done: boolean) =>
+  send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 40, done })
+const notDone = (m?: ObservedMessage) =>
+  receive({ type: 'InstallSnapshotResponse', lastIncludedIndex: 40, done: false, ...m }, AT_9)
+
 const HARMLESS: Readonly<Record<string, Lines>> = {
   'idle heartbeats': times(40, () => CAUGHT_UP),
   'idle heartbeats at index 0': [...CAUGHT_UP, ...times(40, () => [append(0, 0), accept(0)])],
+  'idle heartbeats without success': times(40, () => heartbeat({ matchIndex: { s2: 50 } })),
   'a long search for a match': times(40, (k) => [append(49 - k, 1), reject]),
   'a long search between heartbeats at index 0': times(40, (k) => [
     append(0, 0),
@@ -114,6 +131,8 @@ const STUCK: Readonly<Record<string, Lines>> = {
   'a trace with matchIndex only in the state': times(20, () => [
     receive({ success: true }, { matchIndex: { s2: 9 } }),
   ]),
+  'heartbeats without success': times(20, () => heartbeat()),
+  'a snapshot that is resent forever': times(20, () => [sendChunk(true), ...heartbeat()]),
   'a trace without roles': rejections(20).map(({ state: _state, ...line }) => line),
 }
 
@@ -121,6 +140,39 @@ for (const [name, lines] of Object.entries(STUCK))
   test(`a stuck follower is found in ${name}`, (t) => {
     t.deepEqual(kindsOf(lines), ['follower-stuck'])
   })
+
+test('a long transfer without offsets is inconclusive until it ends', (t) => {
+  for (const lines of [
+    times(40, () => [sendChunk(false), notDone(), ...heartbeat()]),
+    [...rejections(20), sendChunk(true), ...times(40, () => heartbeat())],
+    [sendChunk(true), ...times(40, () => [append(40, 0), reject])],
+  ]) {
+    t.like(resultOf(lines, PAIR), { progress: 'inconclusive', gaps: ['transfer'] })
+    t.regex(showProgressResult('run', resultOf(lines, PAIR)).join(), /no message\.offset/)
+    t.is(resultOf([...lines, ...CAUGHT_UP], PAIR).progress, 'no stall found')
+  }
+  t.is(resultOf(times(40, chunk), PAIR).progress, 'no stall found')
+})
+
+test('starting over with a newer snapshot is not progress', (t) => {
+  const lines = times(20, (k) => [sendChunk(false), notDone({ lastIncludedIndex: k, offset: 1 })])
+  t.deepEqual(resultOf(lines, PAIR).gaps, ['transfer'])
+})
+
+test('a matchIndex on other lines does not make up for responses that hide their effect', (t) => {
+  const lines = times(20, () => [receive({ success: true }), append(9, 1, AT_9)])
+  t.deepEqual(resultOf(lines, PAIR).gaps, ['matchIndex'])
+})
+
+test('a server is abandoned only if it is a voter that the leader hears from and skips', (t) => {
+  const polls = times(20, () => [...CAUGHT_UP, receive({ type: 'PreVoteRequest', source: 's3' })])
+  t.like(resultOf(polls).warnings, [{ kind: 'follower-abandoned', follower: 's3', exchanges: 20 }])
+  t.deepEqual(kindsOf([...polls, send({ type: 'AppendEntriesRequest', dest: 's3' })]), [])
+  t.deepEqual(kindsOf(polls, { mayLoseLines: true }), [])
+  t.is(resultOf(polls, { initialVoters: ['s1', 's2'] }).progress, 'no stall found')
+  t.deepEqual(resultOf(polls, { membership: 'on-append' }).missingFields, ['state.configuration'])
+  t.deepEqual(resultOf(times(20, () => CAUGHT_UP)).gaps, ['requests'])
+})
 
 test('with Pipelining, only the requests show whether a search for a match is stuck', (t) => {
   const header = { options: ['ConflictHint', 'Pipelining'] } as const
@@ -227,8 +279,8 @@ test('a read stalls if a quorum responds or is not asked, but not if it is unrea
 test('an overdue read is inconclusive if the trace cannot show who is at fault', (t) => {
   const lines = [reading({ begun: ['r1'] }), ...times(20, () => CAUGHT_UP)]
   t.like(resultOf(lines, CHANGING), { gaps: ['read'], missingFields: ['state.configuration'] })
-  t.deepEqual(resultOf(lines, { mayLoseLines: true }).gaps, ['read'])
-  t.deepEqual(resultOf([...lines, { server: 's1', sent: [{}] }]).gaps, ['read'])
+  t.deepEqual(resultOf(lines, { ...PAIR, mayLoseLines: true }).gaps, ['read'])
+  t.deepEqual(resultOf([...lines, { server: 's1', sent: [{}] }], PAIR).gaps, ['read'])
   t.deepEqual(kindsOf(lines, { ...CHANGING, servers: ['s1', 's2'] }), ['read-stalled'])
   t.is(resultOf(lines.slice(0, 5), CHANGING).progress, 'no stall found')
 })
@@ -359,7 +411,7 @@ test('an old commit is no evidence of progress', (t) => {
   const committed = [accept(49, { commitIndex: 48 }), accept(49, { commitIndex: 49 })]
   t.is(resultOf(committed).progress, 'no stall found')
   const waiting = times(40, () => [append(49, 1, { commitIndex: 49 })])
-  t.deepEqual(resultOf([...committed, ...waiting]).gaps, ['silence', 'commit'])
+  t.deepEqual(resultOf([...committed, ...waiting], PAIR).gaps, ['silence', 'commit'])
 })
 
 test('a report of many stuck followers stays short', (t) => {
