@@ -15,6 +15,7 @@ on:
           - npm run verify -- faults --bugs
           - npm run verify -- limits
           - npm run verify -- kills
+          - npm run verify -- stalls
           - npm run verify -- fuzz planted
           - npm run verify -- fuzz correct
           - npm run verify -- stages
