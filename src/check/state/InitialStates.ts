@@ -211,7 +211,9 @@ export const loadInitialStates = (
     const view = viewOf(state, server)
     registerUnknownCommands(checkerState, view)
     const log = logs.get(server)
-    if (fitting.length === 1) recordFullLogs(checkerState, server, [{ view, log }])
+    // The states have the same log, and the first has the lowest commitIndex. Without this record, a request
+    // that arrives after its sender has compacted the entries could not be compared with them.
+    recordFullLogs(checkerState, server, [{ view, log }])
     context.terms.recordState({ server, state, view }, false)
     if (log !== undefined && role === 'Leader') context.sent.keepLog(server, view.currentTerm, log)
   }

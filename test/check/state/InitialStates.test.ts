@@ -8,6 +8,16 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { sweepSize } from '../../Sweep.ts'
 import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../TestTraces.ts'
 import { membershipRun, suffixOfRun, withoutOptionalFields } from '../PartialRuns.ts'
+import {
+  accepted,
+  append,
+  entry,
+  propose,
+  receive,
+  replicate,
+  send,
+  takeSnapshot,
+} from '../principles/TraceLines.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -190,4 +200,22 @@ test('a partially logged message from before the trace began is inconclusive', a
   }
   t.is((await check({ ...header, inFlight: 'unknown' }, line)).conformance, 'inconclusive')
   t.is((await check(header, line)).conformance, 'deviates')
+})
+
+test('entries are known after compaction even if no initial state has a commitIndex', async (t) => {
+  const snapshot = { lastIncludedIndex: 1, lastIncludedTerm: 1 }
+  const follower = { currentTerm: 1, role: 'Follower', snapshot } as const
+  const zeros = { s2: 0, s3: 0 }
+  const peers = { nextIndex: { s2: 2, s3: 2 }, matchIndex: zeros, snapshotOffset: zeros }
+  const s1 = { ...follower, ...peers, role: 'Leader', log: [entry(1)] } as const
+  const request = append('s2', [1, 1], [entry(1)], 1)
+  const result = await check(
+    { ...header, options: ['Compaction'], initial: { s1, s2: follower, s3: follower } },
+    ...replicate(request, { commitIndex: 2 }),
+    takeSnapshot('s1', 2),
+    propose('s1'),
+    send(append('s2', [2, 1], [entry(1)], 2)),
+    receive(request, [accepted(request, 2)]),
+  )
+  t.is(result.conformance, 'conforms')
 })
