@@ -175,9 +175,18 @@ MatchesMessage(m, observed) ==
          [] f = "data"          -> Len(m.data) = Len(observed.data)
          [] OTHER               -> m[f] = observed[f]
 
+\* TRUE if server i has the observed configuration as of index k. A server that joins with
+\* an empty disk does not know the initial configuration, so it may log an empty one.
+MatchesConfiguration(k, observed) ==
+  \/ MatchesFields(LatestConfiguration(i, k), observed)
+  \/ /\ i \notin InitialVoters
+     /\ LastIncluded(i) = 0
+     /\ LatestConfigurationIndex(i, k) = 0
+     /\ \A f \in DOMAIN observed : observed[f] = {}
+
 MatchesSnapshot(observed) ==
   \A f \in DOMAIN observed :
-    IF f = "configuration" THEN MatchesFields(snapshot[i].configuration, observed.configuration)
+    IF f = "configuration" THEN MatchesConfiguration(LastIncluded(i), observed.configuration)
                            ELSE snapshot[i][f] = observed[f]
 
 \* TRUE if the log of server i ends with exactly the observed entries, which start at
@@ -203,7 +212,9 @@ MatchesField(f, observed) ==
     [] f = "durableIndex"       -> DurableIndex(i) = observed
     [] f = "commitIndex"        -> commitIndex[i] = observed
     [] f = "lastApplied"        -> lastApplied[i] = observed
-    [] f = "configuration"      -> MatchesFields(ConfigurationOf(i), observed)
+    [] f = "configuration"      ->
+         MatchesConfiguration(IF ConfigurationAppliedLate THEN lastApplied[i] ELSE LastIndex(i),
+                              observed)
     [] f = "heardFromLeader"    -> heardFromLeader[i] = observed
     [] f = "votesGranted"       -> votesGranted[i] = observed
     [] f = "leadershipTransfer" -> leadershipTransfer[i] = observed

@@ -169,7 +169,8 @@ const recordElection = (
   self.ignoredTerm = ignoredTermOn(line) ?? self.ignoredTerm
   if (type === 'RequestVoteResponse' || type === 'PreVoteResponse')
     recordVote(self, line, voters, at)
-  if (line.state?.role === 'Follower') self.candidacy = undefined
+  if (line.state?.role === 'Follower' || namesOf(line).includes('Restart'))
+    self.candidacy = undefined
   const candidacy = candidacyOn(line)
   if (candidacy === undefined) return
   const starts = startsElection(self, line, candidacy)

@@ -9,7 +9,7 @@
 import { match } from 'ts-pattern'
 import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
-import type { LoggedMessage } from '../safety/MonitoredStep.ts'
+import { type LoggedMessage, mayHideChanges } from '../safety/MonitoredStep.ts'
 import { sameVoters, type VoterSets } from '../safety/Voters.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
@@ -253,10 +253,10 @@ const traitsOf = (header: TraceHeader): RunTraits => {
   }
 }
 
-/** Stops assuming fixed voters if a state shows other voters. */
+/** Stops assuming fixed voters if a state shows other voters. A joining server may show none. */
 const noteVoters = (run: RunTraits, { configuration, snapshot }: ObservedState): void => {
   const { voters, newVoters = [] } = configuration ?? snapshot?.configuration ?? {}
-  if (voters && run.fixedVoters && !sameVoters({ voters, newVoters }, run.fixedVoters))
+  if (voters?.length && run.fixedVoters && !sameVoters({ voters, newVoters }, run.fixedVoters))
     run.fixedVoters = undefined
 }
 
@@ -279,6 +279,16 @@ const noteLoggedFields = (run: RunTraits, latest: LatestValues, line: TraceLine)
   logs.role ||= line.state?.role !== undefined
   logs.currentTerm ||= line.state?.currentTerm !== undefined
   run.logsResponses ||= line.message?.source !== undefined && responseOn(line) !== undefined
+}
+
+/** Corrects the latest values for the changes that a line need not log. */
+const noteImpliedChanges = (header: TraceHeader, latest: LatestValues, line: TraceLine): void => {
+  if (mayHideChanges(header, line)) latest.lastLogIndex = undefined
+  // A server may reset its commitIndex in a restart, or recover it from its disk.
+  if (latest.commitIndex !== 0 && namesOf(line).includes('Restart')) latest.commitIndex = undefined
+  // A received snapshot moves the end of a shorter log without adding an entry.
+  const compacted = line.state?.snapshot?.lastIncludedIndex ?? 0
+  if (compacted > (latest.lastLogIndex ?? Infinity)) latest.lastLogIndex = compacted
 }
 
 /** Returns the variables that a new leader is known to have even if its line omits them. */
@@ -335,6 +345,7 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
     if (latest === undefined) return
     noteVoters(run, state)
     noteLoggedFields(run, latest, line)
+    noteImpliedChanges(header, latest, line)
     latest.term = state.currentTerm ?? latest.term
     latest.lastLogIndex = logEndOf(run, state) ?? latest.lastLogIndex
     latest.commitIndex = state.commitIndex ?? latest.commitIndex

@@ -1,6 +1,6 @@
 /** Reads a trace line as a step of its server, using only facts that the line states or implies. */
 import type { ObservedMessage } from '../trace/Observed.ts'
-import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
+import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
 import type { Witness } from './Findings.ts'
 import type { LoggedFields } from './LoggedFields.ts'
@@ -168,11 +168,15 @@ export const endsInCrash = (line: TraceLine): boolean =>
   line.interrupted === true && !namesOf(line).includes('Restart')
 
 /**
- * Returns true if a variable that the line omits is unchanged, provided that the run logs it at
- * all. A step that ends in a crash has no state to log.
+ * Returns true if a crash may have kept a change out of the trace. A step that ends in a crash has no
+ * state to log, and a server that restarts cannot know what its lost lines said.
  */
+export const mayHideChanges = (header: TraceHeader, line: TraceLine): boolean =>
+  endsInCrash(line) || (header.logMayLoseTail === true && namesOf(line).includes('Restart'))
+
+/** Returns true if a variable that the line omits is unchanged, provided that the run logs it at all. */
 export const logsChangesOn = (monitor: MonitorState, line: TraceLine): boolean =>
-  monitor.logsChanges && !monitor.initializing && !endsInCrash(line)
+  monitor.logsChanges && !monitor.initializing && !mayHideChanges(monitor.header, line)
 
 /**
  * Returns an upper bound on the term of a leader's request during which the server crashed, or 0. A
@@ -184,8 +188,26 @@ export const interruptedLeaderTerm = ({ line, restarts, message }: MonitoredStep
     ? (message.term ?? Infinity)
     : 0
 
-/** Fills in the variables that a line omits because they have not changed. */
-const addUnchanged = (state: MutableState, before: KnownState, logged: LoggedFields): void => {
+/**
+ * Returns the values of the variables that a Restart omits. A server may reset commitIndex and lastApplied
+ * or recover them from its disk, so each is known only if it was 0.
+ */
+const stateAfterRestart = (before: KnownState): KnownState => ({
+  ...before,
+  role: 'Follower',
+  commitIndex: before.commitIndex === 0 ? 0 : undefined,
+  lastApplied: before.lastApplied === 0 ? 0 : undefined,
+  durableIndex: undefined,
+})
+
+/** Fills in the variables that a line omits because they have not changed, or because a Restart resets them. */
+const addUnchanged = (
+  state: MutableState,
+  previous: KnownState,
+  logged: LoggedFields,
+  restarts: boolean,
+): void => {
+  const before = restarts ? stateAfterRestart(previous) : previous
   if (logged.currentTerm) state.currentTerm ??= before.currentTerm
   if (logged.votedFor && state.votedFor === undefined) state.votedFor = before.votedFor
   if (logged.role) state.role ??= before.role
@@ -228,7 +250,7 @@ export const readStep = (
   const { state: before, minTerm } = server
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
-  if (logsChangesOn(monitor, line)) addUnchanged(state, before, monitor.logged)
+  if (logsChangesOn(monitor, line)) addUnchanged(state, before, monitor.logged, restarts)
   const actsAsLeader = state.role === undefined && onlyLeads(line, actions)
   // Infer the role only if the trace logs roles. Otherwise, no later line would ever reset it.
   if (actsAsLeader && before.role === 'Leader') state.role = 'Leader'

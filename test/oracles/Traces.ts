@@ -6,6 +6,7 @@ import { copyFileSync, createReadStream, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { constantsSection } from '../../src/mapping/ModelConstants.ts'
 import { createTraceChecker, corruptedTraces, validTrace } from '../check/TestTraces.ts'
+import { BUGGY, CORRECT } from '../check/JoiningServers.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { openTrace } from '../../src/trace/Read.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
@@ -139,7 +140,12 @@ export const sampleTasks = async (jar: string): Promise<readonly Task[]> => {
   const rejected = corrupted.filter(({ ours }) => typeof ours !== 'string').slice(0, REJECTED)
   const parts = incompleteTraceCases().map((part): Case => ({ ...part, ours: verdict(part) }))
   const partial = [...toPartial(valid), ...toPartial(corrupted)]
-  return tasksOf(jar, [...valid, ...accepted, ...rejected, ...partial, ...parts])
+  const joining = Object.entries({ ...CORRECT, ...BUGGY }).map(([title, trace]): Case => ({
+    ...trace,
+    subject: `a server that ${title}`,
+    ours: verdict(trace),
+  }))
+  return tasksOf(jar, [...valid, ...accepted, ...rejected, ...partial, ...parts, ...joining])
 }
 
 const readTrace = async (file: string): Promise<OracleTrace> => {

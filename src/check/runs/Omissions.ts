@@ -208,6 +208,12 @@ const OMISSIONS: readonly Omission[] = [
     causes: [/^TimeoutNow\.disabled-by-matchIndex$/],
   },
   {
+    // A leader gives up its lease when it sends TimeoutNow, which it may do at the end of any step.
+    remedy: '"sent" on each line',
+    applies: ({ line }) => line.sent === undefined && line.state?.leaseWindow === 'GivenUp',
+    causes: [/\.leaseWindow-different$/],
+  },
+  {
     // A pre-vote does not change the voter's state, so only its response shows how it decided.
     remedy: '"sent" on each line',
     applies: ({ line, neverLogs }) =>

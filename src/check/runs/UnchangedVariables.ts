@@ -5,7 +5,7 @@
  */
 import type { LoggedFields } from '../../safety/LoggedFields.ts'
 import { INITIAL_STATE } from '../../safety/MonitorState.ts'
-import { endsInCrash } from '../../safety/MonitoredStep.ts'
+import { mayHideChanges } from '../../safety/MonitoredStep.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { roleVariables } from '../../trace/Variables.ts'
@@ -56,15 +56,15 @@ const forget = (latest: LatestValues, isForgotten: (name: string) => boolean): v
 
 /** Forgets the variables that a step can change without the implementation being in a position to log it. */
 const forgetHiddenChanges = (latest: LatestValues, line: TraceLine, header: TraceHeader): void => {
-  const restarts = namesOf(line).includes('Restart')
-  // The steps that a crash interrupts or removes from the file do not log their changes.
-  if (endsInCrash(line) || (restarts && header.logMayLoseTail === true)) {
+  if (mayHideChanges(header, line)) {
     latest.variables = {}
     latest.logEnd = {}
   }
   // A restarted server logs the state that it has recovered, and cannot know what it has lost.
-  else if (restarts) forget(latest, (name) => !survivesRestart(header, name))
-  // An apply thread restores a received snapshot, and logs lastApplied, only after this step.
+  else if (namesOf(line).includes('Restart'))
+    forget(latest, (name) => !survivesRestart(header, name))
+  // An apply thread restores a received snapshot, and logs lastApplied, only after this step, whereas the
+  // specification does so at once. The monitor keeps the old value, because a read in between is stale.
   else if (receivedBy(line)?.type === 'InstallSnapshotRequest')
     forget(latest, (name) => name === 'lastApplied')
 }

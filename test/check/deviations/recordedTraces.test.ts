@@ -25,7 +25,6 @@ const expected: Readonly<Record<string, readonly string[]>> = {
     'HandleRequestVoteRequest.log-shorter',
   ],
   'lower-leader-commit': ['entries-sent-freely'],
-  'new-server-without-configuration': ['Server.configuration-different'],
   'pre-vote-granted-despite-leader': ['vote-granted-freely'],
   'single-server-commits-no-op': ['entry-appended'],
   'step-down-increments-term': ['stepped-down'],

@@ -62,6 +62,7 @@ const leader: Observable = {
     }),
   },
   configuration: () => vocabulary.observedEntry({ term: 0, configuration }),
+  isJoining: () => false,
 }
 
 const matchingStates: readonly ObservedState[] = [
