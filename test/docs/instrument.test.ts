@@ -1,6 +1,10 @@
 /** Follows the advice of the quick start, and the mapping table in docs/check/instrument.md. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { createChecker } from '../../src/check/Checker.ts'
+import { createSpecCache } from '../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { checkTrace } from '../../src/report/checkTrace.ts'
 import {
   accepted,
@@ -9,6 +13,9 @@ import {
   campaign,
   ELECTED,
   heartbeat,
+  entry,
+  propose,
+  send,
   preCampaign,
   preVote,
   preVoteRequest,
@@ -17,7 +24,7 @@ import {
   vote,
   voteRequest,
 } from '../check/principles/TraceLines.ts'
-import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
+import { checkedRunOf, checkLines, findingsOf } from '../check/TestTraces.ts'
 
 const QUICK_START = readFileSync('docs/check/quick-start.md', 'utf8')
 const GUIDE = readFileSync('docs/check/instrument.md', 'utf8')
@@ -55,6 +62,40 @@ test('a report names durableIndex, which reveals an acknowledgment before the wr
   t.regex(explanation, /state\.durableIndex is not logged, so acknowledgments before fsync/)
   const logged = trace.replaceAll('"lastApplied":0', '$&,"durableIndex":0')
   t.regex((await checkTrace(logged)).explanation, /violates AcknowledgedEntriesDurable/)
+})
+
+test('with AsynchronousStorage, durableIndex spares the search a growing list of pending writes', async (t) => {
+  const header: TraceHeader = {
+    ...(JSON.parse(HEADER) as TraceHeader),
+    options: ['AsynchronousStorage'],
+  }
+  const spec = createSpecCache(await raftSpecification())(header)
+  const pendingWrites = (stateAt: (index: number) => object) => {
+    const writes = Array.from({ length: 12 }, (_, k) => {
+      const request = append('s2', [k, Math.min(k, 1)], [entry(1)])
+      const { matchIndex: _matchIndex, ...response } = accepted(request, k + 1)
+      return [propose('s1'), send(request), receive(request, [response], stateAt(k + 1))]
+    })
+    const checked = checkLines(createChecker(spec, header), [...ELECTED, ...writes.flat()])
+    const nodes = checked.at(-1)?.nodes ?? []
+    return Math.max(...nodes.map(({ view }) => view.stored.length - 1))
+  }
+  t.is(
+    pendingWrites((durableIndex) => ({ durableIndex })),
+    0,
+  )
+  t.is(
+    pendingWrites(() => ({})),
+    12,
+  )
+})
+
+test('a forged message or an edited state fails a run', async (t) => {
+  for (const line of [
+    receive(append('s2', [0, 0], [entry(1)])),
+    act('s1', 'AppendEntries', { commitIndex: 1 }),
+  ])
+    t.is((await checkTrace(traceOf([...ELECTED, line], { complete: ['steps'] }))).verdict, 'failed')
 })
 
 test('a command that changes after a batch is reported on its own line', async (t) => {
@@ -165,6 +206,11 @@ test('a persistent state machine passes with a commitIndex that is raised to las
   t.is((await checkTrace(raisedCommitIndex('persistent-machine'))).verdict, 'passed')
 })
 
+const transferTo = (j: string) => ({
+  ...act('s1', 'TransferLeadership', { currentTerm: 1, role: 'Leader', transferTarget: j }),
+  args: { j },
+})
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
@@ -176,6 +222,15 @@ const ROWS = {
     '"votedFor":"s1"',
   ),
   'Starts each server as a cluster of one': joinsLater(),
+  'Changes the target of a leadership transfer': traceOf(
+    [
+      ...ELECTED,
+      transferTo('s2'),
+      act('s1', 'AbortTransfer', { transferTarget: null }),
+      transferTo('s3'),
+    ],
+    { complete: [] },
+  ),
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),

@@ -69,6 +69,11 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     runs: ['mutant LearnersDroppedAfterJoint: passed'],
   },
   {
+    // The run ends with the Restart, whose only wrong value is the omitted durableIndex.
+    styles: ['a Restart with only the stored state'],
+    runs: ['counterexample CrashKeepsUnwrittenEntries: passed'],
+  },
+  {
     // The faulty line changes the server's role, after which an omitted heardFromLeader is unknown.
     styles: ['only the changed variables'],
     runs: ['mutant RejectedRequestIsNotLeaderContact: passed'],
@@ -94,6 +99,7 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Has extra data, such as timestamps',
   // test/docs/instrument.test.ts has a trace for each of these.
   'Restores a snapshot before it raises `commitIndex` or `lastApplied`',
+  'Changes the target of a leadership transfer',
   'Has no role for a pre-vote',
   'Names itself in `votedFor` during a pre-vote',
   'Starts each server as a cluster of one, which later joins the real cluster',

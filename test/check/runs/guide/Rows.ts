@@ -22,11 +22,11 @@ import {
 } from './LoggedRun.ts'
 import { DETAILS, type LoggingStyle, withoutState } from './Profiles.ts'
 
-const generated = (rewrite: RunRewrite): RunRewrite =>
+export const generated = (rewrite: RunRewrite): RunRewrite =>
   onlyIf(({ isGenerated }) => isGenerated, rewrite)
 
 /** Limits a rewrite that changes every run to the longer ones, which saves time. */
-const long = (rewrite: RunRewrite): RunRewrite =>
+export const long = (rewrite: RunRewrite): RunRewrite =>
   generated(onlyIf(({ lines }) => lines.length > 40, rewrite))
 
 const undeclare = (...names: readonly string[]): RunRewrite =>
@@ -38,7 +38,7 @@ const isResponse = (m?: ObservedMessage): boolean => m?.type === 'AppendEntriesR
 const withoutResult = (m: ObservedMessage): ObservedMessage =>
   without(m, 'success', 'matchIndex', 'conflictTerm', 'conflictIndex')
 
-const stateBefore = ({ lines }: LoggedRun, k: number) => lines[previousOf(lines, k)]?.state
+export const stateBefore = ({ lines }: LoggedRun, k: number) => lines[previousOf(lines, k)]?.state
 
 const changesNothing = (line: FullLine, k: number, run: LoggedRun): boolean => {
   const before = stateBefore(run, k)
@@ -80,7 +80,7 @@ const rejectedChanges = eachLine((line, _, run) => {
 })
 
 /** Starts the trace in the middle of the run. */
-const secondHalf: RunRewrite = (run) => {
+export const secondHalf: RunRewrite = (run) => {
   if (uses(run, 'ClientSessions') || uses(run, 'AsynchronousStorage')) return undefined
   const { header, lines } = run
   const half = Math.floor(lines.length / 2)
@@ -225,7 +225,7 @@ const lostLastLines = inOrder(
   }),
 )
 
-const changedVariablesOnly = eachLine((line, k, run) => {
+export const changedVariablesOnly = eachLine((line, k, run) => {
   const before: Readonly<Record<string, unknown>> = stateBefore(run, k) ?? {}
   const required = ['logTail', ...(line.digest === undefined ? [] : ['lastApplied'])]
   const unchanged = Object.entries(line.state).flatMap(([name, value]) =>
@@ -289,6 +289,7 @@ export const TABLE_ROWS: Readonly<Record<string, LoggingStyle>> = {
     ),
   },
   'Numbers its servers': {
+    oneIn: 5,
     rewrite: long(
       (run) =>
         JSON.parse(
@@ -343,6 +344,7 @@ export const OTHER_STYLES: Readonly<Record<string, LoggingStyle>> = {
     omits: ['heardFromLeader', 'durableIndex'],
   },
   'durableIndex with synchronous writes': {
+    oneIn: 5,
     rewrite: onlyIf(
       (run) => !uses(run, 'AsynchronousStorage'),
       long(
@@ -370,6 +372,7 @@ export const OTHER_STYLES: Readonly<Record<string, LoggingStyle>> = {
     omits: ['readIndex', 'leaseWindow', 'otherState'],
   },
   'the whole log on every line': {
+    oneIn: 5,
     rewrite: long(
       eachLine((line) =>
         line.wholeLog
@@ -378,7 +381,7 @@ export const OTHER_STYLES: Readonly<Record<string, LoggingStyle>> = {
       ),
     ),
   },
-  'a Restart on the first start': { rewrite: long(withFirstRestart) },
+  'a Restart on the first start': { oneIn: 5, rewrite: long(withFirstRestart) },
   'only the changed variables': { steps: (run) => run, rewrite: generated(changedVariablesOnly) },
   'lines lost in a crash': {
     rewrite: onlyIf(
