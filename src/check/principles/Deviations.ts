@@ -233,8 +233,8 @@ export const SAFE_DEVIATIONS = {
   'entry-appended-without-cause': {
     principle: 5,
     summary:
-      'A leader appends an entry that no client asked for, or a command while it should wait.',
-    suggests: 'a request that is lost or altered',
+      'A leader appends an entry that no client asked for, a command while it should wait, or the removal of the last voter.',
+    suggests: 'a request that is lost or altered, or that should have been rejected',
   },
 
   'committed-by-earlier-voters': {
