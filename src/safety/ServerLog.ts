@@ -32,7 +32,8 @@ interface ShownLog {
 /** Returns the reason that a server's log cannot be compared with another log. */
 export const logGapOf = ({ at, logLength, logOwner }: ServerFacts): CoverageGap => {
   if (at?.content !== undefined && endsInCrash(at.content)) return 'interrupted'
-  if (logLength === undefined) return 'lastLogIndex'
+  // Without the snapshot, even a whole log does not show its indexes.
+  if (logLength === undefined) return at?.content?.state?.log ? 'snapshot' : 'lastLogIndex'
   return logOwner === undefined ? 'lastLogTerm' : 'ancestry'
 }
 
@@ -131,12 +132,13 @@ const termBeforeTail = (
   return server.logOwner === undefined ? undefined : termAt(logs, server.logOwner, index)
 }
 
-/** Returns the reason that the entries before the logged tail are unknown. */
-const gapBeforeTail = (
+/** Returns the reason that some entries of the log are unknown. */
+const gapOfHiddenEntries = (
   { header }: MonitorState,
   step: MonitoredStep,
   log: ShownLog,
 ): CoverageGap => {
+  if (log.tail === undefined) return step.state.log === undefined ? 'logTail' : 'snapshot'
   if (!header.complete?.includes('changes')) return 'predecessor'
   return mayHideSnapshot(step, log) ? 'snapshot' : 'beforeTail'
 }
@@ -167,7 +169,7 @@ const readEntries = (
       count(
         monitor.findings,
         'LogMatching',
-        tail.from === 1 || previousTerm !== undefined || gapBeforeTail(monitor, step, log),
+        tail.from === 1 || previousTerm !== undefined || gapOfHiddenEntries(monitor, step, log),
       )
   }
   if (length === 0) return 0
@@ -214,7 +216,7 @@ const countHiddenEntries = (
     : untouched
   const lastHidden = tail === undefined ? (length ?? Infinity) : tail.from - 1
   if (lastHidden <= Math.max(known, snapshotIndex) || endsInCrash(line)) return
-  const gap = tail === undefined ? 'logTail' : gapBeforeTail(monitor, step, log)
+  const gap = gapOfHiddenEntries(monitor, step, log)
   count(findings, 'LogMatching', mayRecover && logged.logTail ? 'recoveredLog' : gap)
 }
 

@@ -15,6 +15,15 @@ test('a gap asks for "changes" only if the header does not declare it', async (t
   t.regex(await reportOn(trace.replace(',"changes"', '')), /"complete":\["changes"\]/)
 })
 
+test('a whole log whose first index is unknown is blamed on the missing snapshot', async (t) => {
+  const state = { log: [{ term: 1 }, { term: 1 }] }
+  const restart = JSON.stringify({ server: 's1', action: 'Restart', state })
+  const trace = `${read('gap-asks-for-declared-changes/run')}${restart}\n`
+  const { explanation } = await checkTrace(trace, { safetyOnly: true })
+  t.regex(explanation, /state\.snapshot is not logged/)
+  t.notRegex(explanation, /logTail|lastLogIndex/)
+})
+
 test('a logTail that skips an entry is not blamed on a declared "changes"', async (t) => {
   const trace = read('gap-asks-for-declared-changes/run')
     .replace('"Compaction"', '')
