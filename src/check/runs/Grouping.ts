@@ -114,14 +114,15 @@ const byDirectory = (files: readonly Previewed[]): Groups => {
 const isIdle = ({ preview }: Previewed): boolean =>
   E.isRight(preview) && preview.right.servers.length === 0
 
-/** Returns true if the files form a valid run in which no server hears from one without a file. */
+/** Returns true if the files form a valid run that has lines of every initial voter and every sender. */
 const isSelfContained = (files: readonly Previewed[]): boolean => {
   const previews = previewsOf(files)
   const logged = previews.flatMap(({ servers }) => servers)
-  return (
-    previews.every(({ otherSenders }) => otherSenders.every((id) => logged.includes(id))) &&
-    E.isRight(combine(files))
-  )
+  const needed = previews.flatMap(({ header, otherSenders }) => [
+    ...(header.initialVoters ?? header.servers),
+    ...otherSenders,
+  ])
+  return needed.every((id) => logged.includes(id)) && E.isRight(combine(files))
 }
 
 /**
@@ -131,9 +132,25 @@ const isSelfContained = (files: readonly Previewed[]): boolean => {
 const runDirectories = (directories: Groups): Groups => {
   if (directories.length <= 1) return []
   const withParts = directories.filter(belongTogether)
-  return withParts.length > 0
-    ? withParts
-    : directories.filter((files) => files.every(isIdle) || isSelfContained(files))
+  if (withParts.length > 0) return withParts
+  // The first server of a cluster can look self-contained, although a server that joins depends on it.
+  return directories.every((files) => files.every(isIdle) || isSelfContained(files))
+    ? directories
+    : directories.filter((files) => files.every(isIdle))
+}
+
+/**
+ * Returns true if the directories may hold one run. A file with only a header fits into any run, so a test
+ * that takes no step could be mistaken for an idle server of another test. A lone active directory is
+ * therefore joined with idle ones only if it holds one server that is not a cluster by itself.
+ */
+const mayBeOneRun = (directories: Groups): boolean => {
+  const active = directories.filter((files) => !files.every(isIdle))
+  return (
+    directories.length === 1 ||
+    active.length > 1 ||
+    active.some((files) => files.length === 1 && !isSelfContained(files))
+  )
 }
 
 /** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */
@@ -142,11 +159,7 @@ const split = (files: readonly Previewed[]): Groups => {
   const active = files.filter((file) => !isIdle(file))
   const hasParts = belongTogether(files)
   if (hasParts) {
-    // A file with only a header fits into any run. If that were enough to join two directories,
-    // a test that takes no step would be mistaken for an idle server of another test.
-    const mayBeOneRun =
-      directories.length === 1 || directories.filter((each) => !each.every(isIdle)).length > 1
-    if (mayBeOneRun && E.isRight(combine(files))) return [files]
+    if (mayBeOneRun(directories) && E.isRight(combine(files))) return [files]
     const previews = previewsOf(files)
     const whole = files.filter(
       ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),

@@ -57,6 +57,10 @@ const groupings = (files: Files) =>
     }),
   )
 
+/** A cluster of one server, whose header also lists the servers that could join. */
+const GROWING = { initialVoters: ['a'], complete: ['received'] } as const
+const MAY_LACK_FILES = { ...GROWING, initialVoters: ['a', 'b', 'c'] }
+
 const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
   'one file is missing': [{ a, b }, /^no trace file for c,/],
   'several files are missing': [
@@ -68,6 +72,20 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
   'the headers differ': [{ a, b: file(wins('b'), { seed: 1 }) }, /^seed is /],
   'a server has two files': [{ a, again: a, b }, /have lines from a,/],
   'each server has a directory': [{ 'a/log': a, 'b/log': b }, /^no trace file for c,/],
+  'the headers differ between the directories of two voters': [
+    {
+      'a/t': file(wins('a'), MAY_LACK_FILES),
+      'b/t': file(wins('b'), { ...MAY_LACK_FILES, seed: 1 }),
+    },
+    /^seed is /,
+  ],
+  'the header differs in the directory of a joining server': [
+    {
+      'a/t': file(wins('a'), GROWING),
+      'b/t': file([{ server: 'b', message: { source: 'a' } }], { ...GROWING, seed: 1 }),
+    },
+    /^seed is /,
+  ],
   'each server has a directory of files': [
     { 'a/1': a, 'a/2': a, 'b/1': b, 'b/2': b },
     /have lines from [ab],/,
@@ -134,8 +152,6 @@ const startingWith = (server: string, first: Partial<TraceLine> = {}): string =>
     ...['a', 'b', 'c'].map((id) => ({ server: id })),
   ])
 
-/** A cluster of one server, whose header also lists the servers that could join. */
-const GROWING = { initialVoters: ['a'], complete: ['received'] } as const
 const [idle, founder, spare] = [file([]), file(wins('a'), GROWING), file([], GROWING)]
 
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
@@ -172,6 +188,10 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'an idle test is among tests with one file each': [{ x: a, y: a, idle }, ['idle', 'x', 'y']],
   'a spare server is idle, and another has no file': [{ '1/a': founder, '1/b': spare }, ['1']],
   'an idle server has its own directory': [{ '1/a/t': a, '1/b/t': b, '1/c/t': idle }, ['1']],
+  'all servers but one are idle in their own directories': [
+    { '1/a/t': a, '1/b/t': idle, '1/c/t': idle },
+    ['1'],
+  ],
   'an etcd server has no log': [{ 1: etcdLog('1'), 2: etcdLog('2') }, ['1 + 2']],
   'one directory lacks a file': [
     { '1/a': a, '1/b': b, '2/a': a, '2/b': b, '2/c': c },
