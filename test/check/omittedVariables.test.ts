@@ -203,3 +203,18 @@ test('a lease that is given up without TimeoutNow deviates only if the line show
   t.is((await checkedRunOf([header, ...ELECTED, transfer])).verdict, 'inconclusive')
   t.is((await checkedRunOf([header, ...ELECTED, { ...transfer, sent: [] }])).verdict, 'failed')
 })
+
+test('a commitIndex counts as lowered only if it is below one that the follower logged', async (t) => {
+  const [header, ...lines] = readLines('test/check/cases/late-commit-shares-name/late.ndjson')
+  const heartbeat = lines.at(-1)
+  const verdictAfter = async (...states: readonly ObservedState[]) => {
+    const run = await checkedRunOf([
+      { ...header, complete: ['steps', 'received'], accept: ['commit-index-behind'] },
+      ...lines.slice(0, -2),
+      ...states.map((state) => ({ ...heartbeat, state })),
+    ])
+    return run.verdict
+  }
+  t.is(await verdictAfter({ commitIndex: 1 }, {}, { commitIndex: 1 }), 'passed')
+  t.is(await verdictAfter({ commitIndex: 2 }, {}, { commitIndex: 1 }), 'failed')
+})

@@ -174,16 +174,21 @@ export const learnCommit = (step: PartialStep, before = 0): PartialStep | undefi
 
 /** Lowers commitIndex and lastApplied to the logged values. */
 export const adoptLowerCommit: Extension = (step) => {
-  const { line, view } = step
+  const { context, line, view } = step
   const { commitIndex = view.commitIndex, lastApplied = Math.min(view.lastApplied, commitIndex) } =
     line.state ?? {}
   if (commitIndex >= view.commitIndex && lastApplied >= view.lastApplied) return undefined
   const before = viewAtStart(step)
   // A follower that commits late may catch up. One that obeys a delayed heartbeat undoes a commit.
-  if (commitIndex < before.commitIndex || lastApplied < before.lastApplied)
+  // After a line that omits commitIndex, `before` only assumes that the follower committed at once.
+  const logged = hasRole(step, 'Leader') ? undefined : context.loggedCommits.get(line.server)
+  const reached = Math.min(before.commitIndex, logged ?? Infinity)
+  if (commitIndex < reached || lastApplied < before.lastApplied)
     return forget(step, 'commit-index-lowered', commitIndex, lastApplied)
   const waitsForOwnTerm =
-    view.snapshot === before.snapshot && termOfEntry(view, view.commitIndex) !== view.currentTerm
+    commitIndex >= before.commitIndex &&
+    view.snapshot === before.snapshot &&
+    termOfEntry(view, view.commitIndex) !== view.currentTerm
   const name = waitsForOwnTerm ? 'commit-index-delayed' : 'commit-index-behind'
   return forget(step, name, commitIndex, lastApplied)
 }

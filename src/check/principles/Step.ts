@@ -67,6 +67,8 @@ export interface PrincipleContext {
   readonly fullLogOf: (server: ServerInLine) => SequenceValue
   /** Returns the longest prefix of the log that is certain to be committed. */
   readonly committed: () => SequenceValue
+  /** The latest commitIndex that each server has logged. */
+  readonly loggedCommits: ReadonlyMap<string, number>
   /** The servers that have logged lastApplied. Undefined unless the header has `"complete":["changes"]`. */
   readonly logsApplied: ReadonlySet<string> | undefined
   /** True for a server that has a line with neither an action nor a message, and has never logged a snapshot. */
