@@ -15,7 +15,7 @@ interface Transfer {
   readonly index: Index
   /** True if data may be flowing that no response shows. */
   mayAdvance: boolean
-  /** True if the leader has sent a last chunk since the previous response. */
+  /** True if the leader has sent a last chunk since the previous response to a chunk. */
   hasSentLastChunk: boolean
 }
 
@@ -212,7 +212,7 @@ const recordBareResponse = (
 
 /**
  * Judges a response that does not show how far a transfer is. A healthy transfer can take any number of
- * chunks and heartbeats, but it has only one last chunk.
+ * chunks, but it has only one last chunk.
  */
 const effectDuringTransfer = ({ transfer }: TrackedFollower): ResponseEffect =>
   transfer?.hasSentLastChunk === true ? 'stalled' : 'hidden'
@@ -258,12 +258,16 @@ const effectOf = (
   const { transfer } = follower
   if (response.type === 'InstallSnapshotResponse') {
     const effect = recordSnapshotResponse(follower, response, receipt)
-    if (transfer) transfer.mayAdvance = effect === 'hidden'
+    if (transfer) {
+      transfer.mayAdvance = effect === 'hidden'
+      transfer.hasSentLastChunk = false
+    }
     return effect
   }
   const effect = recordAppendResponse(follower, response, receipt)
+  // A follower may answer heartbeats while it installs a snapshot, however often the leader resends it.
   const isWaiting = transfer?.mayAdvance === true && effect !== undefined && effect !== 'progress'
-  return isWaiting ? effectDuringTransfer(follower) : effect
+  return isWaiting ? 'hidden' : effect
 }
 
 export const recordResponse = (
@@ -278,7 +282,6 @@ export const recordResponse = (
   follower.isExchangeOpen = endsExchange && effect === 'hidden'
   follower.response = { outline, at }
   follower.unanswered = 0
-  if (follower.transfer) follower.transfer.hasSentLastChunk = false
   if (effect === undefined) recordUnknownResponse(follower, lastLogIndex)
   else if (effect === 'progress') {
     follower.ineffective = undefined

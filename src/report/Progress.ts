@@ -131,7 +131,7 @@ const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
   silence: `A follower is behind and has not responded to ${STALL_EXCHANGES} requests or more. It is down or partitioned, or it drops them without logging them.`,
   requests: 'A server is behind, and the leader has long sent requests only to the others.',
   transfer:
-    'A snapshot transfer has not finished, and no message.offset in its responses shows that it is advancing. Record a longer run.',
+    'A snapshot transfer has not finished, and the trace does not show whether it is advancing. Record a longer run. If the transfer never finishes, it is stuck.',
   matchIndex: 'Some responses do not show how far the follower is.',
   nextIndex: 'The trace does not show how the leader reacts to a rejection.',
   lastLogIndex: "The trace does not show where the leader's log ends.",

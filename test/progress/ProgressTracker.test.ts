@@ -132,7 +132,7 @@ const STUCK: Readonly<Record<string, Lines>> = {
     receive({ success: true }, { matchIndex: { s2: 9 } }),
   ]),
   'heartbeats without success': times(20, () => heartbeat()),
-  'a snapshot that is resent forever': times(20, () => [sendChunk(true), ...heartbeat()]),
+  'a snapshot that is refused': times(20, () => [sendChunk(true), ...heartbeat(), notDone()]),
   'a trace without roles': rejections(20).map(({ state: _state, ...line }) => line),
 }
 
@@ -144,11 +144,12 @@ for (const [name, lines] of Object.entries(STUCK))
 test('a long transfer without offsets is inconclusive until it ends', (t) => {
   for (const lines of [
     times(40, () => [sendChunk(false), notDone(), ...heartbeat()]),
+    times(20, () => [sendChunk(true), ...heartbeat()]),
     [...rejections(20), sendChunk(true), ...times(40, () => heartbeat())],
     [sendChunk(true), ...times(40, () => [append(40, 0), reject])],
   ]) {
     t.like(resultOf(lines, PAIR), { progress: 'inconclusive', gaps: ['transfer'] })
-    t.regex(showProgressResult('run', resultOf(lines, PAIR)).join(), /no message\.offset/)
+    t.regex(showProgressResult('run', resultOf(lines, PAIR)).join(), /Record a longer run/)
     t.is(resultOf([...lines, ...CAUGHT_UP], PAIR).progress, 'no stall found')
   }
   t.is(resultOf(times(40, chunk), PAIR).progress, 'no stall found')
