@@ -48,5 +48,6 @@ export const recordRequests = (
 }
 
 /** Returns true if the leader has sent a server nothing for as long as a stall would take. */
-export const isSkipped = ({ total, latest }: SentRequests, id: ServerId): boolean =>
-  total - (latest.get(id) ?? 0) > STALL_EXCHANGES * latest.size
+export const isSkipped = ({ total, latest, voteRequests }: SentRequests, id: ServerId): boolean =>
+  total - (latest.get(id) ?? 0) > STALL_EXCHANGES * latest.size ||
+  (voteRequests.get(id)?.exchanges ?? 0) >= STALL_EXCHANGES

@@ -323,6 +323,9 @@ const recordMembers = (run: RunTraits, leader: LeaderTerm, line: TraceLine): voi
   const configuration = configurationIn(run, line.state ?? {})
   for (const id of removedOn(leader, line, configuration)) leader.followers.delete(id)
   if (configuration?.voters !== undefined) {
+    // A server that campaigned while it was removed starts with a new count when it is added again.
+    for (const id of run.servers)
+      if (!allVoters(leader.voters).includes(id)) leader.requests.voteRequests.delete(id)
     leader.voters = votersOf(configuration)
     leader.learners = configuration.learners
   }

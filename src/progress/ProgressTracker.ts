@@ -102,6 +102,17 @@ const ignoredRequests = (run: RunTraits, leader: LeaderTerm, servers: Servers) =
 const isBehind = ({ followers, lastLogIndex }: LeaderTerm, id: ServerId): boolean =>
   lacks(followers.get(id) ?? newFollower(), lastLogIndex)
 
+/** Returns true if a correct leader would have logged another request to a voter by now. */
+const owesRequest = (leader: LeaderTerm, id: ServerId): boolean => {
+  const { hasHeartbeat } = leader.requests
+  if (!isBehind(leader, id)) return hasHeartbeat
+  const { transfer, unanswered } = leader.followers.get(id) ?? newFollower()
+  // A replication thread may block for as long as it takes to send and install a snapshot.
+  if (transfer?.hasSentLastChunk === true) return false
+  // A leader may send only heartbeats until an unreachable follower responds, and not log them.
+  return hasHeartbeat || unanswered === 0
+}
+
 /** Returns the voters that keep asking the leader for its vote, and to which it sends no requests. */
 const abandonedFollowers = (run: RunTraits, leader: LeaderTerm): readonly ProgressWarning[] => {
   const { id, term, requests, logsSends, hidesRecipients } = leader
@@ -109,8 +120,7 @@ const abandonedFollowers = (run: RunTraits, leader: LeaderTerm): readonly Progre
   // A removed server may campaign forever, and the leader is right to send it nothing.
   const voters = allVoters(currentVoters(run, leader))
   return [...requests.voteRequests]
-    .filter(([follower]) => voters.includes(follower))
-    .filter(([follower]) => requests.hasHeartbeat || isBehind(leader, follower))
+    .filter(([follower]) => voters.includes(follower) && owesRequest(leader, follower))
     .map(([follower, heard]) => ({
       kind: 'follower-abandoned',
       leader: id,

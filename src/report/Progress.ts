@@ -129,7 +129,7 @@ const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
   leader: 'No server is known to be the leader at the end.',
   responses: 'The trace shows no response to this leader.',
   silence: `A follower is behind and has not responded to ${STALL_EXCHANGES} requests or more. It is down or partitioned, or it drops them without logging them.`,
-  requests: 'A server is behind, and the leader has long sent requests only to the others.',
+  requests: 'A server is behind, and the trace shows no recent request to it.',
   transfer:
     'A snapshot transfer has not finished, and the trace does not show whether it is advancing. Record a longer run. If the transfer never finishes, it is stuck.',
   matchIndex: 'Some responses do not show how far the follower is.',

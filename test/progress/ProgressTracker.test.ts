@@ -175,6 +175,26 @@ test('a server is abandoned only if it is a voter that the leader hears from and
   t.deepEqual(resultOf(times(20, () => CAUGHT_UP)).gaps, ['requests'])
 })
 
+const CAMPAIGNS = times(20, () => [receive({ type: 'PreVoteRequest' })])
+
+test('a follower is not abandoned while the leader may be waiting for it', (t) => {
+  const behind = [append(8, 1), accept(9)]
+  for (const waiting of [[append(9, 1)], [...heartbeat(), sendChunk(true)]])
+    t.deepEqual(resultOf([...behind, ...waiting, ...CAMPAIGNS], PAIR).gaps, ['requests'])
+  for (const idle of [[], [...heartbeat(), append(9, 1)]])
+    t.deepEqual(kindsOf([...behind, ...idle, ...CAMPAIGNS], PAIR), ['follower-abandoned'])
+})
+
+test('the campaigns of a removed server do not count once it is added again', (t) => {
+  const configure = (...voters: string[]): TraceLine => ({
+    server: 's1',
+    state: { ...LEADING, configuration: { voters } },
+  })
+  const lines = [...CAUGHT_UP, configure('s1'), ...CAMPAIGNS, configure('s1', 's2')]
+  t.deepEqual(kindsOf(lines), [])
+  t.deepEqual(kindsOf([...lines, ...CAMPAIGNS]), ['follower-abandoned'])
+})
+
 test('with Pipelining, only the requests show whether a search for a match is stuck', (t) => {
   const header = { options: ['ConflictHint', 'Pipelining'] } as const
   const retries = times(20, () => [receive({ success: false }, { nextIndex: { s2: 51 } })])
