@@ -105,8 +105,8 @@ export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'VoteForOutdatedLogIsBenign',
     file: 'check/principles/Handlers',
-    passage: "context.evaluate('UpToDate', [m, server], state) === true",
-    replacement: 'true',
+    passage: "context.evaluate('UpToDate', [m, server], state) === false",
+    replacement: 'false',
     test: ['check/deviations/DeviationNames', 'the bug PreVoteWithoutLogCheck is reported*'],
   },
   {
