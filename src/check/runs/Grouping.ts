@@ -114,15 +114,21 @@ const byDirectory = (files: readonly Previewed[]): Groups => {
 const isIdle = ({ preview }: Previewed): boolean =>
   E.isRight(preview) && preview.right.servers.length === 0
 
-/** Returns true if the files form a valid run that has lines of every initial voter and every sender. */
-const isSelfContained = (files: readonly Previewed[]): boolean => {
-  const previews = previewsOf(files)
-  const logged = previews.flatMap(({ servers }) => servers)
-  const needed = previews.flatMap(({ header, otherSenders }) => [
-    ...(header.initialVoters ?? header.servers),
-    ...otherSenders,
-  ])
-  return needed.every((id) => logged.includes(id)) && E.isRight(combine(files))
+/** Returns true if a file is a valid run by itself, in which no message comes from another file. */
+const standsAlone = (file: Previewed): boolean =>
+  E.isRight(file.preview) &&
+  file.preview.right.otherSenders.length === 0 &&
+  E.isRight(combine([file]))
+
+/** Returns true if a file lacks the lines of an initial voter. */
+const lacksVoter = ({ header, servers }: TracePreview): boolean =>
+  (header.initialVoters ?? header.servers).some((id) => !servers.includes(id))
+
+/** Returns true if the files with events could be those of different voters of one cluster. */
+const mayBeFellowVoters = (files: readonly Previewed[]): boolean => {
+  const active = previewsOf(files.filter((file) => !isIdle(file)))
+  const logged = active.flatMap(({ servers }) => servers)
+  return active.every(lacksVoter) && new Set(logged).size === logged.length
 }
 
 /**
@@ -132,9 +138,11 @@ const isSelfContained = (files: readonly Previewed[]): boolean => {
 const runDirectories = (directories: Groups): Groups => {
   if (directories.length <= 1) return []
   const withParts = directories.filter(belongTogether)
-  if (withParts.length > 0) return withParts
-  // The first server of a cluster can look self-contained, although a server that joins depends on it.
-  return directories.every((files) => files.every(isIdle) || isSelfContained(files))
+  const others = directories.filter((files) => !withParts.includes(files)).flat()
+  // The first server of a cluster can stand alone, although a server that joins depends on it.
+  const areIndependent = others.every((file) => isIdle(file) || standsAlone(file))
+  if (withParts.length > 0) return areIndependent ? directories : withParts
+  return areIndependent && !mayBeFellowVoters(others)
     ? directories
     : directories.filter((files) => files.every(isIdle))
 }
@@ -142,14 +150,14 @@ const runDirectories = (directories: Groups): Groups => {
 /**
  * Returns true if the directories may hold one run. A file with only a header fits into any run, so a test
  * that takes no step could be mistaken for an idle server of another test. A lone active directory is
- * therefore joined with idle ones only if it holds one server that is not a cluster by itself.
+ * therefore joined with idle ones only if each holds one file, and its server is not a cluster by itself.
  */
 const mayBeOneRun = (directories: Groups): boolean => {
   const active = directories.filter((files) => !files.every(isIdle))
+  if (directories.length === 1 || active.length > 1) return true
   return (
-    directories.length === 1 ||
-    active.length > 1 ||
-    active.some((files) => files.length === 1 && !isSelfContained(files))
+    directories.every((files) => files.length === 1) &&
+    active.some((files) => !files.every(standsAlone) || previewsOf(files).some(lacksVoter))
   )
 }
 

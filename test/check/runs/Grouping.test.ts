@@ -154,6 +154,8 @@ const startingWith = (server: string, first: Partial<TraceLine> = {}): string =>
 
 const [idle, founder, spare] = [file([]), file(wins('a'), GROWING), file([], GROWING)]
 
+const oneOfThree = (server: string): string => file([{ server }], MAY_LACK_FILES)
+
 const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'a whole trace is next to per-server files': [{ a, b, c, whole }, ['a + b + c', 'whole']],
   'a whole trace is next to an incomplete run': [
@@ -179,6 +181,22 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'single-server tests use different servers': [
     { '1/a': founder, '2/b': file(wins('b'), { ...GROWING, initialVoters: ['b'] }) },
     ['1/a', '2/b'],
+  ],
+  'several tests start one of three voters': [
+    { '1/a': oneOfThree('a'), '2/a': oneOfThree('a'), '3/b': oneOfThree('b') },
+    ['1/a', '2/a', '3/b'],
+  ],
+  'two tests start different voters, and another starts all': [
+    { '1/a': oneOfThree('a'), '2/b': oneOfThree('b'), '3/a': a, '3/b': b, '3/c': c },
+    ['1/a', '2/b', '3'],
+  ],
+  'a single-server test is next to one that starts one of three voters': [
+    { '1/a': founder, '2/b': oneOfThree('b') },
+    ['1/a', '2/b'],
+  ],
+  'a test starts one voter, and an idle test starts two': [
+    { '1/a': a, '2/a': idle, '2/b': idle },
+    ['1/a', '2'],
   ],
   'an idle test has as many files as another test lacks': [
     { '1/a': a, '1/b': b, '2/a': idle },
