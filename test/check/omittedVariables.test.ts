@@ -26,7 +26,7 @@ import {
   type TraceLines,
 } from './principles/TraceLines.ts'
 import { readLines } from './runs/Removals.ts'
-import { checkedRunOf, findingsOf } from './TestTraces.ts'
+import { checkedRunOf, failuresOf, findingsOf } from './TestTraces.ts'
 
 const read = (name: string) =>
   readLines(`test/check/cases/restart-omits-reset-variables/${name}.ndjson`)
@@ -217,4 +217,53 @@ test('a commitIndex counts as lowered only if it is below one that the follower 
   }
   t.is(await verdictAfter({ commitIndex: 1 }, {}, { commitIndex: 1 }), 'passed')
   t.is(await verdictAfter({ commitIndex: 2 }, {}, { commitIndex: 1 }), 'failed')
+})
+
+test('a commitIndex is compared with the initial one, but not with one before a restart', async (t) => {
+  const log = [
+    { term: 1, value: 'x' },
+    { term: 1, value: 'x' },
+  ]
+  const heartbeat = {
+    server: 's2',
+    action: 'HandleAppendEntriesRequest',
+    message: {
+      type: 'AppendEntriesRequest',
+      source: 's1',
+      dest: 's2',
+      term: 1,
+      prevLogIndex: 2,
+      prevLogTerm: 1,
+      entries: [],
+      leaderCommit: 2,
+    },
+  }
+  const failuresAfter = async (commitIndex: number, ...lines: readonly object[]) => {
+    const follower = { currentTerm: 1, votedFor: 's1', role: 'Follower', log, commitIndex }
+    const progress = { nextIndex: { s2: 3 }, matchIndex: { s2: 2 } }
+    const run = await checkedRunOf([
+      {
+        format: 'raft-trace',
+        version: 1,
+        servers: ['s1', 's2'],
+        initial: { s1: { ...follower, ...progress, role: 'Leader', commitIndex: 2 }, s2: follower },
+      },
+      { server: 's1', action: 'AppendEntries', sent: [heartbeat.message] },
+      ...lines,
+      heartbeat,
+      { ...heartbeat, state: { commitIndex: 1 } },
+    ])
+    return failuresOf(run)
+  }
+  const committed = { ...heartbeat, state: { commitIndex: 2 } }
+  const failures = [
+    await failuresAfter(0),
+    await failuresAfter(0, committed, { server: 's2', action: 'Restart' }),
+    await failuresAfter(2),
+  ]
+  t.deepEqual(failures, [
+    ['commit-index-behind at 4'],
+    ['commit-index-behind at 6'],
+    ['commit-index-lowered at 4'],
+  ])
 })

@@ -67,7 +67,7 @@ export interface PrincipleContext {
   readonly fullLogOf: (server: ServerInLine) => SequenceValue
   /** Returns the longest prefix of the log that is certain to be committed. */
   readonly committed: () => SequenceValue
-  /** The latest commitIndex that each server has logged. */
+  /** The latest commitIndex that the trace shows for each server since it last started, or else 0. */
   readonly loggedCommits: ReadonlyMap<string, number>
   /** The servers that have logged lastApplied. Undefined unless the header has `"complete":["changes"]`. */
   readonly logsApplied: ReadonlySet<string> | undefined

@@ -120,7 +120,7 @@ export const PROGRESS_CASES = {
       },
       {
         variant: 'after a delayed request',
-        before: ANNOUNCED,
+        before: [...ANNOUNCED, { server: 's2', state: { commitIndex: 2 } }],
         benign: [act('s2', 'Restart'), ...DELAYED],
         nearMiss: [receive(both, [accepted(both, 2)], { commitIndex: 0 })],
       },
