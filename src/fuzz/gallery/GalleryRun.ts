@@ -26,7 +26,7 @@ import {
   testForBugs,
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
-import type { RecordedRun } from './Playback.ts'
+import type { GalleryRecording } from './Playback.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { type FuzzStage, isInStage, NEEDS_LATER_STAGE } from '../Stages.ts'
 
@@ -42,7 +42,7 @@ export interface GalleryResults {
   /** The last run of each test that passed. */
   readonly passed: readonly RunResult[]
   /** The runs without a reported symptom, by the name of their test. A test has one run per crash point. */
-  readonly recorded: ReadonlyMap<string, readonly RecordedRun[]>
+  readonly recorded: ReadonlyMap<string, readonly GalleryRecording[]>
 }
 
 interface Recording {
@@ -52,7 +52,7 @@ interface Recording {
   protocolError?: AdapterFailure
   hangs: number
   /** The runs of the current test. */
-  readonly runs: RecordedRun[]
+  readonly runs: GalleryRecording[]
 }
 
 /** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
@@ -125,7 +125,7 @@ export const runGallery = async (
   const bugs: GalleryFinding[] = []
   const failed: FailedGalleryTest[] = []
   const passed: RunResult[] = []
-  const recorded = new Map<string, readonly RecordedRun[]>()
+  const recorded = new Map<string, readonly GalleryRecording[]>()
   for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
     const { header, transcript, failure, protocolError } = recording
     if (protocolError !== undefined) return E.left(protocolError)

@@ -22,7 +22,7 @@ interface Exchange {
 }
 
 /** The requests and responses of one run. */
-export interface RecordedRun {
+export interface GalleryRecording {
   readonly cluster: InitRequest
   readonly ready: ReadyResponse
   readonly exchanges: Exchange[]
@@ -66,7 +66,7 @@ const inputToCheck = (view: ScheduleView, exchange: Exchange): AdapterInput | 's
 
 /** Returns a plan that gives a run's inputs, and a client that answers that plan with the run's responses. */
 export const createPlayback = (
-  { cluster, ready, exchanges }: RecordedRun,
+  { cluster, ready, exchanges }: GalleryRecording,
   stage: FuzzStage | undefined,
 ): { readonly plan: RunPlan; readonly client: AdapterClient } => {
   let response: EventResponse | undefined
