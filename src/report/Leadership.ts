@@ -7,6 +7,9 @@ import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { count, plural } from './Format.ts'
 import { showUnusedQuorum } from './Progress.ts'
+import { showLocation } from './Safety.ts'
+
+type Run = CheckedRun['run']
 
 const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
   Follower: 'a follower',
@@ -67,10 +70,16 @@ const showElectionOutlook = (status: ElectionStatus): string => {
   return `It ${OUTLOOK_PHRASES[status.couldWin]}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}.`
 }
 
-const showLastContact = ({ heard: last }: ElectionStatus): string =>
+/** Formats the place of a server's line, with the file if the server has its own. */
+const showLine = ({ files }: Run, server: ServerId, line: number): string => {
+  const own = files.length > 1 ? files.find((file) => file.server === server) : undefined
+  return own === undefined ? `line ${count(line)}` : showLocation({ file: own.source.file, line })
+}
+
+const showLastContact = ({ server, heard: last }: ElectionStatus, run: Run): string =>
   last === undefined
     ? 'the trace does not show it hearing from a leader'
-    : `it last heard from a leader (${last.from}, term ${count(last.term)}) at line ${count(last.line)}`
+    : `it last heard from a leader (${last.from}, term ${count(last.term)}) at ${showLine(run, server, last.line)}`
 
 /**
  * Returns a sentence listing the votes that other servers received in a candidate's term, or '' if
@@ -118,11 +127,11 @@ const showRoleAndTerm = ({ role, currentTerm }: ElectionStatus): string => {
   return `${rolePhrase} in ${term}`
 }
 
-const showDown = (status: ElectionStatus): string =>
+const showDown = (status: ElectionStatus, run: Run): string =>
   `  ${status.server} is down or partitioned: ${
     status.lastLine === undefined
       ? 'it has no lines in the trace'
-      : `it has logged nothing since line ${count(status.lastLine)}, when it was ${showRoleAndTerm(status)}`
+      : `it has logged nothing since ${showLine(run, status.server, status.lastLine)}, when it was ${showRoleAndTerm(status)}`
   }.`
 
 const showPartition = (
@@ -139,14 +148,18 @@ const showPartition = (
       ]
     : []
 
-const showStatus = (status: ElectionStatus, leadership: Leadership): readonly string[] => {
+const showStatus = (
+  status: ElectionStatus,
+  leadership: Leadership,
+  run: Run,
+): readonly string[] => {
   const { servers, leader } = leadership
   if (status.server === leader?.server) return []
   if (status.isOutsider) return [`  ${status.server} is not in the leader's configuration.`]
   if (status.isUnknown)
     return [`  ${status.server} has no lines, and lines may be missing, so its state is unknown.`]
-  if (status.isDown) return [showDown(status)]
-  const detail = status.role === 'Leader' ? showLostQuorum(status) : showLastContact(status)
+  if (status.isDown) return [showDown(status, run)]
+  const detail = status.role === 'Leader' ? showLostQuorum(status) : showLastContact(status, run)
   const summary = `  ${status.server} is ${showRoleAndTerm(status)}; ${detail}.`
   return leader === undefined
     ? [
@@ -211,7 +224,7 @@ export const showLeadership = ({
   const stop = conformance?.stop
   return [
     `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : caveatOf(leadership)}${headline(leadership, progress)}`,
-    ...leadership.servers.flatMap((status) => showStatus(status, leadership)),
+    ...leadership.servers.flatMap((status) => showStatus(status, leadership, run)),
     ...showUnloggedSends(leadership),
     ...(stop === undefined
       ? []

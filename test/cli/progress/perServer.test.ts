@@ -44,3 +44,10 @@ test('followers that have stopped are down, and cannot win an election', async (
   const down = { isDown: true, couldWin: 'no' }
   t.like(servers, [{ isDown: false }, down, down])
 })
+
+test("a line number comes with its server's file", async (t) => {
+  const reportOn = async (name: string) =>
+    (await runProgress(split(read(name), ['s3', 's1', 's2']))).report
+  t.regex(await reportOn('followers-dead'), /s3 is down .* since 0\.ndjson:\d+/)
+  t.regex(await reportOn('idle'), /s2 is a follower .* at 2\.ndjson:\d+/)
+})
