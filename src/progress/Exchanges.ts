@@ -42,6 +42,8 @@ export interface TrackedFollower {
   lastChunk: Chunk
   /** The number of requests that the leader has sent since the previous response. */
   unanswered: number
+  /** The number of requests sent while the follower was behind, since it last advanced. */
+  requestsSinceAdvance: number
   request: RequestOutline | undefined
   response: { readonly outline: ResponseOutline; readonly at: TraceLocation } | undefined
   /** The exchanges since the last one that had an effect, or may have had one. */
@@ -67,6 +69,7 @@ export const newFollower = (): TrackedFollower => ({
   furthestOffset: 0,
   lastChunk: NO_CHUNK,
   unanswered: 0,
+  requestsSinceAdvance: 0,
   request: undefined,
   response: undefined,
   ineffective: undefined,
@@ -97,6 +100,7 @@ export const recordMatch = (follower: TrackedFollower, index: Index): boolean =>
   if (index >= (follower.transfer?.index ?? 0)) follower.transfer = undefined
   follower.furthestOffset = 0
   follower.hiddenResponses = 0
+  follower.requestsSinceAdvance = 0
   follower.ineffective = undefined
   return true
 }
@@ -191,6 +195,7 @@ interface Receipt {
 export const recordUnknownResponse = (follower: TrackedFollower, lastLogIndex: Index): void => {
   if (follower.match < lastLogIndex) follower.hiddenResponses += 1
   follower.hiddenMatch = Math.max(lastLogIndex, 1)
+  follower.requestsSinceAdvance = 0
   follower.lowestProbe = Infinity
   follower.ineffective = undefined
 }
@@ -286,6 +291,7 @@ export const recordResponse = (
   else if (effect === 'progress') {
     follower.ineffective = undefined
     follower.hiddenResponses = 0
+    follower.requestsSinceAdvance = 0
   } else if (effect === 'stalled' && endsExchange)
     follower.ineffective = repeated(follower.ineffective, at)
   else if (effect === 'hidden' && (follower.transfer?.mayAdvance || lacks(follower, lastLogIndex)))

@@ -39,6 +39,8 @@ export interface RunTraits {
   fixedVoters: VoterSets | undefined
   /** True once a line has received a response to a replication request and named its source. */
   logsResponses: boolean
+  /** The lowest term in which the trace shows a leader. */
+  firstLedTerm: Term
 }
 
 export interface LeaderTerm {
@@ -196,6 +198,7 @@ const recordSend = (run: RunTraits, leader: LeaderTerm, m: LoggedMessage): void 
   const follower = followerOf(run, leader, dest)
   if (follower === undefined) return
   leader.logsSends = true
+  if (lacks(follower, leader.lastLogIndex)) follower.requestsSinceAdvance += 1
   recordRequest(
     follower,
     type === 'AppendEntriesRequest'

@@ -8,6 +8,12 @@ import type { TraceLocation } from '../safety/Findings.ts'
  */
 export const STALL_EXCHANGES = 16
 
+/**
+ * A follower that is behind no longer counts as advancing after this many requests without effect.
+ * Fewer may simply be in flight when a healthy run ends.
+ */
+export const LAG_REQUESTS = 8
+
 /** A sequence of exchanges that had no effect. The locations are the leader's, unless noted. */
 export interface Repetition {
   readonly exchanges: number
@@ -122,6 +128,12 @@ export interface FollowerProgress {
   readonly lastResponse: TraceLocation | undefined
 }
 
+/** A server that is behind, and that the trace does not show to be catching up. */
+export interface LaggingServer {
+  readonly server: ServerId
+  readonly gap: 'silence' | 'requests' | 'transfer' | 'lag'
+}
+
 /** The state of replication, as the leader of the highest term sees it. */
 export interface ReplicationStatus {
   readonly leader: ServerId
@@ -131,15 +143,14 @@ export interface ReplicationStatus {
   /** The highest value that the trace shows, if any. */
   readonly commitIndex: Index | undefined
   readonly followers: readonly FollowerProgress[]
+  readonly lagging: readonly LaggingServer[]
 }
 
 /** The evidence that a trace lacks for a result other than `inconclusive`. */
 export type ProgressGap =
   | 'leader'
   | 'responses'
-  | 'silence'
-  | 'requests'
-  | 'transfer'
+  | LaggingServer['gap']
   | 'matchIndex'
   | 'nextIndex'
   | 'lastLogIndex'
@@ -150,7 +161,7 @@ export type ProgressGap =
 export interface ProgressResult {
   /**
    * `stuck` if there is a warning. `no stall found` requires that a stall would have been visible,
-   * and that the leader has committed its whole log or has committed recently.
+   * that no server is lagging, and that the leader has committed its whole log or has committed recently.
    */
   readonly progress: 'stuck' | 'no stall found' | 'inconclusive'
   readonly warnings: readonly ProgressWarning[]

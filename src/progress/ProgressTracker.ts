@@ -14,7 +14,7 @@ import { sameVoters, type VoterSets } from '../safety/Voters.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { isSkipped } from './Abandonment.ts'
-import { lacks, newFollower, type TrackedFollower } from './Exchanges.ts'
+import { lacks, newFollower } from './Exchanges.ts'
 import {
   allVoters,
   configurationIn,
@@ -37,6 +37,8 @@ import {
 } from './Participant.ts'
 import { findReadStall, isOverdue } from './UnservedRead.ts'
 import {
+  LAG_REQUESTS,
+  type LaggingServer,
   type ProgressGap,
   type ProgressResult,
   type ProgressWarning,
@@ -106,9 +108,10 @@ const isBehind = ({ followers, lastLogIndex }: LeaderTerm, id: ServerId): boolea
 const owesRequest = (leader: LeaderTerm, id: ServerId): boolean => {
   const { hasHeartbeat } = leader.requests
   if (!isBehind(leader, id)) return hasHeartbeat
-  const { transfer, unanswered } = leader.followers.get(id) ?? newFollower()
+  const { transfer, request, unanswered } = leader.followers.get(id) ?? newFollower()
   // A replication thread may block for as long as it takes to send and install a snapshot.
-  if (transfer?.hasSentLastChunk === true) return false
+  const awaitsChunk = request?.type === 'InstallSnapshotRequest' && unanswered > 0
+  if (awaitsChunk || transfer?.hasSentLastChunk === true) return false
   // A leader may send only heartbeats until an unreachable follower responds, and not log them.
   return hasHeartbeat || unanswered === 0
 }
@@ -130,14 +133,45 @@ const abandonedFollowers = (run: RunTraits, leader: LeaderTerm): readonly Progre
     }))
 }
 
-/** Returns true if the leader has long sent nothing to a server that is behind and may be a member. */
-const skipsFollower = (run: RunTraits, leader: LeaderTerm): boolean => {
-  const { requests, learners = [] } = leader
+/** Returns the reason to doubt that a server keeps up with the leader, if there is one. */
+const lagOf = (
+  run: RunTraits,
+  leader: LeaderTerm,
+  id: ServerId,
+  ownTerm: Term,
+): LaggingServer['gap'] | undefined => {
+  const follower = leader.followers.get(id) ?? newFollower()
+  const { transfer, hiddenResponses, unanswered, requestsSinceAdvance } = follower
+  if (transfer !== undefined && hiddenResponses >= LAG_REQUESTS) return 'transfer'
+  if (!isBehind(leader, id)) return undefined
+  if (isSkipped(leader.requests, id)) return 'requests'
+  if (leader.hasResponse && unanswered >= LAG_REQUESTS) return 'silence'
+  // Every count starts over with a new leader. Without PreVote, a starved follower deposes each
+  // leader before a count gets high, so it must show that it has the entries of earlier terms.
+  // A server that never left the first leader's term has deposed no one.
+  const term = follower.response === undefined ? ownTerm : leader.term
+  const mayBeStarved = term > run.firstLedTerm && lacks(follower, leader.ownFrom - 1)
+  return mayBeStarved || requestsSinceAdvance >= LAG_REQUESTS ? 'lag' : undefined
+}
+
+/** Returns the lagging servers among those that may be members. */
+const laggingServers = (
+  run: RunTraits,
+  leader: LeaderTerm,
+  servers: Servers,
+): readonly LaggingServer[] => {
+  const { followers, requests, learners = [] } = leader
   const voters = currentVoters(run, leader)
   const members = voters
     ? [...allVoters(voters), ...learners]
-    : [...leader.followers.keys(), ...requests.voteRequests.keys()]
-  return members.some((id) => id !== leader.id && isBehind(leader, id) && isSkipped(requests, id))
+    : [...followers.keys(), ...requests.voteRequests.keys()]
+  return [...servers].flatMap(([server, { term }]) => {
+    // The trace may not list the learners. Unlike a removed server, they keep getting requests.
+    const mayBeLearner = (followers.get(server)?.requestsSinceAdvance ?? 0) >= LAG_REQUESTS
+    if (server === leader.id || !(members.includes(server) || mayBeLearner)) return []
+    const gap = lagOf(run, leader, server, term)
+    return gap === undefined ? [] : [{ server, gap }]
+  })
 }
 
 const warningsOf = (
@@ -161,7 +195,7 @@ const warningsOf = (
   )
 }
 
-const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
+const statusOf = (run: RunTraits, leader: LeaderTerm, servers: Servers): ReplicationStatus => {
   const { id, term, followers, showsLogEnd, commitIndex } = leader
   return {
     leader: id,
@@ -176,11 +210,16 @@ const statusOf = (run: RunTraits, leader: LeaderTerm): ReplicationStatus => {
         lastResponse: response?.at,
       }
     }),
+    lagging: laggingServers(run, leader, servers),
   }
 }
 
 /** Returns the reasons why a stall could have gone unnoticed. */
-const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
+const gapsOf = (
+  run: RunTraits,
+  leader: LeaderTerm,
+  lagging: readonly LaggingServer[],
+): readonly ProgressGap[] => {
   const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit, read } = leader
   const followers = [...leader.followers.values()]
   const commits =
@@ -188,17 +227,13 @@ const gapsOf = (run: RunTraits, leader: LeaderTerm): readonly ProgressGap[] => {
     linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
   const voters = run.fixedVoters ?? leader.voters
   const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
-  const isSilent = (follower: TrackedFollower): boolean =>
-    follower.unanswered >= STALL_EXCHANGES && lacks(follower, lastLogIndex)
   const unclear = followers.filter(({ hiddenResponses }) => hiddenResponses >= STALL_EXCHANGES)
   const hidesMatch =
     followers.some(({ match, hiddenMatch }) => hiddenMatch > match) ||
     unclear.some(({ transfer }) => transfer === undefined)
   const gaps: readonly (ProgressGap | false)[] = [
     !isAlone && !leader.hasResponse && 'responses',
-    leader.hasResponse && followers.some(isSilent) && 'silence',
-    skipsFollower(run, leader) && 'requests',
-    unclear.some(({ transfer }) => transfer !== undefined) && 'transfer',
+    ...new Set(lagging.map(({ gap }) => gap)),
     hidesMatch && 'matchIndex',
     followers.some(({ hidesProbe }) => hidesProbe) && 'nextIndex',
     !showsLogEnd && 'lastLogIndex',
@@ -226,15 +261,16 @@ const fieldsFor = (run: RunTraits, leader: LeaderTerm, gap: ProgressGap): readon
       if (leader.hidesRecipients) return ['type and dest in sent']
       return currentVoters(run, leader) === undefined ? ['state.configuration'] : []
     })
-    .with('leader', 'silence', 'transfer', 'commit', () => [])
+    .with('leader', 'silence', 'transfer', 'lag', 'commit', () => [])
     .exhaustive()
 
 /** Returns the result if there is a leader and no warning. */
-const resultOf = (run: RunTraits, leader: LeaderTerm): ProgressResult => {
-  const gaps = gapsOf(run, leader)
+const resultOf = (run: RunTraits, leader: LeaderTerm, servers: Servers): ProgressResult => {
+  const replication = statusOf(run, leader, servers)
+  const gaps = gapsOf(run, leader, replication.lagging)
   const missingFields = [...new Set(gaps.flatMap((gap) => fieldsFor(run, leader, gap)))]
   const progress = gaps.length > 0 ? 'inconclusive' : 'no stall found'
-  return { progress, warnings: [], gaps, missingFields, replication: statusOf(run, leader) }
+  return { progress, warnings: [], gaps, missingFields, replication }
 }
 
 /** Returns the result if no leader is known. A field is missing if an active server never logs it. */
@@ -260,6 +296,7 @@ const traitsOf = (header: TraceHeader): RunTraits => {
     pipelines: options.includes('Pipelining'),
     fixedVoters: isFixed ? { voters: initialVoters, newVoters: [] } : undefined,
     logsResponses: false,
+    firstLedTerm: Infinity,
   }
 }
 
@@ -363,6 +400,7 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
     recordOwnLine(latest.participant, line, latest, at)
     if (leader?.id === server && stepsDown(leader, line)) leader = undefined
     const term = termLedOn(line, latest)
+    run.firstLedTerm = Math.min(run.firstLedTerm, term ?? Infinity)
     if (term !== undefined && term > highestTerm)
       recordLeaderLine(run, elect(server, term), { server, state: carriedOver(run, latest) }, at)
     if (leader?.id === server) recordLeaderLine(run, leader, line, at)
@@ -377,7 +415,9 @@ export const createProgressTracker = (header: TraceHeader): ProgressTracker => {
   const result = (): ProgressResult => {
     const warnings = warningsOf(run, leader, servers)
     const rest =
-      leader === undefined ? leaderlessResult([...servers.values()]) : resultOf(run, leader)
+      leader === undefined
+        ? leaderlessResult([...servers.values()])
+        : resultOf(run, leader, servers)
     return warnings.length === 0
       ? rest
       : { ...rest, progress: 'stuck', warnings, gaps: [], missingFields: [] }

@@ -4,6 +4,8 @@ import {
   type ElectionStall,
   type FollowerProgress,
   type FollowerStall,
+  LAG_REQUESTS,
+  type LaggingServer,
   type ProgressGap,
   type ProgressResult,
   type ProgressWarning,
@@ -11,7 +13,6 @@ import {
   type ReplicationStatus,
   type RequestOutline,
   type ResponseOutline,
-  STALL_EXCHANGES,
   type UnusedQuorum,
 } from '../progress/ProgressResult.ts'
 import { count, plural } from './Format.ts'
@@ -125,13 +126,17 @@ export const showProgressWarnings = (warnings: readonly ProgressWarning[]): read
   ]
 }
 
-const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
+const LAG_PHRASES: Readonly<Record<LaggingServer['gap'], string>> = {
+  silence: `is behind and has not responded to ${LAG_REQUESTS} requests or more. It is slow, down or partitioned, or it drops them without logging them.`,
+  requests: 'is behind, and the trace shows no recent request to it.',
+  transfer:
+    'has not finished a snapshot transfer, and its responses show no offset that advances. Record a longer run. If the transfer never finishes, it is stuck.',
+  lag: 'is behind, and the trace does not show that it will catch up. Record a longer run. If it stays behind, it is down or stuck.',
+}
+
+const GAP_SENTENCES: Readonly<Record<Exclude<ProgressGap, LaggingServer['gap']>, string>> = {
   leader: 'No server is known to be the leader at the end.',
   responses: 'The trace shows no response to this leader.',
-  silence: `A follower is behind and has not responded to ${STALL_EXCHANGES} requests or more. It is down or partitioned, or it drops them without logging them.`,
-  requests: 'A server is behind, and the trace shows no recent request to it.',
-  transfer:
-    'A snapshot transfer has not finished, and the trace does not show whether it is advancing. Record a longer run. If the transfer never finishes, it is stuck.',
   matchIndex: 'Some responses do not show how far the follower is.',
   nextIndex: 'The trace does not show how the leader reacts to a rejection.',
   lastLogIndex: "The trace does not show where the leader's log ends.",
@@ -140,6 +145,15 @@ const GAP_SENTENCES: Readonly<Record<ProgressGap, string>> = {
     'The trace shows no recent commit by this leader. Record a longer run with client commands.',
   read: 'A read has waited for a long time, and the trace does not show whether the leader could serve it.',
 }
+
+const isLag = (gap: ProgressGap): gap is LaggingServer['gap'] => gap in LAG_PHRASES
+
+const showGap = (gap: ProgressGap, lagging: readonly LaggingServer[] = []): readonly string[] =>
+  isLag(gap)
+    ? lagging
+        .filter((each) => each.gap === gap)
+        .map(({ server }) => `${server} ${LAG_PHRASES[gap]}`)
+    : [GAP_SENTENCES[gap]]
 
 const showFollower = ({ server, matchIndex, lastResponse }: FollowerProgress): string => {
   if (lastResponse === undefined) return `${server} has no logged response in this term.`
@@ -165,7 +179,7 @@ export const showProgressResult = (
   `${name}: progress: ${progress}${progress === 'inconclusive' ? ' (the trace shows too little)' : ''}`,
   ...[
     ...(replication === undefined ? [] : showReplication(replication)),
-    ...gaps.map((gap) => GAP_SENTENCES[gap]),
+    ...gaps.flatMap((gap) => showGap(gap, replication?.lagging)),
     ...(missingFields.length === 0 ? [] : [`Log ${missingFields.join(', ')}.`]),
   ].map((line) => `  ${line}`),
   ...warnings.flatMap(showProgressWarning),

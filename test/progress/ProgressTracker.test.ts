@@ -149,7 +149,10 @@ test('a long transfer without offsets is inconclusive until it ends', (t) => {
     [sendChunk(true), ...times(40, () => [append(40, 0), reject])],
   ]) {
     t.like(resultOf(lines, PAIR), { progress: 'inconclusive', gaps: ['transfer'] })
-    t.regex(showProgressResult('run', resultOf(lines, PAIR)).join(), /Record a longer run/)
+    t.regex(
+      showProgressResult('run', resultOf(lines, PAIR)).join(),
+      /s2 has not finished .* no offset .* Record a longer run/,
+    )
     t.is(resultOf([...lines, ...CAUGHT_UP], PAIR).progress, 'no stall found')
   }
   t.is(resultOf(times(40, chunk), PAIR).progress, 'no stall found')
@@ -179,7 +182,8 @@ const CAMPAIGNS = times(20, () => [receive({ type: 'PreVoteRequest' })])
 
 test('a follower is not abandoned while the leader may be waiting for it', (t) => {
   const behind = [append(8, 1), accept(9)]
-  for (const waiting of [[append(9, 1)], [...heartbeat(), sendChunk(true)]])
+  const chunks = [true, false].map((done) => [...heartbeat(), sendChunk(done)])
+  for (const waiting of [[append(9, 1)], ...chunks])
     t.deepEqual(resultOf([...behind, ...waiting, ...CAMPAIGNS], PAIR).gaps, ['requests'])
   for (const idle of [[], [...heartbeat(), append(9, 1)]])
     t.deepEqual(kindsOf([...behind, ...idle, ...CAMPAIGNS], PAIR), ['follower-abandoned'])
@@ -433,6 +437,50 @@ test('an old commit is no evidence of progress', (t) => {
   t.is(resultOf(committed).progress, 'no stall found')
   const waiting = times(40, () => [append(49, 1, { commitIndex: 49 })])
   t.deepEqual(resultOf([...committed, ...waiting], PAIR).gaps, ['silence', 'commit'])
+})
+
+test('a follower that is behind must have advanced within the last 8 requests', (t) => {
+  const committed = [accept(50, { commitIndex: 49 }), accept(50)]
+  const writes = (n: number) => times(n, (k) => [append(50 + k, 1, { lastLogIndex: 51 + k })])
+  const reportOn = (lines: Lines) => showProgressResult('run', resultOf(lines, PAIR)).join()
+  const idle = times(20, () => heartbeat({ matchIndex: { s2: 50 } }))
+  t.regex(reportOn([...committed, ...idle, ...writes(7)]), /no stall found/)
+  t.regex(
+    reportOn([...committed, ...writes(8)]),
+    /inconclusive.*s2 is behind and has not responded to 8/,
+  )
+  t.regex(reportOn([...committed, ...writes(8), accept(51)]), /no stall found/)
+  t.regex(reportOn(rejections(8)), /inconclusive.*s2 is behind, and the trace does not show/)
+})
+
+test('after a change of leader, each member must acknowledge the entries of earlier terms', (t) => {
+  const campaign: TraceLine = { server: 's3', state: { role: 'Candidate', currentTerm: 2 } }
+  const earlier: TraceLine = { server: 's2', state: { role: 'Leader', currentTerm: 1 } }
+  const fromS3 = (m: ObservedMessage) => [receive({ source: 's3', ...m })]
+  for (const starved of [
+    [campaign],
+    fromS3({ success: false }),
+    fromS3({ success: true, matchIndex: 9 }),
+  ]) {
+    const lines = [...CAUGHT_UP, ...starved]
+    const expected = {
+      progress: 'inconclusive',
+      replication: { lagging: [{ server: 's3', gap: 'lag' }] },
+    }
+    t.like(resultOf([earlier, ...lines]), expected)
+    t.like(resultOf([...lines, earlier]), expected)
+  }
+  const inFlight = accept(51, { lastLogIndex: 51, commitIndex: 51 })
+  const healthy = [earlier, ...fromS3({ success: true, matchIndex: 50 }), inFlight]
+  t.is(resultOf(healthy).progress, 'no stall found')
+})
+
+test('a server outside the configuration lags only if the leader keeps sending to it', (t) => {
+  const header = { initialVoters: ['s1', 's2'] }
+  const late = receive({ source: 's3', success: true, matchIndex: 9 })
+  t.deepEqual(resultOf([late, ...times(20, () => CAUGHT_UP)], header).gaps, [])
+  const requests = times(8, () => [send({ type: 'AppendEntriesRequest', dest: 's3' })])
+  t.deepEqual(resultOf([...CAUGHT_UP, ...requests], header).gaps, ['silence'])
 })
 
 test('a report of many stuck followers stays short', (t) => {

@@ -69,7 +69,8 @@ const WARNING = [
 test('progress fails a stuck run, but not at a line before the stall', async (t) => {
   const { code, lines } = await runProgress(STUCK)
   t.deepEqual([code, lines.slice(-4)], [1, WARNING])
-  t.is((await runProgress(STUCK, '--line', '50')).code, 0)
+  t.is((await runProgress(STUCK, '--line', '20')).code, 0)
+  t.is((await runProgress(STUCK, '--line', '50')).code, 3)
 })
 
 test('check warns of a stuck run in text, JSON and annotations, and still passes it', async (t) => {
