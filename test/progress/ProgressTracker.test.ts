@@ -3,80 +3,31 @@ import test from 'ava'
 import { showProgressResult, showProgressWarnings } from '../../src/report/Progress.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { progressOf } from './CorrectRuns.ts'
-
-type Lines = readonly TraceLine[]
-
-const LEADING = { role: 'Leader', currentTerm: 2, lastLogIndex: 50, commitIndex: 50 } as const
-
-const resultOf = (lines: Lines, header: Partial<TraceHeader> = {}) =>
-  progressOf({
-    header: { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], ...header },
-    lines,
-  })
-
-const kindsOf = (lines: Lines, header?: Partial<TraceHeader>) =>
-  resultOf(lines, header).warnings.map(({ kind }) => kind)
-
-const times = (n: number, lines: (k: number) => Lines): Lines =>
-  Array.from({ length: n }, (_, k) => lines(k)).flat()
-
-const send = (m: ObservedMessage, state?: ObservedState): TraceLine => ({
-  server: 's1',
-  state: { ...LEADING, ...state },
-  sent: [{ dest: 's2', term: 2, ...m }],
-})
-
-const receive = (m: ObservedMessage, state?: ObservedState): TraceLine => ({
-  server: 's1',
-  state: { ...LEADING, ...state },
-  message: { source: 's2', term: 2, ...m },
-})
-
-const append = (prevLogIndex: number, n: number, state?: ObservedState) =>
-  send(
-    { type: 'AppendEntriesRequest', prevLogIndex, entries: Array.from({ length: n }, () => ({})) },
-    state,
-  )
-
-const accept = (matchIndex: number, state?: ObservedState) =>
-  receive({ type: 'AppendEntriesResponse', success: true, matchIndex }, state)
-
-const reject = receive({ type: 'AppendEntriesResponse', success: false })
-
-const chunk = (offset: number): Lines => [
-  send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 40, offset }),
-  receive({
-    type: 'InstallSnapshotResponse',
-    lastIncludedIndex: 40,
-    offset: offset + 1,
-    done: false,
-  }),
-]
-
-const CAUGHT_UP = [append(50, 0), accept(50)]
-const rejections = (n: number) => times(n, () => [append(9, 1), reject])
+import {
+  accept,
+  append,
+  AT_9,
+  CAUGHT_UP,
+  chunk,
+  heartbeat,
+  kindsOf,
+  LEADING,
+  type Lines,
+  notDone,
+  PAIR,
+  receive,
+  reject,
+  rejections,
+  resultOf,
+  send,
+  sendChunk,
+  times,
+} from './LeaderLines.ts'
 
 test('a warning needs 16 exchanges without effect', (t) => {
   t.deepEqual(kindsOf(rejections(15)), [])
   t.deepEqual(kindsOf(rejections(16)), ['follower-stuck'])
 })
-
-/** Leaves out s3, which would count as skipped because the leader sends it nothing. */
-const PAIR = { servers: ['s1', 's2'] }
-
-const AT_9 = { matchIndex: { s2: 9 } }
-
-/** Returns the lines of a heartbeat in etcd's style. */
-const heartbeat = (state: ObservedState = AT_9): Lines => [
-  send({ type: 'AppendEntriesRequest', entries: [] }, state),
-  receive({ type: 'AppendEntriesResponse' }, state),
-]
-
-const sendChunk = (done: boolean) =>
-  send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 40, done })
-const notDone = (m?: ObservedMessage) =>
-  receive({ type: 'InstallSnapshotResponse', lastIncludedIndex: 40, done: false, ...m }, AT_9)
 
 const HARMLESS: Readonly<Record<string, Lines>> = {
   'idle heartbeats': times(40, () => CAUGHT_UP),
