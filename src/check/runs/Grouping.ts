@@ -114,51 +114,25 @@ const byDirectory = (files: readonly Previewed[]): Groups => {
 const isIdle = ({ preview }: Previewed): boolean =>
   E.isRight(preview) && preview.right.servers.length === 0
 
-/** Returns true if a file is a valid run by itself, in which no message comes from another file. */
-const standsAlone = (file: Previewed): boolean =>
-  E.isRight(file.preview) &&
-  file.preview.right.otherSenders.length === 0 &&
-  E.isRight(combine([file]))
-
-/** Returns true if a file lacks the lines of an initial voter. */
-const lacksVoter = ({ header, servers }: TracePreview): boolean =>
-  (header.initialVoters ?? header.servers).some((id) => !servers.includes(id))
-
-/** Returns true if the files with events could be those of different voters of one cluster. */
-const mayBeFellowVoters = (files: readonly Previewed[]): boolean => {
-  const active = previewsOf(files.filter((file) => !isIdle(file)))
-  const logged = active.flatMap(({ servers }) => servers)
-  return active.every(lacksVoter) && new Set(logged).size === logged.length
+/**
+ * Returns true if the directories may be those of one run's servers, as in `node1/trace.ndjson`. At
+ * least two must have events, because the files of a test that takes no step would fit into any run.
+ */
+const holdDifferentServers = (directories: Groups): boolean => {
+  const active = directories
+    .map((files) => [...new Set(previewsOf(files).flatMap(({ servers }) => servers))])
+    .filter((servers) => servers.length > 0)
+  return active.length > 1 && new Set(active.flat()).size === active.flat().length
 }
 
-/**
- * Returns the directories that hold runs of their own. Each of the others may belong to one server,
- * as in `node1/trace.ndjson`, so their files have to be considered together.
- */
+/** Returns the directories that hold runs of their own. The others must be considered together. */
 const runDirectories = (directories: Groups): Groups => {
   if (directories.length <= 1) return []
   const withParts = directories.filter(belongTogether)
-  const others = directories.filter((files) => !withParts.includes(files)).flat()
-  // The first server of a cluster can stand alone, although a server that joins depends on it.
-  const areIndependent = others.every((file) => isIdle(file) || standsAlone(file))
-  if (withParts.length > 0) return areIndependent ? directories : withParts
-  return areIndependent && !mayBeFellowVoters(others)
-    ? directories
-    : directories.filter((files) => files.every(isIdle))
-}
-
-/**
- * Returns true if the directories may hold one run. A file with only a header fits into any run, so a test
- * that takes no step could be mistaken for an idle server of another test. A lone active directory is
- * therefore joined with idle ones only if each holds one file, and its server is not a cluster by itself.
- */
-const mayBeOneRun = (directories: Groups): boolean => {
-  const active = directories.filter((files) => !files.every(isIdle))
-  if (directories.length === 1 || active.length > 1) return true
-  return (
-    directories.every((files) => files.length === 1) &&
-    active.some((files) => !files.every(standsAlone) || previewsOf(files).some(lacksVoter))
-  )
+  const others = previewsOf(directories.filter((files) => !withParts.includes(files)).flat())
+  // A server that receives messages cannot be checked without their senders.
+  const needSenders = others.some(({ otherSenders }) => otherSenders.length > 0)
+  return needSenders || holdDifferentServers(directories) ? withParts : directories
 }
 
 /** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */
@@ -167,7 +141,8 @@ const split = (files: readonly Previewed[]): Groups => {
   const active = files.filter((file) => !isIdle(file))
   const hasParts = belongTogether(files)
   if (hasParts) {
-    if (mayBeOneRun(directories) && E.isRight(combine(files))) return [files]
+    const mayBeOneRun = directories.length === 1 || holdDifferentServers(directories)
+    if (mayBeOneRun && E.isRight(combine(files))) return [files]
     const previews = previewsOf(files)
     const whole = files.filter(
       ({ preview }) => E.isRight(preview) && isWholeRun(preview.right, previews),

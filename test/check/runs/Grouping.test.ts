@@ -79,6 +79,13 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
     },
     /^seed is /,
   ],
+  'two servers with their own directories disagree about the initial voters': [
+    {
+      'a/t': file(wins('a'), GROWING),
+      'b/t': file(wins('b'), { ...GROWING, initialVoters: ['b'] }),
+    },
+    /^initialVoters is .* or pass --separate-runs/,
+  ],
   'the header differs in the directory of a joining server': [
     {
       'a/t': file(wins('a'), GROWING),
@@ -179,8 +186,12 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
     ['1/a', '2/a', '3/a'],
   ],
   'single-server tests use different servers': [
-    { '1/a': founder, '2/b': file(wins('b'), { ...GROWING, initialVoters: ['b'] }) },
-    ['1/a', '2/b'],
+    {
+      '1/a': founder,
+      '2/b': file(wins('b'), { ...GROWING, initialVoters: ['b'] }),
+      '3/a': founder,
+    },
+    ['1/a', '2/b', '3/a'],
   ],
   'several tests start one of three voters': [
     { '1/a': oneOfThree('a'), '2/a': oneOfThree('a'), '3/b': oneOfThree('b') },
@@ -191,8 +202,8 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
     ['1/a', '2/b', '3'],
   ],
   'a single-server test is next to one that starts one of three voters': [
-    { '1/a': founder, '2/b': oneOfThree('b') },
-    ['1/a', '2/b'],
+    { '1/a': founder, '2/a': oneOfThree('a'), '3/a': spare },
+    ['1/a', '2/a', '3/a'],
   ],
   'a test starts one voter, and an idle test starts two': [
     { '1/a': a, '2/a': idle, '2/b': idle },
@@ -206,9 +217,9 @@ const MIXED: Readonly<Record<string, readonly [Files, readonly string[]]>> = {
   'an idle test is among tests with one file each': [{ x: a, y: a, idle }, ['idle', 'x', 'y']],
   'a spare server is idle, and another has no file': [{ '1/a': founder, '1/b': spare }, ['1']],
   'an idle server has its own directory': [{ '1/a/t': a, '1/b/t': b, '1/c/t': idle }, ['1']],
-  'all servers but one are idle in their own directories': [
-    { '1/a/t': a, '1/b/t': idle, '1/c/t': idle },
-    ['1'],
+  'a test starts one voter, and two others are idle': [
+    { '1/a': a, '2/a': idle, '3/a': idle },
+    ['1/a', '2/a', '3/a'],
   ],
   'an etcd server has no log': [{ 1: etcdLog('1'), 2: etcdLog('2') }, ['1 + 2']],
   'one directory lacks a file': [
