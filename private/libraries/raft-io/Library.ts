@@ -103,7 +103,7 @@ export const raftIo: Library = {
       reproduce: reproducer('removal_deadlock'),
     },
     {
-      title: 'A leader removes the last voter',
+      title: 'A sole voter removes itself, and nothing commits again',
       impact: 'other',
       foundBy: 'tool',
       latestRelease: 'affected',
