@@ -3,7 +3,7 @@ import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { progressOf } from './CorrectRuns.ts'
 
-export type Lines = readonly TraceLine[]
+export type LeaderLines = readonly TraceLine[]
 
 export const LEADING = {
   role: 'Leader',
@@ -12,16 +12,16 @@ export const LEADING = {
   commitIndex: 50,
 } as const
 
-export const resultOf = (lines: Lines, header: Partial<TraceHeader> = {}) =>
+export const resultOf = (lines: LeaderLines, header: Partial<TraceHeader> = {}) =>
   progressOf({
     header: { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], ...header },
     lines,
   })
 
-export const kindsOf = (lines: Lines, header?: Partial<TraceHeader>) =>
+export const kindsOf = (lines: LeaderLines, header?: Partial<TraceHeader>) =>
   resultOf(lines, header).warnings.map(({ kind }) => kind)
 
-export const times = (n: number, lines: (k: number) => Lines): Lines =>
+export const times = (n: number, lines: (k: number) => LeaderLines): LeaderLines =>
   Array.from({ length: n }, (_, k) => lines(k)).flat()
 
 export const send = (m: ObservedMessage, state?: ObservedState): TraceLine => ({
@@ -47,7 +47,7 @@ export const accept = (matchIndex: number, state?: ObservedState) =>
 
 export const reject = receive({ type: 'AppendEntriesResponse', success: false })
 
-export const chunk = (offset: number): Lines => [
+export const chunk = (offset: number): LeaderLines => [
   send({ type: 'InstallSnapshotRequest', lastIncludedIndex: 40, offset }),
   receive({
     type: 'InstallSnapshotResponse',
@@ -66,7 +66,7 @@ export const PAIR = { servers: ['s1', 's2'] }
 export const AT_9 = { matchIndex: { s2: 9 } }
 
 /** Returns the lines of a heartbeat in etcd's style. */
-export const heartbeat = (state: ObservedState = AT_9): Lines => [
+export const heartbeat = (state: ObservedState = AT_9): LeaderLines => [
   send({ type: 'AppendEntriesRequest', entries: [] }, state),
   receive({ type: 'AppendEntriesResponse' }, state),
 ]

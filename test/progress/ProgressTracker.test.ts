@@ -12,7 +12,7 @@ import {
   heartbeat,
   kindsOf,
   LEADING,
-  type Lines,
+  type LeaderLines,
   notDone,
   PAIR,
   receive,
@@ -29,7 +29,7 @@ test('a warning needs 16 exchanges without effect', (t) => {
   t.deepEqual(kindsOf(rejections(16)), ['follower-stuck'])
 })
 
-const HARMLESS: Readonly<Record<string, Lines>> = {
+const HARMLESS: Readonly<Record<string, LeaderLines>> = {
   'idle heartbeats': times(40, () => CAUGHT_UP),
   'idle heartbeats at index 0': [...CAUGHT_UP, ...times(40, () => [append(0, 0), accept(0)])],
   'idle heartbeats without success': times(40, () => heartbeat({ matchIndex: { s2: 50 } })),
@@ -72,7 +72,7 @@ for (const [name, lines] of Object.entries(HARMLESS))
     t.deepEqual(kindsOf(lines), [])
   })
 
-const STUCK: Readonly<Record<string, Lines>> = {
+const STUCK: Readonly<Record<string, LeaderLines>> = {
   'a leader that ignores rejections and pipelines': times(20, (k) => [append(9 + k, 1), reject]),
   'a search that starts over forever': times(9, () => times(3, (k) => [append(9 - k, 1), reject])),
   'a snapshot transfer that starts over forever': times(20, () => times(3, chunk)),
@@ -172,7 +172,7 @@ test('an exchange with a follower that is not behind can repeat without effect',
   ])
 })
 
-const uncommitted = (state: ObservedState): Lines => {
+const uncommitted = (state: ObservedState): LeaderLines => {
   const shown = { commitIndex: 49, lastLogTerm: 2, ...state }
   return times(20, () => [append(50, 0, shown), accept(50, shown)])
 }
@@ -262,7 +262,7 @@ test('an overdue read is inconclusive if the trace cannot show who is at fault',
 })
 
 test('a server ignores the leader only if its own lines show no reaction', (t) => {
-  const kindsAfter = (line: Partial<TraceLine>, m: ObservedMessage = {}, ...rest: Lines) => {
+  const kindsAfter = (line: Partial<TraceLine>, m: ObservedMessage = {}, ...rest: LeaderLines) => {
     const message = { type: 'AppendEntriesRequest', source: 's1', term: 2, ...m } as ObservedMessage
     return kindsOf([
       ...times(20, () => [append(50, 0), { server: 's2', message, ...line }]),
@@ -284,7 +284,7 @@ test('a server ignores the leader only if its own lines show no reaction', (t) =
 })
 
 test('failed elections cause a warning only if a quorum responds and has no leader', (t) => {
-  const election = (k: number): Lines => [
+  const election = (k: number): LeaderLines => [
     { server: 's1', action: 'Timeout', state: { currentTerm: k + 1 } },
     { server: 's2', action: 'HandleRequestVoteRequest', state: { currentTerm: k + 1 } },
     { server: 's1', action: 'HandleRequestVoteResponse', message: { source: 's2' } },
@@ -311,7 +311,7 @@ const denied = (
   server: string,
   voter: string,
   term = 2,
-): Lines => [
+): LeaderLines => [
   { server, state: { currentTerm: term }, sent: [{ type: `${kind}Request`, dest: voter }] },
   { server: voter, state: { currentTerm: term }, message: { type: `${kind}Request` } },
   { server, message: { type: `${kind}Response`, source: voter } },
@@ -346,7 +346,7 @@ test('a leader from the header is tracked', (t) => {
 })
 
 test('the result is inconclusive unless the trace could have shown a stall', (t) => {
-  const without = (field: keyof typeof LEADING): Lines =>
+  const without = (field: keyof typeof LEADING): LeaderLines =>
     CAUGHT_UP.map((line) => ({
       ...line,
       state: Object.fromEntries(Object.entries(LEADING).filter(([name]) => name !== field)),
@@ -369,7 +369,7 @@ test('the result is inconclusive unless the trace could have shown a stall', (t)
 })
 
 test('the report suggests only the fields that the trace omits', (t) => {
-  const adviceOn = (...lines: Lines) =>
+  const adviceOn = (...lines: LeaderLines) =>
     showProgressResult('run', resultOf(lines))
       .find((line) => line.includes(' Log '))
       ?.trim()
@@ -393,7 +393,7 @@ test('an old commit is no evidence of progress', (t) => {
 test('a follower that is behind must have advanced within the last 8 requests', (t) => {
   const committed = [accept(50, { commitIndex: 49 }), accept(50)]
   const writes = (n: number) => times(n, (k) => [append(50 + k, 1, { lastLogIndex: 51 + k })])
-  const reportOn = (lines: Lines) => showProgressResult('run', resultOf(lines, PAIR)).join()
+  const reportOn = (lines: LeaderLines) => showProgressResult('run', resultOf(lines, PAIR)).join()
   const idle = times(20, () => heartbeat({ matchIndex: { s2: 50 } }))
   t.regex(reportOn([...committed, ...idle, ...writes(7)]), /no stall found/)
   t.regex(
