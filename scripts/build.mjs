@@ -28,6 +28,7 @@ const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples', 'private']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const RECORDS = join(root, 'build', 'inputs')
+const LOCKS = join(root, 'build', '.locks')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']
 
 /** Prints to stderr, because stdout is reserved for the task that runs after the build. */
@@ -79,9 +80,11 @@ const isInstalled = (directory) => {
 const install = (directory) => {
   const npm = process.env.npm_execpath
   const cwd = join(root, directory)
+  // With NODE_ENV=production, npm would leave out the compiler and the test runner.
+  const args = ['ci', '--include=dev']
   return npm?.endsWith('.js')
-    ? run('installing packages', process.execPath, [npm, 'ci'], { cwd })
-    : run('installing packages', 'npm ci', [], { cwd, shell: true })
+    ? run('installing packages', process.execPath, [npm, ...args], { cwd })
+    : run('installing packages', `npm ${args.join(' ')}`, [], { cwd, shell: true })
 }
 
 const filesBelow = (directory) =>
@@ -225,6 +228,50 @@ const reportFailure = (message) => {
   return false
 }
 
+const isRunning = (pid) => {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return error.code === 'EPERM'
+  }
+}
+
+const MAX_LOCK_RETRY_MS = 500
+
+/**
+ * Waits until no other process is installing or building. Returns the function that releases the lock.
+ *
+ * Each process writes its own file before it looks for others, so of two that start together, at least
+ * one backs off. A single lock file would not do: after Ctrl-C, two processes could both find it stale,
+ * and the slower one would delete the new lock of the faster one.
+ */
+const acquireLock = async () => {
+  const own = join(LOCKS, String(process.pid))
+  const release = () => rmSync(own, { force: true })
+  for (let attempt = 1; ; attempt++) {
+    mkdirSync(LOCKS, { recursive: true })
+    writeFileSync(own, '')
+    const others = readdirSync(LOCKS).filter((name) => Number(name) !== process.pid)
+    const holder = others.map(Number).find(isRunning)
+    if (holder === undefined) {
+      // Otherwise, an unrelated process could later get one of these IDs and seem to hold the lock.
+      for (const name of others) rmSync(join(LOCKS, name), { force: true })
+      return release
+    }
+    release()
+    if (attempt === 1)
+      log(`waiting for the build in process ${holder} (if there is none, delete ${LOCKS}) ...`)
+    await sleep(Math.random() * MAX_LOCK_RETRY_MS)
+  }
+}
+
+const installAndBuild = async (directories) => {
+  for (const directory of directories)
+    if (!isInstalled(directory) && !(await install(directory)))
+      return reportFailure('npm ci failed. Fix the errors above and try again.')
+  return (await build()) || reportFailure('The build failed. Fix the errors above and try again.')
+}
+
 /**
  * Installs packages and builds the project. Returns true on success. On failure, prints the reason
  * and returns false.
@@ -236,10 +283,9 @@ export const makeReady = async (directories = ['.']) => {
     return reportFailure(
       `Node ${process.versions.node} is too old. Install version ${MIN_MAJOR}.${MIN_MINOR} or later.`,
     )
-  for (const directory of directories)
-    if (!isInstalled(directory) && !(await install(directory)))
-      return reportFailure('npm ci failed. Fix the errors above and try again.')
-  return (await build()) || reportFailure('The build failed. Fix the errors above and try again.')
+  if (isFresh(inputFingerprint()) && directories.every(isInstalled)) return true
+  const release = await acquireLock()
+  return installAndBuild(directories).finally(release)
 }
 
 const isMain =

@@ -91,6 +91,37 @@ test.serial(
   },
 )
 
+test.serial('two first commands install once, even after an interrupted build', async (t) => {
+  const root = copyCheckout(t)
+  rmSync(join(root, 'node_modules'))
+  mkdirSync(join(root, 'build/.locks'))
+  writeFileSync(join(root, 'build/.locks', String(node(root, '--version').pid)), '')
+  // This npm finishes only after the other command has either begun to wait or started npm too.
+  writeFileSync(
+    join(root, 'npm.js'),
+    `import fs from 'node:fs'
+    console.error('npm', ...process.argv.slice(2))
+    while (!fs.existsSync('go')) await new Promise((done) => setTimeout(done, 20))
+    fs.symlinkSync(${JSON.stringify(resolve('node_modules'))}, 'node_modules')`,
+  )
+  const env = { ...process.env, NODE_ENV: 'production', npm_execpath: join(root, 'npm.js') }
+  const outputs = ['', '']
+  await Promise.all(
+    outputs.map((_, k) => {
+      const child = spawn(process.execPath, ['scripts/build.mjs'], { cwd: root, env })
+      child.stderr.on('data', (chunk) => {
+        outputs[k] = `${outputs[k] ?? ''}${String(chunk)}`
+        if (!outputs.includes('')) writeFileSync(join(root, 'go'), '')
+      })
+      return once(child, 'close')
+    }),
+  )
+  const output = outputs.join('')
+  t.deepEqual([...(output.match(/^npm .*/gm) ?? [])], ['npm ci --include=dev'])
+  t.regex(output, /waiting for the build in process/)
+  t.is(output.match(/^compiling \.\.\.$/gm)?.length, 2, output)
+})
+
 test.serial('ava runs the edited source, or says why it cannot', (t) => {
   const root = copyCheckout(t)
   appendFileSync(join(root, 'src/raft/Raft.ts'), 'export const edited: boolean = true\n')
