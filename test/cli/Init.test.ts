@@ -40,7 +40,7 @@ const filesIn = (directory: string): readonly string[] =>
     .sort()
 
 test('init copies every starter file and prints the files and the next command', async (t) => {
-  const directory = join(emptyDirectory(t), 'new')
+  const directory = join(emptyDirectory(t), 'my project')
   const { code, stdout, stderr } = await init(directory)
   t.deepEqual([code, stderr], [0, ''])
   const starter = join(packageRoot, 'integrations/starter')
@@ -49,8 +49,10 @@ test('init copies every starter file and prints the files and the next command',
     t.is(readFileSync(join(directory, file), 'utf8'), readFileSync(join(starter, file), 'utf8'))
     t.true(stdout.includes(`wrote ${join(directory, file)}: `))
   }
-  t.true(stdout.includes(`\n  npx raft-conformance check ${directory}/raft-traces/sample.ndjson\n`))
-  t.true(existsSync(stdout.trimEnd().split(' ').at(-1) ?? ''))
+  t.true(
+    stdout.includes(`\n  npx raft-conformance check '${directory}/raft-traces/sample.ndjson'\n`),
+  )
+  t.true(existsSync(/described in: (.*)\n$/.exec(stdout)?.[1] ?? ''))
 })
 
 test('init --json prints the files and the next command as JSON', async (t) => {
