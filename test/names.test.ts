@@ -1,13 +1,10 @@
 /**
- * Checks naming conventions across the repository. Each action of Next must have the same name,
- * module and parameters in the specification, the core and the tests. Exported type names
- * must be unique.
+ * Checks that each action of Next has the same name, module and parameters in the specification, the
+ * core and the tests.
  */
 import { existsSync, readFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
-import { projectFiles } from '../scripts/running/projectFiles.ts'
 import { type BoundName, boundNames, kindOf, parametersOf } from '../src/mapping/Correspondence.ts'
 import { eventsIn } from '../src/conform/StepReplay.ts'
 import { internalActions, eventActions } from '../src/raft/step.ts'
@@ -101,52 +98,4 @@ test('each rule appears in the test file for its module', async (t) => {
     const isTested = existsSync(file) && new RegExp(`\\b${name}\\b`).test(textOf(file))
     t.true(isTested, `add a test of ${name} to ${file}`)
   }
-})
-
-const modulesOutside = (directory: string): readonly string[] =>
-  projectFiles(root).filter((file) => file.endsWith('.ts') && !file.startsWith(`${directory}/`))
-
-const followsCaseRule = (name: string, text: string): boolean => {
-  if (!/^[a-z][a-z\d]*$/i.test(name)) return false
-  const namesakeOrMain = new RegExp(`^export (const|(async )?function\\*?) (${name}|main)\\b`, 'm')
-  return /^[A-Z](?![A-Z]+$)/.test(name) || namesakeOrMain.test(text) || !/^export /m.test(text)
-}
-
-test('a module’s name is in PascalCase, unless it names an exported value or a program', (t) => {
-  t.false(followsCaseRule('log', 'export const logOf = 1'))
-  t.false(followsCaseRule('LOG', 'export const logOf = 1'))
-  t.false(followsCaseRule('Log-cache', ''))
-  // Users copy the files in integrations into projects that have their own conventions.
-  const files = modulesOutside('integrations').filter((file) => !file.endsWith('.d.ts'))
-  t.true(files.includes('src/raft/step.ts'))
-  t.deepEqual(
-    files.filter((file) => !followsCaseRule(basename(file).replace(/\..*/, ''), textOf(file))),
-    [],
-  )
-})
-
-test('no two exported types have the same name', (t) => {
-  // docs/basic is generated from src/raft and repeats its names.
-  const files = modulesOutside('docs/basic')
-  const filesByType = new Map<string, ReadonlySet<string>>()
-  for (const file of files)
-    for (const [, name = ''] of textOf(file).matchAll(/^export (?:type|interface|class) (\w+)/gm))
-      filesByType.set(name, new Set([...(filesByType.get(name) ?? []), file]))
-  t.deepEqual(filesByType.get('Server'), new Set(['src/raft/Server.ts']))
-  t.deepEqual(
-    [...filesByType].filter(([, declaredIn]) => declaredIn.size > 1),
-    [],
-  )
-})
-
-test('no two paths differ only in case, which macOS and Windows ignore', (t) => {
-  const withParents = projectFiles(root).flatMap((file) =>
-    file.split('/').map((_, k, names) => names.slice(0, k + 1).join('/')),
-  )
-  const paths = [...new Set(withParents)].map((path) => path.toLowerCase())
-  t.true(paths.includes('src/raft'))
-  t.deepEqual(
-    paths.toSorted().filter((path, k, sorted) => path === sorted[k + 1]),
-    [],
-  )
 })

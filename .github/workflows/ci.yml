@@ -76,8 +76,7 @@ jobs:
           cache: npm
       - run: npm test -- test/platform.slow.test.ts
       - run: npm start -- --up-to 13000
-      # The tests of the GitHub action use **, which the Bash 3 of macOS does not support.
-      - run: brew install bash && npm test
+      - run: npm test
         if: runner.os == 'macOS'
 
   # Tests the GitHub action as its users get it: built from source.

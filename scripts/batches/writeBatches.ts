@@ -18,7 +18,7 @@ const SHARED_BATCHES = Object.entries({
   core: ['host', 'long', 'raft', 'sim'],
 })
 
-/** Returns "core" for raft/Log.test.js, and "ci" for ci.test.js. */
+/** Returns "core" for raft/Log.test.js, and "workflows" for workflows.test.js. */
 const batchOf = (file: string): string => {
   const entry = file.replace(/[/.].*/, '')
   return SHARED_BATCHES.find(([, entries]) => entries.includes(entry))?.[0] ?? entry

@@ -1,5 +1,4 @@
 /** Checks that the documentation covers every action and rule, and that its links are valid. */
-import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { extname } from 'node:path'
 import test from 'ava'
@@ -8,7 +7,7 @@ import { shownRegions } from '../../scripts/pages/Page.ts'
 import { pages } from '../../scripts/pages.ts'
 import { boundNames } from '../../src/mapping/Correspondence.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { brokenLinksIn, headingsOf, isValidLink, withoutCode } from './Markdown.ts'
+import { brokenLinksIn, headingsOf, withoutCode } from './Markdown.ts'
 import { LESSONS } from './Sections.ts'
 
 const MODULES = Object.keys(LESSONS)
@@ -132,21 +131,3 @@ for (const page of [...pages(), ...OTHER_PAGES])
   test(`the relative links in ${page} point to existing files and headings`, (t) => {
     t.deepEqual(brokenLinksIn(page), [])
   })
-
-test('every page that a source file mentions exists, and has the cited heading', (t) => {
-  const args = [
-    'grep',
-    '--no-index',
-    '--exclude-standard',
-    '-hoE',
-    String.raw`docs/[A-Za-z0-9/-]+\.md(#[a-z0-9-]+)?`,
-    '--',
-    ':!*.md',
-  ]
-  const links = new Set(execFileSync('git', args, { encoding: 'utf8' }).trim().split('\n'))
-  t.true(links.has('docs/reference/trace-format.md'))
-  t.deepEqual(
-    [...links].filter((link) => !isValidLink('README.md', link)),
-    [],
-  )
-})

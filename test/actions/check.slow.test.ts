@@ -17,7 +17,6 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test, { type ExecutionContext } from 'ava'
 import { parse } from 'yaml'
-import { slowTest } from '../Sweep.ts'
 import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 interface Action {
@@ -102,7 +101,7 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>, prel
   return { results, read }
 }
 
-slowTest('the GitHub action passes for a conforming trace', (t) => {
+test('the GitHub action passes for a conforming trace', (t) => {
   const { results, read } = run(t, { traces: 'traces/good.ndjson' })
   t.deepEqual(
     results.map(({ status }) => status),
@@ -124,13 +123,13 @@ test('the GitHub action expands recursive globs, allows spaces in paths, and fai
   t.regex(read('run.html'), /^<!doctype html>/)
 })
 
-slowTest('the GitHub action fails if a glob matches no trace', (t) => {
+test('the GitHub action fails if a glob matches no trace', (t) => {
   const { results } = run(t, { traces: 'none/*.ndjson; touch broken' })
   t.is(results[1]?.status, 2)
   t.regex(results[1]?.stderr ?? '', /^none\/\*\.ndjson; touch broken: no such file or directory/m)
 })
 
-slowTest('with the Bash of macOS, the GitHub action rejects only recursive globs', (t) => {
+test('with the Bash of macOS, the GitHub action rejects only recursive globs', (t) => {
   const withoutGlobstar = 'shopt() { return 1; }\n'
   t.is(run(t, { traces: 'traces/*.ndjson' }, withoutGlobstar).results[1]?.status, 0)
   const { results } = run(t, { traces: 'traces/**/*.ndjson' }, withoutGlobstar)
