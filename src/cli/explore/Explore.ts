@@ -221,6 +221,17 @@ const requireInitialState =
       : E.right(outcome)
   }
 
+/** Adds the next step to either engine's error about a missing module. TLC has no code for that error. */
+const withModuleHint = (problem: Problem): Problem => {
+  const { code, message, details = [] } = problem
+  const isModuleMissing =
+    code === 'TLA114' ||
+    [message, ...details].some((line) => line.includes('Cannot find source file for module'))
+  const hint =
+    "Add the module's directory with --library DIR, or choose another root module with --spec FILE."
+  return isModuleMissing ? { ...problem, details: [...details, hint] } : problem
+}
+
 const exploreWithEngine = (
   config: string,
   options: ExploreCommandOptions,
@@ -231,6 +242,7 @@ const exploreWithEngine = (
     () => filesOfModel(io, config, options),
     TE.flatMap((files) => () => explore(files, options, io)),
     TE.flatMapEither(requireInitialState(config)),
+    TE.mapLeft(withModuleHint),
   )()
 }
 

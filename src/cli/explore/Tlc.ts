@@ -1,11 +1,13 @@
 /** Runs TLC, the reference TLA+ model checker, for `explore --engine tlc`. */
 import { spawn } from 'node:child_process'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { rmSync } from 'node:fs'
+import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ExplorationOutcome } from '../../tla/Tla.ts'
+import { removeOnExit } from '../io/AtomicFile.ts'
 import type { Io } from '../io/Io.ts'
 import { PACKAGE_ROOT } from '../io/PackagePaths.ts'
 import type { Problem } from '../Problem.ts'
@@ -54,15 +56,14 @@ export const findTlcJar = async (
  */
 const runJava = (
   args: readonly string[],
-  signal?: AbortSignal,
+  signal: AbortSignal,
   onOutput?: (output: string) => void,
 ): Promise<E.Either<Problem, string>> =>
   new Promise((done, fail) => {
     const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
     let output = ''
-    const stop = (): boolean => child.kill()
-    process.once('exit', stop)
-    signal?.addEventListener('abort', stop)
+    // After SIGTERM, Java could still write to its directory while that is being removed.
+    signal.addEventListener('abort', () => child.kill('SIGKILL'))
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (chunk: string) => {
         output += chunk
@@ -70,7 +71,6 @@ const runJava = (
       })
     }
     child.on('error', (error) => {
-      process.off('exit', stop)
       if (systemErrorCode(error) !== 'ENOENT') fail(error)
       done(
         E.left({
@@ -78,10 +78,7 @@ const runJava = (
         }),
       )
     })
-    child.on('close', () => {
-      process.off('exit', stop)
-      done(E.right(output))
-    })
+    child.on('close', () => done(E.right(output)))
   })
 
 /**
@@ -127,20 +124,33 @@ const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): re
   resolve(cwd, job.spec),
 ]
 
-const runSingleProcess = (classPath: string, workDirectory: string, job: TlcRequest, cwd: string) =>
-  runJava([
-    ...javaArguments(classPath, join(workDirectory, 'tmp'), job.libraries, cwd),
-    'tlc2.TLC',
-    ...modelArguments(workDirectory, job, cwd),
-  ])
+interface TlcSession {
+  readonly classPath: string
+  readonly workDirectory: string
+  /** Aborting this controller kills every Java process of the session. */
+  readonly ended: AbortController
+}
+
+const runSingleProcess = (
+  { classPath, workDirectory, ended }: TlcSession,
+  job: TlcRequest,
+  cwd: string,
+) =>
+  runJava(
+    [
+      ...javaArguments(classPath, join(workDirectory, 'tmp'), job.libraries, cwd),
+      'tlc2.TLC',
+      ...modelArguments(workDirectory, job, cwd),
+    ],
+    ended.signal,
+  )
 
 /**
  * Runs a TLC server and one worker. The worker starts only after the server is listening, so that
  * it cannot connect to an unrelated server on the same port.
  */
 const runDistributed = async (
-  classPath: string,
-  workDirectory: string,
+  { classPath, workDirectory, ended }: TlcSession,
   job: TlcRequest,
   cwd: string,
 ): Promise<E.Either<Problem, string>> => {
@@ -156,7 +166,6 @@ const runDistributed = async (
     launcher,
     `tlc2.tool.distributed.${role}`,
   ]
-  const ended = new AbortController()
   /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */
   const runWorker = async (): Promise<Problem | undefined> => {
     const run = await runJava([...start('TLCWorker', workDirectory), address], ended.signal)
@@ -181,7 +190,8 @@ const runDistributed = async (
 
 /**
  * Runs TLC to completion, using a temporary directory that is removed afterward. Returns the parsed
- * result, or a `Problem` if Java is missing or the distributed worker fails.
+ * result, or a `Problem` if Java is missing or the distributed worker fails. If this process exits
+ * or receives a termination signal first, it kills Java and removes the directory.
  */
 export const runTlc = async (
   jar: string,
@@ -189,15 +199,22 @@ export const runTlc = async (
   cwd: string,
 ): Promise<E.Either<Problem, ExplorationOutcome>> => {
   const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
+  const ended = new AbortController()
+  const cleanUp = (): void => {
+    ended.abort()
+    rmSync(workDirectory, { recursive: true, force: true, maxRetries: 3 })
+  }
+  const stopListening = removeOnExit(cleanUp)
   try {
     await mkdir(join(workDirectory, 'tmp'))
     const classPath = await prepareClassPath(resolve(cwd, jar), workDirectory)
     const run = job.distributed === undefined ? runSingleProcess : runDistributed
     return pipe(
-      await run(classPath, workDirectory, job, cwd),
+      await run({ classPath, workDirectory, ended }, job, cwd),
       E.map((output) => parseTlcOutput(output, job.module)),
     )
   } finally {
-    await rm(workDirectory, { recursive: true, force: true })
+    cleanUp()
+    stopListening()
   }
 }

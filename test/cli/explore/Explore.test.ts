@@ -238,7 +238,7 @@ const invalidInputs: readonly (readonly [string, string, Files, string])[] = [
     'a missing module',
     'm/M.cfg',
     { 'm/M.tla': module('EXTENDS Elsewhere\nVARIABLE x') },
-    'm/M.tla:2:9: Cannot find module `Elsewhere`: there is no file Elsewhere.tla and no built-in module with that name. [TLA114]',
+    "m/M.tla:2:9: Cannot find module `Elsewhere`: there is no file Elsewhere.tla and no built-in module with that name. [TLA114]\n  Add the module's directory with --library DIR, or choose another root module with --spec FILE.",
   ],
   [
     'a configuration that overrides an unknown operator',

@@ -1,5 +1,7 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { chmod, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import test from 'ava'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -9,6 +11,8 @@ import {
   runTlc,
   type TlcRequest,
 } from '../../../src/cli/explore/Tlc.ts'
+import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
+import { main } from '../../../src/cli/program.ts'
 import { memoryIo } from '../memoryIo.ts'
 
 const job: TlcRequest = {
@@ -146,6 +150,49 @@ test.serial(
     t.regex(await readFile(join(last, 'SequencesExt.tla'), 'utf8'), /^SelectLastInSeq\(/m)
   },
 )
+
+/**
+ * A fake `java` that holds the named pipe `$PIPE` open while it lives, and writes to it if it is not
+ * killed. The last process to start sends `$SIGNAL` to its parent.
+ */
+const signalingJava = `#!/bin/sh
+exec 3> "$PIPE"
+case "$*" in
+  *TLCServer*) printf '@!@!@STARTMSG 7000:0 @!@!@\\n\\n@!@!@ENDMSG 7000 @!@!@\\n';;
+  *) kill -s "\${SIGNAL#SIG}" $PPID;;
+esac
+while kill -0 $PPID 2> /dev/null; do /bin/sleep 0.05; done
+echo 'Java outlived its parent' >&3`
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  for (const [mode, request] of Object.entries({
+    local: job,
+    distributed: { ...job, distributed: '127.0.0.1' },
+  }))
+    test.serial(`${signal} leaves no process or directory of ${mode} TLC`, async (t) => {
+      const script = `import { runTlc } from '${runnableUrl('src/cli/explore/Tlc.ts').href}'
+await runTlc('t.jar', ${JSON.stringify(request)}, '/')`
+      const original = { ...process.env }
+      await withPrograms({ java: signalingJava }, async (directory) => {
+        const pipe = join(directory, 'pipe')
+        execFileSync('mkfifo', [pipe], { env: original })
+        const parent = spawn(process.execPath, ['--input-type=module', '--eval', script], {
+          env: { ...process.env, PIPE: pipe, SIGNAL: signal },
+          stdio: 'inherit',
+        })
+        const [written] = await Promise.all([readFile(pipe, 'utf8'), once(parent, 'exit')])
+        t.is(written, '')
+        t.deepEqual(await readdir(join(directory, 'tmp')), [])
+        t.is(parent.exitCode, 128 + constants.signals[signal])
+      })
+    })
+
+test.serial('explore suggests --library and --spec if TLC cannot find a module', async (t) => {
+  const java = '#!/bin/sh\necho Cannot find source file for module N imported in module M.'
+  const { io, stderr } = memoryIo({ 'M.cfg': '', 'M.tla': '', '/package/.judge/t.jar': '' })
+  t.is(await withPrograms({ java }, () => main(['explore', 'M.cfg', '--engine', 'tlc'], io)), 2)
+  t.regex(stderr(), /--library DIR.*--spec FILE/)
+})
 
 test.serial('a missing Java installation is reported with the required version', async (t) => {
   const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
