@@ -2,6 +2,7 @@
  * Converts a behavior of the specification to a raft-trace with one line per action. Each line is derived
  * from the specification's states before and after the step, and is written as the simulator's lines are.
  */
+import { makeReadMarker } from '../conform/replay/ReadMarker.ts'
 import { sameStructure } from '../conform/sameStructure.ts'
 import { hasRule } from '../mapping/Correspondence.ts'
 import type { Label } from '../raft/Actions.ts'
@@ -14,7 +15,7 @@ import type { Server } from '../raft/Server.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
 import { headerWith, type LoggedStep, variablesOf } from '../trace/Observe.ts'
 import type { ObservedState } from '../trace/Observed.ts'
-import type { ReadMarks, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import type { SpecBehavior, Transition, Walker } from './Behavior.ts'
 
 /** The trace that the servers would have logged during a behavior. */
@@ -73,24 +74,6 @@ const loggedStep = (walker: Walker, step: Transition, label: Label): LoggedStep 
   const after = sharingUnchanged(before, serverIn(walker, step.after, actorOf(label)))
   const effects = [logChange(before, after), ...sentIn(walker, step).map(send)]
   return { before, after, effects, labels: [label] }
-}
-
-/**
- * Returns a function that gives the `reads` field of each step in turn. The specification has read rounds
- * but no individual reads, so one read begins with each round and with each lease read.
- */
-const makeReadMarker = (): ((label: Label, before: Server) => ReadMarks) => {
-  const waiting = new Map<ServerId, readonly string[]>()
-  let reads = 0
-  return ({ action }, { id, role }) => {
-    const earlier = role._tag === 'Leader' && role.readIndex > 0 ? (waiting.get(id) ?? []) : []
-    if (action === 'ServeRead') return { served: earlier }
-    if (action !== 'BeginReadRound' && action !== 'ServeLeaseRead') return {}
-    const begun = [`r${++reads}`]
-    if (action === 'ServeLeaseRead') return { begun, served: begun }
-    waiting.set(id, [...earlier, ...begun])
-    return { begun }
-  }
 }
 
 /**

@@ -12,7 +12,7 @@ import type {
   ObservedMessage,
   ObservedState,
 } from '../../trace/Observed.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { ReadMarks, TraceLine } from '../../trace/RaftTrace.ts'
 import { sameStructure } from '../sameStructure.ts'
 
 /** Values by their names, such as `commitIndex`, `nextIndex[s2]`, `log[3]` and `sent[1]`. */
@@ -40,17 +40,24 @@ const variableFields = (variables: Omit<ObservedState, 'log' | 'logTail'>): read
 const sentFields = (sent: readonly ObservedMessage[]): readonly Field[] =>
   sent.map((message, k) => [`sent[${k + 1}]`, message])
 
-/** Returns the fields of a server of the core, and of the messages that it has just sent. */
+const readFields = ({ begun = [], served = [] }: ReadMarks = {}): readonly Field[] =>
+  Object.entries({ begun, served })
+    .filter(([, ids]) => ids.length > 0)
+    .map(([name, ids]) => [`reads.${name}`, ids.toSorted()])
+
+/** Returns the fields of a server of the core, and of the messages and reads of its last step. */
 export const fieldsOfCore = (
   constants: Constants,
   server: Server,
   sent: readonly ObservedMessage[],
+  reads?: ReadMarks,
 ): FieldValues => {
   const { log, ...variables } = stateOf(constants, server)
   return new Map([
     ...variableFields({ ...variables, configuration: configurationOf(constants, server) }),
     ...entryFields(server.snapshot.lastIncludedIndex + 1, log),
     ['digest', digestOf(server.machine)],
+    ...readFields(reads),
     ...sentFields(sent),
   ])
 }
@@ -58,7 +65,7 @@ export const fieldsOfCore = (
 /**
  * Returns the fields after a line of a trace, which logs only what has changed.
  *
- * @param before the fields of the line's server before that line, without any sent messages
+ * @param before the fields of the line's server before that line, without any sent messages or reads
  */
 export const fieldsOfTrace = (before: FieldValues, line: TraceLine): FieldValues => {
   const { log, logTail, logLength, lastLogIndex, lastLogTerm: _, ...variables } = line.state ?? {}
@@ -74,6 +81,7 @@ export const fieldsOfTrace = (before: FieldValues, line: TraceLine): FieldValues
     ...after,
     ...(tail === undefined ? [] : entryFields(tail.from, tail.entries)),
     ...(line.digest === undefined ? [] : [['digest', line.digest] as const]),
+    ...readFields(line.reads),
     ...sentFields(line.sent ?? []),
   ])
 }

@@ -15,7 +15,7 @@ import type { TraceProblem } from '../../trace/Lines.ts'
 import { observedMessage, sentIn } from '../../trace/Observe.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { ReadMarks, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { lineText } from '../../trace/Write.ts'
 import { DIFFERENT_STATES, ONLY_SPEC } from '../Comparison.ts'
 import { checkRuleEffects } from '../CoreRules.ts'
@@ -32,6 +32,7 @@ import {
   differingSummaries,
 } from './Fields.ts'
 import { type GuardChecks, makeGuardChecks, type ReplayMismatch } from './GuardChecks.ts'
+import { makeReadMarker } from './ReadMarker.ts'
 import { constantsFor, labelFor } from './Replayable.ts'
 
 export interface ReplayedStep extends AgreedAction {
@@ -62,7 +63,7 @@ interface ComparedLine {
 
 const compareLine = (
   constants: Constants,
-  { label, before }: AgreedAction,
+  { label, before, reads }: AgreedAction & { readonly reads: ReadMarks },
   line: TraceLine,
   rules: Rules | undefined,
 ): ComparedLine => {
@@ -76,7 +77,7 @@ const compareLine = (
     const taken = runRule(constants, before, label, rules)
     if (isNone(taken)) return notTaken({ what: ONLY_SPEC })
     const { server, effects } = taken.value
-    const actual = fieldsOfCore(constants, server, sentIn(effects).map(observedMessage))
+    const actual = fieldsOfCore(constants, server, sentIn(effects).map(observedMessage), reads)
     const changes = [...changedFields(was, expected, actual), ...differingSummaries(line, server)]
     const fault =
       firstFault(changes, ({ name, spec, core }) => {
@@ -124,6 +125,7 @@ const replayRules = (
   const servers = new Map(constants.servers.map((id) => [id, initialServer(constants, id)]))
   // The network may duplicate a message without leaving a line, so a delivery does not remove it.
   const sent = new Map<string, Message>()
+  const markReads = makeReadMarker()
   const steps: ReplayedStep[] = []
   for (const { number, line: logged } of lines) {
     onProgress?.(steps.length / lines.length / 2)
@@ -136,7 +138,8 @@ const replayRules = (
     const extraHandler = 'm' in label ? guards?.findExtraAction(before, label.m) : undefined
     if (extraHandler !== undefined) return E.right({ steps, mismatch: extraHandler })
 
-    const { changes, result } = compareLine(constants, { label, before }, line, rules)
+    const reads = markReads(label, before)
+    const { changes, result } = compareLine(constants, { label, before, reads }, line, rules)
     steps.push({ label, before, line: number, changes })
     if (E.isLeft(result))
       return pipe(

@@ -121,3 +121,29 @@ test('traces cannot be combined with models or their options', async (t) => {
   t.regex((await conform(SNAPSHOT, 'PlainRaft')).stderr, /^PlainRaft: no such file/)
   t.regex((await conform(SNAPSHOT, '--workers', '1')).stderr, /apply only to models/)
 })
+
+test('a read that is missing, invented or served too early is a mismatch', async (t) => {
+  const { io, stdout } = specIo({})
+  await main(
+    [
+      'generate',
+      '--servers',
+      '1',
+      '--options',
+      'ReadIndex,LeaderNoOp',
+      '--goal',
+      'ServeRead("s1")',
+    ],
+    io,
+  )
+  t.like(await conform(stdout()), { code: 0 })
+  for (const [passage, replacement, field] of [
+    ['"begun":["r1"]', '"begun":[]', 'reads.begun'],
+    ['"served":["r1"', '"served":["other"', 'reads.served'],
+    ['"begun":["r1"]', '"begun":["r1"],"served":["r1"]', 'reads.served'],
+  ] as const) {
+    const result = await conform(stdout().replace(passage, replacement))
+    t.is(result.code, 1)
+    t.true(result.stdout.includes(`First difference: ${field}`), result.stdout)
+  }
+})
