@@ -47,8 +47,8 @@ const environment = (): readonly string[] => [
   'NODE_V8_COVERAGE=',
 ]
 
-/** The progress lines of `generate` and `conform`, which depend on the machine's speed. */
-const PROGRESS = /^(?:generating|searching|shrinking|replaying): .*\n/gm
+/** The progress lines of `generate`, `conform` and `fuzz`, which depend on the machine's speed. */
+const PROGRESS = /^(?:generating|searching|shrinking|replaying|\d+ s): .*\n/gm
 
 const runCommand = async (command: string): Promise<ShellResult> => {
   const shell = ['sh', '-c', `exec 2>&1\n${command}`]

@@ -157,7 +157,8 @@ const help: CommandHelp = {
   summary: 'generate traces from the specification',
   description: `Write a behavior of the TLA+ specification as a raft-trace, with one line per action. The same
 options always produce the same trace, and its header records the command. Replay a trace on the reference
-implementation with "conform FILE", or view it with "check FILE --html REPORT".
+implementation with "conform FILE", or view it with "check FILE --html REPORT". "fuzz --adapter COMMAND FILE"
+replays a trace on another Raft, which suits short traces, because a replay that diverges is inconclusive.
 
 By default, the behavior is random. With --goal, it is a short behavior whose last step reaches the goal.
 It is found by shrinking random runs, so a shorter one may exist.
@@ -186,6 +187,10 @@ spec/models/MCRaft.tla. The servers are "s1", "s2" and so on, and the commands a
     [
       'raft-conformance generate --servers 5 --voters 3 --options JointConsensus --runs 10 -o runs',
       'write ten random traces with membership changes to a new directory',
+    ],
+    [
+      "raft-conformance fuzz --adapter 'RAFT_BUG=CommitsOldTerm python3 examples/adapters/raft.py' traces/golden/safety/figure-8.ndjson",
+      'in a clone, find a bug in a Python Raft with a generated trace',
     ],
   ],
 }

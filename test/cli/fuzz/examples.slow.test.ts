@@ -26,7 +26,9 @@ const examples = {
 }
 
 const fuzz = async (command: string, ...flags: readonly string[]) => {
-  const { io, stdout, stderr } = specIo({}, { spawnAdapter })
+  const traces = flags.filter((flag) => flag.endsWith('.ndjson'))
+  const files = Object.fromEntries(traces.map((file) => [file, readFileSync(file, 'utf8')]))
+  const { io, stdout, stderr } = specIo(files, { spawnAdapter })
   const timeouts = [
     '--response-timeout',
     String(TEST_TIMEOUT_S),
@@ -99,4 +101,15 @@ test('with --jobs and --fail-fast, the first finding ends every job', (t) => {
   t.is(status, 1)
   t.regex(stdout, /violates SingleVote\n[^]*\nraft\.py: 1 finding/)
   t.true(readdirSync(join(directory, 'runs')).includes('fuzz-SingleVote.ndjson'))
+})
+
+test('the trace in the help of generate finds the injected bug, and passes without it', async (t) => {
+  const { io, stdout } = specIo({})
+  await main(['generate', '--help'], io)
+  const [, bug = '', adapter = '', file = ''] =
+    /fuzz --adapter '(RAFT_BUG=\w+) (.+)' (\S+)/.exec(stdout()) ?? []
+  const found = await fuzz(`${bug} ${adapter}`, file)
+  t.is(found.code, 1)
+  t.regex(found.stdout, /violates LeaderCompleteness/)
+  t.like(await fuzz(adapter, file), { code: 0 })
 })
