@@ -100,7 +100,7 @@ const incoming: fc.Arbitrary<IncomingSnapshot> = plain({
   data,
 })
 
-export const server = (self: ServerId): fc.Arbitrary<Server> =>
+const server = (self: ServerId): fc.Arbitrary<Server> =>
   plain({
     id: fc.constant(self),
     currentTerm: small,

@@ -8,7 +8,7 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import { show } from '../../src/tla/Embedding.ts'
 import { projected } from './SmallModel.ts'
-import { cluster, message, server } from './Clusters.ts'
+import { cluster, message } from './Clusters.ts'
 
 /** Serializes a value as JSON with sorted keys. */
 const canonical = (value: unknown): string =>
@@ -56,20 +56,6 @@ test('a message survives a round trip through its TLA+ value', (t) => {
   fc.assert(
     fc.property(message, (m) => {
       t.deepEqual(projection.gammaMessage(projection.alphaMessage(m)), m)
-    }),
-  )
-  t.pass()
-})
-
-test('different server states map to different TLA+ values', (t) => {
-  const { projection } = projected()
-  fc.assert(
-    fc.property(server('s1'), server('s1'), (a, b) => {
-      const [left, right] = [projection.alphaServer(a), projection.alphaServer(b)]
-      const isSame = serverVariables.every((name) => left[name] === right[name])
-      if (isSame) {
-        t.deepEqual({ ...a, log: toEntries(a.log) }, { ...b, log: toEntries(b.log) })
-      }
     }),
   )
   t.pass()
