@@ -1,17 +1,7 @@
 /** Valid traces with sparse logging, which leave the checker to infer most of each step. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import type { ObservedMessage } from '../../src/trace/Observed.ts'
-import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { createTraceChecker, validTrace } from './TestTraces.ts'
-
-const envelopeOnly = ({ message, state: _, sent: __, ...line }: TraceLine): TraceLine => {
-  if (message === undefined || !('type' in message)) return line
-  const { type, source, dest, term } = message
-  return { ...line, message: { type, source, dest, term } as ObservedMessage }
-}
 
 test('an inferred action is counted in coverage once a later line confirms it', async (t) => {
   const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true }
@@ -31,12 +21,14 @@ test('an inferred action is counted in coverage once a later line confirms it', 
 })
 
 test("a wrong guess about the leader's log is inconclusive instead of a violation", async (t) => {
-  const { header, lines } = validTrace(15)
-  const verdict = createTraceChecker(await raftSpecification())({
-    header,
-    lines: lines.map(envelopeOnly),
-  })
-  t.is(verdict.conformance, 'inconclusive')
+  // The file is a correct run that logs only actions and the envelopes of received messages.
+  const { explanation } = await checkTrace(
+    readFileSync('test/check/messagesWithoutContents.ndjson', 'utf8'),
+  )
+  t.regex(
+    explanation,
+    /conformance: inconclusive\n.*entries that a leader appended but did not log/,
+  )
 })
 
 test('an election that depends on unlogged entries of an earlier term is inconclusive', async (t) => {

@@ -1,10 +1,13 @@
 /** Deviation names are specific, so that accepting a harmless deviation hides no similar bug. */
 import test from 'ava'
+import deepEqual from 'deep-eql'
 import { SAFE_DEVIATIONS } from '../../../src/check/principles/Deviations.ts'
 import { deviationNamesOf, isDeviationName } from '../../../src/check/deviations/DeviationNames.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
+import { namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
+import { firstSeed } from '../../firstSeed.ts'
 import { configOf, linesOf } from '../../mutants/killByCheck.ts'
 import { sweep } from '../../Sweep.ts'
 import { checkedRunOf, findingsOf } from '../TestTraces.ts'
@@ -262,13 +265,23 @@ test('isDeviationName takes the safe deviations and rejects malformed names', (t
   t.deepEqual(malformed.filter(isDeviationName), [])
 })
 
-for (const [name, reported, seed = 9] of sweep(
+/**
+ * Returns true if the line at index `at` starts an election, and its server has had no earlier
+ * round of pre-votes that could explain the election.
+ */
+const campaignsInFirstRound = (lines: readonly TraceLine[], at: number): boolean => {
+  const own = lines.slice(0, at + 1).filter(({ server }) => server === lines[at]?.server)
+  const rounds = own.filter((line) => namesOf(line).includes('BecomePreCandidate'))
+  return lines[at]?.state?.role === 'Candidate' && rounds.length <= 1
+}
+
+for (const [name, reported] of sweep(
   [
     ['AcknowledgesPastLastNewEntry', 'acknowledged-beyond-request'],
     ['PreVoteWithoutLogCheck', 'pre-vote-for-outdated-log'],
     ['ElectionWithoutPreVotes', 'campaigned-without-cause'],
     ['DeniedPreVoteCounts', 'campaigned-without-cause'],
-    ['JointPreVoteByUnionMajority', 'campaigned-without-cause', 10],
+    ['JointPreVoteByUnionMajority', 'campaigned-without-cause'],
     ['VoteDeniedForEqualLog', 'request-rejected'],
     ['CandidatesDenyAllPreVotes', 'request-rejected'],
   ] as const,
@@ -276,7 +289,15 @@ for (const [name, reported, seed = 9] of sweep(
 ))
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
-    const config = configOf(seed, mutant)
+    const triggersBug = (seed: number): boolean => {
+      const config = configOf(seed, mutant)
+      const [faulty, correct] = [linesOf(config, mutant.replaces), linesOf(config, {})]
+      const at = faulty.findIndex((line, k) => !deepEqual(line, correct[k]))
+      return (
+        at >= 0 && (reported !== 'campaigned-without-cause' || campaignsInFirstRound(faulty, at))
+      )
+    }
+    const config = configOf(firstSeed(triggersBug), mutant)
     const run = await checkedRunOf([
       headerOf(config, { name }),
       ...linesOf(config, mutant.replaces),

@@ -12,6 +12,7 @@ import { isFullRun, sweep, sweepSize } from '../../Sweep.ts'
 import { createTraceChecker, corruptedTraces, validTrace } from '../TestTraces.ts'
 import { membershipRun, runWithLostLines } from '../PartialRuns.ts'
 import {
+  ambiguous,
   campaigns,
   counting,
   deniesVote,
@@ -106,12 +107,6 @@ test('splitting a corrupted trace into per-server logs adds no deviations and pr
   }
   t.true(deviates.inSeveral > (isFullRun ? 0.8 : 0) * deviates.inOne, JSON.stringify(deviates))
 })
-
-/**
- * A trace whose received messages omit their term and source, so that the merge first matches one
- * of them with the wrong sent message.
- */
-const ambiguous = without(validTrace(16), ['term', 'source'])
 
 test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {
   const { checker, count } = counting(ambiguous)

@@ -135,3 +135,59 @@ export const heartbeat = {
   leaderCommit: 0,
   readRound: 0,
 } as const
+
+const vote = {
+  type: 'RequestVoteResponse',
+  source: 's2',
+  dest: 's1',
+  term: 1,
+  voteGranted: true,
+} as const
+const append = (dest: string) => ({ ...heartbeat, dest, entries: [{ term: 1, value: 'x' }] })
+const acknowledgment = (source: string) =>
+  ({
+    type: 'AppendEntriesResponse',
+    source,
+    dest: 's1',
+    term: 1,
+    success: true,
+    matchIndex: 1,
+  }) as const
+
+/**
+ * A valid trace whose received messages omit their term and source. While s1 and s3 both wait for
+ * a response, the merge picks s1, and gives it the acknowledgment from s2. Only the last line shows
+ * that the acknowledgment came from s3.
+ */
+export const ambiguous = without(
+  {
+    header,
+    lines: [
+      ...campaigns('s1', 's2'),
+      { server: 's2', message: voteRequest('s1', 's2'), sent: [vote] },
+      ...campaigns('s3', 's2'),
+      deniesVote('s3', 's2'),
+      { server: 's3', message: { ...vote, dest: 's3', voteGranted: false }, sent: [] },
+      {
+        server: 's1',
+        actions: ['HandleRequestVoteResponse', 'BecomeLeader'],
+        message: vote,
+        sent: [],
+      },
+      {
+        server: 's1',
+        actions: ['ClientRequest', 'AppendEntries'],
+        sent: [append('s2'), append('s3')],
+      },
+      { server: 's2', message: append('s2'), sent: [acknowledgment('s2')] },
+      { server: 's3', message: append('s3'), sent: [acknowledgment('s3')] },
+      { server: 's1', message: acknowledgment('s3'), sent: [] },
+      {
+        server: 's1',
+        action: 'AppendEntries',
+        sent: [{ ...heartbeat, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 1 }],
+      },
+    ],
+  },
+  ['term', 'source'],
+)

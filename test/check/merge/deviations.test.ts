@@ -5,8 +5,9 @@ import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../TestTraces.ts'
+import { checkedRunOf, corruptedTraces, type InMemoryTrace } from '../TestTraces.ts'
 import {
+  ambiguous,
   campaigns,
   counting,
   deniesVote,
@@ -104,7 +105,7 @@ test('a benign deviation is not inconclusive even if no other interleaving may b
 
 test('a line is reported once and in the order of its log, even after backtracking', async (t) => {
   let restored = 0
-  for (const full of [validTrace(16), ...corruptedTraces(12)]) {
+  for (const full of [ambiguous, ...corruptedTraces(12)]) {
     const trace = without(full, ['term', 'source'])
     const { checker, count } = counting(trace)
     const { lines, stop } = await merged(trace, {

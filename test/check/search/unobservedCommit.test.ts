@@ -2,6 +2,7 @@
 import test from 'ava'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { firstSeed } from '../../firstSeed.ts'
 import { sweepSize } from '../../Sweep.ts'
 import { createTraceChecker, validTrace } from '../TestTraces.ts'
 
@@ -33,7 +34,7 @@ test('simulated runs conform when sends and commitIndex are not logged', async (
 
 test('a leaderCommit that the leader cannot have reached deviates even if commitIndex is not logged', async (t) => {
   const check = createTraceChecker(await raftSpecification())
-  const trace = validTrace(1)
+  const trace = validTrace(firstSeed((seed) => validTrace(seed).lines.some(carriesCommit)))
   const at = trace.lines.findIndex(carriesCommit)
   const lines = trace.lines.map(withoutCommit).map((line, k) => {
     const { message } = line

@@ -3,8 +3,9 @@
  */
 import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { namesOf, type TraceHeader, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { firstSeed } from '../../firstSeed.ts'
 import { sweepSize } from '../../Sweep.ts'
 import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../TestTraces.ts'
 import { membershipRun, suffixOfRun, withoutOptionalFields } from '../PartialRuns.ts'
@@ -182,12 +183,18 @@ test('a header that allows too many initial states is inconclusive', async (t) =
 })
 
 test('a trace that starts in the middle of a snapshot transfer is inconclusive', async (t) => {
-  const cut = suffixOfRun(membershipRun(4), 40)
+  const installsLaterChunk = ({ line: { message, state } }: { readonly line: TraceLine }) =>
+    message?.type === 'InstallSnapshotRequest' &&
+    message.offset !== 0 &&
+    state?.snapshot !== undefined
+  const run = membershipRun(firstSeed((seed) => membershipRun(seed).steps.some(installsLaterChunk)))
+  const cut = suffixOfRun(run, run.steps.findIndex(installsLaterChunk))
   t.like(await check(cut.header, ...cut.lines), {
     conformance: 'inconclusive',
-    checked: { stop: { line: 3 } },
+    checked: { stop: { line: 2, remedy: 'begin the trace before the snapshot is sent' } },
   })
-  const beforeTransfer = suffixOfRun(membershipRun(4), 30)
+  const firstChunk = run.steps.findIndex(({ line }) => namesOf(line).includes('InstallSnapshot'))
+  const beforeTransfer = suffixOfRun(run, firstChunk)
   t.is((await check(beforeTransfer.header, ...beforeTransfer.lines)).conformance, 'conforms')
 })
 

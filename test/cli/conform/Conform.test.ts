@@ -107,6 +107,11 @@ slowTest('an action that a model disables without declaring it causes exit code 
   t.true(stdout.includes('vacuous: Restart never occurs in any model'), stdout)
 })
 
+const requestVoteLine =
+  readFileSync(join(spec, 'LeaderElection.tla'), 'utf8')
+    .split('\n')
+    .indexOf('RequestVote(i, j) ==') + 1
+
 const MISMATCH_REPORT = `Mismatch: the action is enabled in the core but not in the specification
 Counterexample (model Small, 2 steps):
     1. s1 times out and starts an election
@@ -115,12 +120,12 @@ First difference: messages[RequestVoteRequest]
   specification  (absent)
   core           [term |-> 1, type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", lastLogIndex |-> 0,
                  lastLogTerm |-> 0, leadershipTransfer |-> FALSE]
-The specification disables the action at spec/LeaderElection.tla:48 (sections 5.2 and 5.4.1 of the paper):
+The specification disables the action at spec/LeaderElection.tla:${requestVoteLine + 1} (sections 5.2 and 5.4.1 of the paper):
   role[i] = "Leader" is false
     role[i] = "Candidate"
     i = "s1"
 Rule:   RequestVote in src/raft
-Action: RequestVote at spec/LeaderElection.tla:47
+Action: RequestVote at spec/LeaderElection.tla:${requestVoteLine}
 
 FAILED: could not show that the specification and the core agree.
 Compared 6 transitions of the rules in src/raft (107 distinct rule applications).
