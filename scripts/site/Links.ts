@@ -1,8 +1,11 @@
 /**
- * Rewrites Markdown links for the site. Links to scenarios and counterexamples open the playground,
- * and other links to files that are not pages go to GitHub.
+ * Rewrites Markdown links for the site. Links to scenarios open the playground, links to the local
+ * site stay within the site, and other links to files that are not pages go to GitHub.
  */
 import { dirname, join, normalize } from 'node:path'
+
+/** The address at which `npm run site -- dev` serves the site. */
+export const LOCAL_SITE = 'http://localhost:5173'
 
 /** Returns the GitHub URL of the commit being built, or undefined outside GitHub Actions. */
 export const repositoryUrl = (environment: NodeJS.ProcessEnv): string | undefined => {
@@ -21,13 +24,12 @@ export const hrefOf = (
   page: string,
   link: string,
 ): string | undefined => {
+  if (link.startsWith(`${LOCAL_SITE}/`)) return link.slice(LOCAL_SITE.length)
   if (/^([a-z]+:|#|\/)/i.test(link)) return link
   const path = normalize(join('docs', dirname(page), link))
   const [, scenario, step = ''] =
     /^traces\/scenarios\/(.+)\.scenario(?:\?step=(\d+:\w+)#L\d+)?$/.exec(path) ?? []
   if (scenario !== undefined) return `/learn/playground#${scenario}${step && `@${step}`}`
-  const [, mutant] = /^docs\/site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
-  if (mutant !== undefined) return `/learn/playground#break/${mutant}`
   if (/^docs\/(?!(site|adr|basic)(\/|$))/.test(path)) return link.replace('README.md', 'index.md')
   return sources && `${sources}/${path}`
 }

@@ -45,8 +45,8 @@ const playScenario = (name: string, text: string): readonly [string, ScenarioRun
 export const lessonRuns = (): ReadonlyMap<string, ScenarioRun> => {
   const lessons = [...filesIn('docs/learn', '.md'), ...filesIn('docs/practice', '.md')]
   const counterexamples = [...lessons, 'docs/reference/options.md']
-    .flatMap((page) => textOf(page).match(/site\/counterexamples\/\w+\.ndjson/g) ?? [])
-    .map((link) => `docs/${link}`)
+    .flatMap((page) => textOf(page).match(/(?<=playground#break\/)\w+/g) ?? [])
+    .map((name) => `docs/site/counterexamples/${name}.ndjson`)
   return new Map([
     ...filesIn('traces/scenarios', '.scenario').map((file) => playScenario(file, textOf(file))),
     ...Object.entries(goals)

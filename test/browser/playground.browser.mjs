@@ -102,7 +102,7 @@ for (const window of [WIDE, NARROW]) {
 test('a link to a counterexample pauses at the bug and shows the false conjunct', async (t) => {
   const { page, errors } = await openPage(t, '/learn/committing-entries', NARROW)
   await page.locator('a[href$="#break/CommitsEarlierTerm"]').first().click()
-  await page.getByText('The bug takes effect in this step').waitFor()
+  await page.getByText('The bug takes effect in step').waitFor()
   await page.getByRole('button', { name: 'next step' }).click()
   t.regex(
     await page.locator('.narration').innerText(),

@@ -1,5 +1,6 @@
 /** Checks docs/results/common-bugs.md against the gallery and the mutants. */
 import test from 'ava'
+import { LOCAL_SITE } from '../../scripts/site/Links.ts'
 import { gallery } from '../../src/fuzz/gallery/Gallery.ts'
 import { specMutants } from '../mutants/Spec.ts'
 import { catalog, fieldOf } from './BugCatalog.ts'
@@ -24,7 +25,7 @@ test('a bug links to one of its own mutants exactly if it has a mutant with a co
   for (const { number, title } of catalog) {
     const links = specMutants
       .filter(({ catalogNumber, breaks }) => catalogNumber === number && breaks !== undefined)
-      .map(({ name }) => `[\`${name}\`](../site/counterexamples/${name}.ndjson)`)
+      .map(({ name }) => `[\`${name}\`](${LOCAL_SITE}/learn/playground#break/${name})`)
     const listed = fieldOf(number, 'Mutant')
     t.true(links.length === 0 ? listed === '' : links.includes(listed), title)
   }

@@ -1,11 +1,10 @@
 /** Checks that the lessons have no dead ends for a reader who does not use the site. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import test from 'ava'
 import { pages } from '../../scripts/pages.ts'
+import { LOCAL_SITE } from '../../scripts/site/Links.ts'
 import { withoutMarkdownOnly } from '../../scripts/site/MarkdownOnly.ts'
-
-const SITE = 'http://localhost:5173'
 
 const textOf = (page: string): string => readFileSync(page, 'utf8')
 
@@ -25,22 +24,24 @@ test('the Next links lead through every lesson once, and end at Write your own R
 
 test('every page with an interactive component says how to open it', (t) => {
   for (const page of pages().filter((page) => /^<!-- component /m.test(textOf(page))))
-    t.true(textOf(page).includes(`<${SITE}/${page.replace(/^docs\/|\.md$/g, '')}`), page)
+    t.true(textOf(page).includes(`<${LOCAL_SITE}/${page.replace(/^docs\/|\.md$/g, '')}`), page)
 })
 
-test('every page that links to a counterexample says how to open it', (t) => {
+test('every link to a counterexample opens the playground, and its page says how to start it', (t) => {
   for (const page of pages()) {
     const text = textOf(page)
-    for (const [, name = ''] of text.matchAll(/counterexamples\/(\w+)\.ndjson\)/g)) {
-      const address = `${SITE}/learn/playground#break/${lessons.includes(page) ? name : 'NAME'}`
-      t.true(text.includes(address), `${page} must mention ${address}`)
+    t.notRegex(text, /counterexamples\/\w+\.ndjson\)/, `${page} links to raw JSON`)
+    for (const [, name = ''] of text.matchAll(/playground#break\/(\w+)\)/g)) {
+      t.true(existsSync(`docs/site/counterexamples/${name}.ndjson`), `${page}: ${name}`)
+      t.true(text.includes('To open a counterexample, first run `npm run site -- dev`'), page)
     }
   }
 })
 
 test('the site omits the lines that say how to open it', (t) => {
   t.is(withoutMarkdownOnly('a\n> b <!-- markdown only -->\nc'), 'a\n\nc')
-  for (const page of lessons) t.false(withoutMarkdownOnly(textOf(page)).includes(SITE), page)
+  for (const page of lessons)
+    t.false(withoutMarkdownOnly(textOf(page)).includes('npm run site -- dev'), page)
 })
 
 test('the commands in the lessons run in a clone, where raft-conformance is not on the PATH', (t) => {

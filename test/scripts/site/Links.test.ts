@@ -37,6 +37,6 @@ test('a link to a scenario opens the scenario in the playground', (t) => {
 })
 
 test('a link to a counterexample opens the counterexample in the playground', (t) => {
-  const link = '../site/counterexamples/VotesTwice.ndjson'
+  const link = 'http://localhost:5173/learn/playground#break/VotesTwice'
   t.is(hrefOf(sources, 'learn/safety.md', link), '/learn/playground#break/VotesTwice')
 })

@@ -66,8 +66,13 @@ test('every page that prints a counterexample also links to it', (t) => {
     for (const { name } of violatingMutants.filter(({ name }) =>
       text.includes(`break ${name} --show`),
     ))
-      t.true(text.includes(`site/counterexamples/${name}.ndjson)`), `${page}: ${name}`)
+      t.true(text.includes(`/learn/playground#break/${name})`), `${page}: ${name}`)
   }
+})
+
+test('the caption names the step in which the bug takes effect', async (t) => {
+  const run = await openRun('#break/VotesTwice')
+  t.regex(run[4]?.prose ?? '', /The bug takes effect in step 4\./)
 })
 
 test('commands added to a counterexample follow the correct rules and round-trip through the URL', async (t) => {
