@@ -1,6 +1,5 @@
 /** Takes steps of the specification, and builds random behaviors from them. No core rule is run. */
 import { directSpecRunner } from '../conform/directSpecRunner.ts'
-import { randomSchedule } from '../conform/RandomSchedule.ts'
 import { type ConformSetup, setUp } from '../conform/setUp.ts'
 import { atomsOf } from '../mapping/Atoms.ts'
 import { type BoundAction, boundNames, hasRule, isPossible } from '../mapping/Correspondence.ts'
@@ -9,6 +8,7 @@ import { newRng } from '../sim/Rng.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type { StepTest } from './Goal.ts'
 import { leaderCrashes } from './LeaderCrashes.ts'
+import { scheduleWithWorkload } from './Workload.ts'
 
 /** A step of the specification. The states are encoded as rows (see `RowSpace.ts`). */
 export interface Transition {
@@ -19,7 +19,7 @@ export interface Transition {
   readonly after: Int32Array
 }
 
-/** Consecutive steps from the initial state, including the steps of the network. */
+/** Consecutive steps from a walker's first state, including the steps of the network. */
 export type SpecBehavior = readonly Transition[]
 
 /** A compiled model, with functions that read its states and take its steps. */
@@ -42,8 +42,8 @@ const impossibleActions = ({ specification, interner }: CompiledSpec): readonly 
   return boundNames.filter((name) => !isPossible(name, options))
 }
 
-/** Returns a walker for a model. Without `isReached`, no step reaches the goal. */
-export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker => {
+/** Returns a walker for a model, which starts in the initial state and has no goal. */
+export const makeWalker = (machine: CompiledSpec): Walker => {
   const spec = directSpecRunner(machine)
   const setup = setUp(spec, impossibleActions(machine), {})
   const { bindings, bags, states, messagesCell } = setup.sides
@@ -68,10 +68,27 @@ export const makeWalker = (machine: CompiledSpec, isReached?: StepTest): Walker 
       }
       return undefined
     },
-    reachesGoal: ({ label, before, after }) =>
-      isReached !== undefined &&
-      hasRule(label) &&
-      isReached(space.decode(before), space.decode(after)),
+    reachesGoal: () => false,
+  }
+}
+
+/** Returns a walker that starts at the end of `prefix` and has the given goal. */
+export const towardGoal = (walker: Walker, prefix: SpecBehavior, isReached: StepTest): Walker => {
+  const { bindings, spec } = walker.setup.sides
+  const start = walker.lastState(prefix)
+  return {
+    ...walker,
+    lastState: (behavior) => behavior.at(-1)?.after ?? start,
+    reachesGoal: ({ instance, label, before, after }) => {
+      if (!hasRule(label)) return false
+      const taken = bindings.instance(instance)
+      return isReached({
+        action: taken.action,
+        args: bindings.argumentsOf(taken),
+        before: spec.space.decode(before),
+        after: spec.space.decode(after),
+      })
+    },
   }
 }
 
@@ -105,7 +122,7 @@ export interface RandomBehavior {
  */
 export const randomBehavior = (walker: Walker, run: RunParameters): RandomBehavior => {
   const { seed, steps, crashesLeaders = false } = run
-  const schedule = randomSchedule(walker.setup, seed)
+  const schedule = scheduleWithWorkload(walker.setup, seed)
   const { sides, atoms } = walker.setup
   const forcedAction = crashesLeaders ? leaderCrashes(newRng(seed + 1), atoms.commands) : undefined
   const behavior: Transition[] = []

@@ -1,8 +1,6 @@
 /** Builds the model that `generate` runs, so that its user needs no .tla or .cfg file. */
-import { pipe } from 'fp-ts/lib/function.js'
-import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { constantsSection } from '../mapping/ModelConstants.ts'
-import { sameServers } from '../raft/Configuration.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import { serverIds } from '../sim/Config.ts'
@@ -30,9 +28,8 @@ export const EXTENSION_MODULE = 'MCGoal'
 
 const COMMANDS = ['x', 'y']
 
-/** A client's ID is the index of the entry that registered it, so only early clients send requests. */
-const CLIENT_IDS = [1, 2, 3, 4]
-const SEQUENCE_NUMS = [1, 2, 3]
+/** The number of different requests that a client can send. */
+export const MAX_SEQUENCE_NUM = 3
 
 /** The session table is small, so that sessions expire. */
 const MAX_SESSIONS = 2
@@ -52,19 +49,11 @@ const stepsPerEntry = (servers: number): number => [5, 20][servers - 1] ?? 40
 export const maxLogOf = ({ servers, steps }: ModelSettings): number =>
   Math.max(MIN_LOG_BOUND, Math.ceil(steps / stepsPerEntry(servers)))
 
-/**
- * Returns the voter sets that a joint consensus change can request: all servers, the initial voters,
- * the initial voters without the first or the last one, and the last two servers.
- */
-const voterSetsOf = (
-  servers: readonly ServerId[],
-  voters: readonly ServerId[],
-): readonly (readonly ServerId[])[] =>
-  pipe(
-    [servers, voters, voters.slice(1), voters.slice(0, -1), servers.slice(-2)],
-    RA.filter((set) => set.length > 0),
-    RA.uniq({ equals: sameServers }),
-  )
+const nonemptySubsets = (servers: readonly ServerId[]): readonly (readonly ServerId[])[] =>
+  servers.flatMap((first, k) => [
+    [first],
+    ...nonemptySubsets(servers.slice(k + 1)).map((rest) => [first, ...rest]),
+  ])
 
 /** Returns the TLC configuration. No run reaches the bounds on terms and read rounds. */
 const configText = (settings: ModelSettings): string => {
@@ -76,8 +65,12 @@ const configText = (settings: ModelSettings): string => {
     { servers, initialVoters, options, ...(hasSessions && { maxSessions: MAX_SESSIONS }) },
     {
       commands: COMMANDS,
-      ...(options.includes('JointConsensus') && { voterSets: voterSetsOf(servers, initialVoters) }),
-      ...(hasSessions && { clientIds: CLIENT_IDS, sequenceNums: SEQUENCE_NUMS }),
+      ...(options.includes('JointConsensus') && { voterSets: nonemptySubsets(servers) }),
+      ...(hasSessions && {
+        // A client's ID is the index of the entry that registered it.
+        clientIds: range(1, maxLogOf(settings)),
+        sequenceNums: range(1, MAX_SEQUENCE_NUM),
+      }),
     },
   )
   return `SPECIFICATION Spec

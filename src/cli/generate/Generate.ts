@@ -23,12 +23,18 @@ import {
   subcommand,
 } from '../Subcommand.ts'
 import { directoryOutput, fileOutput, standardOutput, type TraceOutput } from './Output.ts'
-import { DEFAULT_SETTINGS, randomTraces, type TraceSettings, traceToGoal } from './Traces.ts'
+import {
+  DEFAULT_SETTINGS,
+  type GoalTrace,
+  randomTraces,
+  type TraceSettings,
+  traceToGoals,
+} from './Traces.ts'
 
 type GenerateOptions = CommonOptions &
   TraceSettings & {
     readonly runs?: number
-    readonly goal?: string
+    readonly goal?: readonly string[]
     readonly out?: string
   }
 
@@ -59,9 +65,14 @@ const outputOf = (io: Io, { out, runs }: GenerateOptions): TraceOutput => {
   return runs === undefined ? fileOutput(io, out) : directoryOutput(io, out)
 }
 
+/** Names a goal in a message, given its 0-based position. */
+const goalName = (goals: readonly string[], goal: number): string =>
+  goals.length === 1 ? 'the goal' : `goal ${goal + 1} of ${goals.length}`
+
 const summaryOf = ({ out, runs, goal }: GenerateOptions, steps: number): string => {
   const traces = runs === undefined ? 'a trace' : plural(runs, 'trace')
-  const ending = goal === undefined ? '' : ' The last step reaches the goal.'
+  const ending =
+    goal === undefined ? '' : ` The last step reaches ${goalName(goal, goal.length - 1)}.`
   return `Wrote ${traces} with ${runs === undefined ? '' : 'a total of '}${plural(steps, 'step')} of spec/Raft.tla to ${out ?? 'standard output'}.${ending}`
 }
 
@@ -96,50 +107,59 @@ const generateRandom = async (options: GenerateOptions, io: Io): Promise<ExitCod
     : writeTraces(traces.right, options, io)
 }
 
-const progressText = ({ runs, maxRuns, shortest }: GoalProgress): string =>
+const progressText = (
+  goals: readonly string[],
+  { goal, runs, maxRuns, shortest }: GoalProgress,
+): string =>
   shortest === undefined
-    ? `searching: the goal was not reached in ${count(runs)} of at most ${plural(maxRuns, 'run')}`
+    ? `searching: ${goalName(goals, goal)} was not reached in ${count(runs)} of at most ${plural(maxRuns, 'run')}`
     : `shrinking: the shortest trace so far has ${plural(lengthOf(shortest), 'step')}`
 
-/** Explains that no run reached the goal, and returns exit code 3. */
+/** Explains that no run reached a goal, and returns exit code 3. */
 const reportUnreached = async (
-  runs: number,
+  { goal, runs }: GoalTrace,
   advice: readonly string[],
   options: GenerateOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const { steps } = options
+  const { steps, goal: goals = [] } = options
+  const subject = goals.length === 1 ? 'The goal' : `Goal ${goal + 1} of ${goals.length}`
   const maxLog = maxLogOf(options)
   io.stderr([
-    `The goal was not reached in ${plural(runs, 'random run')} of ${plural(steps, 'step')}, with logs of at most ${maxLog} entries. No trace was written.`,
+    `${subject} was not reached in ${plural(runs, 'random run')} of up to ${plural(steps, 'step')}, with logs of at most ${maxLog} entries. No trace was written.`,
+    ...(goals.length === 1 ? [] : [`  ${goals[goal] ?? ''}`]),
     ...(advice.length > 0
       ? advice
       : [
-          'It may be unreachable or only rare. Check --options and --servers, or try another --seed, or more --steps for longer runs and logs.',
+          'It may be unreachable or only rare. Check --options and --servers, put an easier --goal before it, or try another --seed, or more --steps for longer runs and logs.',
         ]),
   ])
-  if (options.json) await printJson(io, { verdict: 'inconclusive', runs, steps, maxLog, advice })
+  if (options.json)
+    await printJson(io, { verdict: 'inconclusive', goal: goal + 1, runs, steps, maxLog, advice })
   return EXIT_INCONCLUSIVE
 }
 
-const generateToGoal = async (
-  goal: string,
+const generateToGoals = async (
+  goals: readonly string[],
   options: GenerateOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const advice = [...optionAdvice(goal, options.options), ...spellingAdvice(goal)]
+  const advice = goals.map((goal) => [
+    ...optionAdvice(goal, options.options),
+    ...spellingAdvice(goal),
+  ])
+  const warnings = [...new Set(advice.flat())].map((sentence) => `warning: ${sentence}`)
   const status = statusOrLog(io)
-  const result = await traceToGoal(io, options, goal, (progress) => {
+  const result = await traceToGoals(io, options, goals, (progress) => {
     // The user should not have to wait for the end of a search that is likely to fail.
-    if (progress.runs === 1 && progress.shortest === undefined && advice.length > 0)
-      io.stderr(advice.map((sentence) => `warning: ${sentence}`))
-    status.update(() => progressText(progress))
+    if (progress.shortest === undefined && warnings.length > 0) io.stderr(warnings.splice(0))
+    status.update(() => progressText(goals, progress))
   })
   status.clear()
   if (E.isLeft(result)) return reportProblem(io, options, result.left)
-  const { runs, trace } = result.right
+  const { goal, trace } = result.right
   return trace === undefined
-    ? reportUnreached(runs, advice, options, io)
+    ? reportUnreached(result.right, advice[goal] ?? [], options, io)
     : writeTraces([trace], options, io)
 }
 
@@ -149,7 +169,7 @@ const run = async (options: GenerateOptions, io: Io): Promise<ExitCode> => {
   const prepared = await outputOf(io, options).prepare()
   if (E.isLeft(prepared)) return reportProblem(io, options, prepared.left)
   const { goal } = options
-  return goal === undefined ? generateRandom(options, io) : generateToGoal(goal, options, io)
+  return goal === undefined ? generateRandom(options, io) : generateToGoals(goal, options, io)
 }
 
 const help: CommandHelp = {
@@ -161,15 +181,18 @@ implementation with "conform FILE", or view it with "check FILE --html REPORT". 
 replays a trace on another Raft, which suits short traces, because a replay that diverges is inconclusive.
 
 By default, the behavior is random. With --goal, it is a short behavior whose last step reaches the goal.
-It is found by shrinking random runs, so a shorter one may exist.
+It is found by shrinking random runs, so a shorter one may exist. For a longer scenario, repeat --goal with
+one goal per event. Each search continues from the end of the previous one.
 
-A goal is a TLA+ formula on one line, about a state or, with primes or actions, about a step. It can use the
-variables in spec/RaftState.tla, the actions in spec/Raft.tla, and the operators of their modules and of
-spec/models/MCRaft.tla. The servers are "s1", "s2" and so on, and the commands are "x" and "y".`,
+A goal is a TLA+ formula on one line, about a state or, with primes or actions, about a step. It can use
+variables such as role[i], currentTerm[i], commitIndex[i] and log[i][k].term, operators such as LastIndex(i)
+and LastTerm(i), and actions such as BecomeLeader(i) and Restart(i). The servers are "s1", "s2" and so on,
+and the commands are "x" and "y". See "Goals" in docs/reference/command-line.md for the vocabulary, and for
+a table of commands that generate the paper's scenarios, such as Figures 7 and 8.`,
   exits: {
     ok: 'the traces were written',
-    invalidInput: 'invalid input, such as an error in the goal',
-    inconclusive: 'the goal was not reached, and no trace was written',
+    invalidInput: 'invalid input, such as an error in a goal',
+    inconclusive: 'a goal was not reached, and no trace was written',
   },
   examples: [
     [
@@ -183,6 +206,10 @@ spec/models/MCRaft.tla. The servers are "s1", "s2" and so on, and the commands a
     [
       String.raw`raft-conformance generate --goal "\E i \in Server : Len(log'[i]) < Len(log[i])"`,
       'print a trace whose last step shortens a log',
+    ],
+    [
+      `raft-conformance generate --goal 'commitIndex["s1"] > 0' --goal 'Restart("s1")' --goal 'BecomeLeader("s2")'`,
+      'print a trace in which s1 commits an entry and crashes, and s2 takes over',
     ],
     [
       'raft-conformance generate --servers 5 --voters 3 --options JointConsensus --runs 10 -o runs',
@@ -206,7 +233,10 @@ const OPTION_LIST: readonly Option[] = [
   new Option('--options <names>', `comma-separated Raft options to enable: ${OPTIONS.join(', ')}`)
     .argParser(raftOptions)
     .default(DEFAULT_SETTINGS.options, 'none'),
-  new Option('--goal <formula>', 'TLA+ formula that the last state or the last step must satisfy'),
+  new Option(
+    '--goal <formula>',
+    'TLA+ formula that a state or a step must satisfy; repeat it to reach several goals in order',
+  ).argParser((formula, earlier: readonly string[] | undefined) => [...(earlier ?? []), formula]),
   new Option(
     '--runs <n>',
     'number of random traces, with consecutive seeds, to write to a directory',

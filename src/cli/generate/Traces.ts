@@ -5,8 +5,8 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { makeWalker, randomBehavior } from '../../generate/Behavior.ts'
 import { type GeneratedTrace, traceOf } from '../../generate/GeneratedTrace.ts'
-import { compileGoal, type GoalError } from '../../generate/Goal.ts'
-import { type GoalProgress, searchForGoal } from '../../generate/GoalSearch.ts'
+import { compileGoals, type GoalError } from '../../generate/Goal.ts'
+import { type GoalProgress, searchForGoals } from '../../generate/GoalSearch.ts'
 import {
   BASE_MODULE,
   type ModelSettings,
@@ -28,7 +28,7 @@ export interface TraceSettings extends ModelSettings {
 export const DEFAULT_SETTINGS: TraceSettings = { servers: 3, options: [], steps: 400, seed: 1 }
 
 /** Returns the command line that generates a trace again. Of the defaults, it has only the seed. */
-const commandOf = (settings: TraceSettings, goal?: string): string => {
+const commandOf = (settings: TraceSettings, goals: readonly string[] = []): string => {
   const { servers, voters = servers, options, steps, seed } = settings
   const args = [
     ...(servers === DEFAULT_SETTINGS.servers ? [] : ['--servers', `${servers}`]),
@@ -37,7 +37,7 @@ const commandOf = (settings: TraceSettings, goal?: string): string => {
     ...(steps === DEFAULT_SETTINGS.steps ? [] : ['--steps', `${steps}`]),
     '--seed',
     `${seed}`,
-    ...(goal === undefined ? [] : ['--goal', goal]),
+    ...goals.flatMap((goal) => ['--goal', goal]),
   ]
   return `raft-conformance generate ${args.map(shellQuote).join(' ')}`
 }
@@ -91,38 +91,48 @@ const hintFor = (goal: string, column: number): string => {
 }
 
 /** Returns a problem that quotes the goal's first line, with a caret under the error. */
-const problemOfGoal = (goal: string, { column, message, code }: GoalError): Problem => ({
-  message: `--goal, column ${column}: ${message}${hintFor(goal, column)}`,
-  ...(code !== undefined && { code }),
-  details: [goal.replace(/\p{Cc}.*/su, ''), '^'.padStart(column)],
-})
+const problemOfGoal = (
+  goals: readonly string[],
+  { goal, column, message, code }: GoalError,
+): Problem => {
+  const formula = goals[goal] ?? ''
+  const option = goals.length === 1 ? '--goal' : `--goal ${goal + 1} of ${goals.length}`
+  return {
+    message: `${option}, column ${column}: ${message}${hintFor(formula, column)}`,
+    ...(code !== undefined && { code }),
+    details: [formula.replace(/\p{Cc}.*/su, ''), '^'.padStart(column)],
+  }
+}
 
-/** The result of a search for a goal. */
+/** The result of a search for goals. */
 export interface GoalTrace {
-  /** The number of random runs that the search tried. */
+  /** The 0-based position of the furthest goal that the search tried. */
+  readonly goal: number
+  /** The number of random runs in the failed attempts at that goal. */
   readonly runs: number
-  /** The trace, or undefined if no run reached the goal. */
+  /** The trace, or undefined if no run reached that goal. */
   readonly trace: GeneratedTrace | undefined
 }
 
 /**
- * Searches for a short trace whose last line reaches `goal`, a TLA+ formula about a state or a step.
- * Returns a `Problem` that points into the formula if the goal is invalid.
+ * Searches for a short trace that reaches `goals` in order. Each is a TLA+ formula about a state or a step.
+ * Returns a `Problem` that points into the formula if a goal is invalid.
  */
-export const traceToGoal = (
+export const traceToGoals = (
   io: Io,
   settings: TraceSettings,
-  goal: string,
+  goals: readonly string[],
   onProgress: (progress: GoalProgress) => void,
 ): Promise<E.Either<Problem, GoalTrace>> => {
   const { seed, steps } = settings
-  const origin = { seed, note: commandOf(settings, goal) }
+  const origin = { seed, note: commandOf(settings, goals) }
   const generate = (sources: SpecSources): E.Either<Problem, GoalTrace> =>
     pipe(
-      compileGoal(sources, settings, goal),
-      E.flatMap((compiled) => searchForGoal(compiled, { seed, steps, onProgress })),
-      E.mapLeft((error) => problemOfGoal(goal, error)),
-      E.map(({ walker, runs, shortest }) => ({
+      compileGoals(sources, settings, goals),
+      E.flatMap((compiled) => searchForGoals(compiled, { seed, steps, onProgress })),
+      E.mapLeft((error) => problemOfGoal(goals, error)),
+      E.map(({ walker, goal, runs, shortest }) => ({
+        goal,
         runs,
         trace: shortest && traceOf(walker, shortest, origin),
       })),

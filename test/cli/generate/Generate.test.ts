@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
@@ -113,6 +114,7 @@ for (const [title, goal, column, message] of [
   ['an unknown name', 'TRUE /\\ rol["s1"] = 1', 9, /`rol`/],
   ['a temporal formula', '<>(role["s1"] = "Leader")', 1, /temporal formula/],
   ['a value that is not Boolean', 'currentTerm["s1"]', 1, /Boolean|TRUE or FALSE/i],
+  ['a primed value that is not Boolean', `currentTerm'["s1"]`, 1, /Boolean|TRUE or FALSE/i],
   ['an error in a later state', 'currentTerm["s1"] > 0 /\\ log["s1"][9].term = 1', 26, /9/],
   ['an error inside an operator', 'TRUE /\\ LastIndex("s7") > 0', 9, /s7/],
   ['a second line', 'FALSE\nOther == 1', 6, /on one line/],
@@ -140,7 +142,7 @@ test('an unreached goal is inconclusive, reports progress, and keeps an old trac
   )
   t.is(code, 3)
   t.regex(stderr, /^searching: the goal was not reached in 250 of at most 500 runs\n/)
-  t.regex(stderr, /not reached in 500 random runs of 1 step.*\nIt may be unreachable/)
+  t.regex(stderr, /not reached in 500 random runs of up to 1 step.*\nIt may be unreachable/)
   t.like(JSON.parse(stdout), { verdict: 'inconclusive', runs: 500 })
   t.is(files.get('old.ndjson'), 'old')
 })
@@ -159,4 +161,98 @@ test('a goal that the options rule out gets a warning at once, and advice at the
   t.regex(stderr, /^warning: The goal uses InstallsSnapshot, which needs Compaction; add it/)
   t.regex(stderr, /\nThe goal uses StepDown, which needs JointConsensus or SingleServerChanges/)
   t.regex(stderr, /\nThe goal uses Timeout, which cannot occur with PreVote/)
+})
+
+const withGoals = (flags: string, ...goals: readonly string[]) =>
+  generate([...flags.split(' '), ...goals.flatMap((goal) => ['--goal', goal])])
+
+const stepsIn = (trace: string): readonly string[] =>
+  parse(trace).lines.map(({ server, action }) => `${server} ${String(action)}`)
+
+test('goals are reached in order, and one that already holds adds no steps', async (t) => {
+  const goals = ['Timeout("s2")', 'currentTerm["s1"] = 0', 'Timeout("s1")', 'Timeout("s1")']
+  const { stdout, stderr } = await withGoals('--steps 20', ...goals)
+  t.deepEqual(stepsIn(stdout), ['s2 Timeout', 's1 Timeout', 's1 Timeout'])
+  t.regex(stderr, /The last step reaches goal 4 of 4/)
+  const note = String(parse(stdout).header.note)
+  t.true(note.endsWith(goals.map((goal) => `--goal '${goal}'`).join(' ')))
+})
+
+test('an earlier goal is reached in another way if it rules out a later one', async (t) => {
+  // The first search is the same each time, so it rules out the second goal for one of the servers.
+  for (const id of ['s1', 's2', 's3']) {
+    const { code } = await withGoals(
+      '--steps 4',
+      tla`\E i \in Server : Timeout(i)`,
+      `currentTerm["${id}"] = 0`,
+    )
+    t.is(code, 0)
+  }
+})
+
+test('the goal that was not reached is named', async (t) => {
+  const { code, stdout, stderr } = await withGoals(
+    '--steps 1 --json -o out',
+    'Timeout("s1")',
+    'FALSE',
+    'TRUE',
+  )
+  t.is(code, 3)
+  t.regex(stderr, /^Goal 2 of 3 was not reached in 500 random runs.*\n {2}FALSE\n/)
+  t.like(JSON.parse(stdout), { goal: 2 })
+})
+
+test('an error in a later goal points into that goal', async (t) => {
+  for (const error of [']', 'unknown', 'LastIndex("s7") > 0', 'Timeout("s7")']) {
+    const { stderr } = await withGoals('--steps 4', 'Timeout("s1")', tla`TRUE /\ ${error}`)
+    t.regex(stderr, /^--goal 2 of 2, column 9: .*\n {2}TRUE /)
+  }
+})
+
+test('an action in a goal excludes other steps with the same effect', async (t) => {
+  // Restarting any of these followers changes nothing.
+  const { stdout } = await withGoals(
+    '--steps 4',
+    'Restart("s3")',
+    'LET Crash(i) == Restart(i) IN Crash("s1")',
+    tla`Restart("s2") /\ ENABLED Timeout("s1")`,
+  )
+  t.deepEqual(stepsIn(stdout), ['s3 Restart', 's1 Restart', 's2 Restart'])
+  const leader = await withGoals(
+    '--steps 60 --options CheckQuorum',
+    tla`role["s1"] = "Leader" /\ Restart("s1")`,
+  )
+  t.is(stepsIn(leader.stdout).at(-1), 's1 Restart')
+})
+
+test('every expression in the documented vocabulary is defined', async (t) => {
+  const page = readFileSync('docs/reference/command-line.md', 'utf8')
+  const table = page.slice(page.indexOf('| Expression |'), page.indexOf('#### Actions'))
+  const expressions = (table.match(/(?<=^\| )`[^|]+/gm) ?? []).join().replaceAll('`', '')
+  t.regex(expressions, /LastIndex/)
+  const goal = `LET All(i, j, k, e, c) == <<${expressions}>> IN Timeout("s1")`
+  t.like(await withGoals('--steps 4', goal), { code: 0 })
+})
+
+test('joint consensus can move to sets that add, keep and drop servers', async (t) => {
+  for (const voters of ['{"s3"}', '{"s1", "s3"}', '{"s2", "s3"}']) {
+    const flags = '--voters 1 --options JointConsensus --steps 10'
+    t.like(await withGoals(flags, `ChangeConfiguration("s1", ${voters})`), { code: 0 })
+  }
+})
+
+test('session requests come mostly from registered clients, and include retries', async (t) => {
+  const { stdout } = await generate('--servers 1 --options ClientSessions --steps 600'.split(' '))
+  const log = parse(stdout).lines.flatMap(({ state }) => state?.logTail?.entries ?? [])
+  const requests = log.filter(({ clientId }) => clientId !== undefined)
+  const registered = log.filter(
+    ({ clientId = 0 }, k) => clientId <= k && log[clientId - 1]?.registration === true,
+  )
+  t.true(registered.length > requests.length / 2)
+  const distinct = new Set(
+    registered.map(({ clientId, sequenceNum, value }) =>
+      JSON.stringify([clientId, sequenceNum, value]),
+    ),
+  )
+  t.true(distinct.size < registered.length)
 })
