@@ -1,6 +1,8 @@
 /** Checks that each golden trace shows what its name says. The checks read its lines, not its goal. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
+import deepEqual from 'deep-eql'
+import { digestOf } from '../../../src/trace/Digest.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { assertFlawless } from '../../generate/assertFlawless.ts'
@@ -60,6 +62,38 @@ const isFigure8 = (lines: Lines, leader: string): boolean => {
   })
 }
 
+const termsOf = (lines: Lines): string =>
+  SERVERS.map((server) =>
+    logOf(lines, server)
+      .map(({ term }) => term)
+      .join(''),
+  ).join('|')
+
+/** Returns true if s1 led `term` while the logs had the given terms, such as `11|1|` for two, one and no entries. */
+const ledWithLogs = (lines: Lines, term: number, logs: string): boolean =>
+  lines.some((_, k) => {
+    const earlier = lines.slice(0, k)
+    const { role, currentTerm } = stateOf(earlier, 's1')
+    return role === 'Leader' && currentTerm === term && termsOf(earlier) === logs
+  })
+
+/** Executing the request a second time would change the session's response from null to the command. */
+const isDeduplicated = (lines: Lines, { server, digest }: TraceLine): boolean => {
+  const [, request, retry] = logOf(lines, server)
+  const executedOnce = (lastIndex: number): string =>
+    digestOf({ state: 'x', sessions: [{ clientId: 1, sequenceNum: 1, response: null, lastIndex }] })
+  const beforeFailover = lines.slice(
+    0,
+    lines.findLastIndex(({ action }) => action === 'BecomeLeader'),
+  )
+  return (
+    beforeFailover.some((line) => line.server !== server && line.digest === executedOnce(2)) &&
+    request?.term === 1 &&
+    deepEqual(retry, { ...request, term: 2 }) &&
+    digest === executedOnce(3)
+  )
+}
+
 /** For each trace, a test of all of its lines and of its last line. */
 const SHOWS: Readonly<Record<string, (lines: Lines, last: TraceLine) => boolean>> = {
   'elections/first-leader': (_, { state }) => state?.role === 'Leader',
@@ -78,6 +112,8 @@ const SHOWS: Readonly<Record<string, (lines: Lines, last: TraceLine) => boolean>
   'replication/truncation': (lines, { server, action, state }) =>
     action === 'HandleAppendEntriesRequest' &&
     (state?.logTail?.from ?? Infinity) <= logOf(lines.slice(0, -1), server).length,
+  'replication/figure-7': (lines) =>
+    ledWithLogs(lines, 2, '12|111|') && termsOf(lines) === '12|12|12',
   'safety/election-restriction': (lines, { server, message, sent }) =>
     message?.type === 'RequestVoteRequest' &&
     message.term === stateOf(lines, server).currentTerm &&
@@ -86,6 +122,28 @@ const SHOWS: Readonly<Record<string, (lines: Lines, last: TraceLine) => boolean>
     sent?.[0]?.type === 'RequestVoteResponse' &&
     sent[0].voteGranted === false,
   'safety/figure-8': (lines) => withRole(lines, 'Leader').some((id) => isFigure8(lines, id)),
+  'safety/figure-8d': (lines) =>
+    ledWithLogs(lines, 3, '1|1|2') &&
+    termsOf(lines) === '1|2|2' &&
+    lines.every(({ state }) => (state?.commitIndex ?? 0) === 0),
+  'safety/figure-8e': (lines, { server, sent }) =>
+    ledWithLogs(lines, 3, '1|1|2') &&
+    termsOf(lines) === '13|13|2' &&
+    stateOf(lines, 's1').commitIndex === 2 &&
+    stateOf(lines, server).votedFor === null &&
+    sent?.[0]?.type === 'RequestVoteResponse' &&
+    sent[0].dest === 's3' &&
+    sent[0].term === stateOf(lines, 's3').currentTerm &&
+    sent[0].voteGranted === false,
+  'sessions/retry-deduplicated': isDeduplicated,
+  'membership/server-replaced': (lines) => {
+    const joint = logOf(lines, 's4')[0]?.configuration
+    const voters = ['s1', 's2', 's4']
+    return deepEqual(
+      [joint?.voters, joint?.newVoters, committedConfiguration(lines, 's4')?.voters],
+      [SERVERS, voters, voters],
+    )
+  },
   'membership/joint-consensus': (lines, { server }) =>
     (committedConfiguration(lines, server)?.newVoters?.length ?? 0) > 0,
   'membership/leader-removed': (lines, { server, state }) =>
