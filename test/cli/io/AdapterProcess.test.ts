@@ -35,7 +35,7 @@ test('the adapter command runs in a shell', async (t) => {
 })
 
 test('a process that exits is reported with its exit code and the end of its standard error', async (t) => {
-  const { responses, stderrTail } = await exchange('yes no | head -n 10000 >&2; exit 7', ['a', 'b'])
+  const { responses, stderrTail } = await exchange('printf %030000d 1 >&2; exit 7', ['a', 'b'])
   t.deepEqual(responses, [left('exited with code 7', 'crash'), left('exited with code 7', 'crash')])
   t.is(stderrTail.length, 16_000)
 })
@@ -60,7 +60,7 @@ test('a process that does not respond in time is killed', async (t) => {
 
 test('a line over the length limit is a failure, with or without a newline', async (t) => {
   const tooLong = [left('wrote a line longer than 1000 characters')]
-  t.deepEqual((await exchange('yes | tr -d "\\n"', ['a'])).responses, tooLong)
+  t.deepEqual((await exchange('while printf y; do :; done', ['a'])).responses, tooLong)
   t.deepEqual(
     (await exchange('read -r line; printf "%01001d\\n" 1; cat', ['a'])).responses,
     tooLong,
