@@ -22,7 +22,7 @@ import {
   modelText,
   type SpecSources,
 } from './Model.ts'
-import { requireTakenAction } from './requireTakenAction.ts'
+import { ACTION_LEVEL, findIndirectAction, requireTakenAction } from './requireTakenAction.ts'
 
 interface FormulaError {
   /** The 1-based position in the formula. It is just past the end if the formula is incomplete. */
@@ -66,8 +66,6 @@ export interface ModelWithGoals {
 const FILE = 'the goal'
 const FIRST_FORMULA_LINE = 4
 const LINES_PER_GOAL = 3
-
-const ACTION_LEVEL = 2
 
 const nameOf = (goal: number): string => `TheGoal${goal}`
 
@@ -153,6 +151,9 @@ const HOLDS_INITIALLY: FormulaError = {
     'The goal already holds in the initial state, so the trace would have no steps. Add a condition that only a later state satisfies.',
 }
 
+const INDIRECT_ACTION =
+  'This use of an action is not supported in a goal. Write the action here with its arguments, such as Restart("s1").'
+
 /** Returns the test for a state predicate, or undefined if it is the first goal and holds initially. */
 const stateTest = (machine: CompiledSpec, goal: number, expr: Expr): StepTest | undefined => {
   const holds = machine.predicate({ name: FILE, expr })
@@ -172,6 +173,9 @@ const actionTest = (machine: CompiledSpec, name: string): StepTest => {
 const goalOf = (machine: CompiledSpec, goal: number): E.Either<GoalError, CompiledGoal> => {
   const { name, body, level } = definitionOf(machine.specification, nameOf(goal))
   if (level > ACTION_LEVEL) return E.left({ ...TEMPORAL, goal })
+  const indirect = findIndirectAction(body)
+  if (indirect !== undefined)
+    return E.left({ column: indirect.span.column, message: INDIRECT_ACTION, goal })
   const isAboutState = level < ACTION_LEVEL
   const explain = (diagnostic: Diagnostic): GoalError => ({ ...locate(diagnostic, body), goal })
   return pipe(

@@ -1,8 +1,10 @@
-/** Finds likely reasons that a goal is unreachable: an option that is off, or a misspelled string. */
+/** Finds likely reasons that a goal is unreachable: an option that is off, or an unknown string. */
 import { actions } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
+import { serverIds } from '../sim/Config.ts'
 import { ACTIONS } from '../trace/RaftTrace.ts'
 import { messageTypes, roleVariables } from '../trace/Variables.ts'
+import { COMMANDS } from './Model.ts'
 
 /** The variables and operators that keep their initial values unless one of the options is on. */
 const STATE_OPTIONS: Readonly<Record<string, readonly OptionName[]>> = {
@@ -62,3 +64,20 @@ export const spellingAdvice = (formula: string): readonly string[] =>
       ? []
       : [`The goal has the string "${text}"; did you mean "${meant}"?`]
   })
+
+const SERVER_STRING = /"(s\d+)"/gi
+const COMMAND_ARGUMENT = /\b(?:Client|Session)Request\([^()]*"([^"]*)"\s*\)/g
+
+/** Returns one sentence for each server or requested command in the formula that the model lacks. */
+export const constantAdvice = (formula: string, servers: number): readonly string[] => {
+  const unknown = (kind: string, pattern: RegExp, known: readonly string[]): readonly string[] =>
+    [...new Set(Array.from(formula.matchAll(pattern), ([, text = '']) => text))]
+      .filter((text) => !known.includes(text))
+      .map(
+        (text) => `The goal has the ${kind} "${text}", but the model has only ${known.join(', ')}.`,
+      )
+  return [
+    ...unknown('server', SERVER_STRING, serverIds(servers)),
+    ...unknown('command', COMMAND_ARGUMENT, COMMANDS),
+  ]
+}

@@ -26,7 +26,8 @@ export const BASE_MODULE = 'MCRaft'
 /** The name of the module that `modelText` accepts as an extension of `BASE_MODULE`. */
 export const EXTENSION_MODULE = 'MCGoal'
 
-const COMMANDS = ['x', 'y']
+/** The commands that clients can send. */
+export const COMMANDS = ['x', 'y']
 
 /** The number of different requests that a client can send. */
 export const MAX_SEQUENCE_NUM = 3

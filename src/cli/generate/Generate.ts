@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { lengthOf } from '../../generate/Behavior.ts'
 import type { GeneratedTrace } from '../../generate/GeneratedTrace.ts'
 import type { GoalProgress } from '../../generate/GoalSearch.ts'
-import { optionAdvice, spellingAdvice } from '../../generate/GoalAdvice.ts'
+import { constantAdvice, optionAdvice, spellingAdvice } from '../../generate/GoalAdvice.ts'
 import { maxLogOf } from '../../generate/Model.ts'
 import { count, plural } from '../../report/Format.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
@@ -147,6 +147,7 @@ const generateToGoals = async (
   const advice = goals.map((goal) => [
     ...optionAdvice(goal, options.options),
     ...spellingAdvice(goal),
+    ...constantAdvice(goal, options.servers),
   ])
   const warnings = [...new Set(advice.flat())].map((sentence) => `warning: ${sentence}`)
   const status = statusOrLog(io)

@@ -117,6 +117,13 @@ for (const [title, goal, column, message] of [
   ['a primed value that is not Boolean', `currentTerm'["s1"]`, 1, /Boolean|TRUE or FALSE/i],
   ['an error in a later state', 'currentTerm["s1"] > 0 /\\ log["s1"][9].term = 1', 26, /9/],
   ['an error inside an operator', 'TRUE /\\ LastIndex("s7") > 0', 9, /s7/],
+  ['an action passed by name', 'LET Do(A(_)) == A("s1") IN Do(Restart)', 28, /with its arguments/],
+  [
+    'an action shared with ENABLED',
+    'LET T == Timeout("s1") IN ~T /\\ ENABLED T',
+    33,
+    /with its arguments/,
+  ],
   ['a second line', 'FALSE\nOther == 1', 6, /on one line/],
   ['a second definition', 'FALSE Other == 1', 7, /Unexpected `Other`/],
   ['a definition after a parenthesis', 'FALSE) Other == (1', 6, /Unexpected `\)`/],
@@ -223,6 +230,26 @@ test('an action in a goal excludes other steps with the same effect', async (t) 
     tla`role["s1"] = "Leader" /\ Restart("s1")`,
   )
   t.is(stepsIn(leader.stdout).at(-1), 's1 Restart')
+})
+
+test('the step need not take an action that reaches ENABLED through a definition', async (t) => {
+  const { stdout } = await withGoals(
+    '--steps 4',
+    tla`LET T == Timeout("s1") IN Restart("s2") /\ ENABLED T`,
+    tla`LET Can(A) == ENABLED A IN Restart("s3") /\ Can(Timeout("s1"))`,
+    'LET Do(A(_)) == A("s1") IN Do(LAMBDA i : Restart(i))',
+    'LET Do(A(_)) == A("s3")  Crash(i) == Restart(i) IN Do(Crash)',
+  )
+  t.deepEqual(stepsIn(stdout), ['s2 Restart', 's3 Restart', 's1 Restart', 's3 Restart'])
+})
+
+test('a server or a command that the model lacks gets a warning', async (t) => {
+  const goal = tla`Restart("s7") \/ ClientRequest("s1", "z") \/ ClientRequest("s2", "x")`
+  const { stderr } = await withGoals('--steps 1', goal)
+  t.deepEqual(stderr.match(/(?<=^warning: ).*/gm), [
+    'The goal has the server "s7", but the model has only s1, s2, s3.',
+    'The goal has the command "z", but the model has only x, y.',
+  ])
 })
 
 test('every expression in the documented vocabulary is defined', async (t) => {
