@@ -6,7 +6,7 @@
 import { type RandomSchedule, randomSchedule } from '../conform/RandomSchedule.ts'
 import type { ConformSetup } from '../conform/setUp.ts'
 import type { Label } from '../raft/Actions.ts'
-import { isRegistration, isSessionRequest, slice } from '../raft/Log.ts'
+import { isRegistration, isSessionRequest, latestConfiguration, slice } from '../raft/Log.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { Server } from '../raft/Server.ts'
 import { newRng, type Rng } from '../sim/Rng.ts'
@@ -20,6 +20,9 @@ const ARBITRARY_REQUEST = 0.1
 
 /** The probability that a client repeats a request instead of sending its next one. */
 const RETRY = 0.5
+
+/** The probability that a membership change adds, removes or replaces just one voter. */
+const SMALL_CHANGE = 0.5
 
 type SessionRequest = Extract<Label, { readonly action: 'SessionRequest' }>
 
@@ -52,6 +55,22 @@ const randomVoters = (servers: readonly ServerId[], rng: Rng): readonly ServerId
   return voters
 }
 
+/** Returns the new voters. Seven servers have 127 sets, so the usual changes would be rare by chance alone. */
+const nextVoters = (
+  servers: readonly ServerId[],
+  leader: Server,
+  rng: Rng,
+): readonly ServerId[] => {
+  if (!rng.happens(SMALL_CHANGE)) return randomVoters(servers, rng)
+  const { voters } = latestConfiguration(leader.log, leader.snapshot.configuration)
+  const added = rng.oneOf(servers.filter((id) => !voters.includes(id)))
+  const removed = rng.oneOf(voters)
+  const changes = [[added], [removed], [added, removed]]
+    .filter((changed) => !changed.includes(undefined))
+    .map((changed) => servers.filter((id) => voters.includes(id) !== changed.includes(id)))
+  return rng.oneOf(changes.filter((set) => set.length > 0)) ?? voters
+}
+
 const withScheduledChoices = (setup: ConformSetup): ConformSetup => {
   const { sides, domains } = setup
   const voterSets = domains.voterSets.slice(0, SCHEDULED_CHOICES)
@@ -73,7 +92,10 @@ export const scheduleWithWorkload = (setup: ConformSetup, seed: number): RandomS
     const server = servers[serverIndex]
     if (server?.role._tag !== 'Leader') return id
     if (label.action === 'ChangeConfiguration')
-      return bindings.numberOf({ ...label, newVoters: randomVoters(setup.domains.servers, rng) })
+      return bindings.numberOf({
+        ...label,
+        newVoters: nextVoters(setup.domains.servers, server, rng),
+      })
     return label.action === 'SessionRequest' && !rng.happens(ARBITRARY_REQUEST)
       ? bindings.numberOf(clientAction(label, server, rng))
       : id
