@@ -71,8 +71,9 @@ const goalName = (goals: readonly string[], goal: number): string =>
 
 const summaryOf = ({ out, runs, goal }: GenerateOptions, steps: number): string => {
   const traces = runs === undefined ? 'a trace' : plural(runs, 'trace')
-  const ending =
-    goal === undefined ? '' : ` The last step reaches ${goalName(goal, goal.length - 1)}.`
+  const reached =
+    goal?.length === 1 ? 'The last step reaches the goal' : 'It reaches the goals in order'
+  const ending = goal === undefined ? '' : ` ${reached}.`
   return `Wrote ${traces} with ${runs === undefined ? '' : 'a total of '}${plural(steps, 'step')} of spec/Raft.tla to ${out ?? 'standard output'}.${ending}`
 }
 
@@ -112,8 +113,8 @@ const progressText = (
   { goal, runs, maxRuns, shortest }: GoalProgress,
 ): string =>
   shortest === undefined
-    ? `searching: ${goalName(goals, goal)} was not reached in ${count(runs)} of at most ${plural(maxRuns, 'run')}`
-    : `shrinking: the shortest trace so far has ${plural(lengthOf(shortest), 'step')}`
+    ? `searching: ${count(runs)} of at most ${plural(maxRuns, 'run')} for ${goalName(goals, goal)}`
+    : `shrinking: the shortest trace to ${goalName(goals, goal)} has ${plural(lengthOf(shortest), 'step')}`
 
 /** Explains that no run reached a goal, and returns exit code 3. */
 const reportUnreached = async (

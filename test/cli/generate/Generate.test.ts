@@ -148,7 +148,7 @@ test('an unreached goal is inconclusive, reports progress, and keeps an old trac
     { now: () => (time += 20) },
   )
   t.is(code, 3)
-  t.regex(stderr, /^searching: the goal was not reached in 250 of at most 500 runs\n/)
+  t.regex(stderr, /^searching: 250 of at most 500 runs for the goal\n/)
   t.regex(stderr, /not reached in 500 random runs of up to 1 step.*\nIt may be unreachable/)
   t.like(JSON.parse(stdout), { verdict: 'inconclusive', runs: 500 })
   t.is(files.get('old.ndjson'), 'old')
@@ -180,7 +180,7 @@ test('goals are reached in order, and one that already holds adds no steps', asy
   const goals = ['Timeout("s2")', 'currentTerm["s1"] = 0', 'Timeout("s1")', 'Timeout("s1")']
   const { stdout, stderr } = await withGoals('--steps 20', ...goals)
   t.deepEqual(stepsIn(stdout), ['s2 Timeout', 's1 Timeout', 's1 Timeout'])
-  t.regex(stderr, /The last step reaches goal 4 of 4/)
+  t.regex(stderr, /It reaches the goals in order/)
   const note = String(parse(stdout).header.note)
   t.true(note.endsWith(goals.map((goal) => `--goal '${goal}'`).join(' ')))
 })
