@@ -6,13 +6,13 @@ import type { CompiledSpec, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
-  messageDifferences,
+  closestDifferences,
   showValue,
   stateDifferences,
   type FieldDifference,
 } from '../observed/Observation.ts'
-import type { ActionAttempt, Mismatch, PlainMismatch, SearchNode } from '../search/Path.ts'
-import { field, fieldOf, textOf, typeOf } from '../observed/Records.ts'
+import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
 import type { UnconfirmedRead } from '../state/PendingReads.ts'
@@ -112,29 +112,6 @@ export interface Divergence extends LineLocation {
 /** Limits that keep a report short enough to read. */
 const MAX_REASONS = 6
 const MAX_CONJUNCTS = 3
-
-const differsInDest = (differences: readonly FieldDifference[]): boolean =>
-  differences.some(({ field }) => field === 'dest')
-
-/** Returns the fields in which `message` differs from the most similar message in `observed`. */
-const closestDifferences = (
-  message: FunctionValue,
-  observed: readonly ObservedMessage[],
-): readonly FieldDifference[] => {
-  const type = typeOf(message)
-  const compared = observed
-    .filter((candidate) => !('type' in candidate) || candidate.type === type)
-    .map((candidate) => messageDifferences(message, candidate))
-    // Prefer a message to the same recipient, however many other fields differ.
-    .sort((a, b) => Number(differsInDest(a)) - Number(differsInDest(b)) || a.length - b.length)
-  return compared[0] ?? []
-}
-
-/** Returns the number of fields in which the messages of a path differ from the logged ones. */
-export const wrongSentFields = ({ mismatches }: SearchNode): number =>
-  mismatches.flatMap((each) =>
-    each._tag === 'SendsOther' ? closestDifferences(each.message, each.observed) : [],
-  ).length
 
 const showArgument = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Function' ? 'm' : showValue(value)

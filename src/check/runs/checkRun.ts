@@ -353,6 +353,16 @@ const withViolationReport = (
   }
 }
 
+/** Returns the problem with a run that has no events. */
+const noEventsIn = (
+  { name }: RunFiles,
+  { safety, tornLines, skipped }: Pick<CheckedRun, 'safety' | 'tornLines' | 'skipped'>,
+): InputProblem => {
+  // A server whose only lines are cut off or unknown did take steps, and initial states can be unsafe.
+  const isIdle = tornLines.length === 0 && skipped.length === 0 && safety.violations.length === 0
+  return { file: name, ...noEvent, ...(isIdle && { isEmptyRun: true }) }
+}
+
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
 export const checkRun = async (
   given: RunFiles,
@@ -387,11 +397,7 @@ export const checkRun = async (
   const monitored = await runCheckers(run, reporting, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
   const { safety, progress, tornLines, skipped } = monitored.right
-  if (safety.events === 0) {
-    // A server whose only lines are cut off or unknown did take steps.
-    const isIdle = tornLines.length === 0 && skipped.length === 0 && violation() === undefined
-    return E.left({ file: run.name, ...noEvent, ...(isIdle && { isEmptyRun: true }) })
-  }
+  if (safety.events === 0) return E.left(noEventsIn(run, monitored.right))
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
   const review = { strict: policy.strict, isInferred: given.header.options === undefined }

@@ -17,13 +17,13 @@ import {
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/ReadValue.ts'
 import { sendCompactedEntries } from '../principles/Messages.ts'
-import { wrongSentFields } from '../reasons/Divergence.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { afterEntries, beforeEntries, beforeSnapshot, withNextIndexOf } from './NextIndex.ts'
 import { mergeEquivalent, type SearchNode } from './Path.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { attempt, deviate, sendDeviating } from './Take.ts'
+import { closestDifferences } from '../observed/Observation.ts'
 import { field, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
@@ -288,6 +288,12 @@ const takeSend = (
     }
   })
 }
+
+/** Returns the number of fields in which the messages of a path differ from the logged ones. */
+const wrongSentFields = ({ mismatches }: SearchNode): number =>
+  mismatches.flatMap((each) =>
+    each._tag === 'SendsOther' ? closestDifferences(each.message, each.observed) : [],
+  ).length
 
 /**
  * Matches the logged send `to`. Prefers the specification's action to a safe deviation, and a

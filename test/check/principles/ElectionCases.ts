@@ -257,18 +257,6 @@ export const ELECTION_CASES = {
       },
     ],
   },
-  'pre-vote by a non-voter': {
-    benign: [],
-    suspicious: ['pre-vote-without-cause'],
-    cases: [
-      {
-        header: { options: ['PreVote', 'SingleServerChanges'], initialVoters: ['s1', 's2'] },
-        before: [],
-        benign: [],
-        nearMiss: [act('s3', 'BecomePreCandidate')],
-      },
-    ],
-  },
   'pre-vote denial ignored': {
     benign: ['term-disregarded'],
     cases: [

@@ -201,4 +201,16 @@ export const ROLE_CASES = {
       },
     ],
   },
+  'pre-vote by a non-voter': {
+    benign: [],
+    suspicious: ['pre-vote-without-cause'],
+    cases: [
+      {
+        header: { options: ['PreVote', 'SingleServerChanges'], initialVoters: ['s1', 's2'] },
+        before: [],
+        benign: [],
+        nearMiss: [act('s3', 'BecomePreCandidate')],
+      },
+    ],
+  },
 } satisfies Record<string, Behavior>
