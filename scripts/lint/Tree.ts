@@ -60,7 +60,7 @@ const PATTERNS: readonly Pattern[] = [
         .join('|'),
     ),
     // The task runner looks for private tasks, and the test of CI creates its own private directory.
-    files: /^(?!private\/|scripts\/run\.mjs$|test\/ci\.test\.ts$)/,
+    files: /^(?!private\/|scripts\/run\.mjs$|test\/ci\.slow\.test\.ts$)/,
   },
 ]
 
