@@ -125,14 +125,20 @@ const holdDifferentServers = (directories: Groups): boolean => {
   return active.length > 1 && new Set(active.flat()).size === active.flat().length
 }
 
+/** Returns true if a server receives messages from others, or its header calls for their files. */
+const needsOtherFiles = (file: TracePreview): boolean =>
+  file.otherSenders.length > 0 || E.isLeft(combineIntoRun([file]))
+
 /** Returns the directories that hold runs of their own. The others must be considered together. */
 const runDirectories = (directories: Groups): Groups => {
   if (directories.length <= 1) return []
   const withParts = directories.filter(belongTogether)
-  const others = previewsOf(directories.filter((files) => !withParts.includes(files)).flat())
-  // A server that receives messages cannot be checked without their senders.
-  const needSenders = others.some(({ otherSenders }) => otherSenders.length > 0)
-  return needSenders || holdDifferentServers(directories) ? withParts : directories
+  const others = directories
+    .filter((files) => !withParts.includes(files))
+    .flatMap((files) => files.filter((file) => !isIdle(file)))
+  // A stray copy of one server's directory must not split a run, or two leaders of one term would pass.
+  const areParts = belongTogether(others) && previewsOf(others).some(needsOtherFiles)
+  return areParts || holdDifferentServers(directories) ? withParts : directories
 }
 
 /** Splits files into runs. Files that appear to be parts of a run stay together, even if it is invalid. */

@@ -93,6 +93,7 @@ const INCOMPLETE: Readonly<Record<string, readonly [Files, RegExp]>> = {
     },
     /^seed is /,
   ],
+  'a server has two directories': [{ 'a/t': a, 'b/t': b, 'old/t': b }, /have lines from b,/],
   'each server has a directory of files': [
     { 'a/1': a, 'a/2': a, 'b/1': b, 'b/2': b },
     /have lines from [ab],/,
