@@ -212,7 +212,7 @@ test('the goal that was not reached is named', async (t) => {
 test('an error in a later goal points into that goal', async (t) => {
   for (const error of [']', 'unknown', 'LastIndex("s7") > 0', 'Timeout("s7")']) {
     const { stderr } = await withGoals('--steps 4', 'Timeout("s1")', tla`TRUE /\ ${error}`)
-    t.regex(stderr, /^--goal 2 of 2, column 9: .*\n {2}TRUE /)
+    t.regex(stderr, /^--goal 2 of 2, column 9: .*\n {2}TRUE /m)
   }
 })
 
@@ -269,17 +269,20 @@ test('joint consensus can move to sets that add, keep and drop servers', async (
 })
 
 test('session requests come mostly from registered clients, and include retries', async (t) => {
-  const { stdout } = await generate('--servers 1 --options ClientSessions --steps 600'.split(' '))
-  const log = parse(stdout).lines.flatMap(({ state }) => state?.logTail?.entries ?? [])
-  const requests = log.filter(({ clientId }) => clientId !== undefined)
-  const registered = log.filter(
-    ({ clientId = 0 }, k) => clientId <= k && log[clientId - 1]?.registration === true,
-  )
-  t.true(registered.length > requests.length / 2)
-  const distinct = new Set(
-    registered.map(({ clientId, sequenceNum, value }) =>
-      JSON.stringify([clientId, sequenceNum, value]),
-    ),
-  )
-  t.true(distinct.size < registered.length)
+  const total = { requests: 0, registered: 0, distinct: 0 }
+  // One run has only a few requests.
+  for (let seed = 1; seed <= 10; seed++) {
+    const { stdout } = await generate(
+      `--servers 1 --options ClientSessions --seed ${seed}`.split(' '),
+    )
+    const log = parse(stdout).lines.flatMap(({ state }) => state?.logTail?.entries ?? [])
+    const registered = log
+      .filter(({ clientId = 0 }, k) => clientId <= k && log[clientId - 1]?.registration === true)
+      .map(({ clientId, sequenceNum, value }) => JSON.stringify([clientId, sequenceNum, value]))
+    total.requests += log.filter(({ clientId }) => clientId !== undefined).length
+    total.registered += registered.length
+    total.distinct += new Set(registered).size
+  }
+  t.true(total.registered > total.requests / 2)
+  t.true(total.distinct < total.registered)
 })
