@@ -200,7 +200,7 @@ export const recordUnknownResponse = (follower: TrackedFollower, lastLogIndex: I
   follower.ineffective = undefined
 }
 
-/** Judges a response without `success`, such as one to a heartbeat, by the leader's matchIndex. */
+/** Classifies a response without `success`, such as one to a heartbeat, by the leader's matchIndex. */
 const recordBareResponse = (
   follower: TrackedFollower,
   matchIndex: Index,
@@ -216,7 +216,7 @@ const recordBareResponse = (
 }
 
 /**
- * Judges a response that does not show how far a transfer is. A healthy transfer can take any number of
+ * Classifies a response that does not show how far a transfer is. A healthy transfer can take any number of
  * chunks, but it has only one last chunk.
  */
 const effectDuringTransfer = ({ transfer }: TrackedFollower): ResponseEffect =>

@@ -15,7 +15,7 @@ import {
 } from './Links.ts'
 import { isLeaderRequest, isResponse, receivedType } from './Received.ts'
 
-/** What a server's own lines show about one peer. */
+/** A peer, as one server's own lines show it. */
 interface Peer {
   sent: number
   received: number

@@ -146,7 +146,7 @@ const BUGS: Readonly<Record<string, readonly [TraceLines, RegExp]>> = {
     /AcknowledgedEntriesKept/,
   ],
   'still acts as leader': [[...ELECTED, RESTART, propose('s1')], /ClientRequest.* at 6/],
-  'takes its whole log for committed': [
+  'treats its whole log as committed': [
     [...SENT, RESTART, { server: 's1', state: { commitIndex: 1 } }],
     / at 8/,
   ],
