@@ -60,11 +60,14 @@ const omit = (omission: Omission, at: TraceLocation): void => {
 
 /** Counts the variables that are unknown after a step. A step that ends in a crash has no state. */
 export const noteOmissions = ({ omissions }: MonitorState, step: MonitoredStep): void => {
-  const { state, line, at } = step
+  const { state, before, line, restarts, at } = step
   if (endsInCrash(line)) return
   if (state.currentTerm === undefined) omit(omissions.currentTerm, at)
   if (state.votedFor === undefined) omit(omissions.votedFor, at)
-  if (state.role === undefined) omit(omissions.role, at)
+  // A Restart without a role is read as a follower's. But a leader that wrongly stays in office would
+  // omit the role too, as unchanged, and the entries that it lost in the crash would go unnoticed.
+  const mayStillLead = restarts && before.role === 'Leader' && line.state?.role === undefined
+  if (state.role === undefined || mayStillLead) omit(omissions.role, at)
   if (state.commitIndex === undefined) omit(omissions.commitIndex, at)
   if (state.lastApplied === undefined) omit(omissions.lastApplied, at)
 }
