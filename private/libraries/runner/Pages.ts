@@ -83,7 +83,7 @@ const headline = (libraries: readonly Library[]): string => {
   return [
     plural(countIn(all, 'safety', 'other'), 'bug'),
     `in the latest releases of ${affected.length} Raft libraries,`,
-    `including ${countIn(all, 'safety')} that can lose data or serve a stale read`,
+    `including ${countIn(all, 'safety')} that can lose or corrupt data or serve stale reads`,
   ].join(' ')
 }
 
