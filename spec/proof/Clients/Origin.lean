@@ -203,8 +203,10 @@ theorem of_storageEffects {k a b t change} : ∀ e ∈ storageEffects k a b chan
   · simp [OfEffect, persist]
   · split <;> simp [of_writeLog]
 
-local macro "effects" : tactic => `(tactic| simp [OfEffect, OfMessage, persist, send,
-  resetElectionTimer, answerRead, LogReplication_respond, Compaction_respond, or_imp, forall_and])
+local macro "effects" : tactic => `(tactic| simp only [↓List.forall_mem_cons, List.not_mem_nil,
+  List.cons_append, List.nil_append, OfEffect, OfMessage, persist, send, resetElectionTimer,
+  answerRead, LogReplication_respond, Compaction_respond, String.reduceEq, reduceCtorEq,
+  Option.some.injEq, forall_eq', false_implies, true_implies, implies_true, and_true, true_and])
 
 /-- Splits a rule into its branches, and closes those that do nothing of interest. -/
 local macro "branches " h:ident R:ident : tactic => `(tactic| (
