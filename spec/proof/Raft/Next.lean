@@ -17,52 +17,51 @@ theorem Refines.next (R : Refines s a) (assumptions : Assumptions) :
     Next s s' → Justified a s s' := by
   simp only [Next, or_imp, forSome_iff, forall_exists_index, and_imp]
   and_intros
-  all_goals
-    intros
-    rename_i action
+  all_goals intros
+  -- A named hypothesis is slower than `‹_›`, because each mismatch starts a search for a coercion.
   all_goals try with_reducible first
-    | exact R.abortTransfer action
-    | exact R.addLearner action
-    | exact R.addServer action
-    | exact R.advanceCommitIndex action
-    | exact R.appendEntries action
-    | exact R.appendNewConfiguration action
-    | exact R.applyEntry action
-    | exact R.becomeCandidate action
-    | exact R.becomeLeader action
-    | exact R.becomePreCandidate action
-    | exact R.beginReadRound action
-    | exact R.changeConfiguration action
-    | exact R.clientRequest action
-    | exact R.completeWrite action
-    | exact R.dropMessage ‹_› action
-    | exact R.duplicateMessage ‹_› action
-    | exact R.handleAppendEntriesRequest ‹_› action
-    | exact R.handleAppendEntriesResponse ‹_› action
-    | exact R.handleInstallSnapshotRequest assumptions ‹_› action
-    | exact R.handleInstallSnapshotResponse ‹_› action
-    | exact R.handlePreVoteRequest ‹_› action
-    | exact R.handlePreVoteResponse ‹_› action
-    | exact R.handleRequestVoteRequest ‹_› action
-    | exact R.handleRequestVoteResponse ‹_› action
-    | exact R.handleTimeoutNowRequest ‹_› action
-    | exact R.installSnapshot action
-    | exact R.leaderContactLapsed action
-    | exact R.leaseLapsed action
-    | exact R.quorumContactLapsed action
-    | exact R.registerClient action
-    | exact R.removeLearner action
-    | exact R.removeServer action
-    | exact R.requestPreVote action
-    | exact R.requestVote action
-    | exact R.restart assumptions action
-    | exact R.serveLeaseRead action
-    | exact R.serveRead action
-    | exact R.sessionRequest action
-    | exact R.startRound action
-    | exact R.stepDown action
-    | exact R.takeSnapshot action
-    | exact R.timeout action
-    | exact R.timeoutNow action
-    | exact R.transferLeadership action
-    | exact R.updateTerm ‹_› action
+    | exact R.abortTransfer ‹_›
+    | exact R.addLearner ‹_›
+    | exact R.addServer ‹_›
+    | exact R.advanceCommitIndex ‹_›
+    | exact R.appendEntries ‹_›
+    | exact R.appendNewConfiguration ‹_›
+    | exact R.applyEntry ‹_›
+    | exact R.becomeCandidate ‹_›
+    | exact R.becomeLeader ‹_›
+    | exact R.becomePreCandidate ‹_›
+    | exact R.beginReadRound ‹_›
+    | exact R.changeConfiguration ‹_›
+    | exact R.clientRequest ‹_›
+    | exact R.completeWrite ‹_›
+    | exact R.dropMessage ‹_› ‹_›
+    | exact R.duplicateMessage ‹_› ‹_›
+    | exact R.handleAppendEntriesRequest ‹_› ‹_›
+    | exact R.handleAppendEntriesResponse ‹_› ‹_›
+    | exact R.handleInstallSnapshotRequest assumptions ‹_› ‹_›
+    | exact R.handleInstallSnapshotResponse ‹_› ‹_›
+    | exact R.handlePreVoteRequest ‹_› ‹_›
+    | exact R.handlePreVoteResponse ‹_› ‹_›
+    | exact R.handleRequestVoteRequest ‹_› ‹_›
+    | exact R.handleRequestVoteResponse ‹_› ‹_›
+    | exact R.handleTimeoutNowRequest ‹_› ‹_›
+    | exact R.installSnapshot ‹_›
+    | exact R.leaderContactLapsed ‹_›
+    | exact R.leaseLapsed ‹_›
+    | exact R.quorumContactLapsed ‹_›
+    | exact R.registerClient ‹_›
+    | exact R.removeLearner ‹_›
+    | exact R.removeServer ‹_›
+    | exact R.requestPreVote ‹_›
+    | exact R.requestVote ‹_›
+    | exact R.restart assumptions ‹_›
+    | exact R.serveLeaseRead ‹_›
+    | exact R.serveRead ‹_›
+    | exact R.sessionRequest ‹_›
+    | exact R.startRound ‹_›
+    | exact R.stepDown ‹_›
+    | exact R.takeSnapshot ‹_›
+    | exact R.timeout ‹_›
+    | exact R.timeoutNow ‹_›
+    | exact R.transferLeadership ‹_›
+    | exact R.updateTerm ‹_› ‹_›
