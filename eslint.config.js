@@ -1,5 +1,6 @@
 /**
  * Enforces the coding rules in CONTRIBUTING.md. The import rules are in .dependency-cruiser.cjs.
+ * The general rules that need types are in .oxlintrc.json, because ESLint takes minutes to run them.
  */
 import functional from 'eslint-plugin-functional'
 import { configs } from 'typescript-eslint'
@@ -73,33 +74,15 @@ const NO_NODE_GLOBALS =
 
 const everywhere = {
   files: ['**/*.ts'],
-  languageOptions: {
-    parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname },
-  },
   linterOptions: { reportUnusedDisableDirectives: 'error', noInlineConfig: true },
   rules: {
-    '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
     '@typescript-eslint/consistent-type-imports': 'error',
-    '@typescript-eslint/consistent-type-exports': 'error',
-    '@typescript-eslint/switch-exhaustiveness-check': [
-      'error',
-      { considerDefaultExhaustiveForUnions: true, requireDefaultForNonUnion: true },
-    ],
-    '@typescript-eslint/prefer-readonly': 'error',
     '@typescript-eslint/no-unused-vars': [
       'error',
       { argsIgnorePattern: '^_', varsIgnorePattern: '^_', destructuredArrayIgnorePattern: '^_' },
     ],
-    '@typescript-eslint/no-confusing-void-expression': [
-      'error',
-      { ignoreVoidOperator: true, ignoreArrowShorthand: true, ignoreVoidReturningFunctions: true },
-    ],
     // No function uses `this`, so declare members as properties, which can be destructured safely.
     '@typescript-eslint/method-signature-style': ['error', 'property'],
-    '@typescript-eslint/no-meaningless-void-operator': 'off',
-    // These two rules are slow, and the code may declare neither classes nor enums.
-    '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
-    '@typescript-eslint/no-unsafe-enum-assignment': 'off',
     'no-restricted-syntax': ['error', ...restrictedSyntax],
     'no-restricted-imports': ['error', restrictedImports],
     'no-console': 'error',
@@ -144,19 +127,14 @@ const errorClass = {
 }
 
 /**
- * The model checker compiles specifications to JavaScript and loads the code with `new Function`.
- */
-const compiler = {
-  files: ['src/tla/compile/Context.ts'],
-  rules: { '@typescript-eslint/no-implied-eval': 'off' },
-}
-
-/**
  * The core and the host must be pure. A function may mutate only a value that it created, and must
  * give that value a name that starts with `mutable`.
  */
 const core = {
   files: ['src/{raft,host}/**/*.ts'],
+  languageOptions: {
+    parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname },
+  },
   plugins: { functional },
   rules: {
     'functional/immutable-data': [
@@ -235,12 +213,11 @@ export default [
       'docs/basic/**',
     ],
   },
-  ...configs.strictTypeChecked.map((config) => ({ ...config, files: everywhere.files })),
+  ...configs.strict.map((config) => ({ ...config, files: everywhere.files })),
   everywhere,
   tests,
   browserCompatible,
   errorClass,
-  compiler,
   core,
   commandLine,
   javascript,

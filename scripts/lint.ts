@@ -40,6 +40,7 @@ const inspectTree = (): CheckResult => {
 const checks: readonly Check[] = [
   { name: 'format (prettier)', execute: tool('prettier/bin/prettier.cjs', '--check', '.') },
   { name: 'style (eslint)', execute: tool('eslint/bin/eslint.js', '--max-warnings', '0', '.') },
+  { name: 'use of types (oxlint)', execute: tool('oxlint/bin/oxlint') },
   { name: 'site types (tsc)', execute: tool('typescript-7/bin/tsc', '-p', 'docs/site') },
   {
     name: 'import rules (dependency-cruiser)',

@@ -27,7 +27,7 @@ const PATTERNS: readonly Pattern[] = [
     pattern: new RegExp(
       [
         word('@ts-', '(ignore|expect-error|nocheck)'),
-        word('eslint-', 'disable'),
+        word('(es|ox)lint-', 'disable'),
         word('c8 ', 'ignore'),
         word('v8 ', 'ignore'),
         word('prettier-', 'ignore'),

@@ -59,7 +59,7 @@ const codec = <A, F extends Form>(
   explain: Explain = t.failure,
 ): Codec<A, F> =>
   Object.assign(
-    new t.Type<A, A, unknown>(
+    new t.Type<A>(
       expected,
       is,
       (value, context) => (is(value) ? t.success(value) : explain(value, context)),

@@ -64,7 +64,7 @@ export const filesOfModel = (
 ): Promise<E.Either<Problem, SpecFiles>> =>
   pipe(
     config.endsWith('.tla')
-      ? TE.left({
+      ? TE.left<Problem, string>({
           file: config,
           message: 'is a TLA+ module, expected a model configuration; pass the .cfg file instead',
         })

@@ -9,6 +9,7 @@ const found = (file: string, text: string): readonly string[] =>
 for (const text of [
   ['// FIX', 'ME later'],
   ['/* eslint-', 'disable */'],
+  ['// oxlint-', 'disable-next-line'],
   ['// @ts-', 'ignore'],
   ['/* c8 ', 'ignore next */'],
   ["read('/srv/clone", "/src/raft')"],

@@ -158,4 +158,4 @@ const cases = fc.tuple(values, steps, steps, steps).chain(([initial, ...all]) =>
 
 /** Generates `numRuns` random cases. The same seed produces the same cases. */
 export const generateCases = (seed: number, numRuns: number): readonly Case[] =>
-  fc.sample(cases, { seed, numRuns, unbiased: true })
+  fc.sample(fc.noBias(cases), { seed, numRuns })
