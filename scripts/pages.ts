@@ -4,11 +4,13 @@
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
+import type { SpecializedRaft } from '../docs/site/worker/SpecializedRaft.ts'
 import { expandPage, runBlockCommands } from './pages/Page.ts'
 import type { ShellResult, PageSources } from './pages/Page.ts'
-import { COLUMNS, optionSetsOf, pairsIn } from './pages/Pair.ts'
-import { type RaftVersion, raftWith } from './generate/Basic.ts'
+import { optionSetsOf, pairsIn } from './pages/Pair.ts'
+import { type RaftVersion, specificationWith } from './generate/Basic.ts'
 import { run } from './running/Process.ts'
+import { specializedJson } from './site/Specialize.ts'
 
 /** Returns the paths of the Markdown files in the repository root and in docs, except docs/site. */
 export const pages = (): readonly string[] => [
@@ -56,6 +58,13 @@ const runCommand = async (command: string): Promise<ShellResult> => {
   return { exit: status ?? -1, output: stdout.replace(PROGRESS, '') }
 }
 
+/** Returns Raft with exactly the given options. The core takes seconds, so it comes from the site's cache. */
+const raftWith = async (options: readonly string[]): Promise<RaftVersion> => {
+  const { texts } = await specificationWith(options)
+  const { core } = JSON.parse(await specializedJson(options)) as SpecializedRaft
+  return { tla: ['Raft.tla', 'Safety.tla'].map((file) => texts.get(file)).join(''), ts: core }
+}
+
 /** Returns the versions of Raft that the pages' `pair` blocks quote, keyed by their options. */
 const loadVersions = async (
   wanted: readonly string[],
@@ -63,8 +72,7 @@ const loadVersions = async (
   const versions = new Map<string, RaftVersion>()
   const pairs = wanted.flatMap((page) => pairsIn(readFileSync(page, 'utf8')))
   for (const options of pairs.flatMap(optionSetsOf))
-    if (!versions.has(options.join()))
-      versions.set(options.join(), await raftWith(options, COLUMNS))
+    if (!versions.has(options.join())) versions.set(options.join(), await raftWith(options))
   return versions
 }
 

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path'
 import { format, type Options, resolveConfig } from 'prettier'
 import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { coreWith } from './coreWith.ts'
-import { specializeSpec } from './fold/Specification.ts'
+import { type SpecializedSpec, specializeSpec } from './fold/Specification.ts'
 
 const MODELS = ['spec/models/conformance', 'spec/models/safety']
 
@@ -30,7 +30,7 @@ const modelsWith = (option = '{}'): ReadonlyMap<string, string> =>
       .filter(([, text]) => /^ {2}Options = .*/m.exec(text)?.[0].includes(option) === true),
   )
 
-const formatCore = async (text: string, overrides: Options = {}): Promise<string> =>
+export const formatCore = async (text: string, overrides: Options = {}): Promise<string> =>
   format(text, {
     ...(await resolveConfig('package.json')),
     parser: 'typescript',
@@ -38,9 +38,15 @@ const formatCore = async (text: string, overrides: Options = {}): Promise<string
     ...overrides,
   })
 
+/** Returns the specification with exactly the given options, and the last option's models. */
+export const specificationWith = async (options: readonly string[]): Promise<SpecializedSpec> => {
+  const models = modelsWith(options.map((option) => `"${option}"`).at(-1))
+  return specializeSpec(await readGrammar(), textOf, models, options)
+}
+
 /** Returns the modules, models and core of basic Raft, keyed by file name. */
 export const basicRaft = async (): Promise<ReadonlyMap<string, string>> => {
-  const basic = specializeSpec(await readGrammar(), textOf, modelsWith())
+  const basic = await specificationWith([])
   return new Map([...basic.texts, ['Raft.ts', await formatCore(HEADER + coreWith([], basic))]])
 }
 
@@ -48,23 +54,4 @@ export const basicRaft = async (): Promise<ReadonlyMap<string, string>> => {
 export interface RaftVersion {
   readonly tla: string
   readonly ts: string
-}
-
-/**
- * Returns Raft with exactly the given options, and with the invariants of the last option's models.
- *
- * @param printWidth the number of columns for the TypeScript code
- * @param modules the TLA+ files to concatenate
- */
-export const raftWith = async (
-  options: readonly string[],
-  printWidth: number,
-  modules: readonly string[] = ['Raft.tla', 'Safety.tla'],
-): Promise<RaftVersion> => {
-  const models = modelsWith(options.map((option) => `"${option}"`).at(-1))
-  const specification = specializeSpec(await readGrammar(), textOf, models, options)
-  return {
-    tla: modules.map((file) => specification.texts.get(file)).join(''),
-    ts: await formatCore(coreWith(options, specification), { printWidth }),
-  }
 }

@@ -1,12 +1,11 @@
 /** Specializes Raft to the options of each run in the lessons, for the playground's rule panel. */
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import {
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -21,11 +20,11 @@ import {
 } from '../../docs/site/worker/SpecializedRaft.ts'
 import { readGrammar } from '../../src/cli/spec/Grammar.ts'
 import { parseModule } from '../../src/tla/Embedding.ts'
-import { raftWith } from '../generate/Basic.ts'
+import { formatCore, specificationWith } from '../generate/Basic.ts'
+import { coreWith } from '../generate/coreWith.ts'
 import { COLUMNS } from '../pages/Pair.ts'
 
 const OUTPUT = 'build/specialized'
-const STAMP = join(OUTPUT, '.stamp')
 
 const textOf = (file: string): string => readFileSync(file, 'utf8')
 
@@ -61,9 +60,12 @@ export const lessonRuns = (): ReadonlyMap<string, ScenarioRun> => {
 
 /** Returns the specification and the core with exactly these options. Takes a second or two. */
 export const specializeRaft = async (options: readonly string[]): Promise<SpecializedRaft> => {
-  const { tla, ts } = await raftWith(options, COLUMNS, ['Raft.tla'])
-  const source = { file: 'Raft.tla', text: tla }
-  return { module: { ...source, syntax: parseModule(await readGrammar(), source) }, core: ts }
+  const specification = await specificationWith(options)
+  const source = { file: 'Raft.tla', text: specification.texts.get('Raft.tla') ?? '' }
+  return {
+    module: { ...source, syntax: parseModule(await readGrammar(), source) },
+    core: await formatCore(coreWith(options, specification), { printWidth: COLUMNS }),
+  }
 }
 
 /** Returns each set of options that a run in the lessons uses, keyed by the name of its file. */
@@ -87,25 +89,19 @@ const fingerprintOfSources = (): string => {
     .digest('hex')
 }
 
-/** Empties `build/specialized` if its files were generated from other sources. */
-const discardStaleFiles = (): void => {
-  const fingerprint = fingerprintOfSources()
-  if (existsSync(STAMP) && textOf(STAMP) === fingerprint) return
-  rmSync(OUTPUT, { recursive: true, force: true })
-  mkdirSync(OUTPUT, { recursive: true })
-  writeFileSync(STAMP, fingerprint)
-}
-
 /** Returns the result of `specializeRaft` as JSON, and caches it in `build/specialized`. */
 export const specializedJson = async (options: readonly string[]): Promise<string> => {
-  discardStaleFiles()
   const file = join(OUTPUT, specializedFileOf(options))
-  if (!existsSync(file)) {
+  const [stamp, fingerprint] = [`${file}.stamp`, fingerprintOfSources()]
+  if (![file, stamp].every(existsSync) || textOf(stamp) !== fingerprint) {
     process.stderr.write(`specializing Raft to ${options.join(', ') || 'no options'} ...\n`)
     const json = JSON.stringify(await specializeRaft(options))
-    // If the process were killed during a direct write, every later start would use the truncated file.
-    writeFileSync(`${file}.partial`, json)
-    renameSync(`${file}.partial`, file)
+    // The site and the pages can be built at the same time, and neither may read a half-written file.
+    const partial = `${file}.${randomUUID()}`
+    mkdirSync(OUTPUT, { recursive: true })
+    writeFileSync(partial, json)
+    renameSync(partial, file)
+    writeFileSync(stamp, fingerprint)
   }
   return textOf(file)
 }

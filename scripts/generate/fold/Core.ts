@@ -155,8 +155,9 @@ const callsOf = (
 
 /** Returns the offset at which to start deleting a node so that no blank line is left. */
 const lineBefore = (node: ts.Node, start = node.getStart()): number => {
-  const before = node.getSourceFile().text.slice(0, start)
-  return before.length - (/\n *$/.exec(before)?.[0].length ?? 0)
+  const { text } = node.getSourceFile()
+  const newline = text.lastIndexOf('\n', start - 1)
+  return /^\n *$/.test(text.slice(newline, start)) ? newline : start
 }
 
 /** Performs one pass of replacing expressions with their known values. */
@@ -250,7 +251,7 @@ const withoutUnused = (text: string): string => {
   const { source, unused } = analyzeSource(text)
   const removable = nodesIn(source).filter(isRemovable)
   const unread = unused().flatMap(
-    (at) => removable.findLast((node) => node.getStart() <= at && at < node.getEnd()) ?? [],
+    (at) => removable.findLast((node) => node.pos <= at && at < node.end) ?? [],
   )
   const empty = removable.filter(
     (node) =>
@@ -261,6 +262,31 @@ const withoutUnused = (text: string): string => {
     ts.isParameter(node) ? withoutParameter(node) : [deleteNode(node)],
   )
   return applyEdits(text, edits)
+}
+
+/**
+ * Removes the top-level constants that no export refers to, even indirectly. `withoutUnused` would
+ * remove them too, but it type-checks the whole module once for each level of calls.
+ */
+const withoutUnreachable = (text: string): string => {
+  const { statements } = analyzeSource(text).source
+  const unreached = new Map<string, ts.Node>(
+    statements
+      .filter(ts.isVariableStatement)
+      .filter(({ modifiers }) => modifiers === undefined)
+      .flatMap(({ declarationList }) => declarationList.declarations)
+      .filter(({ name }) => ts.isIdentifier(name))
+      .map(({ name, parent }) => [name.getText(), parent.parent]),
+  )
+  const visit = (node: ts.Node): void => {
+    if (!ts.isIdentifier(node)) return ts.forEachChild(node, visit)
+    const declaration = unreached.get(node.text)
+    unreached.delete(node.text)
+    if (declaration !== undefined) visit(declaration)
+  }
+  const candidates = new Set(unreached.values())
+  statements.filter((statement) => !candidates.has(statement)).forEach(visit)
+  return applyEdits(text, [...unreached.values()].map(deleteNode))
 }
 
 /** Replaces each call to one of the named functions with that function's body. */
@@ -334,9 +360,15 @@ export const specializeCore = (
   const before = new Map([...functionsIn(source)].map(([name, value]) => [name, bodyOf(value)]))
   const evaluate = (one: string): string =>
     untilFixedPoint(one, (each) => foldExpressions(each, before, known))
-  const members = untilFixedPoint(original, evaluate, (one) => withoutMembers(one, known))
+  const members = untilFixedPoint(withoutUnreachable(original), evaluate, (one) =>
+    withoutMembers(one, known),
+  )
   const prune = (one: string): string =>
-    untilFixedPoint(one, (each) => untilFixedPoint(each, withoutUnused), evaluate)
+    untilFixedPoint(
+      one,
+      (each) => untilFixedPoint(withoutUnreachable(each), withoutUnused),
+      evaluate,
+    )
   const inlined = untilFixedPoint(prune(members), (one) => inlineWrappers(one, known.wrappers))
   return filterComments(prune(inlineSpreads(inlined)), filterComment)
 }
