@@ -3,6 +3,7 @@ import type { CoreFault } from '../../src/conform/Fault.ts'
 import { type CodecChecks, makeCodecChecks } from '../../src/conform/reducer/CodecChecks.ts'
 import { makeLiveServers } from '../../src/conform/reducer/LiveServers.ts'
 import type { Label } from '../../src/raft/Actions.ts'
+import type { SourcedMismatch } from '../../src/report/Counterexamples.ts'
 import { plural } from '../../src/report/Format.ts'
 import { settingOfVector, type Vector } from '../vectors/Published.ts'
 import { labelOf } from '../vectors/Serialize.ts'
@@ -65,18 +66,22 @@ const follow = (
   }
 }
 
-/** Follows the vectors with live servers. The rules must already match the specification along them. */
-export const checkReducer = (vectors: readonly Vector[]): CoreCheck => {
+/**
+ * Follows the vectors with live servers, and stops after `maxMismatches` have failed. The rules must
+ * already match the specification along the vectors.
+ */
+export const checkReducer = (vectors: readonly Vector[], maxMismatches = Infinity): CoreCheck => {
   const codecs = makeCodecChecks()
   const isNew = makeIsNew()
-  const followed = vectors.map((vector) => ({
-    source: `vector ${vector.id}`,
-    ...follow(vector, codecs, isNew),
-  }))
-  const total = followed.reduce((sum, { newSteps }) => sum + newSteps, 0)
-  const mismatches = followed.flatMap(({ source, steps, fault }) =>
-    fault === undefined ? [] : [{ source, mismatch: { ...fault, steps } }],
-  )
+  const mismatches: SourcedMismatch[] = []
+  let total = 0
+  for (const vector of vectors) {
+    const { steps, newSteps, fault } = follow(vector, codecs, isNew)
+    total += newSteps
+    if (fault !== undefined)
+      mismatches.push({ source: `vector ${vector.id}`, mismatch: { ...fault, steps } })
+    if (mismatches.length >= maxMismatches) break
+  }
   const summary: SummaryLine =
     mismatches.length === 0
       ? {

@@ -105,9 +105,12 @@ const exploreModel = async (
 }
 
 /** Explores the safety models one after another, and stops at the first violation. */
-export const exploreSafetyModels = async (io: Io): Promise<readonly ModelSafety[]> => {
+export const exploreSafetyModels = async (
+  io: Io,
+  models = Object.entries(SAFETY_MODELS),
+): Promise<readonly ModelSafety[]> => {
   const results: ModelSafety[] = []
-  for (const [name, model] of Object.entries(SAFETY_MODELS)) {
+  for (const [name, model] of models) {
     const result = await exploreModel(io, name, model)
     results.push(result)
     if (result._tag === 'Violated') break

@@ -1,6 +1,7 @@
 /** A change to the compiled code, which is applied to a temporary copy of the build. */
 import { execFile } from 'node:child_process'
-import { cp, readFile, symlink, writeFile } from 'node:fs/promises'
+import { cpSync } from 'node:fs'
+import { readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -35,6 +36,22 @@ const LINKED = [
   'traces',
 ]
 
+/** The directories of `build` to copy. Others can hold hundreds of megabytes of Go and Rust builds. */
+const COPIED = [
+  'bundle',
+  'docs',
+  'examples',
+  'grammar',
+  'inputs',
+  'integrations',
+  'scripts',
+  'spec',
+  'src',
+  'test',
+]
+
+const isNeededAtRuntime = (path: string): boolean => !/\.(map|d\.ts)$/.test(path)
+
 /**
  * Runs the mutant's test against a patched copy of the build. Returns 'Killed' only if an assertion
  * fails, because a module that fails to load says nothing about the test.
@@ -46,7 +63,11 @@ export const killByTest = ({
   test,
 }: SourceMutant): Promise<MutantResult> =>
   withTemporaryDirectory(async (directory) => {
-    await cp(join(root, 'build'), join(directory, 'build'), { recursive: true })
+    for (const name of COPIED)
+      cpSync(join(root, 'build', name), join(directory, 'build', name), {
+        recursive: true,
+        filter: isNeededAtRuntime,
+      })
     for (const name of LINKED) await symlink(join(root, name), join(directory, name))
     const weakened = join(directory, 'build', 'src', `${file}.js`)
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))

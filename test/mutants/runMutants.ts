@@ -2,8 +2,8 @@
  * `npm run verify -- mutants [NAME... | --every N] [--update]` runs mutation testing on all
  * mutants, the named ones, or every Nth one. It prints the result, depth, and duration of each
  * check in a fixed order. `--update` records the model that killed each mutant, so that later runs
- * try that model first. With N > 1, `--every` skips model checking for mutants whose
- * counterexamples appear in the documentation.
+ * try that model first. With N > 1, `--every` skips what the slow tests cover: trace validation,
+ * and model checking for mutants whose counterexamples appear in the documentation.
  */
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -107,9 +107,12 @@ export const main = async (args: readonly string[]): Promise<number> => {
   const every = parseIntegerOption('every', values.every, 1)
   const isFullRun = positionals.length === 0 && every === 1
   const wanted = positionals.length > 0 ? positionals : names.filter((_, k) => k % every === 0)
-  const explored = every > 1 ? mutantsShownInPages() : []
-  const isWanted = ({ mutant, by }: Check): boolean =>
-    wanted.includes(mutant) && !(by === 'explore' && explored.includes(mutant))
+  const explored = mutantsShownInPages()
+  // Trace validation may miss a mutant, so it cannot fail this run. test/check/verdicts pins its results.
+  const isInSlowTests = ({ mutant, by }: Check): boolean =>
+    by === 'check' || (by === 'explore' && explored.includes(mutant))
+  const isWanted = (check: Check): boolean =>
+    wanted.includes(check.mutant) && !(every > 1 && isInSlowTests(check))
   const completed = await runAll(checks.flatMap((check, index) => (isWanted(check) ? [index] : [])))
   const traceChecks = completed.filter(({ by }) => by === 'check')
   const requiredChecks = completed.filter(({ by }) => by !== 'check')

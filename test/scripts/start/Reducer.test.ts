@@ -5,7 +5,7 @@ import { published } from '../../../scripts/vectors/Published.ts'
 import { sweep } from '../../Sweep.ts'
 
 test('live servers follow the vectors without a fault', (t) => {
-  const { evidence, mismatches } = checkReducer(sweep(published(), 60))
-  t.deepEqual(mismatches.slice(0, 1), [])
+  const { evidence, mismatches } = checkReducer(sweep(published(), 60), 1)
+  t.deepEqual(mismatches, [])
   t.regex(evidence, /pass along [\d,]{3,} actions/)
 })

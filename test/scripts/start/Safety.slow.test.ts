@@ -4,7 +4,7 @@ import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { DEFAULT_RUNS } from '../../../scripts/start.ts'
-import { checkSafety, exploreSafetyModels } from '../../../scripts/start/Safety.ts'
+import { checkSafety, exploreSafetyModels, SAFETY_MODELS } from '../../../scripts/start/Safety.ts'
 import { NOT_RUN, showSummary } from '../../../scripts/start/Summary.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { conform } from '../../../src/conform/conform.ts'
@@ -43,12 +43,13 @@ const NO_RUNS: ConformanceReport = {
   workers: 1,
 }
 
-const checkModels = async (edit: Edit) => {
+const checkModel = async (model: string, edit: Edit) => {
   const { readText, listDirectory, packageRoot } = nodeIo()
   const readEdited = async (path: string) =>
     E.map((text: string) => edit(basename(path), text))(await readText(path))
   const { io } = memoryIo({}, { packageRoot, listDirectory, readText: readEdited })
-  return checkSafety(NO_RUNS, await exploreSafetyModels(io))
+  const models = Object.entries(SAFETY_MODELS).filter(([name]) => name === model)
+  return checkSafety(NO_RUNS, await exploreSafetyModels(io, models))
 }
 
 /** For each model, mistakes that show that it is not vacuous, and the property that each violates. */
@@ -115,7 +116,7 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
 
 for (const [title, mistake, property, model] of MISTAKES)
   test.serial(`the specification is unsafe if ${title}`, async (t) => {
-    t.like(await checkModels(editOf(mistake)), {
+    t.like(await checkModel(model, editOf(mistake)), {
       status: 'UNSAFE',
       evidence: `the specification violates ${property} in model ${model}`,
     })
@@ -123,7 +124,7 @@ for (const [title, mistake, property, model] of MISTAKES)
 
 test.serial('a model fails if it omits a property or never takes its action', async (t) => {
   const withEdit = (passage: string, replacement: string) =>
-    checkModels(editOf({ module: 'SessionRetries.cfg', passage, replacement }))
+    checkModel('SessionRetries', editOf({ module: 'SessionRetries.cfg', passage, replacement }))
   t.like(await withEdit('LogMatching', ''), {
     status: 'FAILED',
     evidence: 'the model SessionRetries does not check LogMatching',
