@@ -54,6 +54,12 @@ const offsetOfWord = (text: string, n: number): number => {
   return text.length
 }
 
+/** Returns each pair of adjacent words in a result of `wordsOf`. */
+const pairsOf = (text: string): readonly string[] => {
+  const words = text.trim().split(' ')
+  return words.slice(1).map((word, k) => `${words[k] ?? ''} ${word}`)
+}
+
 const quotesOf = (text: string): readonly string[] => {
   const words = wordsOf(text).trim().split(' ')
   return words.slice(QUOTE_WORDS - 1).map((_, k) => words.slice(k, k + QUOTE_WORDS).join(' '))
@@ -139,18 +145,13 @@ export const detailFinder = (libraries: readonly Library[] = LIBRARIES): LeakFin
     ...tracePhrases(),
     ...reportPhrases().filter((each) => !published.includes(each)),
   ]
-  const sought = [...new Set(phrases)].map((phrase) => ({
-    phrase,
-    parts: phrase.trim().split(' '),
-  }))
+  const sought = [...new Set(phrases)].map((phrase) => ({ phrase, pairs: pairsOf(phrase) }))
   return (text) => {
     const words = wordsOf(text)
-    // Most phrases have a word that the text lacks, which saves a scan of the text.
-    const vocabulary = new Set(words.split(' '))
+    // Most phrases have a pair of words that the text lacks, which saves a scan of the text.
+    const present = new Set(pairsOf(words))
     const quoted = sought
-      .filter(
-        ({ phrase, parts }) => parts.every((it) => vocabulary.has(it)) && words.includes(phrase),
-      )
+      .filter(({ phrase, pairs }) => pairs.every((it) => present.has(it)) && words.includes(phrase))
       .map(({ phrase }) => {
         const wordsBefore = words.slice(0, words.indexOf(phrase)).split(' ').length - 1
         return { offset: offsetOfWord(text, wordsBefore), detail: phrase.trim().slice(0, 200) }
