@@ -4,19 +4,25 @@ import { delimiter, join } from 'node:path'
 import ava from 'ava'
 import { chromium } from 'playwright-core'
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
+/** In order of preference. The headless shell is faster, because it draws no window around each page. */
+const NAMES = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+]
 
 const onPath = () =>
-  (process.env.PATH ?? '')
-    .split(delimiter)
-    .flatMap((directory) => NAMES.map((name) => join(directory, name)))
-    .find((file) => existsSync(file))
+  NAMES.flatMap((name) =>
+    (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, name)),
+  ).find((file) => existsSync(file))
 
 const findBrowser = () => {
   const found = process.env.CHROMIUM ?? onPath()
   if (found === undefined)
     throw new Error(
-      `no browser found on the PATH (tried ${NAMES.join(', ')}); install Chromium (Debian: apt-get install chromium) or set CHROMIUM to its executable`,
+      `no browser found on the PATH (tried ${NAMES.join(', ')}); install Chromium (Debian: apt-get install chromium-headless-shell) or set CHROMIUM to its executable`,
     )
   return found
 }
