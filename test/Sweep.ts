@@ -19,3 +19,7 @@ export const sweep = <A>(inputs: Iterable<A>, sample: number): readonly A[] =>
 export const slowTest = (title: string, body: Implementation<[]>): void => {
   if (isFullRun) test.serial(title, body)
 }
+
+/** Returns `nightly` if `NIGHTLY=1`, as in the nightly workflow. It is for sizes that CI has no time for. */
+export const nightlyOr = (nightly: number, otherwise: number): number =>
+  process.env['NIGHTLY'] === '1' ? nightly : otherwise

@@ -25,7 +25,8 @@ jobs:
           - npm run verify -- fuzz correct --seeds 1 --runs 100
           - npm run demo -- break --update && git diff --exit-code
           - npm run verify -- oracles models mutants traces generated temporal liveness histories
-          - EVERY_PAGE=1 npm test -- --browser
+          - NIGHTLY=1 npm test -- --slow
+          - NIGHTLY=1 npm test -- --browser
           - npm run verify -- soak
           - npm run verify -- recovery
           - npm run verify -- bench

@@ -1,5 +1,5 @@
 /**
- * Runs axe-core on a sample of pages, or on every page if `EVERY_PAGE=1`, as in the nightly job.
+ * Runs axe-core on a sample of pages, or on every page if `NIGHTLY=1`, as in the nightly job.
  */
 import { test } from './browser.mjs'
 import { builtPages, openPage, violations } from './site.mjs'
@@ -15,7 +15,7 @@ const SAMPLE = [
   '/results/implementations',
 ]
 
-for (const path of process.env.EVERY_PAGE ? builtPages() : SAMPLE)
+for (const path of process.env.NIGHTLY === '1' ? builtPages() : SAMPLE)
   test(`${path} passes the accessibility checks in light and dark mode`, async (t) => {
     const { page } = await openPage(t, path, { colorScheme: 'light' })
     // The playground renders its heading only after its script has loaded.

@@ -9,6 +9,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { nightlyOr } from '../Sweep.ts'
 import { createTraceChecker, type InMemoryTrace } from './TestTraces.ts'
 
 const OPTIONS: readonly (readonly string[])[] = [
@@ -93,11 +94,12 @@ const FALSE_NOTES: Readonly<Record<string, readonly string[]>> = {
 }
 
 const RUNS_PER_SET = 4
+
+/** CI takes the last run of each set, which includes the seed in `FALSE_NOTES`. */
 const runs = [OPTIONS, PIPELINED].flatMap((sets) =>
-  Array.from({ length: RUNS_PER_SET * sets.length }, (_, k) => {
-    const seed = k + 1
-    return { seed, ...runOf(seed, sets[seed % sets.length] ?? []) }
-  }),
+  Array.from({ length: RUNS_PER_SET * sets.length }, (_, k) => k + 1)
+    .slice(-nightlyOr(RUNS_PER_SET, 1) * sets.length)
+    .map((seed) => ({ seed, ...runOf(seed, sets[seed % sets.length] ?? []) })),
 )
 const RUNS = runs.length
 

@@ -1,10 +1,11 @@
 import test from 'ava'
+import { nightlyOr } from '../Sweep.ts'
 import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/Faults.ts'
 import { isDamage } from './adversary/Oracle.ts'
 import { alarmsOf } from './adversary/Verdicts.ts'
 
-test('the monitor reports no violation in 10,000 thinned traces of correct runs', (t) => {
-  const alarms = Array.from({ length: 500 }, (_, k) => alarmsOf(1000 + k, 20))
+test('the monitor reports no violation in thinned traces of correct runs', (t) => {
+  const alarms = Array.from({ length: nightlyOr(500, 75) }, (_, k) => alarmsOf(1000 + k, 20))
   t.deepEqual(alarms.flat(), [])
 })
 

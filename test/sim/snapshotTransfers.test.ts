@@ -11,7 +11,7 @@ import { defaultConfig, hostSettingsOf, type SimulationConfig } from '../../src/
 import { completeHeaderOf, run, start } from '../../src/sim/Simulation.ts'
 import { newWorld, nodeOf, type SimulatedWorld } from '../../src/sim/World.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { sweepSize } from '../Sweep.ts'
+import { nightlyOr, sweepSize } from '../Sweep.ts'
 
 const LAGGARD = 's3'
 const INTERRUPTIONS = 2
@@ -130,7 +130,7 @@ const mixesLeaders = compactionMutants.find(
 )?.replaces
 
 test('bug 32: a follower catches up with leaders that divide their snapshots differently', (t) => {
-  for (const seed of seeds(sweepSize(1000, 10))) {
+  for (const seed of seeds(sweepSize(nightlyOr(1000, 100), 10))) {
     const result = runWithDifferentChunks(seed)
     t.true(result.interruptions > 0, `seed ${seed} interrupts a transfer`)
     t.true(hasEqualStates(result), `seed ${seed} ends with equal states`)

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import test from 'ava'
-import { sweep, sweepSize } from '../../Sweep.ts'
+import { nightlyOr, sweep, sweepSize } from '../../Sweep.ts'
 import { type Variant, writeVariant, variants } from './Variants.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
@@ -70,7 +70,7 @@ test('every variant of a valid trace conforms, and no variant conforms if a term
     string,
     string,
   ]
-  const steps = String(sweepSize(3000, 60))
+  const steps = String(sweepSize(nightlyOr(3000, 500), 60))
   const faults = ['--loss', '0.05', '--crash', '0.001', '--seed', '5']
   t.is(await run('simulate', '--servers', '3', '--steps', steps, ...faults, '--out', valid), 0)
   writeFileSync(

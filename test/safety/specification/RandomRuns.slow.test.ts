@@ -3,11 +3,12 @@ import test from 'ava'
 import deepEqual from 'deep-eql'
 import { thin } from '../adversary/thin.ts'
 import { monitorLines } from '../HandWritten.ts'
+import { nightlyOr } from '../../Sweep.ts'
 import { loadRandomRunModel, randomRuleRun } from './RandomRuns.ts'
 import type { RuleRun } from './RuleState.ts'
 import { reportedRules, toTrace } from './toTrace.ts'
 
-const SEEDS = Array.from({ length: 40 }, (_, seed) => seed)
+const SEEDS = Array.from({ length: nightlyOr(40, 16) }, (_, seed) => seed)
 const THINNED_COPIES = 4
 
 const THREE = 'Server = {"s1", "s2", "s3"}'
