@@ -81,7 +81,8 @@ const fingerprintOfSources = (): string => {
   const inputs = [
     ...filesIn('spec', '.tla', false),
     ...['.tla', '.cfg'].flatMap((extension) => filesIn('spec/models', extension)),
-    ...['src/raft', 'src/tla', 'scripts'].flatMap((directory) => filesIn(directory, '.ts')),
+    ...['src', 'scripts'].flatMap((directory) => filesIn(directory, '.ts')),
+    '.prettierrc.json',
     'package-lock.json',
   ]
   return createHash('sha256')
