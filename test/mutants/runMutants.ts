@@ -108,7 +108,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
   const isFullRun = positionals.length === 0 && every === 1
   const wanted = positionals.length > 0 ? positionals : names.filter((_, k) => k % every === 0)
   const explored = mutantsShownInPages()
-  // Trace validation may miss a mutant, so it cannot fail this run. test/check/verdicts pins its results.
+  // Trace validation may miss a mutant, so it cannot fail this run. test/check/verdicts guards it instead.
   const isInSlowTests = ({ mutant, by }: Check): boolean =>
     by === 'check' || (by === 'explore' && explored.includes(mutant))
   const isWanted = (check: Check): boolean =>
