@@ -7,16 +7,13 @@ import {
   RUNS_FOR_EVERY_ACTION,
   tracesWithAllOptions,
 } from '../../generate/RandomTraces.ts'
-import { nightlyOr } from '../../Sweep.ts'
 import { fuzzOn, searchOnly } from './fuzzOn.ts'
-
-const RUNS = nightlyOr(16, 6)
 
 for (const grain of ['step', 'rule'] as const)
   test(`the search finds nothing in a core that takes one ${grain} per input`, async (t) => {
-    const { code, stdout } = await fuzzOn(coreAdapter({ grain }), searchOnly(RUNS))
+    const { code, stdout } = await fuzzOn(coreAdapter({ grain }), searchOnly(16))
     t.is(code, 0, stdout)
-    t.regex(stdout, new RegExp(`\n {2}recovery +${RUNS} of ${RUNS} runs`))
+    t.regex(stdout, /\n {2}recovery +16 of 16 runs/)
     t.notRegex(stdout, /benign|ended early|extra resets/)
   })
 

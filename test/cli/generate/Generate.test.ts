@@ -273,7 +273,7 @@ test('session requests come mostly from registered clients, and include retries'
   // One run has only a few requests.
   for (let seed = 1; seed <= 10; seed++) {
     const { stdout } = await generate(
-      `--servers 2 --options ClientSessions --seed ${seed}`.split(' '),
+      `--servers 1 --options ClientSessions --seed ${seed}`.split(' '),
     )
     const log = parse(stdout).lines.flatMap(({ state }) => state?.logTail?.entries ?? [])
     const registered = log
