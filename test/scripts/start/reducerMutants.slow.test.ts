@@ -8,10 +8,11 @@ for (const mutant of reducerMutants)
     t.like(await killByTest(mutant), { _tag: 'Killed' })
   })
 
-test.serial('control: the test passes in a copy of the build without a change', async (t) => {
-  const [mutant] = reducerMutants
-  if (mutant === undefined) return t.fail('there is no mutant')
-  const { _tag, detail } = await killByTest({ ...mutant, replacement: mutant.passage })
-  t.is(_tag, 'Survived')
-  t.regex(detail, /^# pass 1$/m)
-})
+const onePerTest = new Map(reducerMutants.map((mutant) => [mutant.test[0], mutant]))
+
+for (const [file, mutant] of onePerTest)
+  test.serial(`control: ${file} passes in an unchanged copy of the build`, async (t) => {
+    const { _tag, detail } = await killByTest({ ...mutant, replacement: mutant.passage })
+    t.is(_tag, 'Survived')
+    t.regex(detail, /^# pass 1$/m)
+  })
