@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util'
 export const TEST_USAGE = `Usage: npm test -- [OPTIONS] [FILE | DIRECTORY]...
 
 Builds the project, and runs the named tests in full, or else the quick tests.
-With NIGHTLY=1, the longest tests take the nightly workflow's additional seeds.
+With NIGHTLY=1, the longest tests take the nightly workflow's additional inputs.
 
   --slow               Run the slow tests, and every sweep in full
   --browser            Build the site and test it in Chromium
