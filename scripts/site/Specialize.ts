@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -101,6 +102,8 @@ export const specializedJson = async (options: readonly string[]): Promise<strin
     const partial = `${file}.${randomUUID()}`
     mkdirSync(OUTPUT, { recursive: true })
     writeFileSync(partial, json)
+    // After a crash, the old stamp would make the new file look current once the edit is undone.
+    rmSync(stamp, { force: true })
     renameSync(partial, file)
     writeFileSync(stamp, fingerprint)
   }
