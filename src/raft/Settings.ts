@@ -7,8 +7,13 @@ import { findOptionConflict } from './OptionConflicts.ts'
 import type { ServerId } from './Scalars.ts'
 import type { Constants, OptionName } from './Constants.ts'
 import { constantsOf, defaultMaxSessions, findUnknownOption } from './Server.ts'
-import type { Json } from './EncodedMachine.ts'
-import { defaultMaxResponseBytes, encodeMachine, type StateMachine } from './TypedMachine.ts'
+import type { EncodedMachine, Json } from './EncodedMachine.ts'
+import {
+  defaultMaxResponseBytes,
+  encodeMachine,
+  limitedRegister,
+  type StateMachine,
+} from './TypedMachine.ts'
 
 /** The settings that all servers of a cluster must share. They never change. */
 export interface CoreSettings<S extends Json, C extends Json, R extends Json> {
@@ -17,7 +22,11 @@ export interface CoreSettings<S extends Json, C extends Json, R extends Json> {
    * learns the current membership from the leader.
    */
   readonly initialVoters: readonly ServerId[]
-  readonly machine: StateMachine<S, C, R>
+  /**
+   * The application's state machine, whose commands must come from `encodeCommand`. The default is the
+   * specification's register: any string is a command, which replaces the state and returns the old one.
+   */
+  readonly machine?: StateMachine<S, C, R>
   /** The extensions to enable, as an array or a set. The default is basic Raft. */
   readonly options?: readonly OptionName[] | ReadonlySet<OptionName>
   /** The maximum number of client sessions that a server keeps (§8). The default is 64. */
@@ -39,6 +48,17 @@ const findVoterProblem = (voters: readonly ServerId[]): string | undefined => {
     : `initialVoters has the id ${JSON.stringify(voters[invalid])}; expected ${serverIdCodec.name}`
 }
 
+const toEncodedMachine = <S extends Json, C extends Json, R extends Json>(
+  machine: StateMachine<S, C, R> | undefined,
+  maxResponseBytes: number,
+): E.Either<string, EncodedMachine> => {
+  if (machine === undefined) return E.right(limitedRegister(maxResponseBytes))
+  const { codecs, initial } = machine
+  return codecs.state.is(initial)
+    ? E.right(encodeMachine(machine, maxResponseBytes))
+    : E.left(`the machine's initial state is invalid; expected ${codecs.state.name}`)
+}
+
 /**
  * Returns the constants for a cluster, or a message that describes the first problem: no voters, a
  * repeated or invalid id, an unknown option, options that conflict, a limit below 1, or an
@@ -53,7 +73,7 @@ export const configure = <S extends Json, C extends Json, R extends Json>(
   const problem =
     findVoterProblem(initialVoters) ?? findUnknownOption(options) ?? findOptionConflict(options)
   return pipe(
-    problem === undefined ? E.right(machine) : E.left(problem),
+    problem === undefined ? E.right(settings) : E.left(problem),
     E.filterOrElse(
       () => Number.isInteger(maxSessions) && maxSessions >= 1,
       () => `maxSessions is ${maxSessions}; expected an integer of at least 1`,
@@ -62,16 +82,7 @@ export const configure = <S extends Json, C extends Json, R extends Json>(
       () => Number.isInteger(maxResponseBytes) && maxResponseBytes >= 1,
       () => `maxResponseBytes is ${maxResponseBytes}; expected an integer of at least 1`,
     ),
-    E.filterOrElse(
-      ({ codecs, initial }): boolean => codecs.state.is(initial),
-      ({ codecs }) => `the machine's initial state is invalid; expected ${codecs.state.name}`,
-    ),
-    E.map(() =>
-      constantsOf(initialVoters, {
-        options,
-        maxSessions,
-        machine: encodeMachine(machine, maxResponseBytes),
-      }),
-    ),
+    E.flatMap(() => toEncodedMachine(machine, maxResponseBytes)),
+    E.map((encoded) => constantsOf(initialVoters, { options, maxSessions, machine: encoded })),
   )
 }

@@ -7,7 +7,7 @@ import * as O from 'fp-ts/lib/Option.js'
 import type * as t from 'io-ts'
 import type { Command } from './Scalars.ts'
 import type { EncodedMachine, Json } from './EncodedMachine.ts'
-import type { AppliedState } from './StateMachine.ts'
+import { type AppliedState, register } from './StateMachine.ts'
 
 /**
  * An application's state machine, with state `S`, commands `C` and responses `R`. All three must be
@@ -108,6 +108,12 @@ const fitsIn = (maxBytes: number, response: Json): boolean => {
   const prefix = O.tryCatch(() => JSON.stringify(response).slice(0, maxBytes + 1))
   return O.isSome(prefix) && new TextEncoder().encode(prefix.value).length <= maxBytes
 }
+
+/** Returns the default state machine, with a limit on the responses that a session saves. */
+export const limitedRegister = (maxResponseBytes: number): EncodedMachine => ({
+  ...register,
+  canSave: (response) => fitsIn(maxResponseBytes, response),
+})
 
 /** Returns the state machine in the form that the rules use. */
 export const encodeMachine = <S extends Json, C extends Json, R extends Json>(

@@ -1,7 +1,18 @@
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
-import { type CoreSettings, configure, type OptionName } from '../../src/raft/Raft.ts'
+import { invariantViolated } from '../../src/raft/Invariant.ts'
+import {
+  type Constants,
+  type CoreSettings,
+  configure,
+  diskChangeCodec,
+  emptyDisk,
+  messageCodec,
+  type OptionName,
+  recover,
+  step,
+} from '../../src/raft/Raft.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { counter } from './counter.ts'
 
@@ -43,4 +54,42 @@ test('configure describes the first problem', (t) => {
     const problem = configured(settings)
     t.is(typeof problem === 'string' && problem.slice(0, start.length), start)
   }
+})
+
+const withRegister = (settings: Partial<CoreSettings<never, never, never>>) =>
+  E.getOrElseW(invariantViolated)(configure({ initialVoters: ['a'], ...settings }))
+
+test("a plain string is a command of the default machine, but not of an application's", (t) => {
+  const stateAfterX = (constants: Constants) =>
+    [{ _tag: 'ElectionTimeout' } as const, { _tag: 'ClientRequest', value: 'x' } as const].reduce(
+      (server, event) => step(constants, server, event).server,
+      recover(constants, 'a', emptyDisk(constants)),
+    )
+  t.like(stateAfterX(withRegister({})), { commitIndex: 1, machine: { state: 'x' } })
+  t.like(E.map(stateAfterX)(configure({ initialVoters: ['a'], machine: counter })), {
+    right: { role: { _tag: 'Leader' }, log: { length: 0 } },
+  })
+})
+
+test('maxResponseBytes applies to the default machine', (t) => {
+  const { canSave } = withRegister({ maxResponseBytes: 4 }).machine
+  t.deepEqual(['ab', 'abc'].map(canSave), [true, false])
+})
+
+test('without a machine, the codecs accept the commands and states of the register', (t) => {
+  const change = (value: unknown) => ({ log: { keep: 0, append: [{ term: 1, value }] } })
+  t.deepEqual(['x', 1].map(change).map(diskChangeCodec().is), [true, false])
+  const snapshot = (state: unknown) => ({
+    type: 'InstallSnapshotRequest',
+    source: 'a',
+    dest: 'b',
+    term: 1,
+    lastIncludedIndex: 1,
+    lastIncludedTerm: 1,
+    configuration: { voters: ['a', 'b'], newVoters: [], learners: [] },
+    offset: 0,
+    data: [{ sessions: [] }, { state }],
+    done: true,
+  })
+  t.deepEqual(['x', null, 1].map(snapshot).map(messageCodec().is), [true, true, false])
 })
