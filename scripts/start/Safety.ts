@@ -4,6 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import { problemOfDiagnostic, showProblem } from '../../src/cli/Problem.ts'
 import { compileModelLazily } from '../../src/cli/spec/SpecFiles.ts'
+import { namesIn } from '../../src/mapping/Atoms.ts'
 import {
   type ConformanceReport,
   monitoredRunsOf,
@@ -15,6 +16,7 @@ import { SCREEN_WIDTH } from '../../src/report/Screen.ts'
 import type { UnsafeBehavior } from '../../src/report/Unsafety.ts'
 import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { explore, type TraceState } from '../../src/tla/Tla.ts'
+import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { FIGURE_3 } from '../proof/Signatures.ts'
 import type { StartCheck } from './Checks.ts'
 import { NOT_RUN } from './Summary.ts'
@@ -29,6 +31,7 @@ interface SafetyModel {
 /** Models in `spec/models/safety` for the situations that the random runs rarely reach. */
 export const SAFETY_MODELS: Readonly<Record<string, SafetyModel>> = {
   SessionRetries: { properties: ['AppliedOnce'], action: 'SessionRequest' },
+  PipelinedRequests: { properties: ['ReplicatedIsStored'], action: 'AdvanceCommitIndex' },
   SnapshotToLearner: { properties: ['SnapshotSafety'], action: 'HandleInstallSnapshotRequest' },
   JointQuorums: { properties: [], action: 'AppendNewConfiguration' },
   AbortedTransfer: { properties: [], action: 'AbortTransfer' },
@@ -41,7 +44,12 @@ export const SAFETY_MODELS: Readonly<Record<string, SafetyModel>> = {
 
 /** The result of exploring one model. A model is `Unusable` if it gives no verdict. */
 export type ModelSafety = { readonly model: string } & (
-  | { readonly _tag: 'Holds'; readonly states: number; readonly checked: readonly string[] }
+  | {
+      readonly _tag: 'Holds'
+      readonly states: number
+      readonly checked: readonly string[]
+      readonly options: readonly string[]
+    }
   | { readonly _tag: 'Violated'; readonly behavior: UnsafeBehavior }
   | { readonly _tag: 'Unusable'; readonly reason: string; readonly details: readonly string[] }
 )
@@ -99,8 +107,9 @@ const exploreModel = async (
     const seconds = (io.now() - startedMs) / 1000
     return unusable('fails', showExploration({ outcome, seconds, peakMemory: undefined }))
   }
+  const options = namesIn(compiled.right.specification, 'Options')
   return actions.some((row) => row.action === action && row.distinct > 0)
-    ? { _tag: 'Holds', model, states: distinct, checked }
+    ? { _tag: 'Holds', model, states: distinct, checked, options }
     : unusable(`never takes ${action}`)
 }
 
@@ -130,20 +139,26 @@ const listed = (label: string, names: readonly string[]): readonly string[] =>
         (line, k) => (k === 0 ? '  ' : '    ') + line,
       )
 
-/** Names the properties and rules that were checked, and the rules that were not. */
+/** Names the properties and rules that were checked, and the rules and options that were not. */
 const summarizeSafe = (report: ConformanceReport, models: readonly ModelSafety[]): StartCheck => {
   const held = models.filter((result) => result._tag === 'Holds')
   const states = held.reduce((sum, result) => sum + result.states, 0)
-  const { steps, evaluated } = monitoredRunsOf(report)
+  const { steps, evaluated, options } = monitoredRunsOf(report)
   const inModels = `Figure 3, reads, leases and sessions hold in ${plural(held.length, 'small model')} (${plural(states, 'state')})`
   const inRuns = `${evaluated.length} of ${SAFETY_RULE_NAMES.length} safety rules hold in ${plural(steps, 'step')} of random runs`
   const evidence = [...(held.length > 0 ? [inModels] : []), ...(steps > 0 ? [inRuns] : [])]
   if (evidence.length === 0) return { ...NOT_RUN, details: [] }
   const skipped = SAFETY_RULE_NAMES.filter((rule) => !evaluated.includes(rule))
+  const covered = [...options, ...held.flatMap((result) => result.options)]
+  const uncovered = OPTIONS.filter((name) => !covered.includes(name))
+  const gaps = uncovered.length > 0 ? [`not checked with ${uncovered.join(', ')}`] : []
   return {
     // Random runs alone miss whole classes of mistakes, for which the models exist.
     status: held.length > 0 ? 'ok' : 'inconclusive',
-    evidence: (held.length > 0 ? evidence : [`${inRuns}, but no model was checked`]).join('\n'),
+    evidence: (held.length > 0
+      ? [...evidence, ...gaps]
+      : [`${inRuns}, but no model was checked`]
+    ).join('\n'),
     details: [
       ...(held.length > 0 ? ['Properties that hold in every state of a safety model:'] : []),
       ...held.flatMap((result) =>

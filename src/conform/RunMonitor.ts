@@ -12,7 +12,7 @@ import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
 import type { SafetyViolation } from '../safety/SafetyResult.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
 import { headerWith } from '../trace/Observe.ts'
-import type { ReadMarks, TraceLine } from '../trace/RaftTrace.ts'
+import { OPTIONS, type ReadMarks, type TraceLine } from '../trace/RaftTrace.ts'
 
 /** A safety rule that the specification and the core both violate in a random run. */
 export interface RunViolation {
@@ -31,6 +31,8 @@ export interface RunSafety {
   readonly steps: number
   /** The safety rules that the monitor evaluated at least once. */
   readonly evaluated: readonly SafetyRule[]
+  /** The options that were enabled in at least one run. */
+  readonly options: readonly string[]
   readonly violation?: RunViolation | undefined
 }
 
@@ -53,6 +55,7 @@ export const combineRuns = (runs: readonly RunSafety[]): RunSafety => ({
   evaluated: SAFETY_RULE_NAMES.filter((rule) =>
     runs.some(({ evaluated }) => evaluated.includes(rule)),
   ),
+  options: [...new Set(runs.flatMap(({ options }) => options))],
   violation: runs.find(({ violation }) => violation !== undefined)?.violation,
 })
 
@@ -119,6 +122,7 @@ export const monitorRun = (constants: Constants, seed: number, rules?: Rules): R
         evaluated: SAFETY_RULE_NAMES.filter(
           (rule) => outcomes[rule].held + outcomes[rule].violated > 0,
         ),
+        options: OPTIONS.filter((name) => constants.options[name]),
         violation: mostSerious && violationOf(mostSerious),
       }
     },

@@ -119,7 +119,7 @@ const bijection = (
 }
 
 /** Returns the names in a constant that is a set of strings or model values. */
-const namesIn = (specification: Specification, name: string): readonly string[] =>
+export const namesIn = (specification: Specification, name: string): readonly string[] =>
   itemsOf(specification, name).map(nameOf)
 
 const voterSetsOf = (specification: Specification): readonly (readonly ServerId[])[] =>

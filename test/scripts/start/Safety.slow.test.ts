@@ -43,13 +43,13 @@ const NO_RUNS: ConformanceReport = {
   workers: 1,
 }
 
-const checkModel = async (model: string, edit: Edit) => {
+const checkModel = async (model: string, edit: Edit, report = NO_RUNS) => {
   const { readText, listDirectory, packageRoot } = nodeIo()
   const readEdited = async (path: string) =>
     E.map((text: string) => edit(basename(path), text))(await readText(path))
   const { io } = memoryIo({}, { packageRoot, listDirectory, readText: readEdited })
   const models = Object.entries(SAFETY_MODELS).filter(([name]) => name === model)
-  return checkSafety(NO_RUNS, await exploreSafetyModels(io, models))
+  return checkSafety(report, await exploreSafetyModels(io, models))
 }
 
 /** For each model, mistakes that show that it is not vacuous, and the property that each violates. */
@@ -63,6 +63,12 @@ const MISTAKES: readonly (readonly [title: string, Mistake, property: string, mo
     },
     'AppliedOnce',
     'SessionRetries',
+  ],
+  [
+    'one success acknowledges all entries in flight',
+    named(specMutants, 'SuccessCoversEntriesInFlight'),
+    'ReplicatedIsStored',
+    'PipelinedRequests',
   ],
   [
     'a snapshot omits the configuration',
@@ -146,6 +152,13 @@ test.serial('random runs alone are inconclusive, and name the unevaluated rules'
   const { status, details } = checkSafety(await compareRuns(), [])
   t.is(status, 'inconclusive')
   t.regex(details.join(' '), /Evaluated: .*ReadFreshness.*Never evaluated: .*QuorumOverlap/)
+})
+
+test.serial('the result names each option that no model or random run enables', async (t) => {
+  const { evidence } = await checkModel('PipelinedRequests', (_, text) => text, await compareRuns())
+  t.regex(evidence, /^not checked with PreVote, .*LeaseRead/m)
+  // The model enables the first of these, and the runs enable the second.
+  t.notRegex(evidence, /Pipelining|Compaction/)
 })
 
 test.serial(
