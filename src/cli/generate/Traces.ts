@@ -84,10 +84,20 @@ export const randomTraces = (
   )()
 }
 
-/** Returns advice if the error is at a server's ID without quotes, and otherwise an empty string. */
+/** Returns true if a goal has one of JavaScript's logical or equality operators outside its strings. */
+const hasJavaScriptOperator = (goal: string): boolean => {
+  const code = goal.replace(/"[^"]*"/g, '""')
+  // TLA+ itself uses == in the definitions of a LET, and ! before the path in an EXCEPT.
+  return /&&|\|\||===|!(?!\s*[[.])/.test(code) || code.replace(/\bLET\b.*\bIN\b/, '').includes('==')
+}
+
+/** Returns advice on a server's ID without quotes or on JavaScript's operators, or else an empty string. */
 const hintFor = (goal: string, column: number): string => {
   const [id] = /^s\d\b/.exec(goal.slice(column - 1)) ?? []
-  return id === undefined ? '' : ` A server's ID is a string, so write "${id}".`
+  if (id !== undefined) return ` A server's ID is a string, so write "${id}".`
+  return hasJavaScriptOperator(goal)
+    ? String.raw` In TLA+, write = for ==, # for !=, ~ for !, /\ for && and \/ for ||.`
+    : ''
 }
 
 /** Returns a problem that quotes the goal's first line, with a caret under the error. */

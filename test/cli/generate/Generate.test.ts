@@ -161,6 +161,25 @@ test('a string that the model lacks gets a warning, and a server without quotes 
   t.regex(stderr, /A server's ID is a string, so write "s1"\./)
 })
 
+test("an invalid goal gets a hint only if it has one of JavaScript's operators", async (t) => {
+  const hint = tla`In TLA+, write = for ==, # for !=, ~ for !, /\ for && and \/ for ||.`
+  for (const [goal, hasHint] of [
+    ['commitIndex["s1"] == 1', true],
+    ['commitIndex["s1"] === 1', true],
+    ['commitIndex["s1"] != 0', true],
+    ['commitIndex["s1"] > 0 && commitIndex["s2"] > 0', true],
+    ['Timeout("s1") || Timeout("s2")', true],
+    ['!Timeout("s1")', true],
+    ['LET n == 1 IN commitIndex["s1"] == n', true],
+    ['LET n == 1 IN typo = n', false],
+    ['typo = [commitIndex EXCEPT !["s1"] = 1]', false],
+    ['typo = "&&"', false],
+  ] as const) {
+    const { code, stderr } = await generate(['--goal', goal])
+    t.deepEqual([code, stderr.includes(hint)], [2, hasHint], stderr)
+  }
+})
+
 test('a goal that the options rule out gets a warning at once, and advice at the end', async (t) => {
   const goal = tla`\E i \in Server : StepDown(i) \/ InstallsSnapshot(i) \/ Timeout(i)`
   const { code, stderr } = await generate(['--steps', '1', '--options', 'PreVote', '--goal', goal])
