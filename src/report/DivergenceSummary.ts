@@ -106,8 +106,13 @@ const ruleOf = (reason: Reason): string | undefined =>
     )
     .exhaustive()
 
-/** Returns one line stating the Figure 2 rule that a deviation contradicts, or none. */
-export const showFigure2Rule = (reason: Reason): readonly string[] => {
+const LOST_DISK_RULE =
+  'A server may lose its disk only after its removal is committed, and it then restarts as a follower with no new state. Give a wiped server a new ID.'
+
+/** Returns one line stating the rule that a deviation contradicts, usually from Figure 2, or none. */
+export const showBrokenRule = (reason: Reason): readonly string[] => {
+  // Figure 2 tells a server to persist its state, which does not help one that has lost its disk.
+  if (reason._tag === 'OtherState' && reason.diskLost) return [LOST_DISK_RULE]
   const rule = ruleOf(reason)
   return rule === undefined ? [] : [`Figure 2: ${rule}.`]
 }
@@ -133,7 +138,7 @@ const describeReason = (reason: Reason): string =>
     .with({ _tag: 'NotAllowed' }, ({ action, under, unless }) =>
       under.length === 0
         ? `took ${action}, which cannot occur with the option ${unless ?? ''}`
-        : `took ${action}, but "options" in the header does not list ${under.join(' or ')}`,
+        : `took ${action}, which requires the option ${under.join(' or ')}. Set "options" in the header to all of the options that the servers use`,
     )
     .with({ _tag: 'OtherState' }, ({ actions: taken, differences }) => {
       const action = mainAction(taken)

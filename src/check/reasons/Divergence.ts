@@ -66,6 +66,8 @@ export type Reason =
   | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
   | {
       readonly _tag: 'OtherState'
+      /** True if the line declares that the server lost its disk. */
+      readonly diskLost?: true
       readonly actions: readonly string[]
       readonly differences: readonly FieldDifference[]
     }
@@ -177,6 +179,7 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
       // A deviating send takes no action of the specification.
       actions: taken.length > 0 ? taken : namesOf(line),
       differences: stateDifferences(of, line.state ?? {}),
+      ...(line.diskLost === true && { diskLost: true }),
     }))
     .with({ _tag: 'NeverSent' }, ({ _tag, message, nearest: nearestSent }) => {
       const differences = nearestSent()

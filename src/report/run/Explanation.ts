@@ -7,7 +7,7 @@ import { sectionsOf } from '../Check.ts'
 import { showAssessment } from '../Deviations.ts'
 import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
-import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
+import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
 import { showLoggingMistake } from '../LoggingMistakes.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { type FalseCondition, falseConditionsOf, reasonFor } from './FalseCondition.ts'
@@ -33,7 +33,7 @@ const details = (lines: readonly string[]): Markup =>
 
 const showDeviation = (deviation: DeviationGroup, reason: Reason) => [
   sentence(describeDeviation(deviation.first.server, reason, deviation.divergence?.reasons)),
-  ...showFigure2Rule(reason).map(sentence),
+  ...showBrokenRule(reason).map(sentence),
   details([
     showAssessment(deviation),
     ...(deviation.divergence?.reasons ?? []).flatMap(showReason),

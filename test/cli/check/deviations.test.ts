@@ -145,7 +145,7 @@ test('the report names the option that an action requires or conflicts with', as
   const { stdout } = await check([without, takeSnapshot, ''].join('\n'))
   t.regex(
     stdout,
-    /^.*\n {2}s1 took TakeSnapshot, but "options" in the header does not list Compaction\.\n/,
+    /^.*\n {2}s1 took TakeSnapshot, which requires the option Compaction\. Set "options" in the header to all .*\n/,
   )
   const withPreVote = header.replace('{', '{"options":["PreVote"],')
   const timesOut = '{"server":"s1","action":"Timeout"}'
@@ -153,6 +153,26 @@ test('the report names the option that an action requires or conflicts with', as
     (await check([withPreVote, timesOut, ''].join('\n'))).stdout,
     /\n {2}s1 took Timeout, which cannot occur with the option PreVote\.\n/,
   )
+})
+
+test('a header without options is told to list all of them, because a list ends the inference', async (t) => {
+  const header = { format: 'raft-trace', version: 1, servers: ['s1'] }
+  const lines = [header, { server: 's1', action: 'QuorumContactLapsed' }]
+  const { stdout } = await check(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+  t.regex(
+    stdout,
+    /option-missing\)\n.* requires the option CheckQuorum\. Set "options" in the header to all of the options that the servers use\.\n/,
+  )
+})
+
+test('a member that lost its disk is told to take a new ID, and not to persist its state', async (t) => {
+  const wiped = readFileSync('traces/monitor/safe/ack-in-flight-at-disk-loss.ndjson', 'utf8')
+  const { code, stdout } = await check(wiped)
+  t.is(code, 1)
+  t.regex(stdout, /only after its removal is committed.* Give a wiped server a new ID\.\n/)
+  t.notRegex(stdout, /persists/)
+  const forgetful = await check(wiped.replace('"diskLost":true', '"diskLost":false'))
+  t.regex(forgetful.stdout, /Figure 2: a server persists/)
 })
 
 test('two leaders in one term produce a hint about terms that include a server ID', async (t) => {
