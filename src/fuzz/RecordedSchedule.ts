@@ -9,6 +9,7 @@ import { type ActionName, actions } from '../raft/Actions.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import {
+  isGenerated,
   namesOf,
   type ObservedArguments,
   sendsTo,
@@ -160,7 +161,7 @@ function* repeatWithheld(view: ScheduleView, line: TraceLine, next?: TraceLine):
 }
 
 /** Gives the input of a line. Returns false if the input was skipped, altered or declined. */
-function* repeatLine(view: ScheduleView, line: TraceLine, isLast: boolean): Inputs<boolean> {
+function* repeatLine(view: ScheduleView, line: TraceLine, mayDecline: boolean): Inputs<boolean> {
   const message = receivedBy(line)
   const delivery = message && findSentMessage(view, message, line)
   const input = message ? receive(view, line, delivery?.received) : translate(view, line)
@@ -169,28 +170,49 @@ function* repeatLine(view: ScheduleView, line: TraceLine, isLast: boolean): Inpu
   if (typeof input === 'string') return input === 'automatic' && isExact
   const before = view.latest(line.server)
   yield* give(view, crash !== undefined && view.canCrash ? { ...input, crash } : input)
-  // Declining the last input, or a forbidden one, can be the very fix that the replay tests.
-  return isExact && (isLast || input.isForbidden === true || view.latest(line.server) !== before)
+  // Declining a saved run's last input, or a forbidden one, can be the very fix that the replay tests.
+  return (
+    isExact && (mayDecline || input.isForbidden === true || view.latest(line.server) !== before)
+  )
+}
+
+interface RecordedScheduleOptions {
+  /** True if declining the last input counts as skipping it. */
+  readonly needsLastInput?: boolean
+  /** Is called with the position of each line, up to the first one whose input is skipped or altered. */
+  readonly onReach?: ((position: number) => void) | undefined
 }
 
 /** Returns a schedule that replays the inputs in `lines`, in order. */
-export const recordedSchedule = (lines: readonly TraceLine[]): Schedule =>
+export const recordedSchedule = (
+  lines: readonly TraceLine[],
+  { needsLastInput = false, onReach }: RecordedScheduleOptions = {},
+): Schedule =>
   function* (view) {
     let skipped = 0
     for (const [k, line] of lines.entries()) {
+      if (skipped === 0) onReach?.(k)
       skipped += yield* repeatWithheld(view, line, lines[k + 1])
       if (completesCrash(line) || showsSideEffects(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      if (!(yield* repeatLine(view, line, k === lines.length - 1))) skipped++
+      if (!(yield* repeatLine(view, line, !needsLastInput && k === lines.length - 1))) skipped++
     }
     return skipped
   }
 
 /** Returns the plan that replays a trace, followed by a recovery. */
-export const replayPlan = (header: TraceHeader, lines: readonly TraceLine[]): RunPlan => ({
+export const replayPlan = (
+  header: TraceHeader,
+  lines: readonly TraceLine[],
+  onReach?: RecordedScheduleOptions['onReach'],
+): RunPlan => ({
   cluster: clusterOf(header),
-  schedule: recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled)),
+  schedule: recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled), {
+    // The last step of a generated trace is the one that reaches its goal.
+    needsLastInput: isGenerated(header),
+    onReach,
+  }),
   mode: 'recovery',
   stage: stageOf(header),
 })

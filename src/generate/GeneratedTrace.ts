@@ -15,7 +15,7 @@ import type { Server } from '../raft/Server.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
 import { headerWith, type LoggedStep, variablesOf } from '../trace/Observe.ts'
 import type { ObservedState } from '../trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import { SPECIFICATION, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import type { SpecBehavior, Transition, Walker } from './Behavior.ts'
 
 /** The trace that the servers would have logged during a behavior. */
@@ -23,8 +23,6 @@ export interface GeneratedTrace {
   readonly header: TraceHeader
   readonly lines: readonly TraceLine[]
 }
-
-const IMPLEMENTATION = { name: 'spec/Raft.tla' }
 
 const actorOf = (label: Label): ServerId => ('m' in label ? label.m.dest : label.i)
 
@@ -115,7 +113,7 @@ export const traceOf = (
   }
   return {
     header: {
-      ...headerWith(constants, { implementation: IMPLEMENTATION }),
+      ...headerWith(constants, { implementation: { name: SPECIFICATION } }),
       ...declarationsOf(constants, 'real-time'),
       ...origin,
     },

@@ -37,6 +37,13 @@ import {
 export const FORMAT = 'raft-trace'
 export const VERSION = 1
 
+/** The name of the `implementation` in the header of a trace that `generate` writes. */
+export const SPECIFICATION = 'spec/Raft.tla'
+
+/** Returns true if a trace is a behavior of the specification, and not a run of an implementation. */
+export const isGenerated = ({ implementation }: TraceHeader): boolean =>
+  implementation?.name === SPECIFICATION
+
 /**
  * Any subset of the action's arguments. Parameters `i` and `m` are logged as `server` and `message`
  * instead. If a line has several actions and one of them targets a server, such as AddServer, then

@@ -12,7 +12,7 @@ import { noEvent } from '../../trace/Read.ts'
 import { headerText, lineText } from '../../trace/Write.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { sourceOf } from '../TraceFiles.ts'
+import { expandDirectories, sourceOf } from '../TraceFiles.ts'
 
 /** The maximum number of events in a replayed trace, which must fit in memory. */
 const MAX_EVENTS = 100_000
@@ -30,26 +30,30 @@ const readSavedRun = async (io: Io, file: string): Promise<E.Either<Problem, Sav
   const { header, batches } = opened.right
   const reject = (line: number, message: string) => E.left({ file, line, message })
   const lines: TraceLine[] = []
+  const lineNumbers: number[] = []
   for await (const batch of batches) {
     if (E.isLeft(batch)) return E.left({ file, ...batch.left })
     for (const { line, number } of batch.right.lines) {
+      lineNumbers.push(number)
       if (lines.push(line) > MAX_EVENTS) return reject(number, TOO_LONG)
       if (line.group !== lines[0]?.group) return reject(number, SEVERAL_GROUPS)
     }
     if (batch.right.tornLine !== undefined) return reject(batch.right.tornLine, TORN)
   }
   if (lines.length === 0) return E.left({ file, ...noEvent })
-  return header.initial === undefined ? E.right({ file, header, lines }) : reject(1, HAS_INITIAL)
+  return header.initial === undefined
+    ? E.right({ file, header, lines, lineNumbers })
+    : reject(1, HAS_INITIAL)
 }
 
-/** Returns the traces in the given files, or the problem with the first one that is invalid. */
+/** Returns the traces in the given files and directories, or the problem with the first one that is invalid. */
 export const readSavedRuns = (
   io: Io,
-  files: readonly string[],
+  paths: readonly string[],
 ): Promise<E.Either<Problem, readonly SavedRun[]>> =>
   pipe(
-    [...new Set(files)],
-    TE.traverseSeqArray((file) => () => readSavedRun(io, file)),
+    () => expandDirectories(io, paths),
+    TE.flatMap(TE.traverseSeqArray((file: string) => () => readSavedRun(io, file))),
   )()
 
 /**

@@ -180,7 +180,8 @@ const help: CommandHelp = {
   description: `Write a behavior of the TLA+ specification as a raft-trace, with one line per action. The same
 options always produce the same trace, and its header records the command. Replay a trace on the reference
 implementation with "conform FILE", or view it with "check FILE --html REPORT". "fuzz --adapter COMMAND FILE"
-replays a trace on another Raft, which suits short traces, because a replay that diverges is inconclusive.
+replays a trace, or a directory of them, on another Raft. That suits short traces, because the result is
+inconclusive unless that Raft follows at least one of them to the end.
 
 By default, the behavior is random. With --goal, it is a short behavior whose last step reaches the goal.
 It is found by shrinking random runs, so a shorter one may exist. For a longer scenario, repeat --goal with

@@ -8,14 +8,16 @@ import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { constantsOf } from '../../raft/Server.ts'
 import { isServerId } from '../../raft/Validation.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import {
+  isGenerated,
+  SPECIFICATION,
+  type TraceHeader,
+  type TraceLine,
+} from '../../trace/RaftTrace.ts'
 import { messageFields } from '../../trace/Variables.ts'
 
-/** The `implementation` in the header of a trace that comes from the specification. */
-const SPECIFICATION = 'spec/Raft.tla'
-
 const findHeaderProblem = (header: TraceHeader): string | undefined => {
-  if (header.implementation?.name !== SPECIFICATION)
+  if (!isGenerated(header))
     return `the header's "implementation" is not ${SPECIFICATION}, so this is not a trace of the specification`
   if (header.complete?.includes('changes') !== true)
     return 'the header does not declare "complete":["changes"]'

@@ -159,7 +159,10 @@ test('a replay supplies a missing command, and skips an incomplete input', async
     'run.ndjson': text,
   })
   t.is(code, 3)
-  t.regex(stdout, /inconclusive: run\.ndjson: the replay skipped or altered 1 of its inputs/)
+  t.regex(
+    stdout,
+    /inconclusive: run\.ndjson:4: .* skipped or altered 1 of its inputs, so it may have missed/,
+  )
   t.regex(stdout, /replayed +1 trace, 2 events, 1 input skipped/)
 })
 

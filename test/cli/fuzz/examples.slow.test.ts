@@ -25,8 +25,22 @@ const examples = {
   },
 }
 
+const GOLDEN = 'traces/golden'
+const goldenFiles = readdirSync(GOLDEN, { recursive: true, encoding: 'utf8' }).map((name) =>
+  join(GOLDEN, name),
+)
+
+/** The finding of each injectable bug that the golden traces expose. Only a full `fuzz` finds the other. */
+const GOLDEN_FINDINGS: Readonly<Record<string, RegExp>> = {
+  VotesTwice: /violates SingleVote\n/,
+  CommitsOldTerm: /violates LeaderCompleteness/,
+  CutsLog: /HandleAppendEntriesRequest\.log-shorter/,
+  VoteNotOnDisk: /violates VoteRetention\n/,
+  MatchesWholeLog: /violates AcknowledgedEntriesHeld\n/,
+}
+
 const fuzz = async (command: string, ...flags: readonly string[]) => {
-  const traces = flags.filter((flag) => flag.endsWith('.ndjson'))
+  const traces = goldenFiles.filter((file) => file.endsWith('.ndjson'))
   const files = Object.fromEntries(traces.map((file) => [file, readFileSync(file, 'utf8')]))
   const { io, stdout, stderr } = specIo(files, { spawnAdapter })
   const timeouts = [
@@ -51,6 +65,21 @@ for (const [command, bugs] of Object.entries(examples)) {
     t.regex(stdout, /^raft\.\w+: no bug found\n[^]*\n {2}recovery +4 of 4 runs/)
     t.notRegex(stdout, /benign/)
   })
+
+  // These run serially, because Node warns about the signal listeners of more than ten adapters.
+  test.serial(`${command} passes the golden traces`, async (t) => {
+    const { code, stdout, stderr } = await fuzz(command, GOLDEN)
+    t.is(code, 0, stdout + stderr)
+    t.regex(stdout, /replayed +11 traces, .*\n {2}followed +[89] of 19 traces to the end\n/)
+    t.regex(stdout, /figure-8d\.ndjson:39: the replay left the trace here/)
+  })
+
+  for (const [bug, finding] of Object.entries(GOLDEN_FINDINGS).filter(([name]) => name in bugs))
+    test.serial(`${command} with the bug ${bug} fails the golden traces`, async (t) => {
+      const { code, stdout } = await fuzz(`RAFT_BUG=${bug} ${command}`, GOLDEN)
+      t.is(code, 1)
+      t.regex(stdout, finding)
+    })
 
   test(`every injectable bug in ${command} has a test`, (t) => {
     const text = readFileSync(command.replace(/^\S+ /, ''), 'utf8')

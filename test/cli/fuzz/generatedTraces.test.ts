@@ -1,0 +1,92 @@
+/** Tests the verdict and the report of `fuzz` on sets of generated traces. */
+import test from 'ava'
+import { SPECIFICATION } from '../../../src/trace/RaftTrace.ts'
+import { basic, fuzzOn, type Responder, traceOf } from './fuzzOn.ts'
+
+const textOf = (header: object, ...actions: readonly string[]): string =>
+  traceOf({ servers: ['s1'], ...header }, ...actions.map((action) => ({ server: 's1', action })))[
+    'run.ndjson'
+  ]
+
+const GENERATED = { implementation: { name: SPECIFICATION } }
+/** A server that has restarted is no longer the leader, so it is given neither command. */
+const IMPOSSIBLE = ['Timeout', 'Restart', 'ClientRequest', 'ClientRequest', 'Timeout']
+
+const FILES = {
+  followed: textOf(GENERATED, 'Timeout', 'ClientRequest'),
+  left: textOf(GENERATED, ...IMPOSSIBLE).replace('\n', '\n\n'),
+  disabled: textOf(GENERATED, 'ClientRequest'),
+  refused: textOf({ ...GENERATED, options: ['PreVote'] }, 'BecomePreCandidate'),
+  pair: textOf({ ...GENERATED, servers: ['s1', 's2'] }, 'Timeout'),
+  saved: textOf({}, 'Timeout'),
+  savedAndLeft: textOf({}, ...IMPOSSIBLE),
+}
+
+const replay = (flags: readonly string[], core = basic()) =>
+  fuzzOn((line) => (line.includes('"PreVote"') ? '{"refused":"no"}' : core(line)), flags, FILES)
+
+for (const [files, code] of [
+  [['followed', 'left', 'disabled', 'refused'], 0],
+  [['followed', 'left', 'saved'], 0],
+  [['left', 'disabled'], 3],
+  [['refused'], 3],
+  [['left', 'saved'], 3],
+  [['followed', 'savedAndLeft'], 3],
+] as const)
+  test(`a replay of the traces ${files.join(', ')} exits with ${code}`, async (t) => {
+    t.like(await replay(files), { code })
+  })
+
+test('the report counts the followed traces, and gives the line at which each other one was left', async (t) => {
+  const files = ['followed', 'left', 'refused']
+  const why = 'the replay left the trace here, and skipped or altered 2 of its inputs'
+  const { stdout } = await replay(files)
+  t.regex(stdout, /replayed +2 traces, .*\n {2}followed +1 of 3 traces to the end\n/)
+  t.true(stdout.includes(` left:5: ${why}\n`), stdout)
+  t.like(JSON.parse((await replay([...files, '--json'])).stdout), {
+    verdict: 'passed',
+    replay: {
+      traces: 2,
+      followed: 1,
+      gaps: [
+        { file: 'left', line: 5, why },
+        { file: 'refused', line: undefined, why: 'the adapter refused the cluster: no' },
+      ],
+    },
+  })
+})
+
+test('a generated trace is not followed if the server declines its last input', async (t) => {
+  const core = basic()
+  const declines: Responder = (line) =>
+    line.includes('"v":"command"')
+      ? '{"refused":"busy"}'
+      : core(line).replace('"ready":true', '$&,"mayDecline":["ClientRequest"]')
+  const { code, stdout } = await replay(['followed'], declines)
+  t.is(code, 3)
+  t.regex(stdout, /inconclusive: no generated trace was followed to the end\n[^]* followed:3: /)
+})
+
+test('a followed trace does not make up for one whose responses show too little', async (t) => {
+  const core = basic()
+  let isPair = false
+  const respond: Responder = (line) => {
+    isPair ||= line.includes('"s2"')
+    return isPair && line.includes('"event"') ? '{"state":{},"sent":[]}' : core(line)
+  }
+  const { code, stdout } = await replay(['followed', 'pair'], respond)
+  t.is(code, 3)
+  t.regex(stdout, /inconclusive: pair: the responses show too little/)
+})
+
+test('a trace that ends early in a crash is not counted as followed', async (t) => {
+  const core = basic()
+  const panics: Responder = (line) => {
+    if (line.includes('"Timeout"')) throw new Error('panic')
+    return core(line)
+  }
+  t.like(JSON.parse((await replay(['followed', '--json', '--fail-fast'], panics)).stdout), {
+    verdict: 'failed',
+    replay: { traces: 1, followed: 0, gaps: [{ file: 'followed', line: 2 }] },
+  })
+})
