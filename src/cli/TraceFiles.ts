@@ -58,7 +58,6 @@ const tracesUnder = async (io: Io, root: string): Promise<E.Either<Problem, Foun
       if (isExcluded(name)) {
         if (isTraceName(name) || E.isLeft(isDirectory) || isDirectory.right)
           notes.push(`${path}: ignored because of its name; to check it, pass it as an argument`)
-        else otherFiles++
         continue
       }
       if (E.isLeft(isDirectory)) return isDirectory
