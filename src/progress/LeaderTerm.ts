@@ -71,6 +71,8 @@ export interface LeaderTerm {
   showsCommitIndex: boolean
   /** The number of the leader's lines with uncommitted entries since commitIndex rose, if it has. */
   linesSinceCommit: number
+  /** The number of lines on which the leader's log has grown since commitIndex rose or became able to. */
+  writesSinceCommit: number
   read: UnservedRead | undefined
   /** The variables that keep their values until they are logged again. */
   readonly carried: { commitIndex: boolean; matchIndex: boolean; nextIndex: boolean }
@@ -99,6 +101,7 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   commitIndex: undefined,
   showsCommitIndex: false,
   linesSinceCommit: Infinity,
+  writesSinceCommit: 0,
   read: undefined,
   carried: { commitIndex: false, matchIndex: false, nextIndex: false },
   logsSends: false,
@@ -155,6 +158,7 @@ const recordCommitIndex = (leader: LeaderTerm, index: Index, isExact: boolean): 
   if (before === undefined ? !isExact && index === 0 : index <= before) return
   leader.commitIndex = index
   if (before !== undefined) leader.linesSinceCommit = 0
+  leader.writesSinceCommit = 0
   for (const follower of leader.followers.values()) follower.uncommitted = undefined
 }
 
@@ -368,6 +372,7 @@ export const recordLeaderLine = (
   at: TraceLocation,
 ): void => {
   const { state = {}, sent } = line
+  const previousLogEnd = leader.lastLogIndex
   const responder = receive(run, leader, line, at)
   recordLog(run, leader, line, state)
   if (state.commitIndex !== undefined) recordCommitIndex(leader, state.commitIndex, true)
@@ -378,10 +383,14 @@ export const recordLeaderLine = (
   recordRequests(leader.requests, line, at)
   if (configurationIn(run, state)?.voters) leader.votersAt = configuredUpTo(run, leader)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
+  if (leader.lastLogIndex > previousLogEnd) leader.writesSinceCommit += 1
   recordRead(leader, line, responder, at)
   if (responder === undefined) return
   if (findCommittable(run, leader) === undefined) responder.uncommitted = undefined
-  else if (leader.showsCommitIndex || leader.carried.commitIndex)
+  else if (leader.showsCommitIndex || leader.carried.commitIndex) {
+    // A trace may end between the response that completes a quorum and the commit.
+    if (responder.uncommitted === undefined) leader.writesSinceCommit = 0
     responder.uncommitted = repeated(responder.uncommitted, at)
+  }
   leader.showsCommitIndex = false
 }

@@ -10,7 +10,7 @@ export const STALL_EXCHANGES = 16
 
 /**
  * A follower that is behind no longer counts as advancing after this many requests without effect.
- * Fewer may simply be in flight when a healthy run ends.
+ * Fewer may simply be in flight when a healthy run ends. The same holds for writes without a commit.
  */
 export const LAG_REQUESTS = 8
 

@@ -222,9 +222,12 @@ const gapsOf = (
 ): readonly ProgressGap[] => {
   const { commitIndex, lastLogIndex, showsLogEnd, linesSinceCommit, read } = leader
   const followers = [...leader.followers.values()]
+  // A leader whose connections are closed may send nothing, so no request goes unanswered. Only its
+  // growing log shows that writes hang.
   const commits =
     (lastLogIndex > 0 && (commitIndex ?? 0) >= lastLogIndex) ||
-    linesSinceCommit < STALL_EXCHANGES * (followers.length + 1)
+    (linesSinceCommit < STALL_EXCHANGES * (followers.length + 1) &&
+      leader.writesSinceCommit < LAG_REQUESTS)
   const voters = run.fixedVoters ?? leader.voters
   const isAlone = (voters ? allVoters(voters) : [...run.servers]).every((id) => id === leader.id)
   const unclear = followers.filter(({ hiddenResponses }) => hiddenResponses >= STALL_EXCHANGES)

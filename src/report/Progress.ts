@@ -130,7 +130,7 @@ const LAG_PHRASES: Readonly<Record<LaggingServer['gap'], string>> = {
   silence: `is behind and has not responded to ${LAG_REQUESTS} requests or more. It is slow, down or partitioned, or it drops them without logging them.`,
   requests: 'is behind, and the trace shows no recent request to it.',
   transfer:
-    'has not finished a snapshot transfer, and its responses show no offset that advances. Record a longer run. If the transfer never finishes, it is stuck.',
+    'has not finished a snapshot transfer, and the trace cannot tell a slow transfer from a stuck one. If a transfer should have finished within this run, it is stuck.',
   lag: 'is behind, and the trace does not show that it will catch up. Record a longer run. If it stays behind, it is down or stuck.',
 }
 
@@ -142,7 +142,7 @@ const GAP_SENTENCES: Readonly<Record<Exclude<ProgressGap, LaggingServer['gap']>,
   lastLogIndex: "The trace does not show where the leader's log ends.",
   commitIndex: "The trace does not show the leader's commitIndex.",
   commit:
-    'The trace shows no recent commit by this leader. Record a longer run with client commands.',
+    'The trace shows no recent commit by this leader. Record a longer run with client commands. If they stay uncommitted, the leader has no quorum or is stuck.',
   read: 'A read has waited for a long time, and the trace does not show whether the leader could serve it.',
 }
 

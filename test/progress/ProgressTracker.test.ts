@@ -102,7 +102,7 @@ test('a long transfer without offsets is inconclusive until it ends', (t) => {
     t.like(resultOf(lines, PAIR), { progress: 'inconclusive', gaps: ['transfer'] })
     t.regex(
       showProgressResult('run', resultOf(lines, PAIR)).join(),
-      /s2 has not finished .* no offset .* Record a longer run/,
+      /s2 has not finished .* cannot tell a slow transfer/,
     )
     t.is(resultOf([...lines, ...CAUGHT_UP], PAIR).progress, 'no stall found')
   }
