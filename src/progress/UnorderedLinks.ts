@@ -92,12 +92,15 @@ export const createUnorderedLinks = (servers: readonly ServerId[]): LinkEstimate
     return mayLose && Math.max(outgoing.unanswered, incoming.unanswered) > MAX_LOST_MESSAGES
   }
   // An isolated server waits for all the others, but their own lines show that they kept running.
+  const outlives = (id: ServerId, server: ServerId, lastContact = id): boolean =>
+    isPartitioned(id, server) &&
+    peerOf(id, server).waited > DOWN_AFTER_HEARTBEATS &&
+    activityOf(server) - peerOf(server, lastContact).activityAtContact <= MAX_FINAL_ACTIVITY
+  // Followers have no contact with each other. If one dies together with the leader, its lines end at
+  // its last contact with that leader (`via`), not with the survivor that waits for both.
   const isDown = (server: ServerId): boolean =>
-    servers.some(
-      (id) =>
-        isPartitioned(id, server) &&
-        peerOf(id, server).waited > DOWN_AFTER_HEARTBEATS &&
-        activityOf(server) - peerOf(server, id).activityAtContact <= MAX_FINAL_ACTIVITY,
+    servers.some((id) =>
+      servers.some((via) => (via === id || outlives(id, via)) && outlives(id, server, via)),
     )
   return { observe, isPartitioned, isDown }
 }
