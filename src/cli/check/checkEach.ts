@@ -12,7 +12,6 @@ import {
 import type { TraceSource } from '../../check/runs/TraceSources.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
-import { showEmptyRun } from '../../report/TraceOutcome.ts'
 import { noEvent } from '../../trace/Read.ts'
 import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, type ExitCode, mostSevere } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
@@ -37,21 +36,22 @@ export interface RunOutcome {
 interface Summary {
   readonly text: readonly string[]
   /** The documents that follow those of the runs. */
-  readonly json: readonly unknown[]
-  readonly exit: ExitCode
+  readonly json?: readonly unknown[]
+  readonly exit?: ExitCode
   /** Writes the report files. Returns a `Problem` for each write that failed. */
-  readonly write: () => Promise<readonly Problem[]>
+  readonly write?: () => Promise<readonly Problem[]>
 }
 
 /** Defines how a command reports its runs. */
 interface Presenter {
   readonly exit: (run: ReportedRun) => ExitCode
-  readonly show: (run: ReportedRun) => readonly string[]
+  /** Returns the lines to print for a run before the summary. */
+  readonly show?: (run: ReportedRun) => readonly string[]
   /** Returns the line to print as soon as a run has failed. */
   readonly showFailure: (run: ReportedRun) => string
   readonly showViolation?: (violation: EarlyViolation) => string
   readonly toJson: (run: ReportedRun) => unknown
-  readonly summarize?: (results: readonly RunOutcome[]) => Summary
+  readonly summarize: (results: readonly RunOutcome[]) => Summary
 }
 
 const LINE_NOT_CHECKED =
@@ -203,7 +203,8 @@ const checkAll = async (
       const outcome = await finishRun(io, run.name, checked, options)
       results.push({ file: run.name, outcome })
       if (E.isLeft(outcome) && E.isRight(checked)) io.stderr(showProblem(outcome.left))
-      if (E.isRight(outcome) && !options.json) await io.stdout(presenter.show(outcome.right))
+      if (E.isRight(outcome) && !options.json)
+        await io.stdout(presenter.show?.(outcome.right) ?? [])
     }
     return E.right(results)
   } finally {
@@ -225,18 +226,18 @@ export const checkEach = async (
   const checked = await checkAll(paths, options, io, presenter)
   if (E.isLeft(checked)) return reportProblem(io, options, checked.left)
   const results = rejectIfAllEmpty(io, checked.right)
-  const summary = presenter.summarize?.(results)
+  const summary = presenter.summarize(results)
   if (options.json)
     await printJson(io, [
       ...results.map((result) => documentOf(presenter, result)),
-      ...(summary?.json ?? []),
+      ...(summary.json ?? []),
     ])
-  else await io.stdout(summary?.text ?? emptyRunNames(results).map(showEmptyRun))
-  const problems = (await summary?.write()) ?? []
+  else await io.stdout(summary.text)
+  const problems = (await summary.write?.()) ?? []
   for (const problem of problems) io.stderr(showProblem(problem))
   if (problems.length > 0) return EXIT_INVALID_INPUT
   return mostSevere([
-    summary?.exit ?? EXIT_OK,
+    summary.exit ?? EXIT_OK,
     ...results.map((result) => exitCodeOf(presenter, result)),
   ])
 }

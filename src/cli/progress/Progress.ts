@@ -1,11 +1,14 @@
 /** The `progress` command, which reports the leader in a trace and whether the cluster is stuck. */
 import { Option } from 'commander'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { flow } from 'fp-ts/lib/function.js'
 import { STALL_EXCHANGES } from '../../progress/ProgressResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
+import { count, plural } from '../../report/Format.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { showProgressResult } from '../../report/Progress.ts'
-import { checkEach } from '../check/checkEach.ts'
+import { showEmptyRun } from '../../report/TraceOutcome.ts'
+import { checkEach, emptyRunNames, type RunOutcome } from '../check/checkEach.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { integer, subcommand, type CommonOptions, type Subcommand } from '../Subcommand.ts'
@@ -46,8 +49,28 @@ const withEffectiveLeader = (checked: CheckedRun): CheckedRun => {
     : { ...checked, progress: { ...progress, progress: 'inconclusive', gaps: ['leader'] } }
 }
 
+/** Formats a single run in full. For a suite, formats the runs that did not pass, and counts all runs. */
+const showRuns = (results: readonly RunOutcome[]): readonly string[] => {
+  const runs = RA.rights(results.map(({ outcome }) => outcome)).map(withEffectiveLeader)
+  if (results.length === 1) return runs.flatMap(showRun)
+  const having = (code: ExitCode) => runs.filter((run) => exitCodeOf(run) === code)
+  const empty = emptyRunNames(results)
+  const counts = Object.entries({
+    'stuck or leaderless': having(EXIT_FAILED).length,
+    inconclusive: having(EXIT_INCONCLUSIVE).length,
+    unusable: results.length - runs.length - empty.length,
+    'with no stall found': having(EXIT_OK).length,
+    empty: empty.length,
+  }).flatMap(([name, n]) => (n > 0 ? [`${count(n)} ${name}`] : []))
+  return [
+    ...[...having(EXIT_FAILED), ...having(EXIT_INCONCLUSIVE)].flatMap(showRun),
+    ...empty.map(showEmptyRun),
+    `${plural(results.length, 'run')}: ${counts.join(', ')}`,
+  ]
+}
+
 /**
- * Prints the leadership and the progress of each run. Returns exit code 0 if there is a leader and
+ * Prints the leadership and the progress of the runs. Returns exit code 0 if there is a leader and
  * no stall, 1 if there is no leader or a stall, 2 for invalid input, and 3 if either is unknown.
  */
 const runProgress = (
@@ -62,7 +85,7 @@ const runProgress = (
   }
   return checkEach(files, options, io, {
     exit: flow(withEffectiveLeader, exitCodeOf),
-    show: flow(withEffectiveLeader, showRun),
+    summarize: (results) => ({ text: showRuns(results) }),
     showFailure: ({ run }) => `${run.name}: the cluster has no leader or is stuck`,
     toJson: flow(withEffectiveLeader, ({ run, verdict, leadership, progress, conformance }) => ({
       file: run.name,
@@ -84,6 +107,8 @@ and whether it could win an election, including the reason for each vote it woul
 If there is a leader, the report shows how far each follower is. It warns of a follower that is
 not catching up or ignores the leader, an exchange that repeats without effect, and a commit or
 read that stalls. A trace has no clock, so a warning requires ${STALL_EXCHANGES} exchanges of a request and a response without effect.
+
+With several runs, the report shows only those that do not pass, followed by a count.
 
 As with "check", a trace may omit fields. If it shows too little, the result is inconclusive.
 Partitions can be detected only if the trace logs sent messages. A link counts as

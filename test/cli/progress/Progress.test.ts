@@ -346,3 +346,40 @@ test('progress assumes nothing about a server without lines if lines may be miss
   t.true(lines.includes('  s2 has no lines, and lines may be missing, so its state is unknown.'))
   t.notRegex(lines.join('\n'), /could win|not analyzed/)
 })
+
+test('on a suite, progress shows only the runs that do not pass, and counts all runs', async (t) => {
+  const healthy = {
+    'healthy1.ndjson': traceOf(...COMMITTED),
+    'healthy2.ndjson': traceOf(...COMMITTED),
+  }
+  const passed = await runProgress(healthy)
+  t.deepEqual([passed.code, passed.lines], [0, ['2 runs: 2 with no stall found']])
+  const short = { 'short.ndjson': traceOf(...ELECTED) }
+  const { code, lines } = await runProgress({ ...healthy, ...short, ...STUCK })
+  t.is(code, 1)
+  t.deepEqual(lines, [
+    ...(await runProgress(STUCK)).lines,
+    ...(await runProgress(short)).lines,
+    '4 runs: 1 stuck or leaderless, 1 inconclusive, 2 with no stall found',
+  ])
+  const invalid = await runProgress({ ...healthy, 'invalid.ndjson': 'not a trace\n' })
+  t.deepEqual([invalid.code, invalid.lines], [2, ['3 runs: 1 unusable, 2 with no stall found']])
+})
+
+const CAMPAIGNS = fourTimes('timeout s3', 'drop * *')
+
+test('with one file per server, a follower that died with its leader is down', async (t) => {
+  const trace = traceOf(...COMMITTED, 'crash s1', 'crash s2', ...CAMPAIGNS)
+  const { code, lines } = await runProgress(perServer(trace))
+  t.is(code, 1)
+  t.regex(lines.join('\n'), /a majority is down.*\n {2}s1 is down.*\n {2}s2 is down/)
+})
+
+test('with one file per server, an isolated candidate does not make the others seem down', async (t) => {
+  const heartbeats = fourTimes(...fourTimes('heartbeat s1', 'exchange s1 s2', 'drop * *'))
+  const { code, lines } = await runProgress(
+    perServer(traceOf(...COMMITTED, ...heartbeats, ...CAMPAIGNS)),
+  )
+  t.is(code, 0)
+  t.notRegex(lines.join('\n'), /s[12] is down/)
+})
