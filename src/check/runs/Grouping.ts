@@ -137,7 +137,8 @@ const runDirectories = (directories: Groups): Groups => {
     .filter((files) => !withParts.includes(files))
     .flatMap((files) => files.filter((file) => !isIdle(file)))
   // A stray copy of one server's directory must not split a run, or two leaders of one term would pass.
-  const areParts = belongTogether(others) && previewsOf(others).some(needsOtherFiles)
+  // One active file is enough: next to an idle test, it would otherwise be checked without its peers.
+  const areParts = showPartsOfRun(previewsOf(others)) && previewsOf(others).some(needsOtherFiles)
   return areParts || holdDifferentServers(directories) ? withParts : directories
 }
 

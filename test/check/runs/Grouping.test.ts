@@ -288,3 +288,14 @@ test('directories of files that receive messages from each other are runs', asyn
   const files = suiteOf((server) => file([{ server, ...receiving(server) }]))
   t.deepEqual(await groupings(files), [runs, runs])
 })
+
+test('a server is not checked alone if its directory has an active and an idle test', async (t) => {
+  const header = { complete: ['received'] } as const
+  const files = Object.fromEntries(
+    ['a', 'b', 'c'].flatMap((server) => [
+      [`${server}/active/t`, file([{ server, ...receiving(server) }], header)],
+      [`${server}/idle/t`, file([], header)],
+    ]),
+  )
+  t.like(await checkTrace(files, { safetyOnly: true }), { verdict: 'unusable' })
+})
