@@ -56,7 +56,7 @@ const inconclusiveReasons = {
   },
   guessedEntry: {
     reason: () => 'this line may depend on entries that a leader appended but did not log',
-    remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
+    remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail". In a configuration, include "learners", even if it is empty`,
   },
   unknownSnapshot: {
     reason: () =>

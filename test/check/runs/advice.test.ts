@@ -66,3 +66,13 @@ test('a snapshot with a wrong term is compared with the same chunks', async (t) 
       'InstallSnapshotRequest.lastIncludedTerm-lower at 27',
     ])
 })
+
+test('the advice for a configuration without "learners" names that field', async (t) => {
+  const trace = read('removal-without-learners/run')
+  const { verdict, explanation } = await checkTrace(trace)
+  t.is(verdict, 'inconclusive')
+  t.regex(explanation, /include "learners"/)
+  const advised = trace.replaceAll('"voters":', '"learners":[],"voters":')
+  t.like(await checkTrace(advised), { verdict: 'failed' })
+  t.like(await checkTrace(advised, { accept: ['message-ignored'] }), { verdict: 'passed' })
+})
