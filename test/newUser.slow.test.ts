@@ -75,9 +75,16 @@ test('following the quick start finds the Figure 8 bug in the toy implementation
 
   const steps = stepsOfWorkflow(directory)
   t.is(steps.length, 2)
-  for (const { end, output } of steps.map((step) => runIn(directory, step)))
-    t.regex(end, /: 0$/, output)
-  t.deepEqual(readdirSync(join(directory, 'raft-traces')), ['sample.ndjson', 'toy.ndjson'])
+  const [setUp = '', check = ''] = steps
+  const expectExit = (command: string, code: number): void => {
+    const { end, output } = runIn(directory, command)
+    t.is(end, `${command}: ${code}`, output)
+  }
+  expectExit(setUp, 0)
+  // The samples alone must not make the workflow pass.
+  expectExit(check, 2)
+  expectExit('mkdir raft-traces && cp toy.ndjson raft-traces', 0)
+  expectExit(check, 0)
 })
 
 test('the example host runs against the installed package and loses no entry in a leader crash', (t) => {

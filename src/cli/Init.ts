@@ -20,7 +20,8 @@ import {
   type Subcommand,
 } from './Subcommand.ts'
 
-const SAMPLE = 'raft-traces/sample.ndjson'
+/** The workflow must not check the sample, or a test suite that logs nothing would pass. */
+const SAMPLE = 'raft-example/sample.ndjson'
 const WORKFLOW = '.github/workflows/raft-conformance.yml'
 
 /**

@@ -15,6 +15,7 @@ import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { recorders } from '../../src/cli/recorders.ts'
 import { skeletons, type Skeleton } from '../../src/cli/skeletons.ts'
+import { traceOf } from './check/RunCheck.ts'
 import { memoryIo } from './memoryIo.ts'
 
 const { createFiles, isFile, packageRoot, readText } = nodeIo()
@@ -50,9 +51,28 @@ test('init copies every starter file and prints the files and the next command',
     t.true(stdout.includes(`wrote ${join(directory, file)}: `))
   }
   t.true(
-    stdout.includes(`\n  npx raft-conformance check '${directory}/raft-traces/sample.ndjson'\n`),
+    stdout.includes(`\n  npx raft-conformance check '${directory}/raft-example/sample.ndjson'\n`),
   )
   t.true(existsSync(/described in: (.*)\n$/.exec(stdout)?.[1] ?? ''))
+})
+
+test('after init, a suite that logs no step does not pass', async (t) => {
+  const directory = emptyDirectory(t)
+  await init(directory)
+  const written = filesIn(directory).map(
+    (file) => [file, readFileSync(join(directory, file), 'utf8')] as const,
+  )
+  const { io, stderr } = memoryIo({
+    ...Object.fromEntries(written),
+    'raft-traces/test/run.ndjson': traceOf([]),
+  })
+  t.is(await main(['check', 'raft-traces'], io), 2)
+  t.regex(stderr(), /^raft-traces\/test\/run\.ndjson/)
+})
+
+test('no guide writes a sample into a directory that CI checks', (t) => {
+  for (const page of filesIn('docs/check'))
+    t.notRegex(readFileSync(join('docs/check', page), 'utf8'), /(>|-o) *(raft-)?traces\//, page)
 })
 
 test('init --json prints the files and the next command as JSON', async (t) => {
@@ -60,10 +80,10 @@ test('init --json prints the files and the next command as JSON', async (t) => {
   const { stdout } = await init(directory, '--json')
   t.deepEqual(JSON.parse(stdout), {
     wrote: [
-      `${directory}/raft-traces/sample.ndjson`,
+      `${directory}/raft-example/sample.ndjson`,
       `${directory}/.github/workflows/raft-conformance.yml`,
     ],
-    next: `npx raft-conformance check ${directory}/raft-traces/sample.ndjson`,
+    next: `npx raft-conformance check ${directory}/raft-example/sample.ndjson`,
   })
 })
 
@@ -88,7 +108,7 @@ test('init rejects a destination that is a file', async (t) => {
   t.is(code, 2)
   t.is(
     stderr,
-    `${file}/raft-traces/sample.ndjson: a component of the path is a file, not a directory; check the path\n`,
+    `${file}/raft-example/sample.ndjson: a component of the path is a file, not a directory; check the path\n`,
   )
 })
 

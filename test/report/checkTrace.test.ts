@@ -3,7 +3,7 @@ import test from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
 import { filesOf, RUNS, traceOf } from '../cli/check/RunCheck.ts'
 
-const sample = readFileSync('integrations/starter/raft-traces/sample.ndjson', 'utf8')
+const sample = readFileSync('integrations/starter/raft-example/sample.ndjson', 'utf8')
 
 test('checkTrace returns passed for a valid trace, with coverage only if verbose', async (t) => {
   const { explanation, ...checked } = await checkTrace(sample)
