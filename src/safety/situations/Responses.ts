@@ -124,6 +124,8 @@ const recognizeAppendResponse = (
   if (m.success !== true)
     count('higher-term-response', leads, less(before.currentTerm, m.term, 'state.currentTerm'))
   if (m.success === false || knownLess(before.currentTerm, m.term)) return
+  // etcd's heartbeat responses acknowledge no entries, and never reach the code that sets matchIndex.
+  if (m.matchIndex === 0) return
   const isLogged = all(
     leads,
     shown(m.source, 'message.source'),
