@@ -86,18 +86,9 @@ export const responseOf = (m: EtcdMessage, requestTerm?: number): ObservedMessag
   const envelope = { source: m.from, dest: m.to, term: m.term }
   if (m.type === 'MsgVoteResp')
     return { type: 'RequestVoteResponse', ...envelope, voteGranted: !m.reject }
-  if (requestTerm === undefined && !m.reject && m.index === 0)
-    return {
-      type: 'AppendEntriesResponse',
-      ...envelope,
-      ...(m.type === 'MsgAppResp' && { matchIndex: 0 }),
-    }
+  if (m.type === 'MsgAppResp' && requestTerm === undefined && !m.reject && m.index === 0)
+    return { type: 'AppendEntriesResponse', ...envelope, matchIndex: 0 }
   const success = !m.reject && (requestTerm ?? m.term) === m.term
-  return {
-    type: 'AppendEntriesResponse',
-    ...envelope,
-    success,
-    // A heartbeat response carries no matchIndex.
-    ...(m.type === 'MsgAppResp' && { matchIndex: success ? m.index : 0 }),
-  }
+  // The index of a heartbeat response is 0, so it acknowledges no entries.
+  return { type: 'AppendEntriesResponse', ...envelope, success, matchIndex: success ? m.index : 0 }
 }

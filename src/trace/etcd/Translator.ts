@@ -91,8 +91,8 @@ const receiveResponse: EventHandler = (cluster, server, now) => {
   if (msg === undefined || msg.from === msg.to) return
   const adoptsTerm = msg.term > state.term
   const isVote = msg.type === 'MsgVoteResp'
-  // Denials and heartbeat responses change none of the paper's variables, except for the term.
-  if (!adoptsTerm && ((isVote && msg.reject) || msg.type === 'MsgHeartbeatResp')) return
+  // Denials change none of the paper's variables, except for the term.
+  if (!adoptsTerm && isVote && msg.reject) return
   if (msg.type === 'MsgAppResp' && !msg.reject && msg.term === state.term)
     server.match.set(msg.from, Math.max(server.match.get(msg.from) ?? 0, msg.index))
   const handle = isVote ? 'HandleRequestVoteResponse' : 'HandleAppendEntriesResponse'

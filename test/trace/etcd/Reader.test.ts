@@ -15,8 +15,8 @@ const check = async (text: string, ...flags: readonly string[]) => {
 test('a recorded etcd log passes, and the report lists its benign deviations', async (t) => {
   const { code, output } = await check(log)
   t.is(code, 0, output)
-  t.regex(output, /safety: no violation found in 91 events\n/)
-  t.regex(output, /\n {2}Benign: next-index-moved\n/)
+  t.regex(output, /safety: no violation found in 99 events\n/)
+  t.regex(output, /\n {2}Benign: acknowledged-differently, next-index-moved\n/)
 })
 
 test('detects an etcd follower whose log grows by more entries than it received', async (t) => {

@@ -98,9 +98,15 @@ test('an etcd heartbeat uses the matchIndex of its recipient as prevLogIndex', (
   )
   t.deepEqual(
     lines.map(({ actions }) => actions),
-    [['BecomeLeader'], ['HandleAppendEntriesResponse'], ['AppendEntries']],
+    [
+      ['BecomeLeader'],
+      ['HandleAppendEntriesResponse'],
+      ['AppendEntries'],
+      ['HandleAppendEntriesResponse'],
+    ],
   )
-  t.like(lines.at(-1)?.sent?.[0], { prevLogIndex: 1, entries: [], leaderCommit: 1 })
+  t.like(lines.at(-2)?.sent?.[0], { prevLogIndex: 1, entries: [], leaderCommit: 1 })
+  t.like(lines.at(-1)?.message, { success: true, matchIndex: 0 })
 })
 
 test('an etcd snapshot becomes an AppendEntries request with all entries that it covers', (t) => {

@@ -103,7 +103,10 @@ final class MicroRaftSteps {
         boolean isDisregarded = received instanceof VoteRequest && received.getTerm() > state.term();
         boolean counts = isGrant && state.isVotingMember(received.getSender())
                 && (received instanceof PreVoteResponse || received.getTerm() == state.term());
-        if (now.equals(before) && (isDisregarded || sent.isEmpty() && !counts)) return;
+        // A response to a heartbeat is the only evidence that an idle leader still reaches its follower.
+        boolean showsContact = message != null && Boolean.TRUE.equals(message.get("success"))
+                && state.leaderState() != null && received.getTerm() == state.term();
+        if (now.equals(before) && (isDisregarded || sent.isEmpty() && !counts && !showsContact)) return;
         if (received == null && changed(now, "commitIndex") && !changed(now, "currentTerm") && before.get("role").equals("Follower"))
             recordRecoveredCommit(now);
         var line = message == null ? inferAction(now, sent) : fields("action", "Handle" + message.get("type"), "message", message);

@@ -263,16 +263,14 @@ impl adapter_loop::Server for Server {
                 return Err(Stop::Lost);
             }
         }
-        // The recorder omits heartbeat responses, but they confirm reads.
-        let is_recorded = kind != MessageType::MsgHeartbeatResponse;
         let lines = self.recording.lines;
-        let result = self.recorder.step(&mut self.node, message);
+        let _ = self.recorder.step(&mut self.node, message);
         self.reads.enter_term(self.node.raft.term);
         if self.settings.forwards_reads && term == self.node.raft.term {
             self.receive_reads(kind, reads);
         }
         self.process_ready(step)?;
-        if self.recording.lines == lines && (is_recorded || result.is_err()) {
+        if self.recording.lines == lines {
             return Err(Stop::Lost);
         }
         Ok(())

@@ -137,9 +137,6 @@ impl Server {
             {
                 encoded["readRound"] = read_round(&message.context).into();
             }
-            if message.get_msg_type() == MessageType::MsgHeartbeatResponse {
-                encoded["matchIndex"] = 0.into();
-            }
             step.send(self.reads.envelope_for(message), encoded)?;
         }
         Ok(())
