@@ -22,6 +22,7 @@ var (
 	steps     = flag.Int("steps", 1500, "approximate number of trace lines that TestFaults records")
 	kills     = flag.Bool("kills", false, "make TestFaults kill servers between a write and its trace line")
 	forget    = flag.String("forget", "", "end TestKills with a restart that forgets a vote or an entry")
+	ending    = flag.String("ending", "idle", "how TestEnding ends: idle or dead-majority")
 	check     = flag.Bool("check", false, "run the checker at the end of the test")
 	forgetful = flag.Bool("forgetful", false, "erase the StableStore of s2 when it restarts")
 )
@@ -135,5 +136,23 @@ func TestScript(t *testing.T) {
 			}
 			time.Sleep(time.Second / 4)
 		}
+	})
+}
+
+// TestEnding commits a command, and then leaves the leader idle or with commands that it cannot commit.
+func TestEnding(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startScripted(t)
+		s1 := c.servers[0]
+		time.Sleep(3 * time.Second)
+		c.must(s1.Apply(c.nextCommand(), 0).Error())
+		if *ending == "dead-majority" {
+			c.stop(c.servers[1])
+			c.stop(c.servers[2])
+			for range 12 {
+				s1.Apply(c.nextCommand(), 0)
+			}
+		}
+		time.Sleep(5 * time.Second)
 	})
 }

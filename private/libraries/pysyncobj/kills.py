@@ -1,9 +1,10 @@
 """Tests the recorder by killing servers after a write and before its trace line.
 
-Usage: kills.py [vote|entry|compaction]
+Usage: kills.py [vote|entry|compaction|idle|dead-majority]
 
 Each killed server replays its journal. With "vote" or "entry", the last restart forgets one of those.
 With "compaction", a kill triggers the bug that reproducers/compaction_crash.py shows.
+"idle" and "dead-majority" instead record a run without restarts, for `progress`.
 """
 
 import sys
@@ -11,7 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pysyncobj_trace
-from cluster import ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS, Cluster
+from cluster import ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS, Cluster, Id
 
 IDS = ["s1", "s2", "s3"]
 
@@ -54,10 +55,23 @@ class KilledCluster(Cluster):
         self.settle(victim)
 
 
-with TemporaryDirectory() as directory:
-    pysyncobj_trace.record()
-    cluster = KilledCluster(IDS, IDS, ["Compaction"], Path(directory))
-    cluster.elect_s1()
+def run_idle(cluster):
+    cluster.replicate("a")
+    for _ in range(20):
+        cluster.step("s1", seconds=HEARTBEAT_SECS)
+        cluster.settle()
+
+
+def run_dead_majority(cluster):
+    run_idle(cluster)
+    # A dead process closes its connections, so the leader stops sending to it.
+    for i in IDS[1:]:
+        cluster.transports["s1"]._onNodeDisconnected(Id(i))
+    for _ in range(12):
+        cluster.step("s1", lambda server: server.submit("b"), seconds=HEARTBEAT_SECS)
+
+
+def run_kills(cluster):
     cluster.replicate("a", victim="s2")
     cluster.replicate("b")
     cluster.step("s1", lambda server: server.submit("c"), kill=True)
@@ -71,3 +85,11 @@ with TemporaryDirectory() as directory:
     if "entry" in sys.argv:
         journal.deleteEntriesFrom(len(journal) - 1)
     cluster.restart("s2")
+
+
+with TemporaryDirectory() as directory:
+    pysyncobj_trace.record()
+    cluster = KilledCluster(IDS, IDS, ["Compaction"], Path(directory))
+    cluster.elect_s1()
+    run = {"idle": run_idle, "dead-majority": run_dead_majority}.get(sys.argv[-1], run_kills)
+    run(cluster)

@@ -1,6 +1,9 @@
 /** Tests the recorder for etcd-io/raft with kills and replayed logs. Requires Go. */
 import { join } from 'node:path'
-import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import {
+  endings,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { SOURCES } from '../runner/Tools.ts'
 import { forgetting } from './forgetting.ts'
@@ -37,6 +40,7 @@ export const etcdRecorder: RecorderSuite = {
           'replayed-change': {
             args: scenario('replayed-change', 'Bootstrap,SingleServerChanges,Reapply'),
           },
+          ...endings((ending) => [program, `-scenario=${ending}`]),
           ...forgetting((what) => scenario(`forgotten-${what}`)),
         },
       },

@@ -1,6 +1,7 @@
 /** Tests the recorder for hashicorp/raft with a fixed sequence of faults. Requires Go. */
 import { join } from 'node:path'
 import {
+  endings,
   recorded,
   type RecorderSuite,
 } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
@@ -15,7 +16,7 @@ export const hashicorpRecorder: RecorderSuite = {
     const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
     const program = await compileGo(directory, 'tests', '.')
     // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
-    const args = (seed: number) => [program, '-test.skip=Faults|Kills', `-seed=${seed}`]
+    const args = (seed: number) => [program, '-test.skip=Faults|Kills|Ending', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),
       flags: ['-check', '-forgetful'],
@@ -25,6 +26,7 @@ export const hashicorpRecorder: RecorderSuite = {
     const kills = [program, '-test.run=Kills']
     const scenarios = {
       kills: { args: kills },
+      ...endings((ending) => [program, '-test.run=Ending', `-ending=${ending}`]),
       ...forgetting((what) => [...kills, `-forget=${what}`]),
     }
     return [{ name: 'hashicorp-recorder', log: recorded(args), scenarios, goTest }]

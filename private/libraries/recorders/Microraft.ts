@@ -1,5 +1,8 @@
 /** Tests the recorder for MicroRaft with a fixed sequence of kills. Requires Java and Maven. */
-import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import {
+  endings,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { buildRecorded } from '../microraft/Build.ts'
 import { forgetting } from './forgetting.ts'
 
@@ -7,7 +10,12 @@ export const microRaftRecorder: RecorderSuite = {
   name: 'microraft',
   prepare: async () => {
     const kills = await buildRecorded('Kills')
-    const scenarios = { kills: { args: kills }, ...forgetting((what) => [...kills, what]) }
+    const program = await buildRecorded('Ending')
+    const scenarios = {
+      kills: { args: kills },
+      ...forgetting((what) => [...kills, what]),
+      ...endings((ending) => [...program, ending]),
+    }
     return [{ name: 'microraft-recorder', scenarios }]
   },
 }

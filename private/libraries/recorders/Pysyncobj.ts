@@ -1,5 +1,6 @@
 /** Tests the recorder for PySyncObj. Requires Python with pip. */
 import {
+  endings,
   recorded,
   type RecorderSuite,
 } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
@@ -14,6 +15,7 @@ export const pySyncObjRecorder: RecorderSuite = {
     const scenarios = {
       kills: { args: kills },
       'kill-in-compaction': { args: [...kills, 'compaction'], violates: 'AcknowledgedEntriesKept' },
+      ...endings((ending) => [...kills, ending]),
       ...forgetting((what) => [...kills, what]),
     }
     return [

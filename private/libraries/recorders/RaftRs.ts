@@ -1,5 +1,8 @@
 /** Tests the recorder for raft-rs with kills and replayed logs. Requires Cargo. */
-import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import {
+  endings,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { cargoBuild } from '../runner/Tools.ts'
 import { forgetting } from './forgetting.ts'
 
@@ -16,6 +19,7 @@ export const raftRsRecorder: RecorderSuite = {
     const args = (seed: number) => [program, String(seed), '400']
     const scenarios = {
       ...Object.fromEntries(SEEDS.map((seed) => [`kills-${seed}`, { args: args(seed) }])),
+      ...endings((ending) => [program, ending]),
       ...forgetting((what) => [...args(1), what]),
     }
     return [{ name: 'raft-rs-recorder', scenarios }]

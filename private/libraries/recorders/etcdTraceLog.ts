@@ -1,7 +1,10 @@
 /** Tests the reader of etcd's own trace format against the released library. Requires Go. */
 import { join } from 'node:path'
-import { runOrThrow } from '../../../scripts/running/Process.ts'
-import type { RecorderSuite } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
+import {
+  endings,
+  recorded,
+  type RecorderSuite,
+} from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { SOURCES } from '../runner/Tools.ts'
 
@@ -51,14 +54,20 @@ export const etcdTraceLog: RecorderSuite = {
     return [
       {
         name: 'etcd-3.7.0-trace-log',
-        log: (folder, seed, steps) =>
-          runOrThrow(program, [
-            `-dir=${folder}`,
-            `-servers=${Math.floor(seed / OPTIONS.length) % 2 === 0 ? 5 : 3}`,
-            `-options=${OPTIONS[seed % OPTIONS.length] ?? ''}`,
-            `-seed=${seed}`,
-            `-steps=${steps}`,
-          ]),
+        log: recorded((seed, steps) => [
+          program,
+          '-trace-log',
+          `-servers=${Math.floor(seed / OPTIONS.length) % 2 === 0 ? 5 : 3}`,
+          `-options=${OPTIONS[seed % OPTIONS.length] ?? ''}`,
+          `-seed=${seed}`,
+          `-steps=${steps}`,
+        ]),
+        scenarios: endings((ending) => [
+          program,
+          '-trace-log',
+          '-options=FilePerServer,Bootstrap',
+          `-scenario=${ending}`,
+        ]),
         features: FEATURES,
         minSeeds: 2 * OPTIONS.length,
       },

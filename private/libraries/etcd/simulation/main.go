@@ -1,6 +1,6 @@
-// This program runs a cluster on a random schedule or in a fixed scenario. With -dir, it writes the
-// trace events that the library emits when it is built with the with_tla tag, to test their reader.
-// With RAFT_TRACE, it tests the recorder.
+// This program runs a cluster on a random schedule or in a fixed scenario. It writes the recorder's
+// trace to the directory RAFT_TRACE. With -trace-log, it instead writes the trace events that the
+// library emits when it is built with the with_tla tag, to test their reader.
 package main
 
 import (
@@ -9,11 +9,12 @@ import (
 	"os"
 	"strings"
 
+	"raft-conformance/libraries/adapter"
 	"raft-conformance/libraries/etcd/node"
 )
 
 func main() {
-	dir := flag.String("dir", "", "directory for the trace events")
+	usesTraceLog := flag.Bool("trace-log", false, "write the library's trace events instead of using the recorder")
 	size := flag.Uint64("servers", 3, "number of servers")
 	steps := flag.Int("steps", 2000, "number of steps")
 	seed := flag.Uint64("seed", 1, "random seed, which determines the entire run")
@@ -22,7 +23,11 @@ func main() {
 	flag.Parse()
 
 	c := &cluster{random: rand.New(rand.NewPCG(*seed, 0)), options: strings.Split(*options, ",")}
-	c.log = &traceLog{*dir, c.has("FilePerServer"), map[string]*os.File{}}
+	c.log = &traceLog{perServer: c.has("FilePerServer"), files: map[string]*os.File{}}
+	if *usesTraceLog {
+		c.log.dir = os.Getenv("RAFT_TRACE")
+		adapter.Check(os.Unsetenv("RAFT_TRACE")) // turns the recorder off
+	}
 	settings := node.Settings{
 		PreVote: c.has("PreVote"), CheckQuorum: c.has("CheckQuorum"), ElectionTicks: 10,
 		Bootstrap: c.has("Bootstrap"), StartFromSnapshot: c.has("StartFromSnapshot"), Reapply: c.has("Reapply"),

@@ -9,9 +9,10 @@ import (
 	"raft-conformance/libraries/etcd/node"
 )
 
-// scenarios are fixed schedules for testing the recorder. Each one needs five servers.
+// scenarios are fixed schedules for testing the recorder.
 var scenarios = map[string]func(*cluster){
 	// A new leader replaces an entry that s2 has acknowledged, and a kill loses the line of that step.
+	// This needs five servers.
 	"overwritten-entry": func(c *cluster) {
 		s2 := c.replicateOnlyToS2()
 		c.campaign(c.servers[2], func(m *pb.Message) bool { return m.GetTo() > 2 })
@@ -21,7 +22,7 @@ var scenarios = map[string]func(*cluster){
 		s2.KillDuringFlush(0)
 		s2.Restart()
 	},
-	// A server replays a log that ends with a membership change. This needs the Reapply option.
+	// A server replays a log that ends with a membership change. This needs five servers and Reapply.
 	"replayed-change": func(c *cluster) {
 		s1 := c.servers[0]
 		c.campaign(s1, toAll)
@@ -43,6 +44,8 @@ var scenarios = map[string]func(*cluster){
 		adapter.Check(s2.Disk.Append(adapter.Must(s2.Disk.Entries(last-1, last, 0))))
 		s2.Restart()
 	},
+	"idle":          func(c *cluster) { c.endWith(0, toAll) },
+	"dead-majority": func(c *cluster) { c.endWith(12, func(*pb.Message) bool { return false }) },
 }
 
 func toAll(*pb.Message) bool { return true }
@@ -71,4 +74,22 @@ func (c *cluster) replicateOnlyToS2() *node.Node {
 	c.settle(s1, func(m *pb.Message) bool { return m.GetTo() == 2 })
 	c.network = nil
 	return c.servers[1]
+}
+
+// endWith elects s1 and commits a command. Then s1 appends more commands and sends heartbeats, while
+// only the allowed messages arrive.
+func (c *cluster) endWith(commands int, allows func(*pb.Message) bool) {
+	s1 := c.servers[0]
+	propose := func() { adapter.Check(s1.Propose([]byte("x"))) }
+	c.campaign(s1, toAll)
+	s1.Trace.Act(propose)
+	c.settle(s1, toAll)
+	for range commands {
+		s1.Trace.Act(propose)
+		c.settle(s1, allows)
+	}
+	for range 20 {
+		s1.Trace.Act(s1.Tick)
+		c.settle(s1, allows)
+	}
 }

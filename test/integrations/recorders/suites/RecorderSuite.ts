@@ -27,7 +27,20 @@ export interface Scenario {
   readonly args: readonly string[]
   /** The safety rule that the run must violate. Without one, the run must pass. */
   readonly violates?: string
+  /** Whether the run must pass `progress` or must not. By default, `progress` does not run. */
+  readonly passesProgress?: boolean
 }
+
+/**
+ * Returns two scenarios for `progress`, in which three servers first commit a command. In `idle`, they
+ * then exchange only heartbeats. In `dead-majority`, both followers stop, and the leader appends 12 commands.
+ */
+export const endings = (
+  args: (ending: 'idle' | 'dead-majority') => readonly string[],
+): Readonly<Record<string, Scenario>> => ({
+  idle: { args: args('idle'), passesProgress: true },
+  'dead-majority': { args: args('dead-majority'), passesProgress: false },
+})
 
 export interface RecordedCluster {
   /** The cluster's name, which is also the name of its trace directory. */

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runOrThrow } from '../../../../scripts/running/Process.ts'
 import {
+  endings,
   type ExpectedBug,
   type GoTest,
   recorded,
@@ -176,6 +177,7 @@ export const lab: RecorderSuite = {
           'starts-in-term-1': { args: [inTerm1, ...oneRun] },
           kills: { args: [right, ...oneRun, '-kills'] },
           'kills-with-snapshots': { args: [right, ...oneRun, ...FULL_DESIGN, '-kills'] },
+          ...endings((ending) => [right, '-test.skip=Conformance', `-ending=${ending}`]),
         },
       },
       {

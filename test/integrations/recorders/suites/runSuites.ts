@@ -4,6 +4,7 @@
  */
 import { chmodSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
+import process from 'node:process'
 import { parseArgs } from 'node:util'
 import {
   parseIntegerOption,
@@ -51,6 +52,23 @@ const findProblems = (cluster: RecordedCluster, outputs: readonly CheckOutput[])
     : [...problems, `${directoryOf(cluster, bug.seed)} does not show this bug: ${bug.what}`]
 }
 
+/** Returns a message for each scenario in which `progress` has an unexpected result. */
+const findProgressProblems = async (cluster: RecordedCluster): Promise<readonly string[]> => {
+  const problems: string[] = []
+  for (const [name, { passesProgress }] of Object.entries(cluster.scenarios ?? {})) {
+    if (passesProgress === undefined) continue
+    const directory = directoryOf(cluster, name)
+    const { status, output } = await run(process.execPath, [PROGRAM, 'progress', directory])
+    // The result is inconclusive (3) if the trace has too few requests to the stopped servers.
+    const expected = passesProgress ? [0] : [1, 3]
+    if (!expected.some((code) => code === status))
+      problems.push(
+        `${directory}: progress exited with ${String(status)}, expected ${expected.join(' or ')}\n${output}`,
+      )
+  }
+  return problems
+}
+
 const testCluster = async (cluster: RecordedCluster, seeds: number, steps: number) => {
   const { name, log, bug, features = {}, scenarios = {}, minSeeds = 0 } = cluster
   const first = Array.from({ length: Math.max(seeds, minSeeds) }, (_, k) => k + 1)
@@ -70,6 +88,7 @@ const testCluster = async (cluster: RecordedCluster, seeds: number, steps: numbe
   const texts = runs.flat().map((file) => readFileSync(file, 'utf8'))
   return report(`${name}: ${passing.length} of ${outputs.length} runs passed`, [
     ...findProblems(cluster, outputs),
+    ...(await findProgressProblems(cluster)),
     ...Object.entries(features)
       .filter(([, pattern]) => !texts.some((text) => pattern.test(text)))
       .map(([feature]) => `no run shows ${feature}; increase --seeds or --steps`),

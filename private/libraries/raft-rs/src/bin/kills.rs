@@ -2,6 +2,7 @@
 //!
 //! Usage: `kills SEED STEPS [vote|entry]`. With the last argument, the run ends with a restart in
 //! which a follower forgets its vote or an acknowledged entry.
+//! `kills idle` and `kills dead-majority` instead record a fixed run for `progress`.
 
 #![allow(dead_code)] // The adapter uses the rest of the shared modules.
 
@@ -147,7 +148,49 @@ impl Server {
     }
 }
 
+/// Delivers messages until none is left. A message to a server that is not in `servers` is lost.
+fn settle(servers: &mut [Server]) {
+    let mut network = vec![];
+    servers[0].process(&mut network);
+    while !network.is_empty() {
+        let message = network.remove(0);
+        if let Some(server) = servers.get_mut(message.to as usize - 1) {
+            server.trace.step(&mut server.node, message).unwrap();
+            server.process(&mut network);
+        }
+    }
+    servers.iter_mut().for_each(|server| server.trace.flush());
+}
+
+/// Commits a command and stops all but the first `survivors` servers. The leader then appends more
+/// commands and sends heartbeats.
+fn run_ending(survivors: usize, commands: usize) {
+    let start = |id| Server::start(id, Disk::new(&VOTERS));
+    let mut servers: Vec<Server> = (1..=JOINING).map(start).collect();
+    let propose = |node: &mut RawNode<Disk>| node.propose(vec![], "x".into()).unwrap();
+    servers[0].act(RawNode::campaign);
+    settle(&mut servers);
+    servers[0].act(propose);
+    settle(&mut servers);
+    for _ in 0..commands {
+        servers[0].act(propose);
+        settle(&mut servers[..survivors]);
+    }
+    for _ in 0..20 {
+        servers[0].act(RawNode::ping);
+        settle(&mut servers[..survivors]);
+    }
+}
+
 fn main() {
+    match std::env::args().nth(1).as_deref() {
+        Some("idle") => run_ending(VOTERS.len(), 0),
+        Some("dead-majority") => run_ending(1, 12),
+        _ => run_random(),
+    }
+}
+
+fn run_random() {
     let argument = |k| std::env::args().nth(k);
     let [mut state, steps] = [1, 2].map(|k| argument(k).unwrap().parse::<u64>().unwrap());
     let forgotten = argument(3);

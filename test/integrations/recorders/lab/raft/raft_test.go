@@ -18,6 +18,7 @@ var (
 
 	snapshotEvery = flag.Int("snapshot-every", 0, "number of entries between snapshots, or 0 for none")
 	kills         = flag.Bool("kills", false, "crash servers between persisting a step and recording it")
+	ending        = flag.String("ending", "", "run without random faults, and end as idle or dead-majority")
 )
 
 func init() {
@@ -170,6 +171,35 @@ func (c *cluster) haveApplied(index int, command interface{}) bool {
 	return true
 }
 
+// stop crashes the remaining servers and waits for all goroutines to exit.
+func (c *cluster) stop() {
+	for i, server := range c.servers {
+		if server != nil {
+			c.crash(i)
+		}
+	}
+	time.Sleep(time.Minute)
+}
+
+// runEnding commits a command, and then leaves the leader idle or with commands that it cannot commit.
+func runEnding(t *testing.T) {
+	c := newCluster(t, 3)
+	c.network.Reliable(true)
+	c.agree(0)
+	if leader := c.leader(); *ending == "dead-majority" {
+		for i, server := range c.servers {
+			if server != leader {
+				c.crash(i)
+			}
+		}
+		for command := 1; command <= 12; command++ {
+			leader.Start(command)
+		}
+	}
+	time.Sleep(3 * time.Second)
+	c.stop()
+}
+
 // TestRaft crashes or partitions a minority of the servers in each round, often on an unreliable
 // network. Like the course's tests, it checks only behavior that is visible to clients.
 func TestRaft(t *testing.T) {
@@ -177,6 +207,10 @@ func TestRaft(t *testing.T) {
 	rand.Seed(*seed)
 	// Use virtual time, so that timeouts do not depend on the machine's load.
 	synctest.Test(t, func(t *testing.T) {
+		if *ending != "" {
+			runEnding(t)
+			return
+		}
 		c := newCluster(t, 3+2*rand.Intn(2))
 		for round := 0; round < *rounds; round++ {
 			c.network.Reliable(rand.Intn(2) == 0)
@@ -207,9 +241,6 @@ func TestRaft(t *testing.T) {
 		}
 		c.network.Reliable(true)
 		c.agree(*rounds)
-		for i := range c.servers {
-			c.crash(i)
-		}
-		time.Sleep(time.Minute) // wait for all goroutines to exit
+		c.stop()
 	})
 }
