@@ -33,16 +33,15 @@ const nextEvent = (value) => {
   const message = network.at(-1 - random(8))
   if (percent < 3 || message === undefined) return [id, { _tag: 'ElectionTimeout' }]
   if (percent < 10) return [id, { _tag: 'HeartbeatTimeout' }]
-  if (percent < 13) return [id, { _tag: 'ClientRequest', value }]
+  if (percent < 25) return [id, { _tag: 'ClientRequest', value }]
   return [message.dest, { _tag: 'Receive', message }]
 }
-
-// Short requests leave a follower with entries that the leader has not yet checked.
-const policy = { ...defaultPolicy, maxEntries: 1 }
 
 for (let k = 0; k < 10_000; k++) {
   const [id, event] = nextEvent(`command ${k}`)
   const before = servers.get(id)
+  // Short requests leave a follower with entries that the leader has not yet checked.
+  const policy = { ...defaultPolicy, maxEntries: 1 + random(2) }
   const { server, effects } = step(constants, before, event, policy)
   const sent = effects.filter(({ _tag }) => _tag === 'Send').map(({ message }) => message)
   servers.set(id, server)

@@ -13,7 +13,7 @@ const acknowledgment = {
   type: 'AppendEntriesResponse',
   success: true,
   matchIndex: 1,
-  // These fields are always 0 in basic Raft.
+  // These fields are required, although basic Raft leaves them at 0.
   conflictTerm: 0,
   conflictIndex: 0,
   readRound: 0,

@@ -18,6 +18,8 @@ for (const [bug, passage, replacement] of [
   ['accepts a stale leader', 'm.term < currentTerm || ', ''],
   ['ignores prevLogTerm', '?.term === m.prevLogTerm', ' !== undefined'],
   ['keeps a conflicting entry', '?.term === term', ' !== undefined'],
+  ['keeps the entries after a conflict', '...m.entries]', '...m.entries, ...log.slice(lastNew)]'],
+  ['checks only the first entry', 'm.entries.every', 'm.entries.slice(0, 1).every'],
   ['truncates its log after a delayed request', 'hasAll ? log : ', ''],
   [
     'commits unchecked entries',
