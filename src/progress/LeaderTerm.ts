@@ -71,7 +71,10 @@ export interface LeaderTerm {
   showsCommitIndex: boolean
   /** The number of the leader's lines with uncommitted entries since commitIndex rose, if it has. */
   linesSinceCommit: number
-  /** The number of lines on which the leader's log has grown since commitIndex rose or became able to. */
+  /**
+   * The number of entries that the leader has appended since commitIndex rose or became able to. The first
+   * batch counts as one, because a healthy run can end while a batch of any size is in flight.
+   */
   writesSinceCommit: number
   read: UnservedRead | undefined
   /** The variables that keep their values until they are logged again. */
@@ -383,7 +386,8 @@ export const recordLeaderLine = (
   recordRequests(leader.requests, line, at)
   if (configurationIn(run, state)?.voters) leader.votersAt = configuredUpTo(run, leader)
   if ((leader.commitIndex ?? 0) < leader.lastLogIndex) leader.linesSinceCommit += 1
-  if (leader.lastLogIndex > previousLogEnd) leader.writesSinceCommit += 1
+  const appended = leader.lastLogIndex - previousLogEnd
+  if (appended > 0) leader.writesSinceCommit += leader.writesSinceCommit === 0 ? 1 : appended
   recordRead(leader, line, responder, at)
   if (responder === undefined) return
   if (findCommittable(run, leader) === undefined) responder.uncommitted = undefined

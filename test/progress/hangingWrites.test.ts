@@ -8,14 +8,21 @@ const COMMITTED = [
   accept(50),
 ]
 
-const writes = (n: number) =>
-  times(n, (k) => [{ server: 's1', state: { ...LEADING, lastLogIndex: 51 + k }, sent: [] }])
+const writes = (n: number, size = 1) =>
+  times(n, (k) => [
+    { server: 's1', state: { ...LEADING, lastLogIndex: 50 + (k + 1) * size }, sent: [] },
+  ])
 
 const HANGING = { progress: 'inconclusive', gaps: ['commit'] }
 
 test('seven writes count as in flight, but eight are inconclusive', (t) => {
   t.is(resultOf([...COMMITTED, ...writes(7)]).progress, 'no stall found')
   t.like(resultOf([...COMMITTED, ...writes(8)]), HANGING)
+})
+
+test('one batch counts as in flight, but batching does not hide the writes after it', (t) => {
+  t.is(resultOf([...COMMITTED, ...writes(1, 20)]).progress, 'no stall found')
+  t.like(resultOf([...COMMITTED, ...writes(3, 4)]), HANGING)
 })
 
 test('a response from a minority does not hide hanging writes', (t) => {
