@@ -71,6 +71,8 @@ interface LedTerm {
   readonly inherited: number | undefined
   /** The highest index that each follower has acknowledged to the leader. */
   readonly acknowledged: Map<string, number>
+  /** True if the latest message of this term raised an index in `acknowledged`. */
+  hasAdvanced: boolean
   /** The latest matchIndex that the server has logged since its election. */
   matchIndex: Readonly<Record<string, number>> | undefined
 }
@@ -101,7 +103,8 @@ const recognizeAcknowledgment = (
         isOnQuorum(wrong, source) === true) ||
       'state.matchIndex')
   if (term !== led.term) return count('stale-acknowledgment', index <= length, wouldShow(index))
-  if (index < length) count('partial-acknowledgment', wouldShow(length))
+  // A heartbeat response acknowledges nothing new, and may never reach the code that sets matchIndex.
+  if (led.hasAdvanced && index < length) count('partial-acknowledgment', wouldShow(length))
   // It is safe to commit an entry that another leader has committed.
   const uncommitted = Math.max(commitIndex, monitor.committed?.index ?? 0) + 1
   if (uncommitted <= index && index <= inherited)
@@ -124,8 +127,6 @@ const recognizeAppendResponse = (
   if (m.success !== true)
     count('higher-term-response', leads, less(before.currentTerm, m.term, 'state.currentTerm'))
   if (m.success === false || knownLess(before.currentTerm, m.term)) return
-  // etcd's heartbeat responses acknowledge no entries, and never reach the code that sets matchIndex.
-  if (m.matchIndex === 0) return
   const isLogged = all(
     leads,
     shown(m.source, 'message.source'),
@@ -162,13 +163,20 @@ export const createLeaderRecognizer = (context: RecognizerContext): Recognizer =
       if (led !== undefined) recognizeReelection(context, step, led)
       // A server that leads in the header's initial state may already have entries of its own.
       const inherited = step.before.role === 'Leader' ? 0 : step.lengthBefore
-      led = { term: leaderTerm, inherited, acknowledged: new Map(), matchIndex: undefined }
+      led = {
+        term: leaderTerm,
+        inherited,
+        acknowledged: new Map(),
+        hasAdvanced: false,
+        matchIndex: undefined,
+      }
     }
     if (led !== undefined) led.matchIndex = state.matchIndex ?? led.matchIndex
     if (m === undefined || m.source === server.id) return
     if (led !== undefined && m.source !== undefined && m.term === leaderTerm) {
       const index = acknowledgedIndex(m)
-      if (index > (led.acknowledged.get(m.source) ?? 0)) led.acknowledged.set(m.source, index)
+      led.hasAdvanced = index > (led.acknowledged.get(m.source) ?? 0)
+      if (led.hasAdvanced) led.acknowledged.set(m.source, index)
       // Most responses acknowledge the leader's whole log, and count toward no situation.
       if (index === step.lengthBefore && knownLess(led.inherited, index)) return
     }

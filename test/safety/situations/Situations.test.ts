@@ -114,15 +114,18 @@ test('a stale acknowledgment that could commit nothing needs matchIndex', (t) =>
   t.deepEqual(countWith({ matchIndex: { s2: 0 } }), { steps: 1 })
 })
 
-test('a heartbeat response that acknowledges no entries is not a partial acknowledgment', (t) => {
+test('a heartbeat response that acknowledges nothing new is not a partial acknowledgment', (t) => {
   const response = { type: 'AppendEntriesResponse', source: 's2', term: 1, success: true } as const
-  const countWith = (matchIndex: number) =>
+  const countWith = (...indexes: readonly number[]) =>
     monitorLines([
       candidate('s1', 1, []),
-      ...receiving(leader('s1', 1, [1, 1]), { ...response, matchIndex }),
+      ...indexes.flatMap((matchIndex) =>
+        receiving(leader('s1', 1, [1, 1]), { ...response, matchIndex }),
+      ),
     ]).situations['partial-acknowledgment']
   t.deepEqual(countWith(0), { steps: 0 })
   t.deepEqual(countWith(1), { steps: 1 })
+  t.deepEqual(countWith(1, 1), { steps: 1 })
 })
 
 test("a snapshot's situation depends on where it ends in the follower's log", (t) => {
