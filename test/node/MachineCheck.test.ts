@@ -276,7 +276,7 @@ test('a late modification stops the server before a command can undo it, and kee
   await node.propose('deposit in place')
   await node.propose('withdraw in place')
   await t.throwsAsync(node.stopped, {
-    message: /^apply threw an exception at entry 1002: .*'balance'.* state is frozen, so copy/,
+    message: /^apply failed at entry 1002: .*'balance'.* state is frozen, so copy/,
   })
   t.is(account(await (await start(t, correctedBank(), storage)).read()).balance, 1)
 })

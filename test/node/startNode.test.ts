@@ -246,7 +246,7 @@ test('an exception in apply stops the server, and names its entry', async (t) =>
   const stored: unknown[] = []
   const node = await startLeader(t, { machine, storage: storageOf('s1', ['s1'], stored) })
   t.deepEqual(await node.propose(1), outcomeUnknown)
-  const message = /^apply threw an exception at entry 2: failure/
+  const message = /^apply failed at entry 2: failure/
   t.is((await t.throwsAsync(node.stopped, { message })).cause, failure)
   const storage = storageOf('s1', ['s1'], [...stored, { snapshotAt: 2 }])
   t.is((await t.throwsAsync(start(t, { machine, storage }), { message })).cause, failure)
