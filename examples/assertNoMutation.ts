@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict'
+
+/** Applies the commands in order, and throws if one of them modifies the state that it is given. */
+export const assertNoMutation = <S, C>(
+  machine: { initial: S; apply: (state: S, command: C) => { state: S } },
+  commands: readonly C[],
+): void => {
+  let state = machine.initial
+  for (const command of commands) {
+    const before = structuredClone(state)
+    const copy = structuredClone(state) // A copy is not frozen, so a write changes it.
+    state = machine.apply(copy, command).state
+    assert.deepStrictEqual(copy, before)
+  }
+}
