@@ -22,8 +22,6 @@ export interface LearnerProgress {
   readonly mostChunks: number
 }
 
-/** How long a learner may be silent, or respond without progress, in maximum election timeouts. */
-const MAX_STALLED_TIMEOUTS = 20
 /** Any later transfer must get further than these, or one that keeps starting over would seem to progress forever. */
 const MAX_TRANSFERS = 10
 
@@ -75,8 +73,7 @@ export const progressAfter = (
 
 /** Returns true if the leader should give up on a learner. */
 export const hasStalled = (
-  { electionTimeoutMs }: HostSettings,
   { respondedAtMs, stalledMs }: LearnerProgress,
+  limitMs: number,
   nowMs: number,
-): boolean =>
-  Math.max(nowMs - respondedAtMs, stalledMs) > MAX_STALLED_TIMEOUTS * electionTimeoutMs.most
+): boolean => Math.max(nowMs - respondedAtMs, stalledMs) > limitMs

@@ -121,7 +121,9 @@ const nextWaitMs = (
   { nowMs, silenceMs }: PeerTimes,
 ): number => {
   const leastMs = flowControl.resendAfterHeartbeats * heartbeatMs
-  if (silenceMs > 2 * electionTimeoutMs.most) return leastMs
+  // A peer is silent while it installs a snapshot, and decoding copies of the last chunk would delay it.
+  const isInstalling = state._tag === 'Snapshot' && state.awaited?.done === true
+  if (silenceMs > 2 * electionTimeoutMs.most && !isInstalling) return leastMs
   if (state.awaited !== null) return Math.min(2 * waitMs, electionTimeoutMs.most)
   // A probe that follows a long stretch of Replicate has no recent delay to go by.
   if (state._tag === 'Probe' && nowMs - sentAtMs > 2 * electionTimeoutMs.most) return leastMs

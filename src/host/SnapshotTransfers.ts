@@ -6,10 +6,12 @@
 import { membersOf } from '../raft/Configuration.ts'
 import type { Constants } from '../raft/Constants.ts'
 import { termAt } from '../raft/Log.ts'
+import { wholeLimit } from '../raft/Policy.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import { ofPeer, type Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
+import type { HostSettings } from './HostSettings.ts'
 import type { HostStep } from './HostStep.ts'
 
 /** A server's memory of snapshot transfers, which outlives their terms. */
@@ -82,3 +84,31 @@ export const lacksCommittedEntry = (
   { offered: { index, term } }: SnapshotTransfers,
   { log, commitIndex }: Server,
 ): boolean => index > commitIndex && (index > log.length || termAt(log, index) !== term)
+
+/** How long a leader waits for a peer to make progress, in maximum election timeouts. */
+const PROGRESS_TIMEOUTS = 20
+/** Limits the extra wait for a peer that dies while it installs a snapshot of many small chunks. */
+const MAX_INSTALL_TIMEOUTS = 300
+
+/**
+ * Returns how long a leader waits for peer `j` to make progress, before it fails a membership change that
+ * needs the peer, or compacts entries that the peer lacks.
+ *
+ * A peer acknowledges the last chunk only after it has stored the whole snapshot, so it then gets one more
+ * timeout for each earlier chunk. With a fixed limit, a busy leader would compact its log during every
+ * long installation, and the peer would need another snapshot as soon as it had finished.
+ */
+export const progressLimitMs = (
+  { constants, electionTimeoutMs, policy }: HostSettings,
+  { role, snapshot }: Server,
+  j: ServerId,
+): number => {
+  const offset = role._tag === 'Leader' ? ofPeer(role.snapshotOffset, j) : 0
+  // The sessions are at offset 0, so the last offset equals the number of chunks of the state.
+  const isInstalling =
+    offset > 0 &&
+    offset + wholeLimit(policy.maxChunks) >
+      constants.machine.snapshot(snapshot.machine.state).length
+  const extra = isInstalling ? Math.min(offset, MAX_INSTALL_TIMEOUTS) : 0
+  return (PROGRESS_TIMEOUTS + extra) * electionTimeoutMs.most
+}
