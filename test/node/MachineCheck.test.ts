@@ -1,5 +1,6 @@
 /** A faulty state machine is reported, and damages neither the storage nor a follower. */
 import assert from 'node:assert/strict'
+import { setTimeout } from 'node:timers/promises'
 import { runInNewContext } from 'node:vm'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
@@ -361,4 +362,28 @@ test('a leader sends the chunks of a correct machine, and the follower freezes t
   await eventually(async () => account((await follower.node.status()).state).balance === 1)
   t.true(hasSentState())
   t.true(Object.isFrozen((await follower.node.status()).state[0]?.[0]))
+})
+
+test('a busy leader keeps its snapshot during a long check, and the follower catches up', async (t) => {
+  const check = { hasStarted: false, mayEnd: false }
+  // Only the check iterates over the chunks. It gets empty ones until the test lets it end.
+  const split = (bank: Bank) =>
+    Object.assign([bank], {
+      *[Symbol.iterator]() {
+        check.hasStarted = true
+        while (!check.mayEnd) yield []
+        yield bank
+      },
+    })
+  const { leader, follower } = await startTransfer(t, withChunks({ split }), 'deposit')
+  const snapshotIndex = async () => (await leader.node.status()).server.snapshot.lastIncludedIndex
+  await eventually(() => check.hasStarted)
+  const checkedIndex = await snapshotIndex()
+  await leader.repeat('deposit')
+  // A leader waits about 20 maximum election timeouts for a follower to make progress. These are 40.
+  await setTimeout(800)
+  await leader.repeat('deposit')
+  t.is(await snapshotIndex(), checkedIndex)
+  check.mayEnd = true
+  await eventually(async () => account((await follower.node.status()).state).balance === 21)
 })
