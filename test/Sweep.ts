@@ -20,6 +20,9 @@ export const slowTest = (title: string, body: Implementation<[]>): void => {
   if (isFullRun) test.serial(title, body)
 }
 
-/** Returns `nightly` if `NIGHTLY=1`, as in the nightly workflow. It is for sizes that CI has no time for. */
+/**
+ * Returns `nightly` if `NIGHTLY=1`, as in the nightly workflow. Use it for the number or length of random
+ * runs, but not to sample a list of distinct cases, any of which may be the only one to reveal a fault.
+ */
 export const nightlyOr = (nightly: number, otherwise: number): number =>
   process.env['NIGHTLY'] === '1' ? nightly : otherwise

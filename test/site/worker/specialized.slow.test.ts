@@ -11,7 +11,6 @@ import {
 } from '../../../docs/site/worker/SpecializedRaft.ts'
 import { lessonRuns, writeSpecializedRaft } from '../../../scripts/site/Specialize.ts'
 import { hasRule } from '../../../src/mapping/Correspondence.ts'
-import { nightlyOr } from '../../Sweep.ts'
 
 test.before(writeSpecializedRaft)
 
@@ -25,12 +24,12 @@ const explainInFull = createExplainer(() => Promise.resolve(undefined))
 const compared = new Set<string>()
 
 for (const [name, run] of lessonRuns())
-  test.serial(`Raft with the options of ${name} explains its steps`, async (t) => {
+  test.serial(`Raft with the options of ${name} explains each of its steps`, async (t) => {
     const steps = run.slice(1).map((after, k) => stepActions(run[k] ?? after, after))
-    // Explain one instance of each action. The nightly job adds the main action of every step.
+    // Explain the main action of every step, and one instance of each other action.
     const onePerAction = new Map(steps.flat().map((tried) => [tried.action.action, tried])).values()
     const attempts = new Set([
-      ...steps.slice(0, nightlyOr(Infinity, 0)).flatMap((step) => mainActionOf(step) ?? []),
+      ...steps.flatMap((step) => mainActionOf(step) ?? []),
       ...onePerAction,
     ])
     // An exercise may start without any steps, but its cluster can always restart a server.
