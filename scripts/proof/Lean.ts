@@ -10,25 +10,10 @@ export const PROOF_DIRECTORY = join('spec', 'proof')
 /** Runs Lean's build tool in a Lake project. */
 export type Lake = (directory: string, args: readonly string[]) => Promise<ProcessResult>
 
-/**
- * The Lean from conda-forge spends a quarter of its time in glibc's allocator. These settings make it
- * cache more freed blocks and grow the heap in large steps. Other allocators ignore them.
- */
-const ALLOCATOR_SETTINGS =
-  'GLIBC_TUNABLES=glibc.malloc.tcache_count=65535:glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864'
-
 const lakeOn =
   (path: string): Lake =>
   (directory, args) =>
-    run('env', [
-      `PATH=${path}`,
-      ALLOCATOR_SETTINGS,
-      'sh',
-      '-c',
-      'cd "$0" && exec lake "$@"',
-      directory,
-      ...args,
-    ])
+    run('env', [`PATH=${path}`, 'sh', '-c', 'cd "$0" && exec lake "$@"', directory, ...args])
 
 /**
  * Returns a `lake` of the version in `lean-toolchain`. Prefers the one on the PATH, and otherwise
