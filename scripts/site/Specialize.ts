@@ -6,7 +6,6 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -94,18 +93,15 @@ const fingerprintOfSources = (): string => {
 /** Returns the result of `specializeRaft` as JSON, and caches it in `build/specialized`. */
 export const specializedJson = async (options: readonly string[]): Promise<string> => {
   const file = join(OUTPUT, specializedFileOf(options))
-  const [stamp, fingerprint] = [`${file}.stamp`, fingerprintOfSources()]
-  if (![file, stamp].every(existsSync) || textOf(stamp) !== fingerprint) {
+  const fingerprint = fingerprintOfSources()
+  if (!existsSync(file) || !textOf(file).includes(fingerprint)) {
     process.stderr.write(`specializing Raft to ${options.join(', ') || 'no options'} ...\n`)
-    const json = JSON.stringify(await specializeRaft(options))
+    const json = JSON.stringify({ fingerprint, ...(await specializeRaft(options)) })
     // The site and the pages can be built at the same time, and neither may read a half-written file.
     const partial = `${file}.${randomUUID()}`
     mkdirSync(OUTPUT, { recursive: true })
     writeFileSync(partial, json)
-    // After a crash, the old stamp would make the new file look current once the edit is undone.
-    rmSync(stamp, { force: true })
     renameSync(partial, file)
-    writeFileSync(stamp, fingerprint)
   }
   return textOf(file)
 }
