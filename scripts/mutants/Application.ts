@@ -13,8 +13,6 @@ import { withEffects } from './Patch.ts'
 
 type Applied = Effect & { readonly _tag: 'Apply' }
 
-const breaks = 'application' as const
-
 /** Returns ApplyEntry with each Apply effect replaced by the result of `change`. */
 const mapApply = (
   change: (apply: Applied, before: Server) => readonly Effect[],
@@ -28,7 +26,7 @@ export const applicationMutants: readonly Mutant[] = [
     name: 'AlwaysAppliesFirstEntry',
     section: '5.3',
     describe: 'the first log entry is applied instead of each later entry',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: {
       ApplyEntry: mapApply((apply, { log }) => [{ ...apply, entry: entryAt(log, 1) }]),
     },
@@ -37,21 +35,21 @@ export const applicationMutants: readonly Mutant[] = [
     name: 'AppliesWithPreviousIndex',
     section: '5.3',
     describe: 'an entry is applied with the index of the previous entry',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: { ApplyEntry: mapApply((apply) => [{ ...apply, index: apply.index - 1 }]) },
   }),
   defineMutant({
     name: 'AppliesNothing',
     section: '5.3',
     describe: 'lastApplied advances, but the entry is never passed to the state machine',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: { ApplyEntry: mapApply(() => []) },
   }),
   defineMutant({
     name: 'AppliesTwice',
     section: '5.3',
     describe: 'an entry is passed to the state machine twice',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: { ApplyEntry: mapApply((apply) => [apply, apply]) },
   }),
 ]

@@ -188,7 +188,7 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'DuplicateGetsNewResponse',
     section,
     options,
-    breaks: 'application',
+    affectsOnlyApplication: true,
     describe: 'a duplicate request gets the current state instead of the original response',
     replaces: {
       ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) => {
@@ -219,7 +219,6 @@ export const sessionMutants: readonly Mutant[] = [
     catalogNumber: 46,
     section: 'D 4.1',
     options: { ConfigurationAppliedLate: true },
-    breaks: 'durability',
     describe: 'a server persists lastApplied without the state machine',
     replaces: {
       ApplyEntry: withEffects(ApplyEntry, (effects) =>

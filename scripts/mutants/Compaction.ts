@@ -404,7 +404,6 @@ const durable: readonly Mutant[] = [
     section: '7',
     describe: 'a server compacts its log without persisting the snapshot',
     options: compaction,
-    breaks: 'durability',
     replaces: { TakeSnapshot: withEffects(TakeSnapshot, withoutPersist) },
   }),
   defineMutant({
@@ -412,7 +411,6 @@ const durable: readonly Mutant[] = [
     section: '7',
     describe: 'a follower acknowledges a snapshot before persisting it',
     options: compaction,
-    breaks: 'durability',
     replaces: {
       HandleInstallSnapshotRequest: withEffects(HandleInstallSnapshotRequest, persistLast),
     },

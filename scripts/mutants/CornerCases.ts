@@ -200,7 +200,6 @@ const membership: readonly Mutant[] = [
     name: 'CommitIndexPersistedWithoutEntries',
     section: 'D 4.1',
     options: { ConfigurationAppliedLate: true },
-    breaks: 'durability',
     describe: 'a follower that persists a new commitIndex omits the entries of the same request',
     replaces: {
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, (effects) =>
@@ -249,7 +248,6 @@ const membership: readonly Mutant[] = [
     name: 'OneCaughtUpServerSuffices',
     section: 'D 4.2',
     options: { JointConsensus: true, CatchUp: true },
-    minServers: 4,
     describe: 'several servers become voters as soon as one of them has caught up',
     replaces: {
       ChangeConfiguration: (constants, s, { newVoters }) => {
@@ -311,7 +309,7 @@ const clients: readonly Mutant[] = [
     name: 'SupersededReportedAsExecuted',
     section: 'D 6.3',
     options: { ClientSessions: true },
-    breaks: 'application',
+    affectsOnlyApplication: true,
     describe: 'a superseded request gets the response of the session’s latest request',
     replaces: {
       ApplyEntry: withEffects(ApplyEntry, (effects, { machine }) =>

@@ -1,10 +1,9 @@
 import type { Mutant } from './Mutant.ts'
 
-type Defaults = Pick<Mutant, 'breaks' | 'options'>
+type Defaults = Pick<Mutant, 'options'>
 
-/** Returns a mutant with defaults filled in: it breaks 'correspondence' and needs no options. */
+/** Returns a mutant that needs no options, unless `fields` names some. */
 export const defineMutant = (fields: Omit<Mutant, keyof Defaults> & Partial<Defaults>): Mutant => ({
-  breaks: 'correspondence',
   options: {},
   ...fields,
 })

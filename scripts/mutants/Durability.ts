@@ -18,8 +18,6 @@ import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
 import { mapStep, persistSeparately, persistLast, withEffects, withoutPersist } from './Patch.ts'
 
-const breaks = 'durability' as const
-
 /** Changes a log write so that it appends after index `length` instead of truncating first. */
 const withoutTruncation = (effect: Effect, length: number): Effect =>
   effect._tag === 'Persist' && effect.change.log !== undefined
@@ -32,7 +30,6 @@ const elections: readonly Mutant[] = [
     catalogNumber: 8,
     describe: 'a new candidate persists votedFor and currentTerm in two separate writes',
     section: '5.5',
-    breaks,
     replaces: {
       Timeout: mapStep(Timeout, (step) => {
         const { currentTerm, votedFor } = step.server
@@ -46,7 +43,6 @@ const elections: readonly Mutant[] = [
     describe:
       'a server that adopts a term persists currentTerm and votedFor in two separate writes',
     section: '5.5',
-    breaks,
     replaces: {
       UpdateTerm: mapStep(UpdateTerm, (step) => {
         const { currentTerm } = step.server
@@ -62,7 +58,6 @@ const elections: readonly Mutant[] = [
     catalogNumber: 8,
     describe: 'a candidate requests votes before persisting its vote for itself',
     section: '5.5',
-    breaks,
     replaces: {
       Timeout: withEffects(Timeout, withoutPersist),
       RequestVote: withEffects(RequestVote, (effects, { currentTerm, id }) => [
@@ -76,7 +71,6 @@ const elections: readonly Mutant[] = [
     catalogNumber: 8,
     describe: 'a server grants a vote and never persists it',
     section: '5.5',
-    breaks,
     replaces: { HandleRequestVoteRequest: withEffects(HandleRequestVoteRequest, withoutPersist) },
   }),
   defineMutant({
@@ -84,7 +78,6 @@ const elections: readonly Mutant[] = [
     catalogNumber: 8,
     section: '5.5',
     describe: 'a server grants a vote before persisting it',
-    breaks,
     replaces: strikableRules.StoredFirst.without,
   }),
   defineMutant({
@@ -92,7 +85,6 @@ const elections: readonly Mutant[] = [
     catalogNumber: 8,
     section: '5.5',
     describe: 'a server adopts a higher term without persisting it',
-    breaks,
     replaces: { UpdateTerm: withEffects(UpdateTerm, withoutPersist) },
   }),
 ]
@@ -103,7 +95,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 22,
     section: '5.5',
     describe: 'a follower acknowledges entries before persisting them',
-    breaks,
     replaces: { HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, persistLast) },
   }),
   defineMutant({
@@ -111,7 +102,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 22,
     section: '5.5',
     describe: 'a follower acknowledges entries and never persists them',
-    breaks,
     replaces: {
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, withoutPersist),
     },
@@ -121,7 +111,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 22,
     section: '5.5',
     describe: 'a follower truncates conflicting entries in memory but not on disk',
-    breaks,
     replaces: {
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, (effects, { log }) =>
         effects.map((effect) => withoutTruncation(effect, log.length)),
@@ -133,7 +122,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 15,
     section: '5.3',
     describe: 'a follower deletes matching entries from its disk and writes them again',
-    breaks,
     replaces: {
       HandleAppendEntriesRequest: mapAccepted(({ server, effects }, _before, m) => ({
         server,
@@ -150,7 +138,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 23,
     section: '5.5',
     describe: 'a leader counts its own copy of a command without persisting it',
-    breaks,
     replaces: { ClientRequest: withEffects(ClientRequest, withoutPersist) },
   }),
   defineMutant({
@@ -158,7 +145,6 @@ const logs: readonly Mutant[] = [
     catalogNumber: 23,
     section: '5.5',
     describe: 'a new leader does not persist its no-op entry',
-    breaks,
     options: { LeaderNoOp: true },
     replaces: { BecomeLeader: withEffects(BecomeLeader, withoutPersist) },
   }),

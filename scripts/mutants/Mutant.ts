@@ -40,17 +40,8 @@ export interface Mutant extends RequiredOptions {
   readonly section: PaperSection
   /** A description of the bug, as one lowercase sentence without a final period. */
   readonly describe: string
-  /**
-   * How the mutant differs from the core:
-   * - 'correspondence': A rule is enabled in different states, or produces a different state or
-   *   different messages.
-   * - 'durability': Only the content, number, or order of the writes differs.
-   * - 'application': Only the entries passed to the state machine or the responses to clients
-   *   differ.
-   */
-  readonly breaks: 'correspondence' | 'durability' | 'application'
-  /** The smallest cluster in which the bug has an effect. Absent if three servers are enough. */
-  readonly minServers?: number
+  /** True if only the entries passed to the state machine or the responses to clients are wrong. */
+  readonly affectsOnlyApplication?: true
   /** The faulty rules, which run instead of the core's rules of the same names. */
   readonly replaces: Rules
 }

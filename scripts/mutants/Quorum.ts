@@ -34,7 +34,6 @@ export const quorumMutants: readonly Mutant[] = [
   defineMutant({
     name: 'TwoVotesElect',
     section: '5.2',
-    minServers: 4,
     describe: 'two votes elect a leader in a cluster of any size',
     replaces: {
       BecomeLeader: electedIf((constants, s, votes) =>
@@ -46,7 +45,6 @@ export const quorumMutants: readonly Mutant[] = [
     name: 'TwoReplicasCommit',
     section: '5.3',
     options: { AsynchronousStorage: false },
-    minServers: 4,
     describe: 'two replicas commit an entry in a cluster of any size',
     replaces: {
       AdvanceCommitIndex: commitsIf((constants, s, replicas) =>
@@ -58,7 +56,6 @@ export const quorumMutants: readonly Mutant[] = [
     name: 'OneResponseConfirmsRead',
     section: 'D 6.4',
     options: { ReadIndex: true },
-    minServers: 4,
     describe: 'one response confirms a read round in a cluster of any size',
     replaces: { ServeRead: servesIf(hasTwoVoters) },
   }),

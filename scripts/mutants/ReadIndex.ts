@@ -154,8 +154,6 @@ export const readIndexMutants: readonly Mutant[] = [
   }),
 ]
 
-const breaks = 'application' as const
-
 const mapReadResponse = (
   change: (response: Effect & { readonly _tag: 'AnswerRead' }) => readonly Effect[],
 ) =>
@@ -173,7 +171,7 @@ export const readResponseMutants: readonly Mutant[] = [
     section,
     options,
     describe: 'a leader completes a read round without responding to the reads',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: { ServeRead: mapReadResponse(() => []) },
   }),
   defineMutant({
@@ -181,7 +179,7 @@ export const readResponseMutants: readonly Mutant[] = [
     section,
     options,
     describe: 'a leader responds to the reads of the previous round instead of the current round',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: {
       ServeRead: mapReadResponse((response) => [{ ...response, round: response.round - 1 }]),
     },
@@ -191,7 +189,7 @@ export const readResponseMutants: readonly Mutant[] = [
     section,
     options,
     describe: 'a leader responds to reads when their round starts, and again when it is confirmed',
-    breaks,
+    affectsOnlyApplication: true,
     replaces: {
       BeginReadRound: withEffects(BeginReadRound, (effects, { commitIndex }) => [
         ...effects,

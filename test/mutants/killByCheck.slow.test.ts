@@ -48,7 +48,7 @@ test('MatchIndexDecreases passes with a benign deviation', async (t) => {
 })
 
 test('of the mutants that only apply entries or respond incorrectly, traces reveal three', async (t) => {
-  const applying = mutants.filter(({ breaks }) => breaks === 'application')
+  const applying = mutants.filter((mutant) => mutant.affectsOnlyApplication === true)
   t.is(applying.length, 9)
   const killed: Record<string, string> = {}
   for (const mutant of applying) {
