@@ -12,6 +12,7 @@ interface Workflow {
 interface Job {
   readonly needs?: string
   readonly uses?: string
+  readonly steps?: readonly { readonly uses?: string; readonly run?: string }[]
   readonly strategy?: { readonly matrix: { readonly command: readonly string[] } }
 }
 
@@ -57,6 +58,27 @@ test('a release publishes nothing until all tests have passed', (t) => {
   }
   for (const name of Object.keys(jobs)) t.true(waitsForTests(name), name)
   t.true('workflow_call' in read('ci.yml').on)
+})
+
+test('a release publishes nothing until the executables are built', (t) => {
+  const { jobs } = read('release.yml')
+  const followsBuild = ({ needs = '' }: Job): boolean => {
+    const previous = jobs[needs]
+    if (previous === undefined) return false
+    return (
+      previous.steps?.some(({ run = '' }) => run.includes('--binary')) === true ||
+      followsBuild(previous)
+    )
+  }
+  const publishers = Object.values(jobs).filter((job) =>
+    /npm publish|gh release|site\.yml/.test(JSON.stringify(job)),
+  )
+  t.deepEqual(publishers.map(followsBuild), [true, true, true])
+})
+
+test("the schedule includes the proof's mutants, and can install Lean", (t) => {
+  t.true(scheduled.includes('npm run verify -- proof --mutants'))
+  t.true(nightly.jobs['long']?.steps?.some(({ uses = '' }) => uses.includes('setup-micromamba')))
 })
 
 test('the site deploys only on a release or by hand', (t) => {

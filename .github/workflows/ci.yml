@@ -12,7 +12,8 @@ jobs:
   stage:
     name: ${{ matrix.stage }} (Node ${{ matrix.node }})
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    # The slow stage needs about an hour of CPU time, and no other needs more than a quarter of that.
+    timeout-minutes: ${{ matrix.stage == 'slow' && 120 || 45 }}
     strategy:
       fail-fast: false
       matrix:

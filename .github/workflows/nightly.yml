@@ -12,7 +12,27 @@ permissions:
   contents: read
 
 jobs:
+  # Only a successful run counts, or skipping the next one would hide a failure.
+  history:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      actions: read
+    outputs:
+      passed: ${{ steps.runs.outputs.passed }}
+    steps:
+      - id: runs
+        name: Check whether this commit has already passed
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          passed=$(gh run list --workflow nightly.yml --commit "$GITHUB_SHA" --status success --json headSha --jq 'length > 0')
+          echo "passed=$passed" >> "$GITHUB_OUTPUT"
+
   long:
+    needs: history
+    if: github.event_name != 'schedule' || needs.history.outputs.passed != 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 350
     strategy:
@@ -21,6 +41,7 @@ jobs:
         command:
           - npm start -- --up-to all --verbose
           - npm run verify -- mutants
+          - npm run verify -- proof --mutants
           - npm run verify -- gallery
           - npm run verify -- fuzz correct --seeds 1 --runs 100
           - npm run demo -- break --update && git diff --exit-code
@@ -46,6 +67,9 @@ jobs:
         with:
           go-version-file: test/benchmarks/etcd/go.mod
           cache-dependency-path: '**/go.sum'
+      # The proof installs Lean with micromamba.
+      - uses: mamba-org/setup-micromamba@v3
+        if: contains(matrix.command, 'proof')
       # Only a tree with the private directory has the libraries' harnesses.
       - run: ${{ matrix.command }}
         if: ${{ !contains(matrix.command, 'libraries') || hashFiles('private/*') != '' }}

@@ -1,5 +1,5 @@
-# Runs all tests, and then publishes the npm package with provenance, a standalone executable for each
-# platform, and the site. RELEASING.md lists the steps that come before and after.
+# Runs all tests and builds a standalone executable for each platform. Then publishes the npm package with
+# provenance, the executables and the site. RELEASING.md lists the steps that come before and after.
 name: release
 on:
   release:
@@ -12,8 +12,35 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  package:
+  executable:
     needs: test
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { runner: ubuntu-latest, platform: linux-x64 }
+          - { runner: ubuntu-24.04-arm, platform: linux-arm64 }
+          - { runner: macos-latest, platform: macos-arm64 }
+          - { runner: macos-15-intel, platform: macos-x64 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm run build -- --binary
+      - run: build/binary/raft-conformance check traces/examples/follower-commits-rightly.ndjson
+      - run: tar -cJf raft-conformance-${{ matrix.platform }}.tar.xz -C build/binary .
+      - uses: actions/upload-artifact@v6
+        with:
+          name: executable-${{ matrix.platform }}
+          path: raft-conformance-${{ matrix.platform }}.tar.xz
+          if-no-files-found: error
+
+  # A version on npm cannot be replaced, so publish it only once every executable has been built.
+  package:
+    needs: executable
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
@@ -45,28 +72,18 @@ jobs:
       id-token: write
     uses: ./.github/workflows/site.yml
 
-  executable:
+  upload:
     needs: package
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { runner: ubuntu-latest, platform: linux-x64 }
-          - { runner: ubuntu-24.04-arm, platform: linux-arm64 }
-          - { runner: macos-latest, platform: macos-arm64 }
-          - { runner: macos-15-intel, platform: macos-x64 }
-    runs-on: ${{ matrix.runner }}
+    runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/download-artifact@v7
         with:
-          node-version: 24
-      - run: npm run build -- --binary
-      - run: build/binary/raft-conformance check traces/examples/follower-commits-rightly.ndjson
-      - run: tar -cJf raft-conformance-${{ matrix.platform }}.tar.xz -C build/binary .
-      - run: gh release upload "$GITHUB_REF_NAME" raft-conformance-${{ matrix.platform }}.tar.xz
+          pattern: executable-*
+          merge-multiple: true
+      - run: gh release upload "$GITHUB_REF_NAME" raft-conformance-*.tar.xz
         env:
+          GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
