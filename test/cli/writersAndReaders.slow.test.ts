@@ -8,7 +8,13 @@ import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { startNode } from '../../src/node/Node.ts'
 import { coreAdapter, inMemoryAdapter } from '../fuzz/coreAdapter.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from '../node/Helpers.ts'
+import {
+  ignoreWarning,
+  memoryNetwork,
+  memoryStorage,
+  onLeader,
+  scratchDirectory,
+} from '../node/Helpers.ts'
 import { counter } from '../raft/counter.ts'
 import { memoryIo } from './memoryIo.ts'
 
@@ -36,7 +42,7 @@ const runNode = async (trace: string): Promise<void> => {
     storage,
     transport,
     trace,
-    warn: () => undefined,
+    warn: ignoreWarning,
   })
   await onLeader([node], ({ propose }) => propose(1))
   await node.stop()

@@ -5,7 +5,7 @@ import * as io from 'io-ts'
 import { startNode } from '../../src/node/Node.ts'
 import { runtimeTuning } from '../../src/node/RuntimeSettings.ts'
 import { appendRequest } from '../raft/Fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
+import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 const { electionTimeoutMs, heartbeatMs } = runtimeTuning()
 
@@ -39,6 +39,7 @@ const createCluster = (t: ExecutionContext) => {
       },
       electionTimeoutMs: isSlow ? electionTimeoutMs.least : 3_600_000,
       trace: '',
+      warn: ignoreWarning,
     })
     t.teardown(node.stop)
     return node

@@ -6,7 +6,7 @@ import { stable } from '../../src/raft/Configuration.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage } from './Helpers.ts'
+import { eventually, ignoreWarning, memoryNetwork, memoryStorage } from './Helpers.ts'
 
 const MIB = 1024 * 1024
 const identity = { cluster: 'c', id: 's1', initialVoters: ['s1', 's2'] }
@@ -27,6 +27,7 @@ const startFollower = async (t: ExecutionContext, storage: StableStorage) => {
     transport: transport('s1'),
     electionTimeoutMs: 3_600_000,
     trace: '',
+    warn: ignoreWarning,
   })
   t.teardown(node.stop)
   const reaches = (term: number) => eventually(async () => (await node.status()).term >= term)

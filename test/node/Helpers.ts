@@ -16,6 +16,9 @@ import type {
   TransportListener,
 } from '../../src/node/Node.ts'
 
+/** A `warn` setting for tests that are not about warnings. On a busy machine, any server may report a slow disk. */
+export const ignoreWarning = (): void => undefined
+
 /** Creates a directory that is removed when the test ends. */
 export const scratchDirectory = (t: ExecutionContext): string => {
   const directory = mkdtempSync(join(tmpdir(), 'raft-node-'))

@@ -12,7 +12,13 @@ import {
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
+import {
+  ignoreWarning,
+  memoryNetwork,
+  memoryStorage,
+  onLeader,
+  scratchDirectory,
+} from './Helpers.ts'
 
 const VOTERS = ['s1', 's2', 's3']
 const configuration = stable(VOTERS)
@@ -40,7 +46,14 @@ const start = async (
   const journal = openJournal(directory)
   await journal.close()
   const storage = memoryStorage(journal.identity, [...journal.recover()])
-  const settings = { id, storage, machine: counter, electionTimeoutMs: 100, trace: '' }
+  const settings = {
+    id,
+    storage,
+    machine: counter,
+    electionTimeoutMs: 100,
+    trace: '',
+    warn: ignoreWarning,
+  }
   const node = await startNode({ ...settings, transport: network.transport(id) })
   t.teardown(node.stop)
   return node
@@ -106,6 +119,7 @@ test('every new cluster rejects all earlier sessions, but applies their stored c
       transport,
       machine: counter,
       electionTimeoutMs: 10,
+      warn: ignoreWarning,
     })
     await onLeader([node], ({ read }) => read())
     return node

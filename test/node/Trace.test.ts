@@ -28,6 +28,7 @@ import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { sentIn } from '../../src/trace/Observe.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
+import { ignoreWarning } from './Helpers.ts'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'raft-trace-'))
 test.after.always(() => fs.rmSync(root, { recursive: true }))
@@ -93,7 +94,7 @@ const withJoin = test.macro(async (t, machine: ListMachine, expected: RegExp) =>
   const start = (id: string) => {
     const [storage, transport] = [join(data, id.charAt(0)), transportIn(network, id)]
     if (!fs.existsSync(storage)) createJournal(storage, { cluster: 'test', id, initialVoters })
-    const tuning = { electionTimeoutMs: 150, snapshotEvery: 8 }
+    const tuning = { electionTimeoutMs: 150, snapshotEvery: 8, warn: ignoreWarning }
     return startNode({ id, machine, storage, transport, trace, ...tuning })
   }
   const first = await Promise.all(initialVoters.map(start))
@@ -143,7 +144,15 @@ test.serial('a state machine that depends on its server violates StateMachineDig
       const [storage, transport] = [join(data, id.charAt(0)), transportIn(network, id)]
       createJournal(storage, { cluster: 'test', id, initialVoters })
       const machine: ListMachine = { ...list, apply: (state, n) => list.apply(state, n + k) }
-      return startNode({ id, machine, storage, transport, trace, electionTimeoutMs: 150 })
+      return startNode({
+        id,
+        machine,
+        storage,
+        transport,
+        trace,
+        electionTimeoutMs: 150,
+        warn: ignoreWarning,
+      })
     }),
   )
   await retry(nodes, (node) => node.propose(1))

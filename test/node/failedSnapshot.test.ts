@@ -16,7 +16,14 @@ import { step } from '../../src/raft/step.ts'
 import type { StateMachine } from '../../src/raft/TypedMachine.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 import { sweep } from '../Sweep.ts'
-import { eventually, memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
+import {
+  eventually,
+  ignoreWarning,
+  memoryNetwork,
+  memoryStorage,
+  onLeader,
+  scratchDirectory,
+} from './Helpers.ts'
 
 type State = string | number | readonly State[]
 const state: io.Type<State> = io.recursion('State', () =>
@@ -96,7 +103,13 @@ test('a read that would have begun in an abandoned step begins in the next one',
 test("a follower that cannot store the leader's snapshot stops without acknowledging it", async (t) => {
   const { transport, receive, sent } = memoryNetwork()
   const voters = ['s1', 's2']
-  const settings = { id: 's1', machine, trace: '', electionTimeoutMs: 3_600_000 }
+  const settings = {
+    id: 's1',
+    machine,
+    trace: '',
+    warn: ignoreWarning,
+    electionTimeoutMs: 3_600_000,
+  }
   const node = await startNode({
     ...settings,
     storage: smallStorage(voters),
@@ -143,7 +156,7 @@ for (const fault of sweep(['fail', 'hang', 'are invalid'] as const, 1))
         },
         storage: { ...disk, replace },
         transport: memoryNetwork().transport('s1'),
-        warn: () => undefined,
+        warn: ignoreWarning,
         electionTimeoutMs: 10,
         maxLogBytes: 1000,
         trace: '',

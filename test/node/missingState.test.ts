@@ -6,7 +6,7 @@ import { FIRST_ENTRIES } from '../../src/node/MachineCheck.ts'
 import { startNode, type StateMachine } from '../../src/node/Node.ts'
 import type { Json } from '../../src/raft/EncodedMachine.ts'
 import { defaultMaxResponseBytes } from '../../src/raft/TypedMachine.ts'
-import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
+import { ignoreWarning, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 type Machine = StateMachine<Json, string, null>
 
@@ -31,7 +31,7 @@ const start = async (
     transport: memoryNetwork().transport('s1'),
     electionTimeoutMs: 10,
     trace: '',
-    warn: () => undefined,
+    warn: ignoreWarning,
   })
   node.stopped.catch(() => undefined)
   t.teardown(() => node.stop().catch(() => undefined))

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { proposeWithRetry } from '../../examples/proposeWithRetry.ts'
 import { type NodeResult, type SessionPosition, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
+import { ignoreWarning, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 test("the tutorial's retry loop executes a command once if the leader stops before it responds", async (t) => {
   const [initialVoters, network] = [['s1', 's2', 's3'], memoryNetwork()]
@@ -15,6 +15,7 @@ test("the tutorial's retry loop executes a command once if the leader stops befo
         storage: memoryStorage({ cluster: 'c', id, initialVoters }),
         transport: network.transport(id),
         electionTimeoutMs: 100,
+        warn: ignoreWarning,
       }),
     ),
   )

@@ -5,7 +5,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
 import { createJournal, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
-import { memoryNetwork, memoryStorage, onLeader, scratchDirectory } from './Helpers.ts'
+import {
+  ignoreWarning,
+  memoryNetwork,
+  memoryStorage,
+  onLeader,
+  scratchDirectory,
+} from './Helpers.ts'
 
 for (const [setting, limit, served] of [
   [{}, 4096, 100],
@@ -15,7 +21,7 @@ for (const [setting, limit, served] of [
     const [id, storage, trace] = ['s1', scratchDirectory(t), scratchDirectory(t)]
     createJournal(storage, { cluster: 'c', id, initialVoters: [id], ...setting })
     const transport = memoryNetwork().transport(id)
-    const settings = { id, storage, trace, transport, electionTimeoutMs: 10 }
+    const settings = { id, storage, trace, transport, electionTimeoutMs: 10, warn: ignoreWarning }
     const node = await startNode({ ...settings, machine: counter })
     const clients = await Promise.all(
       Array.from({ length: 100 }, () => onLeader([node], ({ openSession }) => openSession())),
@@ -46,6 +52,7 @@ test('large responses stay out of a snapshot, and a new server does not execute 
       transport: network.transport(id),
       electionTimeoutMs: 100,
       snapshotEvery: 2,
+      warn: ignoreWarning,
     })
     t.teardown(node.stop)
     return node

@@ -6,7 +6,7 @@ import { withRules } from '../../src/host/ReplacedRules.ts'
 import { type NodeSettings, type StableStorage, startNode } from '../../src/node/Node.ts'
 import { counter } from '../raft/counter.ts'
 import { appendRequest, voteRequest } from '../raft/Fixtures.ts'
-import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
+import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
 type Settings = Partial<NodeSettings<number, number, number>>
 
@@ -23,6 +23,7 @@ const start = async (t: ExecutionContext, settings: Settings = {}) => {
     machine: counter,
     electionTimeoutMs: 10,
     trace: '',
+    warn: ignoreWarning,
     ...defaults,
     ...settings,
   })
