@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fc, testProp } from '@fast-check/ava'
+import { Ajv2020 } from 'ajv/dist/2020.js'
 import test from 'ava'
 import { type ActionName, actions } from '../../src/raft/Actions.ts'
 import type { Codec, Form } from '../../src/trace/Codec.ts'
@@ -8,7 +9,6 @@ import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generate/Schema.ts'
 import { sweepSize } from '../Sweep.ts'
 import { accepted, edit, edited } from './Arbitraries.ts'
-import { accepts } from './SchemaChecker.ts'
 import { PACKAGE_ROOT } from '../../src/cli/io/PackagePaths.ts'
 
 const isLeft = (codec: Codec<unknown>, value: unknown): boolean =>
@@ -55,11 +55,12 @@ const both = [
 ] as const
 
 for (const [name, codec, schema] of both) {
+  const accepts = new Ajv2020({ strictTypes: true }).compile(schema)
   const form: Form = codec.form
 
   testProp(`the codec and the schema accept every valid ${name}`, [accepted(form)], (t, value) => {
     t.true(codec.is(value))
-    t.true(accepts(schema, value))
+    t.true(accepts(value))
   })
 
   testProp(
@@ -67,7 +68,7 @@ for (const [name, codec, schema] of both) {
     [accepted(form), fc.array(edit, { minLength: 1, maxLength: 3 })],
     (t, value, edits) => {
       const wrong = edits.reduce(edited, value)
-      t.is(codec.is(wrong), accepts(schema, wrong))
+      t.is(codec.is(wrong), accepts(wrong))
       t.is(isLeft(codec, wrong), !codec.is(wrong))
     },
     { numRuns: sweepSize(2000, 100) },
@@ -77,7 +78,7 @@ for (const [name, codec, schema] of both) {
     `the codec and the schema agree on whether arbitrary JSON is a valid ${name}`,
     [fc.jsonValue()],
     (t, value) => {
-      t.is(codec.is(value), accepts(schema, value))
+      t.is(codec.is(value), accepts(value))
     },
   )
 }
