@@ -1,6 +1,6 @@
 /**
  * Assigns the CONSTANTS of `spec/RaftState.tla`, for every model that has no .cfg file. A numeric
- * constant of the core is included automatically. See "Add a constant" in CONTRIBUTING.md.
+ * constant of the core is included automatically. See docs/internals/recipes.md#add-a-constant.
  */
 import { match } from 'ts-pattern'
 import type { ServerId } from '../raft/Scalars.ts'

@@ -16,7 +16,7 @@ const processTerm = (term) => {
 }
 
 /** Pages that would crowd the results with passing mentions of every topic. */
-const UNINDEXED = /^reference\/traceability/
+const UNINDEXED = /^(?:reference\/traceability|internals\/recipes)/
 
 /** Returns the HTML to index for a page, without its source excerpts. */
 const _render = (source, env, md) =>
