@@ -9,7 +9,11 @@ export const assertNoMutation = <S, C>(
   for (const command of commands) {
     const before = structuredClone(state)
     const copy = structuredClone(state) // A copy is not frozen, so a write changes it.
-    state = machine.apply(copy, command).state
+    const next = machine.apply(copy, command).state
+    assert.notStrictEqual(next, undefined, 'apply returned no state')
     assert.deepStrictEqual(copy, before)
+    // A command can also reach the old state through a constant, such as a default row.
+    assert.deepStrictEqual(structuredClone(state), before)
+    state = next
   }
 }

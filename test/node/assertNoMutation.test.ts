@@ -64,3 +64,17 @@ for (const [name, deposit] of Object.entries(CORRECT))
     t.is(frozenBalance(machineOf(deposit)), 2)
     t.notThrows(() => assertNoMutation(machineOf(deposit), COMMANDS))
   })
+
+test("the tutorial's unit test fails for a write to a constant that is part of the state", (t) => {
+  const sharingDefaults = () => {
+    const defaults = { account: { balance: 0 } }
+    return machineOf(({ account }) => set({ ...defaults }, 'account.balance', account.balance + 1))
+  }
+  t.is(frozenBalance(sharingDefaults()), 1)
+  t.throws(() => assertNoMutation(sharingDefaults(), COMMANDS), { message: /balance/ })
+})
+
+test("the tutorial's unit test fails for a result without a state", (t) => {
+  const machine = { initial: 0, apply: () => ({ state: undefined }) }
+  t.throws(() => assertNoMutation<unknown, boolean>(machine, COMMANDS), { message: /no state/ })
+})
