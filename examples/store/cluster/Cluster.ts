@@ -52,7 +52,6 @@ export interface StoreClusterOptions {
   readonly config?: (name: string) => Partial<Config>
   /** The script and arguments that start a server, to which the configuration's path is appended. */
   readonly program?: readonly [string, ...string[]]
-  readonly nodeOptions?: (name: string) => string[]
   /** Called with each chunk of text that a server writes to stdout or stderr, trimmed. */
   readonly onOutput?: (name: string, line: string) => void
 }
@@ -91,7 +90,7 @@ const startServer = (
     const child = fork(script, [...args, join(directory, `${name}.json`)], {
       env: { ...process.env, RAFT_TRACE: recordTraces ? join(directory, 'traces') : '' },
       silent: true,
-      execArgv: options.nodeOptions?.(name) ?? [],
+      execArgv: [],
     })
     running.set(name, child)
     let lastOutput = ''
