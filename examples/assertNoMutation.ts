@@ -8,12 +8,11 @@ export const assertNoMutation = <S, C>(
   let state = machine.initial
   for (const command of commands) {
     const before = structuredClone(state)
-    const copy = structuredClone(state) // A copy is not frozen, so a write changes it.
-    const next = machine.apply(copy, command).state
-    assert.notStrictEqual(next, undefined, 'apply returned no state')
-    assert.deepStrictEqual(copy, before)
-    // A command can also reach the old state through a constant, such as a default row.
-    assert.deepStrictEqual(structuredClone(state), before)
-    state = next
+    // The copy is never frozen. The original may share a constant with `apply`, such as a default row.
+    for (const given of [structuredClone(state), state]) {
+      state = machine.apply(given, command).state
+      assert.deepStrictEqual(structuredClone(given), before)
+    }
+    assert.notStrictEqual(state, undefined, 'apply returned no state')
   }
 }

@@ -21,7 +21,7 @@ const machineOf = (deposit: Deposit): StateMachine<Bank, boolean, null> => ({
   apply: (bank, isDeposit) => ({ state: isDeposit ? deposit(bank) : bank, response: null }),
 })
 
-const COMMANDS = [false, true, true]
+const COMMANDS = [false, true, false, true]
 
 const depositInPlace: Deposit = (bank) => set(bank, 'account.balance', bank.account.balance + 1)
 
