@@ -114,7 +114,7 @@ const progressText = (
 ): string =>
   shortest === undefined
     ? `searching: ${count(runs)} of at most ${plural(maxRuns, 'run')} for ${goalName(goals, goal)}`
-    : `shrinking: the shortest trace to ${goalName(goals, goal)} has ${plural(lengthOf(shortest), 'step')}`
+    : `shrinking: the shortest trace to ${goalName(goals, goal)} so far has ${plural(lengthOf(shortest), 'step')}`
 
 /** Explains that no run reached a goal, and returns exit code 3. */
 const reportUnreached = async (
