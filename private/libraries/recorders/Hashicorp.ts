@@ -16,6 +16,7 @@ export const hashicorpRecorder: RecorderSuite = {
     const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
     const program = await compileGo(directory, 'tests', '.')
     // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
+    // TestKills and TestEnding run as the scenarios below, each with its own trace.
     const args = (seed: number) => [program, '-test.skip=Faults|Kills|Ending', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),

@@ -166,6 +166,7 @@ export const lab: RecorderSuite = {
     const right = await buildLab('right', [])
     await runOrThrow(await compileGo(join(right, '..', '..'), 'tests', 'labrpc'), [])
     const inTerm1 = await buildLab('term-1', [['votedFor: -1,', 'currentTerm: 1, votedFor: -1,']])
+    // The suite runs `check` on each scenario's trace, so TestConformance would only repeat that.
     const oneRun = ['-test.skip=Conformance', '-rounds=10']
     const clusters: RecordedCluster[] = [
       {
@@ -177,7 +178,7 @@ export const lab: RecorderSuite = {
           'starts-in-term-1': { args: [inTerm1, ...oneRun] },
           kills: { args: [right, ...oneRun, '-kills'] },
           'kills-with-snapshots': { args: [right, ...oneRun, ...FULL_DESIGN, '-kills'] },
-          ...endings((ending) => [right, '-test.skip=Conformance', `-ending=${ending}`]),
+          ...endings((ending) => [right, ...oneRun, `-ending=${ending}`]),
         },
       },
       {
