@@ -183,7 +183,7 @@ export const goalsCoveredBy = (
       })
     if (!isReached) return false
     if (UNOBSERVABLE.some((pattern) => pattern.test(name))) return true
-    expected ??= expectedOutcome(setting, before, correct)
+    expected ??= expectedOutcome(testCase, correct)
     // A mutated condition runs in the specification, which has no timers.
     const comparesTimer = fault === undefined && expected.electionTimerReset !== undefined
     const ignored = ['electionTimerReset', ...(kind === 'common' ? CAPABILITY_FIELDS : [])]

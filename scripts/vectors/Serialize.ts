@@ -16,7 +16,8 @@ import {
   messageFields,
   variables,
 } from '../../src/trace/Variables.ts'
-import type { ActionResult, Setting, VectorOption, VectorStep } from './Step.ts'
+import { withRequiredProgress } from './RequiredProgress.ts'
+import type { ActionResult, ReachableState, Setting, VectorOption, VectorStep } from './Step.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
@@ -138,12 +139,10 @@ const isResetOptional = ({ constants }: Setting, before: Server, done: VectorSte
  * Returns a vector's expected outcome, whose `durable` lists only the fields that changed. If an
  * AppendEntries request changed the log, it also has the number of deleted entries.
  */
-export const expectedOutcome = (
-  setting: Setting,
-  before: Server,
-  done: VectorStep,
-): VectorOutcome => {
-  const { electionTimerReset: _reset, ...outcome } = serializeOutcome(setting, done)
+export const expectedOutcome = (start: ReachableState, done: VectorStep): VectorOutcome => {
+  const { setting, before } = start
+  const server = withRequiredProgress(start, done.server)
+  const { electionTimerReset: _reset, ...outcome } = serializeOutcome(setting, { ...done, server })
   const was: Fields = serializeDisk(diskOf(setting.constants, before))
   const volatile = setting.constants.options.ConfigurationAppliedLate
     ? []

@@ -74,7 +74,7 @@ export const vectorOf = (chosen: SelectedCase): Vector => {
   const { electionTimerReset } = correctStep(chosen)
   const step = { ...stepOf(specification, setting, before, input), electionTimerReset }
   const state = serializeState(setting, before)
-  const expect = expectedOutcome(setting, before, step)
+  const expect = expectedOutcome({ ...chosen, before }, step)
   const free = openChoiceIn(chosen, step)
   // List a known bug only if the vector's options are exactly a set that the bug is defined for.
   // With other options, the buggy code may fail the vector for unrelated reasons.
