@@ -1,4 +1,10 @@
 /** Lists the golden traces, for their generator and for their table in the documentation. */
+import type { OptionName } from '../../src/raft/Constants.ts'
+import { BASIC_TRACES } from './situations/BasicRaft.ts'
+import { COMPACTION_TRACES } from './situations/Compaction.ts'
+import type { SituationTrace } from './situations/Goals.ts'
+import { MEMBERSHIP_TRACES } from './situations/Membership.ts'
+
 const tla = String.raw
 
 interface GoldenTrace {
@@ -18,8 +24,8 @@ const FIGURE_8_START = [
   'LastTerm("s2") = 1',
 ]
 
-/** The traces, keyed by their paths in `traces/golden` without the extension. */
-export const GOLDEN_TRACES: Readonly<Record<string, GoldenTrace>> = {
+/** The traces whose commands are short enough to serve as examples of goals. */
+export const EXAMPLE_TRACES: Readonly<Record<string, GoldenTrace>> = {
   'elections/first-leader': {
     shows: 'A server wins the first election (§5.2).',
     goals: [tla`\E i \in Server : BecomeLeader(i)`],
@@ -86,7 +92,13 @@ export const GOLDEN_TRACES: Readonly<Record<string, GoldenTrace>> = {
   },
   'safety/figure-8d': {
     shows: 'Figure 8(d): an entry on a majority is overwritten.',
-    goals: [...FIGURE_8_START, 'Restart("s1")', 'TermAt("s2", 1) = 2'],
+    goals: [
+      ...FIGURE_8_START,
+      'Restart("s1")',
+      'Timeout("s3")',
+      'BecomeLeader("s3")',
+      'TermAt("s2", 1) = 2',
+    ],
   },
   'safety/figure-8e': {
     shows:
@@ -153,6 +165,33 @@ export const GOLDEN_TRACES: Readonly<Record<string, GoldenTrace>> = {
       ].join(' '),
     ],
   },
+}
+
+/**
+ * The traces that put a Raft in the situations of docs/reference/situations.md, and then test what it has
+ * kept. Each is generated with and without LeaderNoOp, so its goals must not depend on the number of entries.
+ */
+export const SITUATION_TRACES = { ...BASIC_TRACES, ...COMPACTION_TRACES, ...MEMBERSHIP_TRACES }
+
+const goldenTraceOf = (
+  { shows, cluster, options = [], goals }: SituationTrace,
+  ...extraOptions: readonly OptionName[]
+): GoldenTrace => {
+  const names = [...extraOptions, ...options].join()
+  // Each goal is only a few steps from the previous one, so short runs suffice.
+  const flags = [cluster, names && `--options ${names}`, '--steps 80']
+  return { shows, flags: flags.filter(Boolean).join(' '), goals: goals.flat() }
+}
+
+/** All traces, keyed by their paths in `traces/golden` without the extension. */
+export const GOLDEN_TRACES: Readonly<Record<string, GoldenTrace>> = {
+  ...EXAMPLE_TRACES,
+  ...Object.fromEntries(
+    Object.entries(SITUATION_TRACES).flatMap(([name, trace]) => [
+      [name, goldenTraceOf(trace)],
+      [`${name}-no-op`, goldenTraceOf(trace, 'LeaderNoOp')],
+    ]),
+  ),
 }
 
 /** Returns the arguments of `generate` for a trace. */

@@ -3,7 +3,7 @@ import { shellQuote } from '../../src/cli/shellQuote.ts'
 import { type ActionName, actions } from '../../src/raft/Actions.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { messageFields } from '../../src/trace/Variables.ts'
-import { argumentsOf, GOLDEN_TRACES } from '../generate/GoldenTraces.ts'
+import { argumentsOf, EXAMPLE_TRACES, SITUATION_TRACES } from '../generate/GoldenTraces.ts'
 
 const code = (text: string): string => `\`${text}\``
 
@@ -20,15 +20,24 @@ const quote = (argument: string): string =>
     ? `"${argument}"`
     : shellQuote(argument)
 
-/** Returns the table of the golden traces and their commands. */
+/** Returns the table of the simplest golden traces and their commands. */
 export const goalExamples = (): string =>
   table(
     ['Trace', 'Scenario', 'Command'],
-    Object.entries(GOLDEN_TRACES).map(([name, trace]) => [
+    Object.entries(EXAMPLE_TRACES).map(([name, trace]) => [
       name,
       trace.shows,
       code(`npx raft-conformance generate ${argumentsOf(trace).map(quote).join(' ')}`),
     ]),
+  )
+
+/** Returns the table of the other golden traces, whose commands are too long to show. */
+export const situationTraces = (): string =>
+  table(
+    ['Trace', 'Scenario'],
+    Object.entries(SITUATION_TRACES)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, { shows }]) => [name, shows]),
   )
 
 const optionsOf = (name: ActionName): string => actions[name].requires?.join(' or ') ?? 'None'

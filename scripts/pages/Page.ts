@@ -25,7 +25,7 @@ import {
 } from '../../src/check/principles/Deviations.ts'
 import { apiOf } from './Api.ts'
 import { boundsTable } from './Bounds.ts'
-import { goalActions, goalExamples } from './Goals.ts'
+import { goalActions, goalExamples, situationTraces } from './Goals.ts'
 import { type Pair, type PairSources, pairText, parsePair } from './Pair.ts'
 import { extractRegion, fenced } from './Region.ts'
 
@@ -84,6 +84,7 @@ const LANGUAGES: Readonly<Record<string, string>> = {
 const FIXED_BLOCKS = new Map<string, Block>([
   ['<!-- goals actions -->', { _tag: 'Goals', text: goalActions }],
   ['<!-- goals examples -->', { _tag: 'Goals', text: goalExamples }],
+  ['<!-- goals situations -->', { _tag: 'Goals', text: situationTraces }],
 ])
 
 const blockOf = (line: string): Block | undefined => {

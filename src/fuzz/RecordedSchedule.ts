@@ -16,8 +16,9 @@ import {
   type TraceHeader,
   type TraceLine,
 } from '../trace/RaftTrace.ts'
+import { adaptElection, adaptReplication, mayIgnore } from './Adaptation.ts'
 import type { RunPlan } from './AdapterRun.ts'
-import { give, isForbidden } from './ForbiddenRequests.ts'
+import { give, isForbidden, requestForbiddenChanges } from './ForbiddenRequests.ts'
 import {
   asSent,
   copiesOf,
@@ -30,6 +31,7 @@ import {
   type Schedule,
   type ScheduleView,
   shorten,
+  takeOwnSteps,
 } from './Schedule.ts'
 import {
   clusterOf,
@@ -138,7 +140,11 @@ const showsSideEffects = (line: TraceLine): boolean =>
   namesOf(line).length === 0 && withheldBefore(line).length > 0
 
 /** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
-const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): boolean =>
+const followsItsUpdateTerm = (
+  line: TraceLine | undefined,
+  before: TraceLine | undefined,
+): boolean =>
+  line !== undefined &&
   before !== undefined &&
   namesOf(before).join() === 'UpdateTerm' &&
   before.server === line.server &&
@@ -176,18 +182,11 @@ function* repeatLine(view: ScheduleView, line: TraceLine, mayDecline: boolean): 
   )
 }
 
-interface RecordedScheduleOptions {
-  /** True if declining the last input counts as skipping it. */
-  readonly needsLastInput?: boolean
-  /** Is called with the position of each line, up to the first one whose input is skipped or altered. */
-  readonly onReach?: ((position: number) => void) | undefined
-}
+/** Is called with the position of each line, up to the first one whose input is skipped or altered. */
+type OnReach = (position: number) => void
 
 /** Returns a schedule that replays the inputs in `lines`, in order. */
-export const recordedSchedule = (
-  lines: readonly TraceLine[],
-  { needsLastInput = false, onReach }: RecordedScheduleOptions = {},
-): Schedule =>
+export const recordedSchedule = (lines: readonly TraceLine[], onReach?: OnReach): Schedule =>
   function* (view) {
     let skipped = 0
     for (const [k, line] of lines.entries()) {
@@ -196,23 +195,56 @@ export const recordedSchedule = (
       if (completesCrash(line) || showsSideEffects(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      if (!(yield* repeatLine(view, line, !needsLastInput && k === lines.length - 1))) skipped++
+      if (!(yield* repeatLine(view, line, k === lines.length - 1))) skipped++
     }
     return skipped
   }
 
-/** Returns the plan that replays a trace, followed by a recovery. */
+/** After this many skipped inputs, the logs have little in common with the trace, and adapting requests only takes time. */
+const MAX_SKIPPED_WHILE_ADAPTING = 10
+
+/**
+ * Returns a schedule that adapts a generated trace to the implementation. It ends with the membership
+ * changes that must wait, because the specification has no step for a request that a leader refuses.
+ */
+const adaptedSchedule = (
+  { options = [] }: TraceHeader,
+  lines: readonly TraceLine[],
+  onReach?: OnReach,
+): Schedule =>
+  function* (view) {
+    // A no-op shifts all later entries, so the trace's indexes would select the wrong ones.
+    const hasSameIndexes = options.includes('LeaderNoOp') === view.options.LeaderNoOp
+    let skipped = 0
+    for (const [k, line] of lines.entries()) {
+      if (skipped === 0) onReach?.(k)
+      let isFollowed = yield* adaptElection(view, line)
+      // UpdateTerm must get the same message as the handler, so it waits until that message is chosen.
+      if (followsItsUpdateTerm(lines[k + 1], line)) continue
+      if (hasSameIndexes && skipped < MAX_SKIPPED_WHILE_ADAPTING)
+        isFollowed ??= yield* adaptReplication(view, line)
+      const needsUpdateTerm =
+        !view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])
+      if (isFollowed === undefined && needsUpdateTerm) yield* repeatLine(view, line, true)
+      isFollowed ??= yield* repeatLine(view, line, mayIgnore(line))
+      if (!isFollowed) skipped++
+      if (!options.includes('AsynchronousStorage'))
+        yield* takeOwnSteps(view, line.server, ['CompleteWrite'])
+    }
+    yield* requestForbiddenChanges(view)
+    return skipped
+  }
+
+/** Returns the plan that replays a trace, followed by a recovery. Only a generated trace is adapted. */
 export const replayPlan = (
   header: TraceHeader,
   lines: readonly TraceLine[],
-  onReach?: RecordedScheduleOptions['onReach'],
+  onReach?: OnReach,
 ): RunPlan => ({
   cluster: clusterOf(header),
-  schedule: recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled), {
-    // The last step of a generated trace is the one that reaches its goal.
-    needsLastInput: isGenerated(header),
-    onReach,
-  }),
+  schedule: isGenerated(header)
+    ? adaptedSchedule(header, lines, onReach)
+    : recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled), onReach),
   mode: 'recovery',
   stage: stageOf(header),
 })

@@ -1,12 +1,17 @@
 /** Adds up the runs of an implementation, to report how much they covered. */
 import type { DeviationGroup } from '../check/ConformanceResult.ts'
+import { createTolerantMonitor } from '../check/runs/TolerantMonitor.ts'
+import type { ServerId } from '../raft/Scalars.ts'
 import type { SafetyRule } from '../safety/Rules.ts'
 import {
   type Situation,
   type SituationCounts,
   sumSituations,
 } from '../safety/situations/Situations.ts'
+import type { ObservedState } from '../trace/Observed.ts'
 import type { RunResult } from './AdapterRun.ts'
+import { ADAPTER_TRACE } from './CheckedSteps.ts'
+import { withheldBefore } from './Transcript.ts'
 
 type Counts = Record<string, number>
 
@@ -115,9 +120,30 @@ export const addRun = (totals: RunTotals, run: RunResult): void => {
   totals.stopReason ??= stop.reason
 }
 
-/** Counts a step in which a gallery test checked a situation. */
+/** Counts a step that tested a situation, but that the run's safety monitor did not see. */
 export const addSituation = (totals: RunTotals, situation: Situation): void => {
   totals.situations = sumSituations([totals.situations, { [situation]: { steps: 1 } }])
+}
+
+/**
+ * Counts the situations of the membership changes that leaders withheld in a run. Such a request has no line
+ * of its own, so a second monitor reads the run as if each leader had logged it with an unchanged state.
+ */
+export const addWithheldChanges = (totals: RunTotals, { header, lines }: RunResult): void => {
+  const end = lines.findLastIndex((line) => withheldBefore(line).length > 0)
+  if (end === -1) return
+  const at = { file: ADAPTER_TRACE, line: 1 }
+  const monitor = createTolerantMonitor(header, 'real-time', () => at)
+  const states = new Map<ServerId, ObservedState | undefined>()
+  for (const line of lines.slice(0, end + 1)) {
+    const state = states.get(line.server) ?? {}
+    for (const request of withheldBefore(line)) monitor.add({ ...request, state, sent: [] }, at)
+    monitor.add(line, at)
+    states.set(line.server, line.state)
+  }
+  const { situations } = monitor.finish()
+  for (const name of ['change-during-change', 'change-on-new-leader'] as const)
+    if (situations[name].steps > 0) addSituation(totals, name)
 }
 
 /** Adds the totals of other runs to `totals`. */

@@ -170,6 +170,12 @@ export const timerOf = (
 export const mayRequest = (view: ScheduleView, input: AdapterInput): boolean =>
   isRequestable(view, input.action) && view.isEnabled(input)
 
+/** Gives the first of the inputs that may be requested now, if there is one. */
+export function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[]): Inputs {
+  const input = choices.find((each) => mayRequest(view, each))
+  if (input !== undefined) yield input
+}
+
 /** Returns the input with which a message's recipient handles it. */
 export const handlerOf = (received: AdapterEnvelope): AdapterInput => {
   const { message } = received

@@ -13,6 +13,7 @@ import { afterCrash, diskAfter, emptyDisk, initialServer, afterWrite } from '../
 import type { Effect } from '../../src/raft/Effect.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
+import type { Policy } from '../../src/raft/Policy.ts'
 import type { Constants, OptionName } from '../../src/raft/Constants.ts'
 import { constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
 import { eventActions, step } from '../../src/raft/step.ts'
@@ -53,13 +54,14 @@ const byStep = (
   server: Server,
   request: AdapterEvent,
   rules: Rules,
+  policy: Policy | undefined,
 ): StepResult => {
   if (request.action === 'Restart') return byRule(constants, server, request, rules)
   const {
     server: after,
     effects,
     labels,
-  } = step(constants, server, eventOf(request), undefined, rules)
+  } = step(constants, server, eventOf(request), policy, rules)
   return labels.length === 0 ? undefined : { server: after, effects }
 }
 
@@ -81,6 +83,8 @@ export interface CoreAdapterOptions extends FaultyCore {
   readonly options?: readonly OptionName[]
   /** Actions that the adapter takes only on request, even at 'step' granularity. */
   readonly waitsFor?: readonly ActionName[]
+  /** The size of the requests at 'step' granularity. */
+  readonly policy?: Policy
   /** If set, each reply includes the last executed command. */
   readonly executes?: true
 }
@@ -137,7 +141,7 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     }
     const taken =
       grain === 'step' && !waitsFor.includes(action)
-        ? byStep(constants, before, request, { ...by, ...waiting })
+        ? byStep(constants, before, request, { ...by, ...waiting }, config.policy)
         : byRule(constants, before, request, by)
     if (taken === undefined) return undefined
     const effects =

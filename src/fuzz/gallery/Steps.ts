@@ -6,8 +6,10 @@
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Index, ServerId } from '../../raft/Scalars.ts'
+import { optionsNamed } from '../../raft/Server.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { MessageType } from '../../trace/Variables.ts'
+import { contactExpiry, leadershipExpiry } from '../LeaderContact.ts'
 import { shorten } from '../Schedule.ts'
 import {
   perform,
@@ -64,18 +66,13 @@ export const interceptLatest = (
  * Does nothing unless PreVote or CheckQuorum is enabled.
  */
 export const expireLeaderContact = async (c: GalleryCluster, server: ServerId): Promise<void> => {
-  const checksQuorum = c.options.includes('CheckQuorum')
-  if (!checksQuorum && !c.options.includes('PreVote')) return
-  if (isLeader(c, server))
-    await perform(c, server, checksQuorum ? 'QuorumContactLapsed' : 'Restart')
+  const options = optionsNamed(c.options)
+  if (!options.CheckQuorum && !options.PreVote) return
+  if (isLeader(c, server)) await perform(c, server, leadershipExpiry(options))
   const { role = 'Follower', heardFromLeader } = stateOf(c, server)
-  const mayHear = c.latest.has(server) || c.options.includes('LeaseRead')
+  const mayHear = c.latest.has(server) || options.LeaseRead
   if (role !== 'Follower' || !(heardFromLeader ?? mayHear)) return
-  const byTimer = c.options.includes('PreVote') ? 'BecomePreCandidate' : 'Restart'
-  await tryInput(c, {
-    server,
-    action: c.does.includes('LeaderContactLapsed') ? byTimer : 'LeaderContactLapsed',
-  })
+  await tryInput(c, { server, action: contactExpiry(options, new Set(c.does)) })
 }
 
 /** Fires the election timer. Returns true if the server is not a follower afterward. */

@@ -30,12 +30,13 @@ const goldenFiles = readdirSync(GOLDEN, { recursive: true, encoding: 'utf8' }).m
   join(GOLDEN, name),
 )
 
-/** The finding of each injectable bug that the golden traces expose. Only a full `fuzz` finds the other. */
+/** The finding of each injectable bug in a replay of the golden traces. */
 const GOLDEN_FINDINGS: Readonly<Record<string, RegExp>> = {
   VotesTwice: /violates SingleVote\n/,
   CommitsOldTerm: /violates LeaderCompleteness/,
   CutsLog: /HandleAppendEntriesRequest\.log-shorter/,
   VoteNotOnDisk: /violates VoteRetention\n/,
+  LongestLogWins: /violates ElectionRestriction\n/,
   MatchesWholeLog: /violates AcknowledgedEntriesHeld\n/,
 }
 
@@ -70,8 +71,8 @@ for (const [command, bugs] of Object.entries(examples)) {
   test.serial(`${command} passes the golden traces`, async (t) => {
     const { code, stdout, stderr } = await fuzz(command, GOLDEN)
     t.is(code, 0, stdout + stderr)
-    t.regex(stdout, /replayed +11 traces, .*\n {2}followed +[89] of 19 traces to the end\n/)
-    t.regex(stdout, /figure-8d\.ndjson:39: the replay left the trace here/)
+    t.regex(stdout, command.endsWith('.py') ? /followed +22 of 81 / : /followed +32 of 81 /)
+    t.regex(stdout, /situations +crash-during-step(, \w+-snapshot){3}\n/)
   })
 
   for (const [bug, finding] of Object.entries(GOLDEN_FINDINGS).filter(([name]) => name in bugs))
@@ -79,6 +80,7 @@ for (const [command, bugs] of Object.entries(examples)) {
       const { code, stdout } = await fuzz(`RAFT_BUG=${bug} ${command}`, GOLDEN)
       t.is(code, 1)
       t.regex(stdout, finding)
+      t.notRegex(stdout, /waived/)
     })
 
   test(`every injectable bug in ${command} has a test`, (t) => {

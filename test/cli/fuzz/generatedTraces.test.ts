@@ -17,6 +17,7 @@ const FILES = {
   left: textOf(GENERATED, ...IMPOSSIBLE).replace('\n', '\n\n'),
   disabled: textOf(GENERATED, 'ClientRequest'),
   refused: textOf({ ...GENERATED, options: ['PreVote'] }, 'BecomePreCandidate'),
+  compacted: textOf({ ...GENERATED, options: ['Compaction'] }, 'Timeout', 'TakeSnapshot'),
   pair: textOf({ ...GENERATED, servers: ['s1', 's2'] }, 'Timeout'),
   saved: textOf({}, 'Timeout'),
   savedAndLeft: textOf({}, ...IMPOSSIBLE),
@@ -54,6 +55,21 @@ test('the report counts the followed traces, and gives the line at which each ot
       ],
     },
   })
+})
+
+test('the report counts many generated traces by their reason, but still lists a saved run', async (t) => {
+  const files = ['followed', 'left', 'disabled', 'refused', 'compacted', 'savedAndLeft']
+  const { stdout } = await replay(files)
+  t.regex(
+    stdout,
+    /runs +savedAndLeft:4: .*\n +1 trace: the adapter refused the cluster: no\n +1 trace: generated with Compaction, .*\n +2 traces: the replay skipped .*\n +--verbose /,
+  )
+  t.regex((await replay([...files, '--verbose'])).stdout, / left:5: [^]* compacted:3: /)
+})
+
+test('a replay in the elections stage claims no commit', async (t) => {
+  const { stdout } = await replay(['pair', '--stage', 'elections'])
+  t.regex(stdout, /1 of 1 run ended with a leader that every member follows/)
 })
 
 test('a generated trace is not followed if the server declines its last input', async (t) => {

@@ -1,5 +1,5 @@
 /**
- * `npm run verify -- fuzz [planted|correct|mutants] [NAME...] [--runs N] [--seeds N]`
+ * `npm run verify -- fuzz [planted|correct|mutants|golden] [NAME...] [--runs N] [--seeds N]`
  *
  * Measures how well `fuzz` finds bugs, with no flags other than the number of runs and `--fail-fast`.
  *
@@ -8,6 +8,8 @@
  * - `correct` tests the same Rafts without a bug, and `OTHER_RAFTS`, once per seed. Nothing may be found.
  * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
  *   mutants differ from the core in ways that no adapter reports.
+ * - `golden` only replays the golden traces, on the mutants of basic Raft, compaction and membership changes.
+ *   The survivors must be those that `goldenReplay.ts` lists.
  */
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
@@ -20,8 +22,10 @@ import { duration } from '../../../src/report/Format.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { coreAdapter, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
+import { goldenMutants, replayOnMutant, survivorKindOf } from '../../fuzz/goldenReplay.ts'
 import type { FuzzOutput } from '../../cli/fuzz/fuzzOn.ts'
 import { specIo } from '../../cli/specIo.ts'
+import type { Mutant } from '../../../scripts/mutants/Mutant.ts'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 
 interface Subject {
@@ -103,6 +107,27 @@ const measure = async ({ name, spawn, seed = 1 }: Subject, runs: number): Promis
   return output
 }
 
+/** Counts the mutants that the golden traces catch. Returns true if the survivors are the expected ones. */
+const measureGolden = async (selected: readonly Mutant[]): Promise<boolean> => {
+  let isExpected = true
+  const totals: string[] = []
+  for (const options of [[], ['LeaderNoOp']] as const) {
+    const variant = options.length === 0 ? 'without LeaderNoOp' : 'with LeaderNoOp'
+    let caught = 0
+    for (const mutant of selected) {
+      const finding = await replayOnMutant(mutant, options)
+      const kind = survivorKindOf(mutant)
+      printLine(`${mutant.name} ${variant}: ${finding ?? `survived (${kind ?? 'UNEXPECTED'})`}`)
+      if (finding !== undefined) caught++
+      isExpected &&= (finding === undefined) === (kind !== undefined)
+    }
+    totals.push(`The golden traces catch ${caught} of ${selected.length} mutants ${variant}.`)
+  }
+  for (const line of totals) printLine(line)
+  if (!isExpected) printLine('The survivors differ from those in test/fuzz/goldenReplay.ts.')
+  return isExpected
+}
+
 const median = (numbers: readonly number[]): number =>
   numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0
 
@@ -118,11 +143,17 @@ export const main = async (args: readonly string[]): Promise<number> => {
       },
     })
     const [kind = 'planted', ...prefixes] = positionals
+    const isSelected = ({ name }: { readonly name: string }): boolean =>
+      prefixes.length === 0 || prefixes.some((prefix) => name.startsWith(prefix))
+    if (kind === 'golden' && goldenMutants.some(isSelected))
+      return (await measureGolden(goldenMutants.filter(isSelected))) ? 0 : 1
     const subjects = (SUBJECTS[kind]?.(parseIntegerOption('seeds', values.seeds, 1)) ?? []).filter(
-      ({ name }) => prefixes.length === 0 || prefixes.some((prefix) => name.startsWith(prefix)),
+      isSelected,
     )
     if (subjects.length === 0)
-      throw new Error('expected planted, correct or mutants, and then any prefixes of names')
+      throw new Error(
+        'expected planted, correct, mutants or golden, and then any prefixes of names',
+      )
     const outputs: FuzzOutput[] = []
     for (const subject of subjects)
       outputs.push(await measure(subject, parseIntegerOption('runs', values.runs, 1)))

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import test from 'ava'
-import { argumentsOf, GOLDEN_TRACES } from '../../../scripts/generate/GoldenTraces.ts'
+import { argumentsOf, EXAMPLE_TRACES } from '../../../scripts/generate/GoldenTraces.ts'
 import { goalExamples } from '../../../scripts/pages/Goals.ts'
 
 test('a shell reads each command in the table as the arguments of its golden trace', (t) => {
@@ -10,5 +10,5 @@ test('a shell reads each command in the table as the arguments of its golden tra
       .trimEnd()
       .split('\n'),
   )
-  t.deepEqual(parsed, Object.values(GOLDEN_TRACES).map(argumentsOf))
+  t.deepEqual(parsed, Object.values(EXAMPLE_TRACES).map(argumentsOf))
 })

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import deepEqual from 'deep-eql'
+import { EXAMPLE_TRACES, GOLDEN_TRACES } from '../../../scripts/generate/GoldenTraces.ts'
 import { digestOf } from '../../../src/trace/Digest.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
@@ -160,19 +161,24 @@ const SHOWS: Readonly<Record<string, (lines: Lines, last: TraceLine) => boolean>
   },
 }
 
-test('every golden trace is short and shows what its name says', (t) => {
+test('every golden trace is short', (t) => {
   const names = readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ndjson'))
     .map((path) => path.replaceAll('\\', '/').replace(/\.ndjson$/, ''))
-  t.deepEqual(names.sort(), Object.keys(SHOWS).sort())
+  t.deepEqual(names.sort(), Object.keys(GOLDEN_TRACES).sort())
+  for (const name of names) t.true(linesOf(name).length <= MAX_STEPS, name)
+})
+
+// test/fuzz/goldenReplay.slow.test.ts checks the other traces by the situations that they reach.
+test('every example of a goal shows what its name says', (t) => {
+  t.deepEqual(Object.keys(SHOWS).sort(), Object.keys(EXAMPLE_TRACES).sort())
   for (const [name, shows] of Object.entries(SHOWS)) {
     const lines = linesOf(name)
     const last = lines.at(-1)
-    t.true(lines.length <= MAX_STEPS, name)
     t.true(last !== undefined && shows(lines, last), name)
   }
 })
 
 test('every golden trace passes a strict check without logging gaps', async (t) => {
-  for (const name of sweep(Object.keys(SHOWS), 2)) await assertFlawless(t, read(name))
+  for (const name of sweep(Object.keys(GOLDEN_TRACES), 2)) await assertFlawless(t, read(name))
 })
