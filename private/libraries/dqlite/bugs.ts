@@ -1,4 +1,4 @@
-import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
+import { leaderIsLeaving, removesLastVoter, waitsForNonVoter } from '../runner/FailedStep.ts'
 import { issueLink, type LibraryBug } from '../runner/Library.ts'
 import { REPOSITORY, reproducer } from './Build.ts'
 import {
@@ -277,5 +277,19 @@ export const bugs: readonly LibraryBug[] = [
     condition: (run) => waitsForNonVoter(run) || nonVoterKeepsLeader(run),
     galleryTests: ['NonVoterIgnoresVoteRequests', 'UncommittedRemovalStopsCampaigns'],
     reproduce: reproducer('promoted-server-abstains'),
+  },
+  {
+    title: 'A sole voter accepts its own removal',
+    impact: 'other',
+    foundBy: 'tool',
+    latestRelease: 'affected',
+    isPublic: false,
+    details:
+      'The only voter is asked to remove itself, as at the end of the golden trace `membership/sole-voter`. We observed that the cluster then neither commits nor elects a leader.',
+    code: 'src/client.c:328-355',
+    status: 'No report found. The reproducer also fails on 0.18.1, the last release.',
+    pattern: /^entry-appended-without-cause$/,
+    condition: removesLastVoter,
+    reproduce: reproducer('last-voter'),
   },
 ]

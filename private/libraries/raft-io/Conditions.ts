@@ -57,7 +57,3 @@ export const countsFormerVoter = inFailedStep(({ line: { server }, before }, run
     .map((line) => receivedAs(line, 'PreVoteResponse') ?? {})
     .some(({ source = '', voteGranted }) => voteGranted && !votersIn(before, run).includes(source))
 })
-
-export const removesLastVoter = inFailedStep(
-  ({ line, after }) => line.action === 'RemoveServer' && after.configuration?.voters?.length === 0,
-)

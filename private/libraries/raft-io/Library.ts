@@ -1,5 +1,5 @@
 import { cargoReproducer } from '../runner/Cargo.ts'
-import { leaderIsLeaving, waitsForNonVoter } from '../runner/FailedStep.ts'
+import { leaderIsLeaving, removesLastVoter, waitsForNonVoter } from '../runner/FailedStep.ts'
 import type { Library } from '../runner/Library.ts'
 import { cargoBuild } from '../runner/Tools.ts'
 import {
@@ -8,7 +8,6 @@ import {
   countsFormerVoter,
   echoesStaleProbe,
   noOpOmitsLearners,
-  removesLastVoter,
   snapshotsItself,
 } from './Conditions.ts'
 

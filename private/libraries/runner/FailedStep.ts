@@ -74,3 +74,7 @@ export const leaderIsLeaving = inFailedStep(
     before.role === 'Leader' &&
     [before, after].some((state) => state.log && !votersIn(state, run).includes(line.server)),
 )
+
+export const removesLastVoter = inFailedStep(
+  ({ line, after }) => line.action === 'RemoveServer' && after.configuration?.voters?.length === 0,
+)

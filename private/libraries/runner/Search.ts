@@ -3,20 +3,27 @@
  * bug. It saves the first runs of each kind of failure in `build/libraries/traces`.
  */
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
-import { executeRun, type Harness, type RunResult } from '../../../src/fuzz/AdapterRun.ts'
+import {
+  executeRun,
+  type Harness,
+  type RunPlan,
+  type RunResult,
+} from '../../../src/fuzz/AdapterRun.ts'
 import { type AdapterFailure, createClient } from '../../../src/fuzz/Client.ts'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import { type GalleryResults, runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
 import { createPlayback } from '../../../src/fuzz/gallery/Playback.ts'
 import { probe, searchPlans } from '../../../src/fuzz/search/Plans.ts'
 import type { RuleOutcome } from '../../../src/safety/Coverage.ts'
+import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { MAX_LINE_LENGTH } from '../../../src/trace/Read.ts'
 import { headerText, lineText } from '../../../src/trace/Write.ts'
+import { goldenTracesFor } from '../../../test/fuzz/goldenReplay.ts'
 import { falseDeclarations } from '../../../test/integrations/recorders/Declarations.ts'
 import { checkFiles, tracesIn } from '../../../test/integrations/recorders/suites/CheckOutput.ts'
 import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
@@ -124,7 +131,18 @@ const connect = async (library: Library, adapter: string) => {
 const saveRun = (path: string, { header, lines }: RunResult): void =>
   writeFileSync(`${path}.ndjson`, [headerText(header), ...lines.map(lineText), ''].join('\n'))
 
-/** Saves each of the gallery's runs whose failure no known bug explains, and returns a message for it. */
+/** Executes a plan. If no known bug explains its failure, saves the run under `name` and returns a message. */
+const checkPlan = async (library: Library, harness: Harness, plan: RunPlan, name: string) => {
+  const run = orThrow(await executeRun(harness, plan))
+  if ('refused' in run) return []
+  const failure = attributedFailure(library, run, harness.specFor(run.header))
+  if (failure === undefined || isExplained(library, failure)) return []
+  const path = join(traceDirectoryOf(library), name)
+  saveRun(path, run)
+  return [`${path}: no known bug explains ${failure}`]
+}
+
+/** Returns a message for each of the gallery's runs whose failure no known bug explains. */
 const checkGalleryRuns = async (
   library: Library,
   harness: Harness,
@@ -134,13 +152,7 @@ const checkGalleryRuns = async (
   for (const [name, runs] of recorded)
     for (const [k, each] of runs.entries()) {
       const { plan, client } = createPlayback(each, undefined)
-      const run = orThrow(await executeRun({ ...harness, client }, plan))
-      if ('refused' in run) continue
-      const failure = attributedFailure(library, run, harness.specFor(run.header))
-      if (failure === undefined || isExplained(library, failure)) continue
-      const path = join(traceDirectoryOf(library), `${name}-${k + 1}`)
-      saveRun(path, run)
-      problems.push(`${path}: no known bug explains ${failure}`)
+      problems.push(...(await checkPlan(library, { ...harness, client }, plan, `${name}-${k + 1}`)))
     }
   return problems
 }
@@ -161,6 +173,19 @@ export const testGallery = async (
     ),
     problems: checksSteps ? await checkGalleryRuns(library, harness, results) : [],
   }
+}
+
+/** Returns a message for each golden trace whose failure no known bug explains. */
+export const replayGolden = async (library: Library, { adapter }: SteppedHarness) => {
+  const harness = await connect(library, adapter)
+  const problems: string[] = []
+  try {
+    for (const { name, plan } of goldenTracesFor(OPTIONS))
+      problems.push(...(await checkPlan(library, harness, plan, basename(name))))
+  } finally {
+    await harness.client.close()
+  }
+  return problems
 }
 
 const searchStepped = async (search: Search, { adapter, hasRecorder }: SteppedHarness) => {

@@ -19,13 +19,14 @@ import {
   savedResultsOf,
   unexplainedResults,
 } from './Results.ts'
-import { searchLibrary, testGallery, traceDirectoryOf } from './Search.ts'
+import { replayGolden, searchLibrary, testGallery, traceDirectoryOf } from './Search.ts'
 
 const IDS = LIBRARIES.map(({ id }) => id).join(', ')
 
 const USAGE = `Usage: npm run verify -- libraries [NAME...] [OPTIONS]
 
-Run the bug gallery and a random search on each library, and compare the findings with its known bugs.
+Run the bug gallery, the golden traces and a random search on each library, and compare the findings
+with its known bugs.
 
   NAME           any of: ${IDS}
   --stepped      select the libraries that run deterministically (default: all)
@@ -79,6 +80,7 @@ const testLibrary = async (library: Library, budget: SearchBudget, publish: bool
   const isExpected = report(summaryOf(library, results), [
     ...problems,
     ...(gallery?.problems ?? []),
+    ...('adapter' in harness ? await replayGolden(library, harness) : []),
     ...unexplainedResults(library, results),
     ...(publish ? [] : changedResults(library, results)),
   ])
