@@ -122,7 +122,10 @@ const nextWaitMs = (
 ): number => {
   const leastMs = flowControl.resendAfterHeartbeats * heartbeatMs
   // A peer is silent while it installs a snapshot, and decoding copies of the last chunk would delay it.
-  const isInstalling = state._tag === 'Snapshot' && state.awaited?.done === true
+  // Only a peer that acknowledged earlier chunks is known to have been up. If the snapshot fits in one
+  // request, a peer that was down would return, hear nothing for an election timeout, and depose the leader.
+  const isInstalling =
+    state._tag === 'Snapshot' && state.awaited?.done === true && state.awaited.offset > 0
   if (silenceMs > 2 * electionTimeoutMs.most && !isInstalling) return leastMs
   if (state.awaited !== null) return Math.min(2 * waitMs, electionTimeoutMs.most)
   // A probe that follows a long stretch of Replicate has no recent delay to go by.

@@ -72,6 +72,26 @@ test('the leader resends the last chunk only once per maximum election timeout',
   t.true(seen.resent > 0 && seen.resent <= 21, `${seen.resent} copies`)
 })
 
+test('a dead peer is not taken for one that installs a snapshot of one request', (t) => {
+  const policy = { ...defaultTuning.policy, maxChunks: 4 }
+  const c = withLeader(['Compaction'], { snapshotEvery: 2, policy })
+  c.isolated.add('s3')
+  for (let k = 0; k < 8; k++) {
+    c.submit('s1', { [k]: put('x') })
+    c.runUntil(c.nowMs() + TIMEOUT_MS)
+  }
+  c.isolated.clear()
+  const sentAtMs: number[] = []
+  replaceLinks(c, (nowMs, _bytes, m) => {
+    if ('data' in m && m.dest === 's3') sentAtMs.push(nowMs)
+    return m.source === 's3' || m.dest === 's3' ? null : nowMs
+  })
+  c.runUntil(c.nowMs() + 10 * TIMEOUT_MS)
+  // Whenever the peer returns, it must hear from the leader before it can time out.
+  const [previous = 0, last = Infinity] = sentAtMs.slice(-2)
+  t.true(last - previous < defaultTuning.electionTimeoutMs.least, sentAtMs.join())
+})
+
 for (const [when, transfer, limit] of [
   ['before the last chunk', { chunks: 15, slowOffset: 14 }, 20],
   ['while installing 15 chunks', { chunks: 15 }, 35],
