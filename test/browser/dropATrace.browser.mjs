@@ -1,5 +1,7 @@
 /** Browser tests for the in-browser trace checker. */
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from './browser.mjs'
 import { openPage, overflow, violations } from './site.mjs'
 
@@ -93,4 +95,20 @@ test('a file that is not a trace is rejected with a description of the expected 
   }
   await page.locator('input[type=file]').setInputFiles(file)
   t.regex(await page.locator('.finding p').first().innerText(), /^notes\.txt:1: .*expected/)
+})
+
+test('choosing the same file again checks its new contents', async (t) => {
+  const { page } = await openPage(t, PAGE, WIDE)
+  const directory = mkdtempSync(join(tmpdir(), 'trace-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const choose = async (text, verdict) => {
+    writeFileSync(join(directory, 'run.ndjson'), text)
+    await page.locator('input[type=file]').setInputFiles(join(directory, 'run.ndjson'))
+    await page.locator('.finding h2', { hasText: verdict }).waitFor()
+  }
+  const unsafe = readFileSync(TRACE, 'utf8')
+  await choose(`${unsafe.split('\n', 4).join('\n')}\n`, 'no violation found')
+  t.is(await page.locator('input[type=file]').inputValue(), '')
+  await choose(unsafe, 'violates CommitOwnTerm')
+  t.notRegex(await page.locator('.results').innerText(), /no violation found/)
 })

@@ -90,3 +90,13 @@ test('the link of a block opens the playground at its step and its action', asyn
   t.regex(await page.locator('.narration').innerText(), /denies its vote/)
   t.deepEqual(errors, [])
 })
+
+test('a lesson links to each example that it mentions, or else gives its path', async (t) => {
+  const { page } = await openPage(t, '/learn/raft-as-a-reducer', { javaScriptEnabled: false })
+  const html = await page.locator('main').innerHTML()
+  const markdown = readFileSync('docs/learn/raft-as-a-reducer.md', 'utf8')
+  const links = [...markdown.matchAll(/\[[\w ]+\]\(\.\.\/\.\.\/(examples\/[^)#]+)/g)]
+  t.true(links.length > 0)
+  for (const [, path] of links)
+    t.true(html.includes(`<code>${path}</code>`) || html.includes(`/${path}"`), path)
+})

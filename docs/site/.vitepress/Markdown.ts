@@ -1,5 +1,6 @@
 /** Markdown plugins that adapt the pages in `docs`, which are written for GitHub, to the site. */
 import { readdirSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path/posix'
 import type { MarkdownOptions } from 'vitepress'
 import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
 import { withoutMarkdownOnly } from '../../../scripts/site/MarkdownOnly.ts'
@@ -75,9 +76,10 @@ const isGoal = ({ content }: { readonly content: string }): boolean =>
 
 /**
  * Rewrites links for the site. A link to a source file becomes plain text if the repository URL is
- * unknown. So does a link to the playground on a page that embeds its own exercise.
+ * unknown, followed by the file's path unless the text names the file. A link to the playground
+ * becomes plain text on a page that embeds its own exercise.
  */
-const linkToSources = ({ core }: Markdown, sources: string | undefined): void => {
+const linkToSources = ({ core, utils }: Markdown, sources: string | undefined): void => {
   core.ruler.push('links-to-sources', ({ tokens, env }) => {
     const { relativePath: page } = env as PageEnv
     const hasGoal = tokens.some(isGoal)
@@ -85,14 +87,23 @@ const linkToSources = ({ core }: Markdown, sources: string | undefined): void =>
       for (const [at, token] of (children ?? []).entries()) {
         if (token.type !== 'link_open') continue
         const link = token.attrGet('href') ?? ''
-        const href =
-          hasGoal && /(^|\/)playground\.md$/.test(link) ? undefined : hrefOf(sources, page, link)
+        const isEmbedded = hasGoal && /(^|\/)playground\.md$/.test(link)
+        const href = isEmbedded ? undefined : hrefOf(sources, page, link)
         if (href !== undefined) {
           token.attrSet('href', href)
           continue
         }
-        const close = children?.slice(at).find(({ type }) => type === 'link_close')
-        for (const end of [token, close]) if (end) Object.assign(end, { tag: 'span', attrs: null })
+        const rest = children?.slice(at) ?? []
+        const length = rest.findIndex(({ type }) => type === 'link_close')
+        const text = rest
+          .slice(0, length)
+          .map(({ content }) => content)
+          .join('')
+        const path = join('docs', dirname(page), link.replace(/[?#].*/, ''))
+        const isNamed = isEmbedded || text.includes(basename(path))
+        const suffix = isNamed ? '' : ` (<code>${utils.escapeHtml(path)}</code>)`
+        Object.assign(token, { tag: 'span', attrs: null })
+        Object.assign(rest[length] ?? {}, { type: 'html_inline', content: `</span>${suffix}` })
       }
   })
 }

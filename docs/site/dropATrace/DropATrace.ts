@@ -114,7 +114,10 @@ export const dropATrace = defineComponent(() => {
             type: 'file',
             multiple: true,
             onChange: ({ target }: Event) => {
-              onFiles((target as HTMLInputElement).files)
+              const input = target as HTMLInputElement
+              onFiles(input.files)
+              // Otherwise, choosing the same file again fires no event, and the old verdict stays.
+              input.value = ''
             },
           }),
         ]),
