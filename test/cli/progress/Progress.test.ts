@@ -47,7 +47,7 @@ test('progress is inconclusive for a leader that has not committed anything', as
   const { code, lines } = await runProgress({ 'run.ndjson': traceOf(...ELECTED, 'client s1 x') })
   t.is(code, 3)
   t.true(lines.includes('run.ndjson: progress: inconclusive (the trace shows too little)'))
-  t.regex(lines.at(-1) ?? '', /no recent commit/)
+  t.regex(lines.at(-1) ?? '', /no recent commit.* quiet period/)
 })
 
 test('progress does not credit a partitioned leader with its earlier commits', async (t) => {
