@@ -109,10 +109,19 @@ const ruleOf = (reason: Reason): string | undefined =>
 const LOST_DISK_RULE =
   'A server may lose its disk only after its removal is committed, and it then restarts as a follower with no new state. Give a wiped server a new ID.'
 
+const NO_OP_RULE =
+  'A new leader keeps its whole log, and with LeaderNoOp it appends a no-op in the same step. If yours appends it later, list the "options" without LeaderNoOp.'
+
+const isElectedWithShortLog = (reason: Reason): boolean =>
+  reason._tag === 'OtherState' &&
+  reason.actions.includes('BecomeLeader') &&
+  reason.differences[0]?.direction === 'shorter'
+
 /** Returns one line stating the rule that a deviation contradicts, usually from Figure 2, or none. */
 export const showBrokenRule = (reason: Reason): readonly string[] => {
   // Figure 2 tells a server to persist its state, which does not help one that has lost its disk.
   if (reason._tag === 'OtherState' && reason.diskLost) return [LOST_DISK_RULE]
+  if (isElectedWithShortLog(reason)) return [NO_OP_RULE]
   const rule = ruleOf(reason)
   return rule === undefined ? [] : [`Figure 2: ${rule}.`]
 }

@@ -4,6 +4,7 @@
  */
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { OptionName } from '../raft/Constants.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
 import { namesOf, OPTIONS, type TraceHeader, type TraceLine } from './RaftTrace.ts'
 
@@ -49,9 +50,11 @@ const hasPendingWrite = (state: ObservedState): boolean => {
   return durableIndex < (state.lastLogIndex ?? state.logLength ?? from - 1 + entries.length)
 }
 
+const entriesIn = ({ log, logTail }: ObservedState) => log ?? logTail?.entries ?? []
+
 function* inState(state: ObservedState): Iterable<Evidence> {
-  const { log, logTail, snapshot, transferTarget } = state
-  const entries = log ?? logTail?.entries ?? []
+  const { snapshot, transferTarget } = state
+  const entries = entriesIn(state)
   yield* inEntries(entries)
   if ((snapshot?.lastIncludedIndex ?? 0) > 0) yield 'Compaction'
   if (state.role === 'PreCandidate') yield 'PreVote'
@@ -87,6 +90,43 @@ const normalize = (evidence: ReadonlySet<Evidence>): readonly OptionName[] => {
   return OPTIONS.filter((name) => all.has(name))
 }
 
+/** Returns the term of the last entry in a log, 0 if it is empty, or undefined if the state does not show it. */
+const lastTermIn = (state: ObservedState): Term | undefined => {
+  const { lastLogIndex, lastLogTerm, logLength, log } = state
+  const isEmpty = (lastLogIndex ?? logLength ?? log?.length) === 0
+  return lastLogTerm ?? (isEmpty ? 0 : entriesIn(state).at(-1)?.term)
+}
+
+/**
+ * Detects a leader that is elected without a no-op, and appends one later in its term. That is not
+ * LeaderNoOp, under which the election itself would be a deviation.
+ */
+const createLateNoOps = () => {
+  /** Each server's term, and the highest term that it has shown in its log. */
+  const servers = new Map<ServerId, { readonly term: Term; readonly logTerm: Term }>()
+  const electedWithoutEntry = new Set<Term>()
+  let isFound = false
+  return {
+    add: ({ server, action, state = {} }: TraceLine): void => {
+      const before = servers.get(server) ?? { term: 0, logTerm: 0 }
+      const { currentTerm: term = before.term, role } = state
+      const shown = lastTermIn(state)
+      const logTerm = Math.max(before.logTerm, shown ?? 0)
+      servers.set(server, { term, logTerm })
+      const own = entriesIn(state).filter((entry) => entry.term === term)
+      const leadsWithoutEntry = role === 'Leader' && logTerm < term && shown !== undefined
+      const requestsFirstEntry =
+        action === 'ClientRequest' &&
+        before.logTerm < term &&
+        own[0]?.value === null &&
+        own.length === 1
+      if (leadsWithoutEntry || requestsFirstEntry) electedWithoutEntry.add(term)
+      isFound ||= electedWithoutEntry.has(term) && own.some(({ value }) => value === null)
+    },
+    isFound: () => isFound,
+  }
+}
+
 export interface InferredOptions {
   readonly add: (line: TraceLine) => void
   readonly names: () => readonly OptionName[]
@@ -98,14 +138,16 @@ export interface InferredOptions {
  */
 export const createInferredOptions = (membership?: TraceHeader['membership']): InferredOptions => {
   const inferred = new Set<Evidence>()
+  const lateNoOps = createLateNoOps()
   return {
     add: (line) => {
+      lateNoOps.add(line)
       for (const option of inLine(line)) inferred.add(option)
     },
     names: () =>
-      normalize(inferred).filter(
-        (name) => name !== 'ConfigurationAppliedLate' || membership !== 'on-append',
-      ),
+      normalize(inferred)
+        .filter((name) => name !== 'ConfigurationAppliedLate' || membership !== 'on-append')
+        .filter((name) => name !== 'LeaderNoOp' || !lateNoOps.isFound()),
   }
 }
 

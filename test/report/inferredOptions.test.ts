@@ -4,6 +4,7 @@ import { checkTrace } from '../../src/report/checkTrace.ts'
 import { headerText, lineText } from '../../src/trace/Write.ts'
 import { OPTIONS, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { createInferredOptions } from '../../src/trace/InferredOptions.ts'
+import type { ObservedState } from '../../src/trace/Observed.ts'
 import { validTrace } from '../check/TestTraces.ts'
 import { isFullRun, sweepSize } from '../Sweep.ts'
 
@@ -19,6 +20,20 @@ test('a learner that is not yet in effect implies ConfigurationAppliedLate, unle
   }
   t.true(isInferred())
   t.false(isInferred('on-append'))
+})
+
+test('LeaderNoOp is inferred unless the first entry of a term follows the election', (t) => {
+  const leader = { role: 'Leader', currentTerm: 1 } as const
+  const noOp = { term: 1, value: null }
+  const isInferred = (...states: readonly ObservedState[]) => {
+    const inferred = createInferredOptions()
+    for (const state of states) inferred.add({ server: 's1', state })
+    return inferred.names().includes('LeaderNoOp')
+  }
+  t.false(isInferred({ ...leader, log: [] }, { log: [noOp] }))
+  t.true(isInferred({ ...leader, lastLogIndex: 1 }, { log: [noOp] }))
+  t.true(isInferred({ ...leader, log: [noOp] }, { log: [noOp, noOp] }))
+  t.true(isInferred({ ...leader, log: [noOp] }, { ...leader, currentTerm: 2, log: [noOp] }))
 })
 
 test('simulated runs conform when their options are omitted from the header', async (t) => {

@@ -15,6 +15,7 @@ import { fromMessages, readLines, REMOVALS } from './Removals.ts'
 const fileOf = (name: string): string => `test/check/cases/${name}.ndjson`
 
 for (const name of [
+  'late-no-op/run',
   'omitted-field-fails/without',
   'omitted-field-guessed/no-prev-log-index',
   'option-not-inferred/pre-vote-no-action',
@@ -53,6 +54,24 @@ test('the report names an undeclared option that explains the line', async (t) =
   )
   t.is(verdict, 'failed')
   t.regex(explanation, /Declaring AsynchronousStorage explains/)
+})
+
+test('a late no-op passes even if the line of the election does not show the log', async (t) => {
+  const text = readFileSync(fileOf('late-no-op/run'), 'utf8')
+  const sparse = text
+    .replace(',"changes"', '')
+    .replaceAll(/,"lastLogIndex":0,"lastLogTerm":0(?=},"sent")/g, '')
+  t.is((await checkTrace(sparse)).verdict, 'passed')
+})
+
+test('the report names a declared LeaderNoOp if the no-op comes in a later step', async (t) => {
+  const text = readFileSync(fileOf('late-no-op/run'), 'utf8')
+  const { verdict, explanation } = await checkTrace(
+    text.replace('"complete"', '"options":["LeaderNoOp"],$&'),
+  )
+  t.is(verdict, 'failed')
+  t.regex(explanation, /without LeaderNoOp/)
+  t.notRegex(explanation, /deletes entries/)
 })
 
 test('an option that does not explain the line is not named', async (t) => {
