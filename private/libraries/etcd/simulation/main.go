@@ -20,6 +20,8 @@ func main() {
 	seed := flag.Uint64("seed", 1, "random seed, which determines the entire run")
 	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners, Kills or FilePerServer")
 	scenario := flag.String("scenario", "", "name of a fixed scenario to run instead of a random schedule")
+	heartbeats := flag.Int("heartbeats", 0, "number of heartbeats in a run without faults, instead of a random schedule")
+	writes := flag.Int("writes", 0, "with -heartbeats, the number of writes, one before every second heartbeat")
 	flag.Parse()
 
 	c := &cluster{random: rand.New(rand.NewPCG(*seed, 0)), options: strings.Split(*options, ",")}
@@ -46,6 +48,10 @@ func main() {
 	settings.Joint = c.has("JointConsensus")
 	for id := range *size {
 		c.servers = append(c.servers, node.Start(id+1, settings, serverLog{c.log, id + 1}))
+	}
+	if *heartbeats > 0 {
+		c.runSteadily(*heartbeats, *writes)
+		return
 	}
 	if *scenario != "" {
 		scenarios[*scenario](c)

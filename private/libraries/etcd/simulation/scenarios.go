@@ -93,3 +93,18 @@ func (c *cluster) endWith(commands int, allows func(*pb.Message) bool) {
 		c.settle(s1, allows)
 	}
 }
+
+// runSteadily elects s1, which sends heartbeats. It commits a command before every second heartbeat,
+// until it has done the given number of writes.
+func (c *cluster) runSteadily(heartbeats, writes int) {
+	s1 := c.servers[0]
+	c.campaign(s1, toAll)
+	for k := range heartbeats {
+		if k%2 == 0 && k/2 < writes {
+			s1.Trace.Act(func() { adapter.Check(s1.Propose([]byte("x"))) })
+			c.settle(s1, toAll)
+		}
+		s1.Trace.Act(s1.Tick)
+		c.settle(s1, toAll)
+	}
+}

@@ -114,6 +114,12 @@ final class Group {
         await(() -> false);
     }
 
+    /** Runs the group for the time between two heartbeats. */
+    void runHeartbeatPeriod() {
+        long end = nowMillis + 1000 * config.getLeaderHeartbeatPeriodSecs();
+        await(() -> nowMillis >= end);
+    }
+
     /** Waits for a node to become leader. Returns false if it does not. */
     boolean awaitLeader(Id id) {
         if (!await(() -> isLeader(id))) return false;

@@ -3,6 +3,7 @@
 //! Usage: `kills SEED STEPS [vote|entry]`. With the last argument, the run ends with a restart in
 //! which a follower forgets its vote or an acknowledged entry.
 //! `kills idle` and `kills dead-majority` instead record a fixed run for `progress`.
+//! `kills steady HEARTBEATS WRITES` records a run without faults for a benchmark.
 
 #![allow(dead_code)] // The adapter uses the rest of the shared modules.
 
@@ -182,10 +183,29 @@ fn run_ending(survivors: usize, commands: usize) {
     }
 }
 
+/// Sends heartbeats, and commits a command before every second one until the writes are done.
+fn run_steady() {
+    let number = |k| std::env::args().nth(k).unwrap().parse::<u64>().unwrap();
+    let [heartbeats, writes] = [2, 3].map(number);
+    let start = |id| Server::start(id, Disk::new(&VOTERS));
+    let mut servers: Vec<Server> = (1..=JOINING).map(start).collect();
+    servers[0].act(RawNode::campaign);
+    settle(&mut servers);
+    for k in 0..heartbeats {
+        if k % 2 == 0 && k / 2 < writes {
+            servers[0].act(|node| node.propose(vec![], format!("x{k}").into()).unwrap());
+            settle(&mut servers);
+        }
+        servers[0].act(RawNode::ping);
+        settle(&mut servers);
+    }
+}
+
 fn main() {
     match std::env::args().nth(1).as_deref() {
         Some("idle") => run_ending(VOTERS.len(), 0),
         Some("dead-majority") => run_ending(1, 12),
+        Some("steady") => run_steady(),
         _ => run_random(),
     }
 }
