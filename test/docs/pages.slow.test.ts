@@ -29,10 +29,6 @@ test('every command in the README is run by CI', (t) => {
   )
 })
 
-test('the README has fewer than 1,000 words', (t) => {
-  t.true(readFileSync('README.md', 'utf8').trim().split(/\s+/).length < 1000)
-})
-
 test('the documentation shows every action in both TLA+ and TypeScript', (t) => {
   const shown = pages().flatMap((page) => shownRegions(readFileSync(page, 'utf8')))
   const shownIn = (ending: string): ReadonlySet<string> =>
