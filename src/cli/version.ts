@@ -1,2 +1,2 @@
-/** The package version. A test checks that it matches package.json. */
+/** The package version, which `npm version` writes. A test checks that it matches package.json. */
 export const version = '0.1.0'
