@@ -5,7 +5,7 @@ import { replayPlan } from '../../src/fuzz/RecordedSchedule.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Situation } from '../../src/safety/situations/Situations.ts'
 import type { Responder } from '../cli/fuzz/fuzzOn.ts'
-import { readGolden, reportingCore } from './goldenReplay.ts'
+import { readGolden, reportingCore } from './GoldenReplay.ts'
 import { runOn } from './Runs.ts'
 
 const sendsOnlyWithHeartbeats =

@@ -9,7 +9,7 @@
  * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
  *   mutants differ from the core in ways that no adapter reports.
  * - `golden` only replays the golden traces, on the mutants of basic Raft, compaction and membership changes.
- *   The survivors must be those that `goldenReplay.ts` lists.
+ *   The survivors must be those that `GoldenReplay.ts` lists.
  */
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
@@ -22,7 +22,7 @@ import { duration } from '../../../src/report/Format.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { coreAdapter, inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
-import { goldenMutants, replayOnMutant, survivorKindOf } from '../../fuzz/goldenReplay.ts'
+import { goldenMutants, replayOnMutant, survivorKindOf } from '../../fuzz/GoldenReplay.ts'
 import type { FuzzOutput } from '../../cli/fuzz/fuzzOn.ts'
 import { specIo } from '../../cli/specIo.ts'
 import type { Mutant } from '../../../scripts/mutants/Mutant.ts'
@@ -124,7 +124,7 @@ const measureGolden = async (selected: readonly Mutant[]): Promise<boolean> => {
     totals.push(`The golden traces catch ${caught} of ${selected.length} mutants ${variant}.`)
   }
   for (const line of totals) printLine(line)
-  if (!isExpected) printLine('The survivors differ from those in test/fuzz/goldenReplay.ts.')
+  if (!isExpected) printLine('The survivors differ from those in test/fuzz/GoldenReplay.ts.')
   return isExpected
 }
 

@@ -169,7 +169,7 @@ test('every golden trace is short', (t) => {
   for (const name of names) t.true(linesOf(name).length <= MAX_STEPS, name)
 })
 
-// test/fuzz/goldenReplay.slow.test.ts checks the other traces by the situations that they reach.
+// test/fuzz/GoldenReplay.slow.test.ts checks the other traces by the situations that they reach.
 test('every example of a goal shows what its name says', (t) => {
   t.deepEqual(Object.keys(SHOWS).sort(), Object.keys(EXAMPLE_TRACES).sort())
   for (const [name, shows] of Object.entries(SHOWS)) {

@@ -15,7 +15,7 @@ import {
   reportingCore,
   survivorKindOf,
   SURVIVORS,
-} from './goldenReplay.ts'
+} from './GoldenReplay.ts'
 import { runOn } from './Runs.ts'
 
 const SCREEN_HEIGHT = 40
