@@ -130,7 +130,7 @@ const agree = (
   isSameKind(a, b) &&
   fields.every((field) => a[field] === undefined || b[field] === undefined || a[field] === b[field])
 
-/** Returns true if a request leaves a follower that accepts it where `wanted` would. */
+/** Returns true if `sent` ends at the same entry or snapshot as `wanted`, and commits at least as much. */
 const completes = (wanted: ObservedMessage, sent: ObservedMessage): boolean =>
   agree(wanted, sent, 'term', 'lastIncludedIndex') &&
   (wanted.prevLogIndex === undefined || endOf(sent) === endOf(wanted)) &&
@@ -218,7 +218,7 @@ function* exchange(
   return true
 }
 
-/** Gives a leader the occasion to send a request, unless it has already sent one like it. */
+/** Prompts a leader to send a request, unless it has already sent one like it. */
 function* prompt(view: ScheduleView, wanted: TraceMessage): Inputs<boolean> {
   // A leader that pipelines sends a snapshot only after a rejection, and one that sends chunks may
   // wait for the acknowledgment of each.

@@ -225,6 +225,7 @@ const adaptedSchedule = (
         isFollowed ??= yield* adaptReplication(view, line)
       const needsUpdateTerm =
         !view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])
+      // The first delivery only updates the term, and the second runs the handler.
       if (isFollowed === undefined && needsUpdateTerm) yield* repeatLine(view, line, true)
       isFollowed ??= yield* repeatLine(view, line, mayIgnore(line))
       if (!isFollowed) skipped++

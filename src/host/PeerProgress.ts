@@ -122,8 +122,8 @@ const nextWaitMs = (
 ): number => {
   const leastMs = flowControl.resendAfterHeartbeats * heartbeatMs
   // A peer is silent while it installs a snapshot, and decoding copies of the last chunk would delay it.
-  // Only a peer that acknowledged earlier chunks is known to have been up. If the snapshot fits in one
-  // request, a peer that was down would return, hear nothing for an election timeout, and depose the leader.
+  // The peer must have acknowledged an earlier chunk. Otherwise, a dead peer whose snapshot fits in one
+  // request would also get the long wait, and could time out and depose the leader when it returns.
   const isInstalling =
     state._tag === 'Snapshot' && state.awaited?.done === true && state.awaited.offset > 0
   if (silenceMs > 2 * electionTimeoutMs.most && !isInstalling) return leastMs
