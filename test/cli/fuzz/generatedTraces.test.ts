@@ -106,3 +106,26 @@ test('a trace that ends early in a crash is not counted as followed', async (t) 
     replay: { traces: 1, followed: 0, gaps: [{ file: 'followed', line: 2 }] },
   })
 })
+
+test('a replay draws only its most serious finding, unless it has one trace or is verbose', async (t) => {
+  const report = async (...flags: readonly string[]) => {
+    const core = basic()
+    const faulty: Responder = (line) => {
+      if (line.includes('"ClientRequest"')) throw new Error('panic')
+      return core(line).replace('"electionTimerReset":true', '"electionTimerReset":false')
+    }
+    const { stdout } = await replay(flags, faulty)
+    return {
+      findings: Number(/: (\d+) findings\n/.exec(stdout)?.[1]),
+      charts: stdout.match(/^line +s1/gm)?.length,
+      hasHint: stdout.includes('To see the chart of another finding'),
+    }
+  }
+  t.deepEqual(await report('pair', 'followed'), { findings: 4, charts: 1, hasHint: true })
+  t.deepEqual(await report('pair', 'followed', '--verbose'), {
+    findings: 4,
+    charts: 4,
+    hasHint: false,
+  })
+  t.deepEqual(await report('pair'), { findings: 4, charts: 4, hasHint: false })
+})
