@@ -2,8 +2,10 @@
 import type { OptionName } from '../../src/raft/Constants.ts'
 import { BASIC_TRACES } from './situations/BasicRaft.ts'
 import { COMPACTION_TRACES } from './situations/Compaction.ts'
+import { ELECTION_TRACES } from './situations/Elections.ts'
 import type { SituationTrace } from './situations/Goals.ts'
 import { MEMBERSHIP_TRACES } from './situations/Membership.ts'
+import { READ_TRACES } from './situations/Reads.ts'
 
 const tla = String.raw
 
@@ -171,7 +173,13 @@ export const EXAMPLE_TRACES: Readonly<Record<string, GoldenTrace>> = {
  * The traces that put a Raft in the situations of docs/reference/situations.md, and then test what it has
  * kept. Each is generated with and without LeaderNoOp, so its goals must not depend on the number of entries.
  */
-export const SITUATION_TRACES = { ...BASIC_TRACES, ...COMPACTION_TRACES, ...MEMBERSHIP_TRACES }
+export const SITUATION_TRACES = {
+  ...BASIC_TRACES,
+  ...ELECTION_TRACES,
+  ...COMPACTION_TRACES,
+  ...MEMBERSHIP_TRACES,
+  ...READ_TRACES,
+}
 
 const goldenTraceOf = (
   { shows, cluster, options = [], goals }: SituationTrace,

@@ -31,6 +31,10 @@ const MISSED: readonly (readonly [readonly OptionName[], string])[] = [
     [...BASE, 'LeaderNoOp', 'PreVote', 'CheckQuorum', 'ConflictHint', 'Pipelining'],
     'crash-during-step',
   ],
+  [
+    [...BASE, 'LeaderNoOp', 'PreVote', 'CheckQuorum', 'LeadershipTransfer', 'ReadIndex'],
+    'crash-during-step, read-on-new-leader',
+  ],
 ]
 
 for (const [options, missed] of MISSED)

@@ -31,11 +31,12 @@ const traces = Object.keys(GOLDEN_TRACES)
 export const goldenTracesFor = (options: readonly OptionName[]) =>
   traces.filter((trace) => trace.options.every((option) => options.includes(option)))
 
-/** Returns an adapter for the core that also reports its configuration and its last command. */
+/** Returns an adapter for the core that also reports its configuration, its last command and its reads. */
 export const reportingCore = (config: Partial<CoreAdapterOptions>) =>
   coreAdapter({
     grain: 'step',
     executes: true,
+    reportsReads: true,
     show: (state, s) => ({
       ...state,
       configuration: configurationUpTo(s, s.log.length),
@@ -64,9 +65,16 @@ export const coreWithHistory = (config: Partial<CoreAdapterOptions>) => {
 
 export const optionsOf = ({ options }: Mutant) => OPTIONS.filter((option) => options[option])
 
-const SUBJECTS: readonly OptionName[] = ['Compaction', 'SingleServerChanges', 'JointConsensus']
+const SUBJECTS: readonly OptionName[] = [
+  'Compaction',
+  'SingleServerChanges',
+  'JointConsensus',
+  'PreVote',
+  'LeadershipTransfer',
+  'ReadIndex',
+]
 
-/** The mutants of basic Raft, compaction and membership changes. */
+/** The mutants of basic Raft, and of the options that the traces test. */
 export const goldenMutants = mutants.filter((mutant) =>
   optionsOf(mutant).every((option) => SUBJECTS.includes(option)),
 )
@@ -83,18 +91,30 @@ export const SURVIVORS = {
   ],
   'needs an input that the specification disables': [
     'CandidateAppendsCommand',
+    'CommandsDuringATransfer',
     'NonVoterCampaigns',
+    'PreCandidateDespiteLeaderContact',
+    'ReadServedBeforeCommitInTerm',
     'RemovedLeaderAddsLearner',
+    'TransferToItself',
   ],
   'needs a state machine that lags behind commitIndex': [
+    'ReadIndexIsLastApplied',
     'SnapshotComparedWithLastApplied',
     'SnapshotCoversUnappliedEntries',
   ],
-  'needs a learner, and is safe': ['LearnersDroppedAfterJoint'],
+  'needs a learner or a transfer during a joint change, and is safe': [
+    'LearnersDroppedAfterJoint',
+    'NewConfigurationDuringTransfer',
+  ],
+  'only leaves a read unanswered': ['ReadsNeverServed', 'ServesReadsOfPreviousRound'],
   'shows only as a benign deviation': [
     'CandidateIgnoresTheLeader',
     'MatchIndexDecreases',
     'NewSnapshotSentFromOldOffset',
+    'PreVoteGrantedDespiteLeaderContact',
+    'PreVoteOfAnyTermCounts',
+    'TimeoutNowBeforeTargetCatchesUp',
     'VoteDeniedOutsideConfiguration',
   ],
   'changes nothing that an adapter shows': [

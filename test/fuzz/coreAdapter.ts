@@ -87,6 +87,22 @@ export interface CoreAdapterOptions extends FaultyCore {
   readonly policy?: Policy
   /** If set, each reply includes the last executed command. */
   readonly executes?: true
+  /** If set, each reply of a cluster with ReadIndex includes `reads`, with one read per round. */
+  readonly reportsReads?: true
+}
+
+/** Returns the `reads` field for a step, and updates the IDs of the pending reads. */
+const readsOf = (
+  pending: Set<string>,
+  { id, currentTerm, role }: Server,
+  action: ActionName,
+  effects: readonly Effect[],
+) => {
+  const idOf = (round: number): string => [id, currentTerm, round].join('.')
+  const begun = action === 'BeginReadRound' && role._tag === 'Leader' ? [idOf(role.readRound)] : []
+  for (const read of begun) pending.add(read)
+  const answered = effects.flatMap((it) => (it._tag === 'AnswerRead' ? idOf(it.round) : []))
+  return { begun, served: answered.filter((read) => pending.delete(read)) }
 }
 
 /** Returns a function that maps each request line to its reply line, like an adapter process. */
@@ -97,9 +113,9 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
   let constants = constantsOf([])
   const cluster = new Map<string, Server>()
   const disks = new Map<string, Disk>()
+  const reads = new Set<string>()
   const begin = (): string => {
-    cluster.clear()
-    disks.clear()
+    for (const each of [cluster, disks, reads]) each.clear()
     const implementation = { name: 'the core', version: '1' }
     return JSON.stringify({
       ready: true,
@@ -178,6 +194,8 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
       sent: sentIn(effects).map(observedMessage),
       electionTimerReset: effects.some(({ _tag }) => _tag === 'ResetElectionTimer'),
       ...(config.executes && { executed: server.machine.state }),
+      ...(config.reportsReads &&
+        constants.options.ReadIndex && { reads: readsOf(reads, server, event.action, effects) }),
     })
   }
 }

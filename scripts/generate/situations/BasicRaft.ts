@@ -104,22 +104,6 @@ export const BASIC_TRACES: SituationTraces = {
       restart('s1'),
     ],
   },
-  'elections/outdated-pre-vote': {
-    shows:
-      'A pre-candidate denies its pre-vote to a shorter log, and then wins (dissertation §9.6).',
-    options: ['PreVote'],
-    goals: [
-      'BecomeCandidate("s1")',
-      win('s1', 's3'),
-      command('s1', 'x'),
-      replicate('s1', 's2'),
-      'BecomePreCandidate("s2")',
-      receive('s3', 'PreVoteRequest', 's2', 'm.term = 2'),
-      receive('s2', 'PreVoteResponse', 's3'),
-      'BecomeCandidate("s2")',
-      win('s2', 's3'),
-    ],
-  },
   'safety/longer-older-log': {
     shows:
       'A former leader with a longer but older log is denied a vote, and then votes for the shorter log (§5.4.1).',

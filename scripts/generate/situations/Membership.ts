@@ -148,6 +148,28 @@ export const MEMBERSHIP_TRACES: SituationTraces = {
       elect('s2', 's1'),
     ],
   },
+  'membership/learner': {
+    shows:
+      'A learner’s acknowledgment commits nothing. The learner restarts and is promoted, and must vote before it knows of that (dissertation §4.2.1).',
+    cluster: '--servers 3 --voters 2',
+    options: ['SingleServerChanges'],
+    goals: [
+      FIRST_COMMIT,
+      'AddLearner("s1", "s3")',
+      commit('s1', 's2'),
+      command('s1', 'y'),
+      acknowledge('s1', 's3'),
+      commit('s1', 's2'),
+      'lastApplied["s3"] = commitIndex["s3"]',
+      restart('s3'),
+      'AddServer("s1", "s3")',
+      commit('s1', 's2'),
+      // Once both voters know of the promotion, the recovery can take one down, and needs the learner's vote.
+      replicate('s1', 's2'),
+      restart('s1'),
+      elect('s1', 's3'),
+    ],
+  },
   'membership/joint-needs-new-majority': {
     shows:
       'A majority of the old voters can neither commit nor elect. Two servers vote before they know of the change (§6).',
@@ -179,6 +201,20 @@ export const MEMBERSHIP_TRACES: SituationTraces = {
       'AppendNewConfiguration("s1")',
       restart('s1'),
       elect('s1', 's3'),
+    ],
+  },
+  'membership/joint-applied': {
+    shows:
+      'A leader applies a joint configuration, restarts, and campaigns. If changes take effect when they are applied, it now needs the old voters too.',
+    cluster: '--servers 3 --voters 2',
+    options: ['JointConsensus'],
+    goals: [
+      FIRST_COMMIT,
+      change('s1', 's1', 's2', 's3'),
+      commit('s1', 's2'),
+      'AppendNewConfiguration("s1")',
+      restart('s1'),
+      elect('s1', 's3', 's2'),
     ],
   },
 }

@@ -8,7 +8,7 @@
  * - `correct` tests the same Rafts without a bug, and `OTHER_RAFTS`, once per seed. Nothing may be found.
  * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
  *   mutants differ from the core in ways that no adapter reports.
- * - `golden` only replays the golden traces, on the mutants of basic Raft, compaction and membership changes.
+ * - `golden` only replays the golden traces, on the mutants of basic Raft and of the options that they test.
  *   The survivors must be those that `GoldenReplay.ts` lists.
  */
 import { execFileSync } from 'node:child_process'

@@ -5,7 +5,7 @@ import deepEqual from 'deep-eql'
 import { EXAMPLE_TRACES, GOLDEN_TRACES } from '../../../scripts/generate/GoldenTraces.ts'
 import { digestOf } from '../../../src/trace/Digest.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { ACTIONS, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { assertFlawless } from '../../generate/assertFlawless.ts'
 import { sweep } from '../../Sweep.ts'
 
@@ -167,6 +167,17 @@ test('every golden trace is short', (t) => {
     .map((path) => path.replaceAll('\\', '/').replace(/\.ndjson$/, ''))
   t.deepEqual(names.sort(), Object.keys(GOLDEN_TRACES).sort())
   for (const name of names) t.true(linesOf(name).length <= MAX_STEPS, name)
+})
+
+test('the traces take every action, except those that the guide says they leave out', (t) => {
+  const lines = Object.keys(GOLDEN_TRACES).flatMap(linesOf)
+  t.deepEqual(ACTIONS.filter((name) => lines.every(({ action }) => action !== name)).toSorted(), [
+    'CompleteWrite',
+    'LeaseLapsed',
+    'QuorumContactLapsed',
+    'ServeLeaseRead',
+    'StartRound',
+  ])
 })
 
 // test/fuzz/GoldenReplay.slow.test.ts checks the other traces by the situations that they reach.
