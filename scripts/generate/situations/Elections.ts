@@ -3,12 +3,12 @@ import type { ServerId } from '../../../src/raft/Scalars.ts'
 import {
   acknowledge,
   command,
-  commit,
   FIRST_COMMIT,
   receive,
   replicate,
   requestVote,
   send,
+  timeout,
   win,
   type SituationTraces,
 } from './Goals.ts'
@@ -97,18 +97,21 @@ export const ELECTION_TRACES: SituationTraces = {
   },
   'elections/abandoned-transfer': {
     shows:
-      'A leader abandons a transfer and commits another entry. The target campaigns anyway, and is denied a vote (dissertation §3.10).',
+      'A leader abandons a transfer, but its target campaigns anyway. One voter has already voted, and the other has a longer log (dissertation §3.10).',
     options: ['LeadershipTransfer'],
     goals: [
       FIRST_COMMIT,
+      replicate('s1', 's3'),
       'TransferLeadership("s1", "s2")',
       'TimeoutNow("s1")',
       'AbortTransfer("s1")',
       command('s1', 'y'),
-      commit('s1', 's3'),
+      timeout('s3'),
       receive('s1', 'TimeoutNowRequest', 's2'),
-      requestVote('s2', 's3'),
-      receive('s3', 'RequestVoteResponse', 's2'),
+      'RequestVote("s2", "s3")',
+      receive('s2', 'RequestVoteRequest', 's3'),
+      requestVote('s2', 's1'),
+      receive('s1', 'RequestVoteResponse', 's2'),
     ],
   },
 }

@@ -8,7 +8,6 @@ import {
   elect,
   FIRST_COMMIT,
   receive,
-  replicate,
   restart,
   send,
   TAKEOVER,
@@ -27,7 +26,7 @@ const heartbeat = (leader: ServerId, j: ServerId): readonly string[] => [
 /**
  * Delivers a response from `j` to a request that the leader sent after its latest read began.
  *
- * Where a read must stay unconfirmed, choose a server that has acknowledged no entries. In etcd-io/raft, only
+ * Where a read must stay unconfirmed, choose a server that has acknowledged no entries. In some Rafts, only
  * heartbeats confirm reads, and a replay would deliver an earlier acknowledgment in place of the response.
  */
 const confirm = (leader: ServerId, j: ServerId): readonly string[] => [
@@ -116,20 +115,19 @@ export const READ_TRACES: SituationTraces = {
   },
   'reads/read-with-learner': {
     shows:
-      'A leader that has been replaced does not serve a read that only a learner confirms. Its successor removes the learner.',
-    cluster: '--servers 4 --voters 3',
+      'A learner does not confirm a read, although it and the leader are a majority of the members. It is then removed (dissertation §4.2.1).',
+    cluster: '--servers 3 --voters 2',
     options: ['ReadIndex', 'SingleServerChanges'],
     goals: [
       FIRST_COMMIT,
-      'AddLearner("s1", "s4")',
+      'AddLearner("s1", "s3")',
       commit('s1', 's2'),
-      replicate('s1', 's3'),
-      TAKEOVER,
-      commit('s2', 's3'),
       beginRead('s1'),
-      confirm('s1', 's4'),
-      'RemoveLearner("s2", "s4")',
-      commit('s2', 's3'),
+      confirm('s1', 's3'),
+      confirm('s1', 's2'),
+      serveRead('s1'),
+      'RemoveLearner("s1", "s3")',
+      commit('s1', 's2'),
     ],
   },
 }
