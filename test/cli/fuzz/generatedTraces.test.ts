@@ -1,4 +1,5 @@
 /** Tests the verdict and the report of `fuzz` on sets of generated traces. */
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { SPECIFICATION } from '../../../src/trace/RaftTrace.ts'
 import { basic, fuzzOn, type Responder, traceOf } from './fuzzOn.ts'
@@ -128,4 +129,18 @@ test('a replay draws only its most serious finding, unless it has one trace or i
     hasHint: false,
   })
   t.deepEqual(await report('pair'), { findings: 4, charts: 4, hasHint: false })
+})
+
+test('a Raft without learners is told to decline them, and then passes', async (t) => {
+  const learner = readFileSync('traces/golden/membership/learner.ndjson', 'utf8')
+  const replayWith = (mayDecline: readonly string[]) => {
+    const core = basic({ options: ['SingleServerChanges'] })
+    const respond: Responder = (line) =>
+      line.includes('"AddLearner"')
+        ? '{"refused":"no learners"}'
+        : core(line).replace('"ready":true', `$&,"mayDecline":${JSON.stringify(mayDecline)}`)
+    return fuzzOn(respond, ['followed', 'learner'], { ...FILES, learner })
+  }
+  t.regex((await replayWith([])).stdout, /no such operation, add AddLearner to "mayDecline"/)
+  t.like(await replayWith(['AddLearner']), { code: 0 })
 })
