@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { headerOf } from '../../../src/fuzz/Transcript.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
-import { coreAdapter } from '../../fuzz/coreAdapter.ts'
-import { basic, fuzzOn, type Responder, traceOf } from './fuzzOn.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import { coreAdapter, type CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
+import { basic, fuzzOn, type Responder, savedRun, traceOf } from './fuzzOn.ts'
 
 test('the report of a stuck cluster says which servers were down and which links were cut', async (t) => {
   const core = coreAdapter({ grain: 'step' })
@@ -66,6 +68,43 @@ test('a lone leader that commits on its heartbeat passes once it follows the adv
   )
   t.is(code, 0, stdout)
   t.regex(stdout, /1 of 1 run ended with a commit/)
+})
+
+/** Drops every message, and reports the state that `show` returns. */
+const deaf = (show: NonNullable<CoreAdapterOptions['show']>): Responder => {
+  const core = basic({ show })
+  return (line) => (line.includes('"message"') ? '{"lost":"deaf"}' : core(line))
+}
+
+const withoutRole = ({ role: _role, ...state }: ObservedState): ObservedState => state
+const UNSEEN = /inconclusive: .*do not show that the cluster recovers.* role, commitIndex/
+
+test('a golden replay is inconclusive if the responses can hide a stuck cluster', async (t) => {
+  const paths = ['single-server', 'split-vote', 'first-leader'].map(
+    (name) => `traces/golden/elections/${name}.ndjson`,
+  )
+  const files = Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')]))
+  // An encoder that omits zeros shows only the recovery of the single server.
+  const withoutZero = ({ commitIndex, ...state }: ObservedState): ObservedState =>
+    commitIndex ? { ...state, commitIndex } : state
+  for (const show of [withoutRole, withoutZero]) {
+    const { code, stdout } = await fuzzOn(deaf(show), paths, files)
+    t.is(code, 3)
+    t.regex(stdout, UNSEEN)
+  }
+  t.like(await fuzzOn(basic(), paths, files), { code: 0 })
+})
+
+test('a saved run of a stuck cluster passes only once the responses show a recovery', async (t) => {
+  const first = await fuzzOn(
+    deaf((state) => state),
+    ['run.ndjson'],
+    electionIn(3),
+  )
+  t.regex(first.stdout, /the cluster is stuck/)
+  const replay = (adapter: Responder) => fuzzOn(adapter, ['run.ndjson'], savedRun(first.files))
+  t.regex((await replay(deaf(withoutRole))).stdout, UNSEEN)
+  t.like(await replay(basic()), { code: 0 })
 })
 
 test('a report with several findings has one replay command, and calls none of them accepted', async (t) => {
