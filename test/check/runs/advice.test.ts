@@ -67,12 +67,37 @@ test('a snapshot with a wrong term is compared with the same chunks', async (t) 
     ])
 })
 
-test('the advice for a configuration without "learners" names that field', async (t) => {
-  const trace = read('removal-without-learners/run')
+/** Adds a configuration to the state on the line that removes a server. */
+const withState = (trace: string, configuration: string): string =>
+  trace.replace('"RemoveServer","state":{', `$&"configuration":${configuration},`)
+
+test('a removed voter may stay as a learner that only the state lists', async (t) => {
+  const trace = withState(
+    read('removal-without-learners/run'),
+    '{"voters":["s1","s2"],"learners":["s3"]}',
+  )
+  t.like(await checkTrace(trace, { accept: ['message-ignored'] }), { verdict: 'passed' })
+})
+
+test('the advice for a removal that shows no configuration names "learners"', async (t) => {
+  const trace = read('removal-without-learners/run').replaceAll(
+    ',"configuration":{"voters":["s1","s2"]}',
+    '',
+  )
   const { verdict, explanation } = await checkTrace(trace)
   t.is(verdict, 'inconclusive')
   t.regex(explanation, /include "learners"/)
-  const advised = trace.replaceAll('"voters":', '"learners":[],"voters":')
-  t.like(await checkTrace(advised), { verdict: 'failed' })
-  t.like(await checkTrace(advised, { accept: ['message-ignored'] }), { verdict: 'passed' })
+})
+
+test('a removal gets the same verdict with and without an empty "learners"', async (t) => {
+  const short = read('removal-without-learners/run')
+  const full = short.replaceAll('"voters":', '"learners":[],"voters":')
+  const onlyInState = withState(short, '{"voters":["s1","s2"]}').replaceAll(
+    '{"term":1,"configuration":{"voters":["s1","s2"]}}',
+    '{"term":1}',
+  )
+  for (const trace of [short, full, onlyInState]) {
+    t.like(await checkTrace(trace), { verdict: 'failed' })
+    t.like(await checkTrace(trace, { accept: ['message-ignored'] }), { verdict: 'passed' })
+  }
 })
