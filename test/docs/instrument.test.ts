@@ -11,11 +11,17 @@ import {
   act,
   append,
   campaign,
+  COMPACTED,
+  elect,
   ELECTED,
+  FIRST_REQUEST,
   heartbeat,
   entry,
+  installed,
   propose,
   send,
+  sendSnapshot,
+  snapshot,
   preCampaign,
   preVote,
   preVoteRequest,
@@ -185,7 +191,7 @@ const joinsLater = (): string => {
 const separateHeartbeats = (): string => {
   const exchange = (dest: string, leaderCommit: number): TraceLines => {
     const request = heartbeat(dest, leaderCommit)
-    const response = { type: 'AppendEntriesResponse', source: dest, dest: 's1', term: 1 } as const
+    const response = accepted(request, 0)
     return [
       act('s1', 'AppendEntries', {}, [request]),
       receive(request, [response], { currentTerm: 1, commitIndex: leaderCommit }),
@@ -211,6 +217,38 @@ const transferTo = (j: string) => ({
   args: { j },
 })
 
+const lateNoOp = (options: readonly string[]): string =>
+  traceOf(
+    [
+      ...elect(FIRST_REQUEST, { currentTerm: 1, commitIndex: 0, lastLogIndex: 0 }),
+      act('s1', 'ClientRequest', { logTail: { from: 1, entries: [{ term: 1, value: null }] } }),
+    ],
+    { options, complete: [] },
+  )
+
+test('a no-op in a later step than the election fails if the header lists LeaderNoOp', async (t) => {
+  t.is((await checkTrace(lateNoOp(['LeaderNoOp']))).verdict, 'failed')
+})
+
+/** s3 takes the steps `meanwhile` while it installs a snapshot. */
+const backgroundInstallation = (meanwhile: TraceLines): string => {
+  const { offset: _offset, ...request } = snapshot('s3', 2)
+  const state = { snapshot: { lastIncludedIndex: 2 }, commitIndex: 2 }
+  const response = installed(snapshot('s3', 2))
+  return traceOf(
+    [...COMPACTED, sendSnapshot(request), ...meanwhile, receive(request, [response], state)],
+    { options: ['Compaction'], complete: [] },
+  )
+}
+
+test('a background installation that ends in a later term is a deviation', async (t) => {
+  const timeouts = [1, 2].map((currentTerm) => act('s3', 'Timeout', { currentTerm }))
+  t.regex(
+    (await checkTrace(backgroundInstallation(timeouts))).explanation,
+    /conformance: deviates \((?!only benign)/,
+  )
+})
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
@@ -233,6 +271,10 @@ const ROWS = {
   ),
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
+  'Begins each term with a no-op entry': lateNoOp([]),
+  'Installs a snapshot in the background': backgroundInstallation([
+    act('s3', 'Timeout', { currentTerm: 1 }),
+  ]),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
   'Restores a snapshot before it raises': raisedCommitIndex('run'),
   'Rejects a request by not responding': silentRejections(),

@@ -88,7 +88,6 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Appends a command as leader',
   'Steps down because it has not heard from a majority',
   'Takes a snapshot',
-  'Begins each term with a no-op entry',
   'Broadcasts a message',
   // These rows translate a design into the terms of the paper, so their result is an ordinary trace.
   'Forwards a command to the leader',
@@ -99,6 +98,8 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Has extra data, such as timestamps',
   // test/docs/instrument.test.ts has a trace for each of these.
   'Restores a snapshot before it raises `commitIndex` or `lastApplied`',
+  'Begins each term with a no-op entry',
+  'Installs a snapshot in the background',
   'Changes the target of a leadership transfer',
   'Has no role for a pre-vote',
   'Names itself in `votedFor` during a pre-vote',

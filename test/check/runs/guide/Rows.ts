@@ -186,6 +186,7 @@ const separateHeartbeats: RunRewrite = (run) => {
     const leaderCommit = Math.min(m.leaderCommit ?? 0, m.prevLogIndex ?? 0)
     return { ...without(m, 'prevLogIndex', 'prevLogTerm'), leaderCommit }
   }
+  const response = (m: ObservedMessage): ObservedMessage => ({ ...m, matchIndex: 0 })
   const responses = new Map<string, boolean | undefined>()
   return eachLine((line, k) => {
     const { message, state, sent = [] } = line
@@ -197,8 +198,8 @@ const separateHeartbeats: RunRewrite = (run) => {
       deepEqual([state.matchIndex, state.nextIndex], [matchIndex, nextIndex])
     return {
       ...line,
-      message: message && (isIdle ? withoutResult(message) : request(message)),
-      sent: sent.map((m) => (isHeartbeat && isResponse(m) ? withoutResult(m) : request(m))),
+      message: message && (isIdle ? response(message) : request(message)),
+      sent: sent.map((m) => (isHeartbeat && isResponse(m) ? response(m) : request(m))),
     }
   })(run)
 }
