@@ -30,3 +30,11 @@ test('nine out of ten common questions find their page in the first three result
   t.true(missed.length <= QUERIES.length / 10)
   t.deepEqual(errors, [])
 })
+
+test('a question about a node finds the pages about a server', async (t) => {
+  const { page } = await openPage(t, '/')
+  await page.getByRole('button', { name: 'Search' }).click()
+  const found = await topPages(page, 'How do I remove a node from the cluster?')
+  t.deepEqual(found, await topPages(page, 'How do I remove a server from the cluster?'))
+  t.regex(found.join(), /practice\/(membership|single-server)-changes/)
+})

@@ -1,8 +1,9 @@
 /** The options of the site's search, tuned for queries that are phrased as questions. */
 
 /**
- * Returns a word's stem, or null for a word that is too common to index. VitePress sends this
- * function to the browser as source text, so it cannot refer to anything outside itself.
+ * Returns a word's stem, or null for a word that is too common to index. "Node" counts as "server",
+ * which is the paper's term. VitePress sends this function to the browser as source text, so it
+ * cannot refer to anything outside itself.
  */
 const processTerm = (term) => {
   const word = term.toLowerCase()
@@ -10,6 +11,7 @@ const processTerm = (term) => {
     /^(a|an|and|are|at|be|by|can|do|does|for|from|how|i|if|in|is|it|its|my|of|on|or|s|should|that|the|this|to|what|when|which|why|with)$/
   if (common.test(word)) return null
   return word
+    .replace(/^nodes?$/, 'server')
     .replace(/ies$/, 'y')
     .replace(/(?<=\w{3})(?:ation|ing|ed|es|e|(?<!s)s)$/, '')
     .replace(/(?<=\w{3})([^aeious])\1$/, '$1')
