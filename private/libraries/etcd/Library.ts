@@ -87,6 +87,22 @@ export const etcd: Library = {
       report: 'etcd-sole-voter-read',
       reproduce: reproducer('sole-voter-read'),
     },
+    {
+      title: 'A server panics if it denies a pre-vote in term 0',
+      impact: 'other',
+      foundBy: 'tool',
+      latestRelease: 'affected',
+      isPublic: false,
+      details:
+        'The cluster starts with empty logs. A server writes its first entry, as the README allows, and crashes before it writes its `HardState`. It restarts in term 0 with a log that makes it deny a pre-vote. We observed the panic.',
+      code: 'raft.go:532, 1261, README.md:116',
+      status: 'No report found',
+      pattern: /^crash$/,
+      condition: ({ failure }) =>
+        failure?.kind === 'crash' &&
+        failure.stderr.includes('term should be set when sending MsgPreVoteResp'),
+      reproduce: reproducer('term-zero-panic'),
+    },
   ],
   build: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd', '--recorder=etcd')
