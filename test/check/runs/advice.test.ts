@@ -79,6 +79,14 @@ test('a removed voter may stay as a learner that only the state lists', async (t
   t.like(await checkTrace(trace, { accept: ['message-ignored'] }), { verdict: 'passed' })
 })
 
+test('a trace without "learners" may remove a learner that was once a voter', async (t) => {
+  const voters = { voters: ['s1', 's2'] }
+  const state = { lastLogIndex: 3, lastLogTerm: 1, configuration: voters }
+  const removal = { server: 's1', action: 'RemoveLearner', args: { j: 's3' }, state, sent: [] }
+  const trace = `${read('removal-without-learners/run')}${JSON.stringify(removal)}\n`
+  t.like(await checkTrace(trace, { accept: ['message-ignored'] }), { verdict: 'passed' })
+})
+
 test('the advice for a removal that shows no configuration names "learners"', async (t) => {
   const trace = read('removal-without-learners/run').replaceAll(
     ',"configuration":{"voters":["s1","s2"]}',
