@@ -230,23 +230,28 @@ test('a no-op in a later step than the election fails if the header lists Leader
   t.is((await checkTrace(lateNoOp(['LeaderNoOp']))).verdict, 'failed')
 })
 
-/** s3 takes the steps `meanwhile` while it installs a snapshot. */
-const backgroundInstallation = (meanwhile: TraceLines): string => {
+/** s3 learns the leader's term from a snapshot, and takes the steps `meanwhile` while it installs it. */
+const backgroundInstallation = (meanwhile: TraceLines, ends = true): string => {
   const { offset: _offset, ...request } = snapshot('s3', 2)
+  const begin = { ...act('s3', 'UpdateTerm', { currentTerm: 1 }), message: request }
   const state = { snapshot: { lastIncludedIndex: 2 }, commitIndex: 2 }
-  const response = installed(snapshot('s3', 2))
+  const end = receive(request, [installed(snapshot('s3', 2))], state)
   return traceOf(
-    [...COMPACTED, sendSnapshot(request), ...meanwhile, receive(request, [response], state)],
-    { options: ['Compaction'], complete: [] },
+    [...COMPACTED, sendSnapshot(request), begin, ...meanwhile, ...(ends ? [end] : [])],
+    {
+      options: ['Compaction'],
+      complete: ['steps', 'received'],
+    },
   )
 }
 
-test('a background installation that ends in a later term is a deviation', async (t) => {
-  const timeouts = [1, 2].map((currentTerm) => act('s3', 'Timeout', { currentTerm }))
+test('a server may time out during a background installation, whose end is then a deviation', async (t) => {
+  const timeout = [act('s3', 'Timeout', { currentTerm: 2 })]
   t.regex(
-    (await checkTrace(backgroundInstallation(timeouts))).explanation,
-    /conformance: deviates \((?!only benign)/,
+    (await checkTrace(backgroundInstallation(timeout, false))).explanation,
+    /conformance: conforms/,
   )
+  t.is((await checkTrace(backgroundInstallation(timeout))).verdict, 'failed')
 })
 
 /** The start of each row of the mapping table, with a trace that follows the row. */
@@ -272,9 +277,7 @@ const ROWS = {
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
   'Begins each term with a no-op entry': lateNoOp([]),
-  'Installs a snapshot in the background': backgroundInstallation([
-    act('s3', 'Timeout', { currentTerm: 1 }),
-  ]),
+  'Installs a snapshot in the background': backgroundInstallation([]),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
   'Restores a snapshot before it raises': raisedCommitIndex('run'),
   'Rejects a request by not responding': silentRejections(),
