@@ -254,6 +254,11 @@ test('a server may time out during a background installation, whose end is then 
   t.is((await checkTrace(backgroundInstallation(timeout))).verdict, 'failed')
 })
 
+test('a background installation fails on a network that is declared as ordered', async (t) => {
+  const trace = backgroundInstallation([]).replace('{', '{"network":"ordered",')
+  t.regex((await checkTrace(trace)).explanation, /out-of-order/)
+})
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
