@@ -12,9 +12,7 @@ import {
   append,
   campaign,
   COMPACTED,
-  elect,
   ELECTED,
-  FIRST_REQUEST,
   heartbeat,
   entry,
   installed,
@@ -217,19 +215,6 @@ const transferTo = (j: string) => ({
   args: { j },
 })
 
-const lateNoOp = (options: readonly string[]): string =>
-  traceOf(
-    [
-      ...elect(FIRST_REQUEST, { currentTerm: 1, commitIndex: 0, lastLogIndex: 0 }),
-      act('s1', 'ClientRequest', { logTail: { from: 1, entries: [{ term: 1, value: null }] } }),
-    ],
-    { options, complete: [] },
-  )
-
-test('a no-op in a later step than the election fails if the header lists LeaderNoOp', async (t) => {
-  t.is((await checkTrace(lateNoOp(['LeaderNoOp']))).verdict, 'failed')
-})
-
 /** s3 learns the leader's term from a snapshot, and takes the steps `meanwhile` while it installs it. */
 const backgroundInstallation = (meanwhile: TraceLines, ends = true): string => {
   const { offset: _offset, ...request } = snapshot('s3', 2)
@@ -281,7 +266,7 @@ const ROWS = {
   ),
   'Starts an election with PreVote': electionAfterPreVote(),
   'Appends a batch of commands': read('batch-without-args/batch'),
-  'Begins each term with a no-op entry': lateNoOp([]),
+  'Begins each term with a no-op entry': read('late-no-op/run'),
   'Installs a snapshot in the background': backgroundInstallation([]),
   'Begins each term with other entries of its own': read('own-entry-starts-term/control'),
   'Restores a snapshot before it raises': raisedCommitIndex('run'),

@@ -78,9 +78,11 @@ export const ELECTION_TRACES: SituationTraces = {
       send('s1', 's3', 'LastIndex("s1") - 1'),
       'matchIndex["s1"]["s3"] = LastIndex("s1") - 1',
       acknowledge('s1', 's3'),
-      // Some leaders send TimeoutNow only on a timer, which a replay fires to get this request.
+      // Some leaders send TimeoutNow only with their heartbeats. To get the following request to s2, a replay
+      // must fire the heartbeat timer.
       'AdvanceCommitIndex("s1", LastIndex("s1"))',
       send('s1', 's2'),
+      // One of these two requests is delayed until term 3.
       'TimeoutNow("s1")',
       'TimeoutNow("s1")',
       receive('s1', 'TimeoutNowRequest', 's3'),
@@ -92,6 +94,7 @@ export const ELECTION_TRACES: SituationTraces = {
       win('s1', 's3'),
       receive('s1', 'TimeoutNowRequest', 's3'),
       command('s1', 'x'),
+      // A replay ends by requesting membership changes, which a leader must refuse during a transfer.
       'TransferLeadership("s1", "s2")',
     ],
   },

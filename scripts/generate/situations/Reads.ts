@@ -26,8 +26,9 @@ const heartbeat = (leader: ServerId, j: ServerId): readonly string[] => [
 /**
  * Delivers a response from `j` to a request that the leader sent after its latest read began.
  *
- * Where a read must stay unconfirmed, choose a server that has acknowledged no entries. In some Rafts, only
- * heartbeats confirm reads, and a replay would deliver an earlier acknowledgment in place of the response.
+ * To test that a response is not enough for a read, choose a server that has acknowledged no entries.
+ * Otherwise, a replay may deliver an earlier acknowledgment instead, and a Raft in which only heartbeat
+ * responses confirm reads would pass untested.
  */
 const confirm = (leader: ServerId, j: ServerId): readonly string[] => [
   ...heartbeat(leader, j),
