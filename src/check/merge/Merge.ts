@@ -37,14 +37,26 @@ export const mergeLimits: MergeLimits = { retries: 1_000, lines: 10_000 }
 /** The number of backtracks after which a benign deviation is suspected of causing a failure. */
 const RETRIES_PAST_BENIGN = 20
 
+/**
+ * Describes the sent messages that match a line. One request stands for those of all past read rounds, so
+ * the count alone does not show that a leader has sent another.
+ */
+interface Matches {
+  readonly messages: number
+  readonly latestRound: number
+}
+
+const hasNewMatch = (now: Matches, before: Matches | undefined): boolean =>
+  before === undefined || now.messages > before.messages || now.latestRound > before.latestRound
+
 /** A backtracking point, where one line was checked although another server could also advance. */
 interface ChoicePoint {
   readonly cursor: LogCursor
-  readonly messages: number
+  readonly matches: Matches
   readonly saved: CheckerCheckpoint
   /** The total number of lines checked before this choice. */
   readonly at: number
-  readonly postponed: ReadonlyMap<LogCursor, number>
+  readonly postponed: ReadonlyMap<LogCursor, Matches>
 }
 
 /** An interleaving that ended with a deviation. */
@@ -87,10 +99,10 @@ interface MergeState {
   readonly taken: { readonly cursor: LogCursor; readonly line: CheckedLine }[]
   checked: number
   /**
-   * For each cursor whose next line is postponed, the number of sent messages that matched the line
-   * at the time. The line is retried once more messages match.
+   * For each cursor whose next line is postponed, the sent messages that matched the line at the
+   * time. The line is retried once another message matches.
    */
-  postponed: Map<LogCursor, number>
+  postponed: Map<LogCursor, Matches>
   retries: number
   /** True if a choice point was dropped because it was more than `limits.lines` lines old. */
   forgotten: boolean
@@ -208,20 +220,19 @@ const rankCandidates = (
     .flatMap((cursor) => {
       const line = cursor.ahead.at(-1)
       if (line === undefined) return []
-      const { explained, limitReached, messages, unchecked } = checker.lookAhead(
-        line.line,
-        tolerates,
-      )
-      const waits = messages <= (postponed.get(cursor) ?? -1)
+      const found = checker.lookAhead(line.line, tolerates)
+      const { explained, limitReached, messages, latestRound, unchecked } = found
+      const matches = { messages, latestRound }
+      const waits = !hasNewMatch(matches, postponed.get(cursor))
       const rank = heuristic.rank(line.line, next)
-      return explained && !waits ? [{ cursor, limitReached, messages, unchecked, rank }] : []
+      return explained && !waits ? [{ cursor, limitReached, matches, unchecked, rank }] : []
     })
     .toSorted(
       (a, b) =>
         Number(a.limitReached) - Number(b.limitReached) ||
         Number(a.unchecked) - Number(b.unchecked) ||
         a.rank - b.rank ||
-        a.messages - b.messages,
+        a.matches.messages - b.matches.messages,
     )
 }
 
@@ -246,11 +257,11 @@ const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | und
       return checkHead(run, benign.cursor)
     if (first === undefined) return 'stuck'
   }
-  const { cursor, messages } = first
+  const { cursor, matches } = first
   if (another !== undefined) {
     const choice = {
       cursor,
-      messages,
+      matches,
       saved: run.checker.save(),
       at: run.checked,
       postponed: new Map(run.postponed),
@@ -307,7 +318,7 @@ const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
 const backtrack = (run: MergeState, choice: ChoicePoint): void => {
   rollBackTo(run, choice)
   if (choice !== run.first) choice.saved.release()
-  run.postponed = new Map(choice.postponed).set(choice.cursor, choice.messages)
+  run.postponed = new Map(choice.postponed).set(choice.cursor, choice.matches)
   run.retries++
 }
 

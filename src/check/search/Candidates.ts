@@ -8,7 +8,8 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { fieldOf, textOf, typeOf } from '../observed/Records.ts'
 import { lastIncluded, type ServerView, termOfEntry } from '../observed/ServerView.ts'
 import type { MessageRange } from '../sent/MessageRows.ts'
-import type { LineSearch } from './CheckContext.ts'
+import type { CheckContext, LineSearch } from './CheckContext.ts'
+import { areRoundsOver } from './ReadRounds.ts'
 import { knownMatchIndex } from './Responses.ts'
 
 const rangeOf = (message: FunctionValue): MessageRange => {
@@ -54,14 +55,20 @@ const effectOfResponses = (
 
 /** Returns a name for the effect of some requests of one term, if it is known to be the same for all. */
 const effectOfRequests = (
+  context: CheckContext,
   range: MessageRange,
   views: readonly ServerView[],
   { prevLogIndex, entries }: ObservedMessage,
 ): string | undefined => {
-  const round = onlyValue(range, 'readRound')
-  if (prevLogIndex === undefined || entries === undefined || round === undefined) return undefined
+  const round = areRoundsOver(context, range) ? 'past' : onlyValue(range, 'readRound')
+  if (round === undefined) return undefined
   const commitsNothing = views.every(({ commitIndex }) => range.high('leaderCommit') <= commitIndex)
-  return commitsNothing ? `append ${round}` : undefined
+  if (prevLogIndex !== undefined && entries !== undefined && commitsNothing)
+    return `append ${round}`
+  if (round !== 'past') return undefined
+  // A leader that only serves reads repeats the same heartbeat in every round.
+  const values = ['prevLogIndex', 'entries', 'leaderCommit'].map((name) => onlyValue(range, name))
+  return values.includes(undefined) ? undefined : `past ${values.join()}`
 }
 
 export interface RepeatFilter {
@@ -92,7 +99,7 @@ export const createRepeatFilter = (
     if (term === undefined) return undefined
     const effect = isResponse
       ? effectOfResponses(range, views, term)
-      : effectOfRequests(range, views, observed)
+      : effectOfRequests(search.context, range, views, observed)
     return effect && `${source} ${term} ${effect}`
   }
   const effects = new Set<string | undefined>()

@@ -29,6 +29,7 @@ import {
   mayBeSeparateHeartbeat,
 } from '../principles/Messages.ts'
 import { FEW_STATES } from './GuessedInputs.ts'
+import { withLoggedRound, withoutSpareRounds } from './ReadRounds.ts'
 import { exceedsLog } from './Responses.ts'
 import { chain, isLeader } from './Moves.ts'
 import { type Mismatch, type SearchNode, withDeviations, withMismatch } from './Path.ts'
@@ -104,15 +105,11 @@ const removeSubsumed = (group: readonly SearchNode[]): readonly SearchNode[] => 
  * Removes duplicate and subsumed nodes. The node that replaces a removed node inherits the removed
  * node's sent messages. Nodes with fewer deviations are preferred and come first.
  */
-const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] =>
-  nodes.length < 2
-    ? nodes
-    : chain(
-        context.groupForSubsumption(
-          nodes.toSorted((a, b) => a.deviations.length - b.deviations.length),
-        ),
-        removeSubsumed,
-      )
+const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] => {
+  if (nodes.length < 2) return nodes
+  const ranked = nodes.toSorted((a, b) => a.deviations.length - b.deviations.length)
+  return withoutSpareRounds(context, chain(context.groupForSubsumption(ranked), removeSubsumed))
+}
 
 const isExact = ({ mismatches }: SearchNode): boolean => mismatches.length === 0
 
@@ -245,7 +242,8 @@ export const searchLine = (
   )
   const { budget } = search
   const observed = receivedBy(line)
-  const starts = states.map((state) => rootNode(search, state))
+  const roots = states.map((state) => rootNode(search, state))
+  const starts = withLoggedRound(search, roots)
   const views = starts.map(({ view }) => view)
   const sent =
     observed === undefined

@@ -92,6 +92,7 @@ export const createCheckerState = (
   const context = createCheckContext(spec, header, {
     fullLogOf: (node) => fullLogOrPlaceholders(checkerState, node),
     committed: () => checkerState.committed,
+    viewsOf: (server) => viewsOf(checkerState, server),
   })
   const { vocabulary } = context
   const initial = spec.initialStates()

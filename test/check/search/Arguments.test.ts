@@ -90,6 +90,7 @@ const numbersTried = async (args: ObservedArguments, ...actions: readonly Action
   const context = createCheckContext(spec, header, {
     fullLogOf: ({ view }) => view.log,
     committed: () => spec.interner.empty,
+    viewsOf: () => [],
   })
   const search = createLineSearch(context, { server: 's1', args }, 100)
   const reached = actions.reduce<readonly SearchNode[]>(

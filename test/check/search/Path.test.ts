@@ -22,6 +22,7 @@ test('an action that raises a TLA+ evaluation error is treated as not enabled', 
     createCheckContext(machine, header, {
       fullLogOf: ({ view }) => view.log,
       committed: () => machine.interner.empty,
+      viewsOf: () => [],
     }),
     { server: 's1' },
     1,
