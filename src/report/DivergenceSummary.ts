@@ -6,6 +6,7 @@ import { match, P } from 'ts-pattern'
 import { actionOf, mainAction, typeOf } from '../check/deviations/DeviationNames.ts'
 import type { FieldDifference } from '../check/observed/Observation.ts'
 import type { Reason } from '../check/reasons/Divergence.ts'
+import type { UnconfirmedRead } from '../check/state/PendingReads.ts'
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { MessageType } from '../trace/Variables.ts'
@@ -140,6 +141,15 @@ const describeFields = (differences: readonly FieldDifference[]): string =>
 
 const withArticle = (type: string): string => `${/^[AI]/.test(type) ? 'an' : 'a'} ${type}`
 
+const describeUnconfirmed = ({ read, begunAt, confirmers, outdated }: UnconfirmedRead): string => {
+  const only = confirmers.length === 0 ? 'no follower' : `only ${confirmers.join(' and ')}`
+  const evidence =
+    outdated.length === 0
+      ? `${only} confirmed it after it began at line ${begunAt}`
+      : `${outdated.join(' and ')} responded, but had not heard from the leader since the read began at line ${begunAt}`
+  return `served read ${read} before a quorum of voters confirmed it: ${evidence}`
+}
+
 /** Returns the predicate of a sentence whose subject is the deviating server. */
 const describeReason = (reason: Reason): string =>
   match(reason)
@@ -182,11 +192,7 @@ const describeReason = (reason: Reason): string =>
       ({ actions: named, message }) =>
         `took ${named.join(', ')}, which does not handle ${withArticle(typeOf(message))}`,
     )
-    .with(
-      { _tag: 'Unconfirmed' },
-      ({ read, begunAt, responders }) =>
-        `served read ${read} before a quorum of voters confirmed it: ${responders.length === 0 ? 'no server' : `only ${responders.join(' and ')}`} responded after the read began at line ${begunAt}`,
-    )
+    .with({ _tag: 'Unconfirmed' }, describeUnconfirmed)
     .with(
       { _tag: 'Circle' },
       ({ waits }) =>
@@ -200,14 +206,30 @@ export const leadsWrongly = (reason: Reason): boolean =>
     ? actionOf(reason.action) === 'BecomeLeader'
     : reason._tag === 'OtherState' && reason.differences[0]?.direction === 'Leader'
 
-/** Describes the votes of a new leader, if `IsMajority` is the reason that BecomeLeader is disabled. */
-const describeMinority = (attempts: readonly Reason[]): string | undefined => {
-  const disabled = attempts.filter((each) => each._tag === 'NotEnabled').find(leadsWrongly)
-  const [votes, voters] = ['servers', 'voters'].map((name) =>
-    disabled?.conjuncts[0]?.values.find(({ text }) => text === name)?.shown.replaceAll('"', ''),
+/** Returns true if the deviation is that a leader ends its read round too early. */
+const servesWrongly = (reason: Reason): boolean =>
+  reason._tag === 'NotEnabled'
+    ? actionOf(reason.action) === 'ServeRead'
+    : reason._tag === 'OtherState' &&
+      reason.differences.every(({ field, observed }) => field === 'readIndex' && observed === '0')
+
+/** Returns the servers and the voters, if `IsMajority` is the reason that the given action is disabled. */
+const findMinority = (attempts: readonly Reason[], name: ActionName) => {
+  const disabled = attempts
+    .filter((each) => each._tag === 'NotEnabled')
+    .find(({ action }) => actionOf(action) === name)
+  const [servers, voters] = ['servers', 'voters'].map((variable) =>
+    disabled?.conjuncts[0]?.values.find(({ text }) => text === variable)?.shown.replaceAll('"', ''),
   )
-  if (votes === undefined || voters === undefined) return undefined
-  return `became leader with votes from ${votes}, which is not a majority of ${voters}`
+  return servers && voters && `${servers}, which is not a majority of ${voters}`
+}
+
+/** Describes an election or a read that lacked a quorum. Returns undefined for any other deviation. */
+const describeMinority = (reason: Reason, attempts: readonly Reason[]): string | undefined => {
+  const votes = leadsWrongly(reason) && findMinority(attempts, 'BecomeLeader')
+  if (votes) return `became leader with votes from ${votes}`
+  const confirmers = servesWrongly(reason) && findMinority(attempts, 'ServeRead')
+  return confirmers ? `served a read that was confirmed only by ${confirmers}` : undefined
 }
 
 /**
@@ -219,7 +241,5 @@ export const describeDeviation = (
   server: string,
   reason: Reason,
   attempts: readonly Reason[] = [],
-): string => {
-  const minority = leadsWrongly(reason) ? describeMinority([reason, ...attempts]) : undefined
-  return `${server} ${minority ?? describeReason(reason)}.`
-}
+): string =>
+  `${server} ${describeMinority(reason, [reason, ...attempts]) ?? describeReason(reason)}.`

@@ -2,7 +2,8 @@
 import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 
 /** Matches a read that its leader did not confirm, whether or not the read was stale. */
-export const UNCONFIRMED_READ = /^(BeginReadRound\.readIndex-lower|ReadFreshness)$/
+export const UNCONFIRMED_READ =
+  /^(ServeRead\.unconfirmed|BeginReadRound\.readIndex-lower|ReadFreshness)$/
 
 /** Returns true if the leader of the last line's term had a sole voter other than itself. */
 export const followsRemovedLeader = ({ lines }: RunResult): boolean =>

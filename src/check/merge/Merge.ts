@@ -130,6 +130,12 @@ const isExpected = ({ expected, avoidsBenign }: MergeState, checked: CheckedLine
   checked.suspicious.every((name) => isAccepted(expected, checked, name)) &&
   (checked.divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
 
+/** Returns true if a line fails in every interleaving, because its own log lacks the responses for a read. */
+const failsInAnyOrder = ({ expected }: MergeState, { divergence }: CheckedLine): boolean =>
+  (divergence?.unexplained ?? []).some(
+    ({ name, reason }) => reason._tag === 'Unconfirmed' && !expected.has(name),
+  )
+
 /**
  * Checks the next line of a log. Returns the result if the checker has stopped or if another
  * interleaving might avoid the line's deviation, and undefined if the merge can go on.
@@ -151,7 +157,7 @@ const checkHead = (
   taken.push({ cursor, line: last })
   if (last.stop !== undefined) return last
   if (!isExpected(run, last)) {
-    if (run.furthest === undefined || run.furthest.last.event < last.event)
+    if ((run.furthest?.last.event ?? -1) < last.event || failsInAnyOrder(run, last))
       run.furthest = { last, order: taken.map((one) => one.cursor) }
     return last
   }
@@ -378,6 +384,10 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
   const { choices, limits, furthest } = run
   if (furthest === undefined)
     throw new Error('internal error: a line was postponed before any interleaving failed')
+  if (failsInAnyOrder(run, furthest.last)) {
+    settleOn(run, furthest)
+    return true
+  }
   if (suspectsBenign(run)) {
     undoChoices(run)
     resetSearch(run)

@@ -41,6 +41,11 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
   const message: Counts = new Map()
   const sent: Counts = new Map()
   const actions: Counts = new Map()
+  /** The number of lines that list a read as served, other than under a lease. */
+  let servingLines = 0
+  // The search takes ServeRead only if a line names it or logs readIndex, and not always on the serving line.
+  const actionCount = (name: ActionName): number =>
+    Math.max(actions.get(name) ?? 0, name === 'ServeRead' && options.ReadIndex ? servingLines : 0)
   const fieldCount = (name: string): number => {
     const [group, key] = name.split('.') as [string, string]
     return ({ state, message, sent }[group] ?? state).get(key) ?? 0
@@ -51,16 +56,19 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
       countKeys(message, line.message)
       for (const observed of line.sent ?? []) countKeys(sent, observed)
       for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
+      if (line.reads?.served?.length && !taken.includes('ServeLeaseRead')) servingLines++
     },
     report: () => ({
       fields: Object.fromEntries(
         allFields.filter((name) => fieldCount(name) > 0).map((name) => [name, fieldCount(name)]),
       ),
       actions: Object.fromEntries(
-        ACTIONS.filter((name) => actions.has(name)).map((name) => [name, actions.get(name) ?? 0]),
+        ACTIONS.filter((name) => actionCount(name) > 0).map((name) => [name, actionCount(name)]),
       ),
       fieldsNeverObserved: allFields.filter((name) => fieldCount(name) === 0),
-      actionsNeverTaken: ACTIONS.filter((name) => !actions.has(name) && isPossible(name, options)),
+      actionsNeverTaken: ACTIONS.filter(
+        (name) => actionCount(name) === 0 && isPossible(name, options),
+      ),
     }),
   }
 }

@@ -32,14 +32,15 @@ export const searchInCausalOrder = async (
   source: TraceSource,
   { order }: TraceHeader,
   failed: RunSearch,
-  newSearch: () => RunSearch,
+  newSearch: (order: NonNullable<TraceHeader['order']>) => RunSearch,
 ): Promise<RunSearch | undefined> => {
   const reasons = failed.tally.firstFailure()?.divergence?.reasons ?? []
   const mayBeOutOfOrder = order === 'per-server' || reasons.some(({ _tag }) => _tag === 'NeverSent')
   if (source.peek !== undefined || !mayBeOutOfOrder) return undefined
   const logs = await splitByServer(source)
   if (logs === undefined) return undefined
-  const search = newSearch()
+  // A merge may check a follower's line long after it happened, so its order is not real time.
+  const search = newSearch(order === 'per-server' ? order : 'causal')
   const { tally } = search
   await search.merge(
     Array.from(logs, ([server, lines]) => {

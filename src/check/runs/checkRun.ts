@@ -291,7 +291,7 @@ const hasEnded = (search: RunSearch | undefined): boolean =>
 const resultOfSearch = async (
   { header, files }: RunFiles,
   search: RunSearch,
-  newSearch: () => RunSearch,
+  newSearch: (order: NonNullable<TraceHeader['order']>) => RunSearch,
 ) => {
   const result = search.result()
   const failure = search.tally.firstFailure()
@@ -385,10 +385,11 @@ export const checkRun = async (
   }
   const spec = options.safetyOnly ? undefined : createSpecCache(await raftSpecification())(header)
   const searchHeader = searchHeaderOf(given.header, header)
-  const ordered: TraceHeader =
-    run.files.length > 1 ? { ...searchHeader, order: 'per-server' } : searchHeader
-  const newSearch = spec && (() => createRunSearch(spec, ordered, options, logged, isViolationAt))
-  const search = newSearch?.()
+  const newSearch =
+    spec &&
+    ((order: NonNullable<TraceHeader['order']>) =>
+      createRunSearch(spec, { ...searchHeader, order }, options, logged, isViolationAt))
+  const search = newSearch?.(run.files.length > 1 ? 'per-server' : (header.order ?? 'causal'))
   const isDecided = (): boolean =>
     options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
   const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true

@@ -7,14 +7,18 @@ import {
   act,
   ANNOUNCED,
   append,
+  campaign,
   elect,
   entry,
+  FIRST_REQUEST,
   propose,
   receive,
+  rejected,
   replicate,
   send,
   type TraceLines,
   TWO_ENTRIES,
+  vote,
   voteRequest,
 } from '../principles/TraceLines.ts'
 import { checkedRunOf, failuresOf } from '../TestTraces.ts'
@@ -49,6 +53,12 @@ const LEARNER_ADDED = [change('AddLearner', { j: 's3' })]
 const JOINT = { options: ['JointConsensus'] }
 const LEAVING_S2 = [change('ChangeConfiguration', { newVoters: ['s1', 's3'] })]
 
+const REAL_TIME = { order: 'real-time' }
+const heartbeat = append('s2', [2, 1], [], 2)
+const response = accepted(heartbeat, 2)
+const RESPONDED = [send(heartbeat), receive(heartbeat, [response])]
+const DELAYED = [...RESPONDED, begin('r1'), receive(response), serve('r1')]
+
 type Case = readonly [lines: TraceLines, header?: object]
 
 const UNCONFIRMED: Readonly<Record<string, Case>> = {
@@ -71,9 +81,30 @@ const UNCONFIRMED: Readonly<Record<string, Case>> = {
     { options: ['CheckQuorum'] },
   ],
   'by a follower in one step': [[atOnce('s2')]],
+  'after a response that was sent before it began': [DELAYED, REAL_TIME],
+  'after such a response from a follower that has since rejected a heartbeat': [
+    [
+      ...RESPONDED,
+      campaign(voteRequest('s2', 's3', 2, [2, 1])),
+      begin('r1'),
+      send(heartbeat),
+      receive(heartbeat, [rejected(heartbeat, 2)]),
+      receive(response),
+      serve('r1'),
+    ],
+    REAL_TIME,
+  ],
+  'after such a response from a follower that has since received a vote request': [
+    [
+      ...RESPONDED,
+      begin('r1'),
+      receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
+      receive(response),
+      serve('r1'),
+    ],
+    REAL_TIME,
+  ],
 }
-
-const heartbeat = append('s2', [2, 1], [], 2)
 
 const fromNewLeader = (...args: Parameters<typeof append>) => ({
   ...append(...args),
@@ -106,8 +137,8 @@ const CONFIRMED: Readonly<Record<string, Case>> = {
       begin('r1'),
       send(heartbeat),
       begin('r2'),
-      receive(heartbeat, [accepted(heartbeat, 2)]),
-      receive(accepted(heartbeat, 2)),
+      receive(heartbeat, [response]),
+      receive(response),
       serve('r1', 'r2'),
     ],
   ],
@@ -138,10 +169,24 @@ for (const [name, each] of Object.entries(UNCONFIRMED))
     t.deepEqual(failuresOf(await checkedRunOf(trace)), [`ServeRead.unconfirmed at ${trace.length}`])
   })
 
-for (const [name, each] of Object.entries(CONFIRMED))
+for (const [name, [lines, header]] of Object.entries(CONFIRMED))
   test(`a read that is served ${name} conforms`, async (t) => {
-    t.deepEqual(failuresOf(await checkedRunOf(traceOf(each))), [])
+    for (const order of ['causal', 'real-time'])
+      t.deepEqual(failuresOf(await checkedRunOf(traceOf([lines, { ...header, order }]))), [], order)
   })
+
+test('only real-time order shows that a response was sent before a read began', async (t) => {
+  t.deepEqual(failuresOf(await checkedRunOf(traceOf([DELAYED]))), [])
+})
+
+test('a trace that has to be reordered is no longer in real-time order', async (t) => {
+  const request = append('s3', [0, 0], [], 2)
+  const [early, sent] = [receive(request, [accepted(request, 0)]), send(request)]
+  const lines = [begin('r1'), ...fromS2, serve('r1'), early, sent]
+  const run = await checkedRunOf(traceOf([lines, REAL_TIME]))
+  t.truthy(run.reorderedAt)
+  t.is(run.conformance?.conformance, 'conforms')
+})
 
 test('a sole voter needs no response', async (t) => {
   const elected = act('s1', 'Timeout', { role: 'Leader' })
@@ -149,25 +194,79 @@ test('a sole voter needs no response', async (t) => {
   t.is(run.conformance?.conformance, 'conforms')
 })
 
+const textOf = (lines: readonly object[]): string =>
+  lines.map((line) => JSON.stringify(line)).join('\n')
+
+const reportOf = async (each: Case) => (await checkTrace(textOf(traceOf(each)))).explanation
+
 test('the report names the servers that responded', async (t) => {
-  const trace = traceOf([[...LEARNER_ADDED, begin('r1'), ...fromS3, serve('r1')], WITH_LEARNER])
-  const { explanation } = await checkTrace(trace.map((line) => JSON.stringify(line)).join('\n'))
   t.regex(
-    explanation,
-    /s1 served read r1 before a quorum of voters confirmed it: only s3 responded/,
+    await reportOf([[...LEARNER_ADDED, begin('r1'), ...fromS3, serve('r1')], WITH_LEARNER]),
+    /s1 served read r1 before a quorum of voters confirmed it: only s3 confirmed it after/,
+  )
+  t.regex(
+    await reportOf([DELAYED, REAL_TIME]),
+    /: s2 responded, but had not heard from the leader since the read began at line 15/,
   )
 })
 
+const READ_INDEX = { options: ['ReadIndex'] }
+
+test('the report leads with the read, not with the readIndex that shows it', async (t) => {
+  const early = act('s1', 'BeginReadRound', { readIndex: 0 })
+  t.regex(
+    await reportOf([[{ ...early, reads: { begun: ['r1'], served: ['r1'] } }], READ_INDEX]),
+    /^.*ServeRead\.unconfirmed\)\n {2}s1 served read r1 before a quorum/,
+  )
+  t.regex(
+    await reportOf([[early], READ_INDEX]),
+    /^.*\n {2}s1 served a read that was confirmed only by \{s1\}, which is not a majority/,
+  )
+})
+
+test('a read whose readIndex is an accepted deviation needs no second name', async (t) => {
+  const early = {
+    ...act('s1', 'BeginReadRound', { readIndex: 0 }),
+    reads: { begun: ['r1'], served: ['r1'] },
+  }
+  const accept = ['BeginReadRound.readIndex-lower']
+  const run = await checkedRunOf(traceOf([[early], { ...READ_INDEX, accept }]))
+  t.deepEqual(failuresOf(run), ['BeginReadRound.readIndex-lower at 13'])
+})
+
+test('a served read counts as ServeRead', async (t) => {
+  const run = await checkedRunOf(traceOf([[begin('r1'), ...fromS2, serve('r1')], READ_INDEX]))
+  t.is(run.conformance?.coverage.actions['ServeRead'], 1)
+})
+
+const checkPerServer = (header: object, lines: TraceLines) => {
+  const fileOf = (id: string) =>
+    textOf([{ ...HEADER, ...header }, ...lines.filter(({ server }) => server === id)])
+  return checkTrace(Object.fromEntries(HEADER.servers.map((id) => [`${id}.ndjson`, fileOf(id)])))
+}
+
 test('an unconfirmed read is found in per-server files', async (t) => {
-  const lines = [...ANNOUNCED, begin('r1'), serve('r1'), ...fromS2]
-  const textOf = (id: string) =>
-    [HEADER, ...lines.filter(({ server }) => server === id)]
-      .map((line) => JSON.stringify(line))
-      .join('\n')
-  const files = Object.fromEntries(HEADER.servers.map((id) => [`${id}.ndjson`, textOf(id)]))
-  const { explanation } = await checkTrace(files)
+  const { explanation } = await checkPerServer({}, [
+    ...ANNOUNCED,
+    begin('r1'),
+    serve('r1'),
+    ...fromS2,
+  ])
   t.regex(
     explanation,
     /^s1\.ndjson:11: conformance: deviates \(unexplained: ServeRead\.unconfirmed\)/,
   )
+})
+
+test('an unconfirmed read fails even if the files can be merged in too many ways', async (t) => {
+  const round = (id: string) => ({ ...act('s1', 'BeginReadRound'), reads: { begun: [id] } })
+  const confirmed = ['r1', 'r2', 'r3', 'r4', 'r5', 'r6'].flatMap((id) => [
+    round(id),
+    ...fromS2,
+    ...fromS3,
+    serve(id),
+  ])
+  const lines = [...ANNOUNCED, ...confirmed, round('last'), serve('last')]
+  const { explanation } = await checkPerServer(READ_INDEX, lines)
+  t.regex(explanation, /^s1\.ndjson:\d+: conformance: deviates \(unexplained: ServeRead\.unconf/)
 })
