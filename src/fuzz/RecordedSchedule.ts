@@ -23,8 +23,10 @@ import {
   asSent,
   copiesOf,
   distance,
+  HEARTBEAT_ACTIONS,
   type Inputs,
   isHeartbeat,
+  isLoneHeartbeat,
   isRequestable,
   isSameKind,
   mayRequest,
@@ -118,16 +120,34 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
         message.dest === sendsTo(line),
     )
 
+/**
+ * Translates a line on which the heartbeat timer fires. The line is named after the requests that it sent,
+ * and that action may be disabled. For example, a leader may send a plain heartbeat to a follower that
+ * needs a snapshot.
+ */
+const translateHeartbeat = (
+  view: ScheduleView,
+  line: TraceLine,
+  named: ActionName,
+): Translation => {
+  if (isAlreadySent(view, line, named)) return 'automatic'
+  const inputs = [named, ...HEARTBEAT_ACTIONS].map((action) => ({ server: line.server, action }))
+  return (
+    inputs.find((each) => isHeartbeat(view, each.action) && mayRequest(view, each)) ?? 'skipped'
+  )
+}
+
 /** Translates a line that receives no message. */
 const translate = (view: ScheduleView, line: TraceLine): Translation => {
   const names = namesOf(line)
+  const timer = { server: line.server, action: 'AppendEntries' } as const
+  // The line of a heartbeat has no action if the leader had no one to send it to.
+  if (names.length === 0 && isLoneHeartbeat(view, timer)) return timer
   const action = names.find((name) => isRequestable(view, name))
   if (action === undefined)
     return names.some((name) => view.does.has(name)) ? 'automatic' : 'skipped'
-  if (isHeartbeat(view, action) && isAlreadySent(view, line, action)) return 'automatic'
-  const input = isHeartbeat(view, action)
-    ? { server: line.server, action }
-    : withArguments(line, action)
+  if (isHeartbeat(view, action)) return translateHeartbeat(view, line, action)
+  const input = withArguments(line, action)
   if (input === undefined) return 'skipped'
   if (view.isEnabled(input)) return input
   return wasForbidden(line) && isForbidden(view, input)

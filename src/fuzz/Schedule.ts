@@ -2,6 +2,7 @@
 import type { ElectionView } from '../progress/ElectionView.ts'
 import { isPossible } from '../mapping/Correspondence.ts'
 import type { ActionName } from '../raft/Actions.ts'
+import { membersOf } from '../raft/Configuration.ts'
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { Options } from '../raft/Constants.ts'
 import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
@@ -164,6 +165,16 @@ export const timerOf = (
 ): AdapterTimer | undefined => {
   if (action === electionAction(view)) return 'election'
   return isHeartbeat(view, action) ? 'heartbeat' : undefined
+}
+
+/**
+ * Returns true if a heartbeat timer fired on a leader without peers. That leader cannot take
+ * AppendEntries, so the checker must infer what it did instead, such as a postponed commit.
+ */
+export const isLoneHeartbeat = (view: ScheduleView, { server, action }: AdapterInput): boolean => {
+  if (timerOf(view, action) !== 'heartbeat') return false
+  const { role, configuration } = view.statusOf(server)
+  return role === 'Leader' && membersOf(configuration).every((j) => j === server)
 }
 
 /** Returns true if a schedule may request the input now. */

@@ -1,5 +1,7 @@
 import test from 'ava'
+import type { RunPlan } from '../../src/fuzz/AdapterRun.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
+import type { OptionName } from '../../src/raft/Constants.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../../scripts/mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
@@ -177,4 +179,30 @@ test('a shortened request may be interrupted by a crash', async (t) => {
 test('a replay that delivers a message that is only similar is not exact', async (t) => {
   t.like(await runOn(core(), withShortRequest({})), { scheduled: 6, skipped: 0 })
   t.like(await runOn(core(), withShortRequest({}, 1)), { scheduled: 6, skipped: 1 })
+})
+
+/** Returns the plan that replays lines on a cluster whose only voter is s1. */
+const alone = (options: readonly OptionName[], ...lines: readonly TraceLine[]): RunPlan => ({
+  ...replayOf(options, [{ server: 's1', action: 'Timeout' }, ...lines]),
+  cluster: { servers: ['s1', 's2'], initialVoters: ['s1'], options },
+})
+
+test('a heartbeat is replayed even if its only recipient needs a snapshot', async (t) => {
+  const plan = alone(
+    ['SingleServerChanges', 'Compaction'],
+    { server: 's1', ...command },
+    { server: 's1', action: 'AddLearner', args: { j: 's2' } },
+    { server: 's1', action: 'TakeSnapshot' },
+    { server: 's1', action: 'AppendEntries' },
+  )
+  t.like(await runOn(core(), plan), { failure: undefined, skipped: 0, scheduled: 5 })
+})
+
+test('the heartbeat of a leader without peers is replayed, although its line has no action', async (t) => {
+  const appendsOnTimer = replacing('AppendEntries', (respond) =>
+    JSON.stringify({ ...(JSON.parse(respond(command)) as object), sent: [] }),
+  )
+  const run = await runOn(appendsOnTimer, alone([], { server: 's1', sent: [] }))
+  t.like(run, { failure: undefined, skipped: 0, scheduled: 2 })
+  t.is(run.lines.at(-1)?.action, undefined)
 })
