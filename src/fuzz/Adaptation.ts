@@ -30,7 +30,7 @@ const MAX_INPUTS_PER_REQUEST = 40
 const MAX_HEARTBEATS_PER_REQUEST = 6
 
 /** Whether a line was followed, or undefined if it needs no adaptation and its own input must still be given. */
-type Adapted = Inputs<boolean | undefined>
+export type Adapted = Inputs<boolean | undefined>
 
 type TraceMessage = ObservedMessage &
   Required<Pick<ObservedMessage, 'type' | 'source' | 'dest' | 'term'>>
@@ -43,7 +43,7 @@ function* sentDuring(view: ScheduleView, inputs: Inputs): Inputs<readonly Adapte
 }
 
 /** Delivers a message, and returns the messages that the recipient sent back. */
-function* deliver(
+export function* deliver(
   view: ScheduleView,
   envelope: AdapterEnvelope,
 ): Inputs<readonly AdapterEnvelope[]> {

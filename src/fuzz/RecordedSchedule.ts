@@ -19,6 +19,7 @@ import {
 import { adaptElection, adaptReplication, mayIgnore } from './Adaptation.ts'
 import type { RunPlan } from './AdapterRun.ts'
 import { give, isForbidden, requestForbiddenChanges } from './ForbiddenRequests.ts'
+import { createReadAdaptation } from './ReadHeartbeats.ts'
 import {
   asSent,
   copiesOf,
@@ -235,12 +236,14 @@ const adaptedSchedule = (
   function* (view) {
     // A no-op shifts all later entries, so the trace's indexes would select the wrong ones.
     const hasSameIndexes = options.includes('LeaderNoOp') === view.options.LeaderNoOp
+    const adaptRead = createReadAdaptation(view)
     let skipped = 0
     for (const [k, line] of lines.entries()) {
       if (skipped === 0) onReach?.(k)
       let isFollowed = yield* adaptElection(view, line)
       // UpdateTerm must get the same message as the handler, so it waits until that message is chosen.
       if (followsItsUpdateTerm(lines[k + 1], line)) continue
+      isFollowed ??= yield* adaptRead(line)
       if (hasSameIndexes && skipped < MAX_SKIPPED_WHILE_ADAPTING)
         isFollowed ??= yield* adaptReplication(view, line)
       const needsUpdateTerm =

@@ -11,6 +11,7 @@ import {
   restart,
   send,
   TAKEOVER,
+  timeout,
   type SituationTraces,
 } from './Goals.ts'
 
@@ -23,13 +24,7 @@ const heartbeat = (leader: ServerId, j: ServerId): readonly string[] => [
   receive(leader, 'AppendEntriesRequest', j, `m.readRound = readRound["${leader}"]`),
 ]
 
-/**
- * Delivers a response from `j` to a request that the leader sent after its latest read began.
- *
- * To test that a response is not enough for a read, choose a server that has acknowledged no entries.
- * Otherwise, a replay may deliver an earlier acknowledgment instead, and a Raft in which only heartbeat
- * responses confirm reads would pass untested.
- */
+/** Delivers a response from `j` to a request that the leader sent after its latest read began. */
 const confirm = (leader: ServerId, j: ServerId): readonly string[] => [
   ...heartbeat(leader, j),
   receive(j, 'AppendEntriesResponse', leader, `m.readRound = readRound["${leader}"]`),
@@ -79,6 +74,41 @@ export const READ_TRACES: SituationTraces = {
       serveRead('s1'),
     ],
   },
+  'reads/rejected-heartbeat-read': {
+    shows:
+      'The rejection of a heartbeat from an earlier term does not confirm a read. No message overtakes another on its link.',
+    options: ['ReadIndex'],
+    goals: [
+      FIRST_COMMIT,
+      acknowledge('s1', 's3'),
+      beginRead('s1'),
+      'AppendEntries("s1", "s3", 0)',
+      timeout('s3'),
+      receive('s1', 'AppendEntriesRequest', 's3', 'm.readRound = 1'),
+      restart('s1'),
+      elect('s1', 's2'),
+      command('s1', 'y'),
+      commit('s1', 's2'),
+      beginRead('s1'),
+      receive('s3', 'AppendEntriesResponse', 's1', '~m.success'),
+      confirm('s1', 's2'),
+      serveRead('s1'),
+    ],
+  },
+  'reads/overlapping-reads': {
+    shows:
+      'A response that confirms one read does not confirm a second read that began while it was in flight.',
+    options: ['ReadIndex'],
+    goals: [
+      FIRST_COMMIT,
+      beginRead('s1'),
+      heartbeat('s1', 's2'),
+      beginRead('s1'),
+      receive('s2', 'AppendEntriesResponse', 's1', 'm.readRound = 1'),
+      confirm('s1', 's2'),
+      serveRead('s1'),
+    ],
+  },
   'reads/read-among-five': {
     shows:
       'Among five servers, a read needs two followers. One that responds twice counts once, and not at all for the next read.',
@@ -89,10 +119,10 @@ export const READ_TRACES: SituationTraces = {
       command('s1', 'x'),
       commit('s1', 's2', 's3'),
       beginRead('s1'),
-      confirm('s1', 's4'),
-      confirm('s1', 's4'),
+      confirm('s1', 's2'),
+      confirm('s1', 's2'),
       beginRead('s1'),
-      confirm('s1', 's5'),
+      confirm('s1', 's3'),
       confirm('s1', 's2'),
       serveRead('s1'),
     ],
