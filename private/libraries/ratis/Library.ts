@@ -75,7 +75,7 @@ export const ratis: Library = {
         'With `raft.server.read.option=LINEARIZABLE`, which is not the default, and no lease, later reads at that index send no heartbeats. Until it steps down, a deposed leader serves reads that miss acknowledged writes. A plain partition is enough (observed over gRPC).',
       code: 'ReadIndexHeartbeats.java:136, 176-178',
       status: NO_REPORT,
-      pattern: /^(ServeRead\.disabled|ReadFreshness)$/,
+      pattern: /^(ServeRead\.(disabled|unconfirmed)|ReadFreshness)$/,
       traceCondition: followsEarlierRead,
       report: 'ratis-stale-read',
       reproduce: reproducer('StaleRead'),
