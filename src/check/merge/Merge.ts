@@ -23,7 +23,12 @@ import { assignBlame } from './Blame.ts'
 import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
 import { type LogCursor, lookAhead, readHead, type ServerLog } from './LogCursor.ts'
-import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
+import {
+  createMergeHeuristic,
+  type Matches,
+  type MergeHeuristic,
+  rankCandidates,
+} from './MergeHeuristic.ts'
 
 export interface MergeLimits {
   /** Maximum number of backtracks. The count restarts after each deviation. */
@@ -36,18 +41,6 @@ export const mergeLimits: MergeLimits = { retries: 1_000, lines: 10_000 }
 
 /** The number of backtracks after which a benign deviation is suspected of causing a failure. */
 const RETRIES_PAST_BENIGN = 20
-
-/**
- * Describes the sent messages that match a line. One request stands for those of all past read rounds, so
- * the count alone does not show that a leader has sent another.
- */
-interface Matches {
-  readonly messages: number
-  readonly latestRound: number
-}
-
-const hasNewMatch = (now: Matches, before: Matches | undefined): boolean =>
-  before === undefined || now.messages > before.messages || now.latestRound > before.latestRound
 
 /** A backtracking point, where one line was checked although another server could also advance. */
 interface ChoicePoint {
@@ -84,7 +77,7 @@ interface MergeState {
   readonly checker: Checker
   readonly onLine: MergeOptions['onLine']
   /** The accepted deviations, and the benign ones that the run is known to have. */
-  readonly expected: ReadonlySet<string>
+  readonly expected: Set<string>
   /** True if the merge also backtracks at a benign deviation that is not yet expected. */
   avoidsBenign: boolean
   readonly ended: EndedLogs
@@ -213,36 +206,6 @@ const advanceAll = async (run: MergeState): Promise<CheckedLine | undefined> => 
 }
 
 /**
- * Returns the cursors whose next line can be matched, given the messages sent so far.
- * The most promising cursor is first.
- */
-const rankCandidates = (
-  { checker, cursors, postponed, heuristic }: MergeState,
-  tolerates: 'nothing' | 'benign',
-) => {
-  const next = (server: string) =>
-    cursors.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
-  return cursors
-    .flatMap((cursor) => {
-      const line = cursor.ahead.at(-1)
-      if (line === undefined) return []
-      const found = checker.lookAhead(line.line, tolerates)
-      const { explained, limitReached, messages, latestRound, unchecked } = found
-      const matches = { messages, latestRound }
-      const waits = !hasNewMatch(matches, postponed.get(cursor))
-      const rank = heuristic.rank(line.line, next)
-      return explained && !waits ? [{ cursor, limitReached, matches, unchecked, rank }] : []
-    })
-    .toSorted(
-      (a, b) =>
-        Number(a.limitReached) - Number(b.limitReached) ||
-        Number(a.unchecked) - Number(b.unchecked) ||
-        a.rank - b.rank ||
-        a.matches.messages - b.matches.messages,
-    )
-}
-
-/**
  * Checks one of the waiting lines after every server has blocked. Returns 'stuck' if none of them
  * matches, 'done' if no lines remain, and otherwise the result of `checkHead`.
  *
@@ -342,6 +305,12 @@ const resetSearch = (run: MergeState): void => {
   for (const cursor of run.cursors) cursor.waiting = null
 }
 
+const startOver = (run: MergeState): true => {
+  undoChoices(run)
+  resetSearch(run)
+  return true
+}
+
 /** Replays the interleaving that matched the most lines, and gives up all alternatives to it. */
 const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void => {
   const { first } = run
@@ -389,10 +358,8 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
     return true
   }
   if (suspectsBenign(run)) {
-    undoChoices(run)
-    resetSearch(run)
     run.avoidsBenign = true
-    return true
+    return startOver(run)
   }
   const choice = run.retries < limits.retries ? choices.pop() : undefined
   if (choice !== undefined) {
@@ -401,6 +368,11 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
   }
   const { last } = furthest
   const isTolerated = isExpected(run, strict ? last : { ...last, benign: [] })
+  if (isTolerated && run.first !== undefined) {
+    // The benign deviation is real. Settling here would also fix earlier choices that may still be wrong.
+    for (const name of last.benign) run.expected.add(name)
+    return startOver(run)
+  }
   const doubt = isTolerated ? undefined : doubtAbout(run, last)
   const stop = doubt && { server: last.line.server, line: last.number, ...doubt }
   const settled = stop ? { ...last, benign: [], suspicious: [], divergence: undefined, stop } : last

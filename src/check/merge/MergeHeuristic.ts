@@ -8,8 +8,11 @@
  * the message it really received has been sent.
  */
 import type { ServerId } from '../../raft/Scalars.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { Checker } from '../Checker.ts'
 import { receivedBy } from '../search/Received.ts'
+import type { LogCursor } from './LogCursor.ts'
 
 /** The receipt of a request or response by a trace line. */
 interface Receive {
@@ -29,6 +32,13 @@ const receiveOf = (line: TraceLine): Receive | undefined => {
   return { isResponse, source, pair: `${requester} ${responder}` }
 }
 
+/** Returns a key that is the same for responses that look alike. */
+const responseKey = (pair: string, { term, success, matchIndex }: ObservedMessage = {}): string =>
+  [pair, term, success, matchIndex].join()
+
+const isAppendResponse = (message: ObservedMessage = {}): boolean =>
+  message.type === 'AppendEntriesResponse'
+
 export interface MergeHeuristic {
   readonly record: (line: TraceLine) => void
   readonly undo: (line: TraceLine) => void
@@ -47,13 +57,32 @@ export interface MergeHeuristic {
 }
 
 export const createMergeHeuristic = (): MergeHeuristic => {
-  /** For each requester and responder, the number of requests handled minus responses received. */
+  /** For each pair of servers and each `responseKey`, the number of responses sent minus those received. */
   const outstanding = new Map<string, number>()
+  /** The pairs whose two logs are known to show an AppendEntries response with the same fields. */
+  const comparable = new Set<string>()
+  const count = (key: string, n: number): void => {
+    const sum = (outstanding.get(key) ?? 0) + n
+    if (sum === 0) outstanding.delete(key)
+    else outstanding.set(key, sum)
+  }
   const add = (line: TraceLine, n: number): void => {
     const receive = receiveOf(line)
     if (receive === undefined) return
     const { pair, isResponse } = receive
-    outstanding.set(pair, (outstanding.get(pair) ?? 0) + (isResponse ? -n : n))
+    count(pair, isResponse ? -n : n)
+    for (const response of isResponse ? [receivedBy(line)] : (line.sent ?? [])) {
+      if (!isAppendResponse(response)) continue
+      const key = responseKey(pair, response)
+      if (isResponse && n > 0 && (outstanding.get(key) ?? 0) > 0) comparable.add(pair)
+      count(key, isResponse ? -n : n)
+    }
+  }
+  // While a response to other entries is delayed, a count by pair would let the leader take an earlier
+  // heartbeat's response for the one that confirms its read.
+  const isOutstanding = (pair: string, response: ObservedMessage | undefined): boolean => {
+    const isExact = comparable.has(pair) && isAppendResponse(response)
+    return (outstanding.get(isExact ? responseKey(pair, response) : pair) ?? 0) > 0
   }
   return {
     record: (line) => {
@@ -65,10 +94,59 @@ export const createMergeHeuristic = (): MergeHeuristic => {
     rank: (line, next) => {
       const receive = receiveOf(line)
       if (receive === undefined) return receivedBy(line)?.type?.endsWith('Response') ? 3 : 0
-      if (receive.isResponse) return (outstanding.get(receive.pair) ?? 0) > 0 ? 0 : 3
+      if (receive.isResponse) return isOutstanding(receive.pair, receivedBy(line)) ? 0 : 3
       const nextOfSender = next(receive.source)
       const awaited = nextOfSender && receiveOf(nextOfSender)
       return awaited?.isResponse === true && awaited.pair === receive.pair ? 1 : 2
     },
   }
+}
+
+/**
+ * Describes the sent messages that match a line. One request stands for those of all past read rounds, so
+ * the count alone does not show that a leader has sent another.
+ */
+export interface Matches {
+  readonly messages: number
+  readonly latestRound: number
+}
+
+const hasNewMatch = (now: Matches, before: Matches | undefined): boolean =>
+  before === undefined || now.messages > before.messages || now.latestRound > before.latestRound
+
+interface WaitingLines {
+  readonly checker: Checker
+  readonly cursors: readonly LogCursor[]
+  readonly postponed: ReadonlyMap<LogCursor, Matches>
+  readonly heuristic: MergeHeuristic
+}
+
+/**
+ * Returns the cursors whose next line can be matched, given the messages sent so far.
+ * The most promising cursor is first.
+ */
+export const rankCandidates = (
+  { checker, cursors, postponed, heuristic }: WaitingLines,
+  tolerates: 'nothing' | 'benign',
+) => {
+  const next = (server: string) =>
+    cursors.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
+  return cursors
+    .flatMap((cursor) => {
+      const line = cursor.ahead.at(-1)
+      if (line === undefined) return []
+      const found = checker.lookAhead(line.line, tolerates)
+      const { explained, limitReached, messages, latestRound, unchecked } = found
+      const matches = { messages, latestRound }
+      const waits = !hasNewMatch(matches, postponed.get(cursor))
+      const rank = heuristic.rank(line.line, next)
+      return explained && !waits ? [{ cursor, limitReached, matches, unchecked, rank }] : []
+    })
+    .toSorted(
+      (a, b) =>
+        Number(a.limitReached) - Number(b.limitReached) ||
+        Number(a.unchecked) - Number(b.unchecked) ||
+        a.rank - b.rank ||
+        a.matches.messages - b.matches.messages,
+    )
 }

@@ -7,3 +7,15 @@ test('a response from an unknown sender waits for the requests that other server
   const response = rank({ server: 's1', action: 'HandleAppendEntriesResponse' }, () => undefined)
   t.true(request < response)
 })
+
+test('a delayed response does not make a different one count as outstanding', (t) => {
+  const { record, rank } = createMergeHeuristic()
+  const response = (matchIndex: number) =>
+    ({ type: 'AppendEntriesResponse', source: 's2', dest: 's1', matchIndex }) as const
+  const request = { type: 'AppendEntriesRequest', source: 's1' } as const
+  const receipt = (matchIndex: number) => ({ server: 's1', message: response(matchIndex) })
+  record({ server: 's2', message: request, sent: [response(0)] })
+  record(receipt(0))
+  record({ server: 's2', message: request, sent: [response(1)] })
+  t.true(rank(receipt(1), () => undefined) < rank(receipt(0), () => undefined))
+})

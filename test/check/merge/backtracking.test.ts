@@ -5,7 +5,15 @@ import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { slowTest } from '../../Sweep.ts'
 import type { InMemoryTrace } from '../TestTraces.ts'
-import { counting, deniesVote, header, heartbeat, merged } from './MergedRuns.ts'
+import {
+  ambiguous,
+  counting,
+  deniesVote,
+  header,
+  heartbeat,
+  merged,
+  voteRequest,
+} from './MergedRuns.ts'
 
 const readCase = (name: string): InMemoryTrace => {
   const directory = `test/check/cases/${name}`
@@ -59,6 +67,30 @@ for (const guesses of [0, 12])
     const limits = { ...mergeLimits, retries: 5 }
     t.like(await merged({ header, lines }, { limits }), { conformance: 'conforms' })
   })
+
+test('a benign deviation that cannot be avoided does not make the earlier choices final', async (t) => {
+  const guess = [handlesRequest('s2', 's1'), handlesRequest('s1', 's3')].map((line) => ({
+    ...line,
+    sent: [{ voteGranted: false }],
+  }))
+  const lines: readonly TraceLine[] = [
+    timeout('s1'),
+    timeout('s3'),
+    { ...handlesRequest('s3', 's1'), state: { currentTerm: 1 } },
+    timeout('s3'),
+    // Only the last line shows that this request was from term 2.
+    { ...handlesRequest('s2', 's3'), sent: [{ voteGranted: true }] },
+    { ...handlesRequest('s2', 's1'), sent: [] },
+    { server: 's1', message: { type: 'RequestVoteResponse', source: 's2' } },
+    ...Array.from({ length: 24 }, () => guess).flat(),
+    { server: 's2', action: 'Restart', state: { currentTerm: 2, votedFor: 's3' } },
+  ]
+  t.like(await merged({ header, lines }), {
+    deviations: [{ name: 'response-omitted' }],
+    divergence: undefined,
+    stop: undefined,
+  })
+})
 
 slowTest('a correct lab run with benign deviations needs no backtracking', async (t) => {
   const run = readCase('benign-backtracking/run')
