@@ -146,7 +146,7 @@ const describeUnconfirmed = ({ read, begunAt, confirmers, outdated }: Unconfirme
   const evidence =
     outdated.length === 0
       ? `${only} confirmed it after it began at line ${begunAt}`
-      : `${outdated.join(' and ')} responded, but had not heard from the leader since the read began at line ${begunAt}`
+      : `${outdated.join(' and ')} responded, but had not heard from the leader since the read began at line ${begunAt}, or only after leaving its term`
   return `served read ${read} before a quorum of voters confirmed it: ${evidence}`
 }
 
@@ -215,11 +215,12 @@ const servesWrongly = (reason: Reason): boolean =>
 
 /** Returns the servers and the voters, if `IsMajority` is the reason that the given action is disabled. */
 const findMinority = (attempts: readonly Reason[], name: ActionName) => {
-  const disabled = attempts
+  const values = attempts
     .filter((each) => each._tag === 'NotEnabled')
-    .find(({ action }) => actionOf(action) === name)
+    .filter(({ action }) => actionOf(action) === name)
+    .flatMap(({ conjuncts }) => conjuncts[0]?.values ?? [])
   const [servers, voters] = ['servers', 'voters'].map((variable) =>
-    disabled?.conjuncts[0]?.values.find(({ text }) => text === variable)?.shown.replaceAll('"', ''),
+    values.find(({ text }) => text === variable)?.shown.replaceAll('"', ''),
   )
   return servers && voters && `${servers}, which is not a majority of ${voters}`
 }
@@ -229,7 +230,10 @@ const describeMinority = (reason: Reason, attempts: readonly Reason[]): string |
   const votes = leadsWrongly(reason) && findMinority(attempts, 'BecomeLeader')
   if (votes) return `became leader with votes from ${votes}`
   const confirmers = servesWrongly(reason) && findMinority(attempts, 'ServeRead')
-  return confirmers ? `served a read that was confirmed only by ${confirmers}` : undefined
+  const otherwise = reason._tag === 'OtherState' ? ', or cleared readIndex without serving it' : ''
+  return confirmers
+    ? `served a read that was confirmed only by ${confirmers}${otherwise}`
+    : undefined
 }
 
 /**

@@ -23,12 +23,20 @@ export const trackReadRounds = (
   nodes: readonly SearchNode[],
 ): void => {
   const { undo, loggedReadFields } = context
-  // A trace may omit readRound while it is 0, so the first few guesses stay until it has had time to show one.
-  if (nodes.length > FEW_STATES) undo.assign(context, 'prunesRounds', true)
   for (const name of ['readRound', 'readIndex', 'readAcks'] as const)
     if (state[name] !== undefined) undo.add(loggedReadFields, name)
   if (hasRound(message) || sent.some(hasRound)) undo.add(loggedReadFields, 'readRound')
   if (echoesRound(message) || sent.some(echoesRound)) undo.add(loggedReadFields, 'echo')
+  for (const request of sent.filter(({ type }) => type === 'AppendEntriesRequest'))
+    undo.add(loggedReadFields, hasRound(request) ? 'numbered request' : 'unnumbered request')
+  // If only the responses have numbers, a leader's line does not tell which of its guesses to keep.
+  const isNumberedLate =
+    loggedReadFields.has('echo') &&
+    loggedReadFields.has('unnumbered request') &&
+    !loggedReadFields.has('numbered request')
+  // The first few guesses stay, so that the trace has time to show how it logs its rounds.
+  const prunes = !isNumberedLate && (context.prunesRounds || nodes.length > FEW_STATES)
+  if (prunes !== context.prunesRounds) undo.assign(context, 'prunesRounds', prunes)
 }
 
 /**
@@ -93,11 +101,14 @@ export const withLoggedRound = (
   if (logged.length === 0) return nodes
   // The line itself may begin the round.
   const rounds = [...new Set(logged.flatMap((round) => [round - 1, round]))]
-  const restored = rangesOf(context, nodes).flatMap(({ first, last }) =>
-    rounds
-      .filter((round) => first.view.readRound < round && round < last.view.readRound)
-      .map((readRound) => context.assign(first, { readRound })),
-  )
+  // Until the trace numbers a round, no upper bound is kept.
+  const isFirstNumber = !context.loggedReadFields.has('readRound')
+  const restored = rangesOf(context, nodes).flatMap(({ first, last }) => {
+    const end = isFirstNumber && first.view.readIndex > 0 ? Infinity : last.view.readRound
+    return rounds
+      .filter((round) => first.view.readRound < round && round < end)
+      .map((readRound) => context.assign(first, { readRound }))
+  })
   return [...nodes, ...restored]
 }
 

@@ -150,6 +150,27 @@ test('200 reads cannot explain more than 200 rounds', async (t) => {
   t.regex(failure, /^AppendEntriesRequest\.readRound-higher/)
 })
 
+test('a trace may omit readRound until it has begun many rounds', async (t) => {
+  const trace = [HEADER, ...ANNOUNCED, ...ids(30).map(begin), ...heartbeat({ readRound: 20 })]
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
+})
+
+test('a trace may give readRound only in its responses', async (t) => {
+  const echoing = (readRound: number) =>
+    heartbeat().map((line) => ({
+      ...line,
+      sent: line.sent?.map((m) => (m.source === 's2' ? { ...m, readRound } : m)),
+    }))
+  const trace = [HEADER, ...ANNOUNCED, ...echoing(0), ...ids(12).map(begin), ...echoing(7)]
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
+})
+
+test('the entry of a read that goes through the log may first show in a request', async (t) => {
+  const request = append('s2', [2, 1], [{ term: 1, value: 'read' }], 2)
+  const trace = [HEADER, ...ANNOUNCED, begin('r'), ...replicate(request), serve('r')]
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
+})
+
 test('an unconfirmed read after 1,000 good ones is reported', async (t) => {
   const good = ids(1000).flatMap((id) => [begin(id), ...heartbeat(), serve(id)])
   const trace = [HEADER, ...ANNOUNCED, ...good, begin('last'), serve('last')]
