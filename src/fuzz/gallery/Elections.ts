@@ -13,7 +13,6 @@ import {
   lastTermOf,
   messageField,
   mustDeliver,
-  mustProcess,
   perform,
   requireInput,
   stateField,
@@ -102,7 +101,7 @@ export const electionBugs: readonly GalleryBug[] = [
         abortRun(
           'the test needs a response with a higher term, but s3 sent none to the stale leader',
         )
-      await mustProcess(c, later, 'the response with a higher term')
+      await deliver(c, later)
       return isLeader(c, 's1')
     },
   },
@@ -243,7 +242,7 @@ export const electionBugs: readonly GalleryBug[] = [
       await timeOut(c, 's1')
       await timeOut(c, 's2')
       const [there, back] = [await voteRequest(c, 's1', 's2'), await voteRequest(c, 's2', 's1')]
-      return ![...(await mustDeliver(c, there)), ...(await mustDeliver(c, back))].some(isGrant)
+      return ![...(await deliver(c, there)), ...(await deliver(c, back))].some(isGrant)
     },
   },
   {
@@ -258,7 +257,7 @@ export const electionBugs: readonly GalleryBug[] = [
       await campaign(c, 's1', 's2')
       await timeOut(c, 's3')
       const request = await voteRequest(c, 's3', 's1')
-      return (await mustProcess(c, request, 'the pre-vote request')).length === 0
+      return (await deliver(c, request)).length === 0
     },
   },
   {
@@ -324,12 +323,17 @@ export const electionBugs: readonly GalleryBug[] = [
     catalogNumber: 40,
     section: 'D 3.10',
     seenIn: 'canonical/raft#203',
-    symptom: 'a server that receives TimeoutNow starts a pre-vote instead of an election',
+    symptom: 'a server that receives TimeoutNow starts a pre-vote, which its voters deny',
     optionSets: [['LeadershipTransfer', 'PreVote']],
     run: async (c) => {
       await bootstrap(c)
       await mustDeliver(c, await timeoutNowRequest(c))
-      return stateField(c, 's2', 'role') === 'PreCandidate'
+      if (stateField(c, 's2', 'role') !== 'PreCandidate') return false
+      // The pre-vote does no harm if the voters grant it although they hear from the leader.
+      for (const type of ['PreVoteRequest', 'PreVoteResponse'])
+        for (const each of intercept(c, ({ message }) => message.type === type))
+          await deliver(c, each)
+      return termOf(c, 's2') === termOf(c, 's1')
     },
   },
 ]

@@ -102,7 +102,7 @@ const startCluster = async (
       reason = ready.refused
       continue
     }
-    const { options = wanted, does, can = [] } = ready
+    const { options = wanted, does, can = [], mayDecline = [] } = ready
     reason = `the adapter must support ${wanted.join(' and ')}`
     if (!wanted.every((option) => options.includes(option))) continue
     if (excludedOption)
@@ -125,6 +125,7 @@ const startCluster = async (
       options,
       does,
       can,
+      mayDecline,
       isOrdered: ready.network === 'ordered',
       ask,
       network: createNetwork(),

@@ -18,7 +18,7 @@ import type { ObservedConfiguration, ObservedMessage, ObservedState } from '../.
 import type { ObservedArguments } from '../../trace/RaftTrace.ts'
 import { type AdapterNetwork, handlerOf } from '../Schedule.ts'
 
-export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can'> {
+export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can' | 'mayDecline'> {
   readonly voters: readonly ServerId[]
   readonly options: readonly OptionName[]
   readonly ask: (input: AdapterInput) => Promise<EventResponse>
@@ -159,6 +159,15 @@ export const requireInput = async (
   )
 }
 
+/** Sends an input and returns the outgoing messages, or an empty list if the input is not accepted. */
+export const offerInput = async (
+  c: GalleryCluster,
+  input: AdapterInput,
+): Promise<readonly AdapterEnvelope[]> => {
+  const reply = await tryInput(c, input)
+  return 'sent' in reply ? reply.sent : []
+}
+
 /** Has a server take an action and returns its outgoing messages. Aborts the run if it does not. */
 export const perform = (
   c: GalleryCluster,
@@ -177,30 +186,13 @@ export const deliveryOf = (c: GalleryCluster, received: AdapterEnvelope): Adapte
  * Delivers a message and returns the recipient's outgoing messages. Returns an empty list if the
  * recipient ignores or rejects the delivery.
  */
-export const deliver = async (
-  c: GalleryCluster,
-  received: AdapterEnvelope,
-): Promise<readonly AdapterEnvelope[]> => {
-  const reply = await tryInput(c, deliveryOf(c, received))
-  return 'sent' in reply ? reply.sent : []
-}
+export const deliver = (c: GalleryCluster, received: AdapterEnvelope) =>
+  offerInput(c, deliveryOf(c, received))
 
-/** Like `deliver`, but aborts the run if the recipient drops the message, which `description` names. */
-export const mustProcess = async (
-  c: GalleryCluster,
-  received: AdapterEnvelope,
-  description: string,
-): Promise<readonly AdapterEnvelope[]> => {
-  const { dest } = received.message
-  const reply = await tryInput(c, deliveryOf(c, received))
-  assume(
-    !('lost' in reply),
-    `the test needs ${dest} to process ${description}, but ${dest} dropped it`,
-  )
-  return 'sent' in reply ? reply.sent : []
-}
-
-/** Like `deliver`, but aborts the run if the recipient ignores or rejects the message. */
+/**
+ * Like `deliver`, but aborts the run if the recipient ignores or rejects the message. A test whose symptom is
+ * an ignored message must use `deliver`, because adapters report such a message as lost.
+ */
 export const mustDeliver = (c: GalleryCluster, received: AdapterEnvelope) =>
   requireInput(c, deliveryOf(c, received))
 

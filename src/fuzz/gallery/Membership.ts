@@ -17,7 +17,6 @@ import {
   matchIndexOf,
   messageField,
   mustDeliver,
-  mustProcess,
   perform,
   stateField,
   termOf,
@@ -390,7 +389,7 @@ export const membershipBugs: readonly GalleryBug[] = [
       await replicateChange(c, 'AddServer', 's3')
       await campaign(c, 's2', 's1')
       const request = await voteRequest(c, 's2', 's3')
-      return !(await mustProcess(c, request, 'the vote request')).some(isGrant)
+      return !(await deliver(c, request)).some(isGrant)
     },
   },
   {

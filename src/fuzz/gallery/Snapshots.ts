@@ -9,7 +9,9 @@ import {
   configurationOf,
   snapshotIndexOf,
   deliver,
+  deliveryOf,
   requireInput,
+  tryInput,
   messageField,
   abortRun,
   mustDeliver,
@@ -86,6 +88,14 @@ const lastChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
 /** Sends the leader's entire snapshot to `peer`. Returns the responses to the last chunk. */
 const install = async (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
   mustDeliver(c, await lastChunk(c, leader, peer))
+
+/** Installs a snapshot of s1 on s3. Returns its lastIncludedIndex and the undelivered response. */
+const installOnFollower = async (c: GalleryCluster) => {
+  const index = await compactPastFollower(c)
+  const [response = abortRun('the test needs a response to the snapshot, but s3 sent none')] =
+    await install(c, 's1', 's3')
+  return { index, response }
+}
 
 /** Returns true if s1 keeps its uncommitted entries after receiving a conflicting snapshot. */
 const keepsConflict = async (c: GalleryCluster): Promise<boolean> => {
@@ -292,15 +302,19 @@ export const snapshotBugs: readonly GalleryBug[] = [
     optionSets,
     run: async (c) => {
       await bootstrap(c)
-      const index = await compactPastFollower(c)
-      const [response = abortRun('the test needs a response to the snapshot, but s3 sent none')] =
-        await install(c, 's1', 's3')
+      const { index, response } = await installOnFollower(c)
       await compactPastFollower(c)
-      await mustDeliver(c, response)
-      return (
+      const isLost = !('state' in (await tryInput(c, deliveryOf(c, response))))
+      const isIgnored =
         matchIndexOf(c, 's1', 's3') < index &&
         (stateField(c, 's1', 'nextIndex')['s3'] ?? 0) <= index
-      )
+      if (isLost) {
+        // A leader whose requests time out drops any response this late, even without a newer snapshot.
+        const later = await installOnFollower(c)
+        await proposeAndReplicate(c, 's1', 's2')
+        await mustDeliver(c, later.response)
+      }
+      return isIgnored
     },
   },
   {

@@ -18,6 +18,8 @@ import {
   snapshotIndexOf,
   deliver,
   messageField,
+  offerInput,
+  requireInput,
   tryInput,
   abortRun,
   mustDeliver,
@@ -207,7 +209,11 @@ export const sendHeartbeat = async (
     `the test needs a heartbeat from ${server}, but ${server} is no longer the leader`,
   )
   if (c.does.includes('AppendEntries')) {
-    const sent = await perform(c, server, 'AppendEntries')
+    const timer = { server, action: 'AppendEntries' } as const
+    // A leader may decline a heartbeat while its followers are up to date.
+    const sent = c.mayDecline?.includes(timer.action)
+      ? await offerInput(c, timer)
+      : await requireInput(c, timer)
     intercept(c, (envelope) => sent.includes(envelope) && envelope.message.dest !== j)
     return
   }
