@@ -27,6 +27,7 @@ import {
 import {
   adoptLoggedRole,
   adoptLoggedVote,
+  adoptPreCandidateTerm,
   campaignOnLatePreVote,
   campaignOnTimeout,
   campaignWhenTold,
@@ -36,11 +37,12 @@ import {
   lapseAgain,
   leaveTerm,
   preCampaign,
+  preCampaignWhenTold,
   skipTerms,
   stepDown,
   yieldToCandidate,
 } from './Roles.ts'
-import { type ActionOutcome, after, type Extension, type PartialStep } from './Step.ts'
+import { type ActionOutcome, after, type Extension, type PartialStep, take } from './Step.ts'
 
 type Steps = readonly (PartialStep | undefined)[]
 
@@ -81,6 +83,13 @@ interface Attempt {
 
 type Alternative = (attempt: Attempt) => Steps
 
+/** Handles a pre-vote request after adopting the current term of its sender. */
+const handleInSenderTerm = (before: PartialStep, m: FunctionValue): Steps => {
+  const moved = adoptPreCandidateTerm(before, m)
+  const handled = moved && take(moved, 'stepped-down', 'HandlePreVoteRequest', m)
+  return moved ? [handled, ...handleOtherwise(moved, m, handled)] : []
+}
+
 const handle: Alternative = ({ before, action, args, expected }) => {
   const m = args[0] as FunctionValue
   // A line can name a handler for a message of another type.
@@ -94,6 +103,7 @@ const handle: Alternative = ({ before, action, args, expected }) => {
     ],
   )
   return [
+    preCampaignWhenTold(before, m),
     grantToLeader(before, m),
     expected && inferMatchIndex(expected, m),
     skipTerms(before, expected) ?? campaignWhenTold(before, m),
@@ -101,6 +111,7 @@ const handle: Alternative = ({ before, action, args, expected }) => {
     ...handled,
     campaignOnLatePreVote(before, m),
     countLateVotes(before, m),
+    ...handleInSenderTerm(before, m),
     ...(expected === undefined ? [] : promoteOnResponse(expected, m)),
   ]
 }

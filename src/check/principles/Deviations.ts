@@ -213,6 +213,12 @@ export const SAFE_DEVIATIONS = {
     suggests:
       'a missing check before a pre-vote, or a pre-candidate that does not follow its leader',
   },
+  'pre-vote-on-timeout-now': {
+    principle: 4,
+    summary: 'A server treats TimeoutNow as an election timeout, and so starts a pre-vote.',
+    suggests:
+      'a transfer that does not skip the pre-vote. Every transfer then fails, unless servers grant pre-votes while they hear from a leader',
+  },
   'campaigned-without-cause': {
     principle: 4,
     summary:

@@ -97,6 +97,22 @@ export const yieldToCandidate = (step: PartialStep, m: FunctionValue): PartialSt
   return follower && take(follower, name, 'HandleRequestVoteRequest', m)
 }
 
+/**
+ * Moves the server to the term that the sender of pre-vote request `m` is already in, if the line logs that
+ * term. A pre-candidate may go on as one, as if its election timer had expired.
+ */
+export const adoptPreCandidateTerm = (step: PartialStep, m: FunctionValue) => {
+  const { context, line, server, view } = step
+  const term = numberAt(m, 'term') - 1
+  if (typeOf(m) !== 'PreVoteRequest' || term <= view.currentTerm) return undefined
+  if (line.state?.currentTerm !== term) return undefined
+  if (context.terms.get(fieldOf(m, 'source'), term) === undefined) return undefined
+  const follower = resign(step, 'stepped-down', term)
+  return follower && hasRole(step, 'PreCandidate') && line.state.role === 'PreCandidate'
+    ? take(follower, 'stepped-down', 'BecomePreCandidate', server)
+    : follower
+}
+
 /** Keeps a candidate in its role after it has handled a request from the leader of its term. */
 const remainCandidate: Extension = (step) => {
   const { context, line, server, received } = step
@@ -283,6 +299,20 @@ export const campaignOnTimeout: Extension = (step) => {
 
 export const preCampaign: Extension = (step) =>
   take(step, 'pre-vote-without-cause', 'PreCampaign', step.server)
+
+/**
+ * Starts a pre-vote for a TimeoutNow request. Whether that defeats the transfer depends on the voters, which
+ * this line does not show. A request without a logged term may be from any term.
+ */
+export const preCampaignWhenTold = (step: PartialStep, m: FunctionValue) => {
+  const { context, line, server, view } = step
+  if (typeOf(m) !== 'TimeoutNowRequest' || !context.options.PreVote) return undefined
+  const { role } = line.state ?? {}
+  const isShown = role === 'PreCandidate' || line.sent?.some((it) => it.type === 'PreVoteRequest')
+  return isShown && (line.message?.term ?? 0) <= view.currentTerm
+    ? take(step, 'pre-vote-on-timeout-now', 'PreCampaign', server)
+    : undefined
+}
 
 /** Obeys a TimeoutNow request that Raft ignores, or whose term Raft adopts first. */
 export const campaignWhenTold = (step: PartialStep, m: FunctionValue): PartialStep | undefined =>

@@ -63,8 +63,12 @@ export interface TermRecords {
   readonly recordHeartbeat: (leader: ServerState) => void
   readonly recordReceive: (server: Value, view: ServerView, line: TraceLine) => void
   readonly recordCounted: (server: Value, term: number, matchIndex: number) => void
-  /** Call this once per line. */
-  readonly recordResponse: (server: Value, line: TraceLine) => void
+  /**
+   * Call this once per line.
+   *
+   * @param mustReject true if only a rejection fits the line, even if it omits `success`
+   */
+  readonly recordResponse: (server: Value, line: TraceLine, mustReject: boolean) => void
   /** @param handledTerm the term of the message that the sender was handling, if it is known */
   readonly recordSend: (message: FunctionValue, handledTerm?: number) => void
   /** Returns the values that garbage collection must keep. */
@@ -148,10 +152,11 @@ const recordRejection = (
   undo: UndoLog,
   records: ReadonlyMap<number, TermRecord>,
   { message: { term = 0, prevLogIndex } = {}, sent }: TraceLine,
+  mustReject: boolean,
 ): void => {
   const record = records.get(term)
   if (record === undefined || prevLogIndex === undefined) return
-  if (sent?.some(({ success }) => success === false))
+  if (sent?.some(({ success = !mustReject }) => !success))
     undo.assign(record, 'rejections', [...record.rejections.slice(-1), prevLogIndex])
   else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
 }
@@ -213,9 +218,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordCounted: (server, term, matchIndex) => {
       if (matchIndex > 0) raise(recordOf(server, term), 'counted', matchIndex)
     },
-    recordResponse: (server, line) => {
+    recordResponse: (server, line, mustReject) => {
       forgetPartialSnapshot(undo, of(server), line)
-      recordRejection(undo, of(server), line)
+      recordRejection(undo, of(server), line, mustReject)
     },
     recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)

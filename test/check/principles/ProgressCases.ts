@@ -53,7 +53,25 @@ const LOST_ACKNOWLEDGMENT = [
 const inferred = (matchIndex: number) =>
   receive(rejected(tooFar), [], { matchIndex: { s2: matchIndex } })
 
+const bothEntries = append('s2', [0, 0], TWO_ENTRIES)
+const hiddenRejection = receive(
+  bothEntries,
+  [{ type: 'AppendEntriesResponse', source: 's2', dest: 's1', term: 1 }],
+  { log: [] },
+)
+
 export const PROGRESS_CASES = {
+  'rejection without success': {
+    benign: ['request-rejected'],
+    suspicious: ['message-ignored'],
+    cases: [
+      {
+        before: [...PROPOSED, send(bothEntries)],
+        benign: [hiddenRejection],
+        nearMiss: [hiddenRejection, hiddenRejection, hiddenRejection],
+      },
+    ],
+  },
   'matchIndex set by a late response': {
     benign: ['match-index-lowered'],
     suspicious: ['match-index-forgotten'],

@@ -49,7 +49,41 @@ const secondVote = receive(toS3, [vote(toS3, true)])
 const nextPreVote = act('s1', 'BecomePreCandidate', { role: 'PreCandidate' })
 const wins = receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' })
 
+const pollFromTerm1 = preVoteRequest('s1', 's3', 2)
+/** s1 polls from term 1, and s3 is still in term 0. */
+const POLLED_AGAIN = [
+  ...POLLED,
+  receive(preVote(poll, true), [], candidateIn(1)),
+  preCampaign(pollFromTerm1),
+]
+const grant = preVote(pollFromTerm1, true)
+
 export const ROLE_CASES = {
+  'term of a pre-candidate adopted': {
+    benign: ['request-rejected', 'stepped-down'],
+    suspicious: ['pre-vote-without-cause', 'stepped-down-without-cause'],
+    cases: [
+      {
+        header: { options: ['PreVote'] },
+        before: POLLED_AGAIN,
+        benign: [receive(pollFromTerm1, [grant], followerIn(1))],
+        nearMiss: [receive(pollFromTerm1, [grant], followerIn(2))],
+      },
+      {
+        variant: 'with a denial',
+        header: { options: ['PreVote'] },
+        before: POLLED_AGAIN,
+        benign: [receive(pollFromTerm1, [preVote(pollFromTerm1, false, 1)], followerIn(1))],
+        nearMiss: [receive(pollFromTerm1, [grant], { role: 'PreCandidate', currentTerm: 1 })],
+      },
+      {
+        variant: 'by a pre-candidate',
+        header: { options: ['PreVote'] },
+        before: [...POLLED_AGAIN, act('s3', 'BecomePreCandidate')],
+        benign: [receive(pollFromTerm1, [grant], { role: 'PreCandidate', currentTerm: 1 })],
+      },
+    ],
+  },
   'terms that are pairs': {
     benign: ['pair-term-chosen'],
     suspicious: ['terms-skipped'],
@@ -198,6 +232,25 @@ export const ROLE_CASES = {
         before: [...POLLED, act('s1', 'Restart')],
         benign: [],
         nearMiss: [receive(preVote(poll, true), [], candidateIn(0))],
+      },
+    ],
+  },
+  'pre-vote for TimeoutNow': {
+    benign: [],
+    suspicious: ['pre-vote-on-timeout-now'],
+    cases: [
+      {
+        header: { options: ['PreVote', 'LeadershipTransfer'] },
+        before: [
+          ...POLLED,
+          receive(preVote(poll, true), [FIRST_REQUEST], candidateIn(1)),
+          ...COMMITTED.slice(1),
+          { ...transfer, sent: [timeoutNow] },
+        ],
+        benign: [],
+        nearMiss: [
+          receive(timeoutNow, [preVoteRequest('s2', 's3', 2, [2, 1])], { role: 'PreCandidate' }),
+        ],
       },
     ],
   },
