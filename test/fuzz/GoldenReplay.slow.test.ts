@@ -2,7 +2,10 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { SITUATION_TRACES } from '../../scripts/generate/GoldenTraces.ts'
+import { mapStep } from '../../scripts/mutants/Patch.ts'
+import { failureName } from '../../src/fuzz/Failure.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
+import { HandlePreVoteRequest } from '../../src/raft/PreVote.ts'
 import { SITUATIONS } from '../../src/safety/situations/Situations.ts'
 import { fuzzOn } from '../cli/fuzz/fuzzOn.ts'
 import {
@@ -63,6 +66,25 @@ for (const suffix of ['', '-no-op'])
       }
     },
   )
+
+test.serial(
+  'a replay catches a transferring leader that leads on in the term of a pre-vote',
+  async (t) => {
+    const leadsOn = mapStep(HandlePreVoteRequest, (step, { role, currentTerm }, { m }) =>
+      role._tag === 'Leader' && role.transferTarget !== null && m.term - 1 > currentTerm
+        ? { ...step, server: { ...step.server, currentTerm: m.term - 1 } }
+        : step,
+    )
+    for (const suffix of ['', '-no-op']) {
+      const { plan } = readGolden(`elections/pre-vote-during-transfer${suffix}`)
+      const { failure } = await runOn(
+        reportingCore({ rules: { HandlePreVoteRequest: leadsOn } }),
+        plan,
+      )
+      t.is(failure && failureName(failure), 'ElectionSafety')
+    }
+  },
+)
 
 const caught = goldenMutants.filter((mutant) => survivorKindOf(mutant) === undefined)
 

@@ -98,6 +98,26 @@ export const ELECTION_TRACES: SituationTraces = {
       'TransferLeadership("s1", "s2")',
     ],
   },
+  'elections/pre-vote-during-transfer': {
+    shows:
+      'A leader that has been replaced starts a transfer, and then receives a pre-vote request from the later term (dissertation §3.10 and §9.6).',
+    options: ['PreVote', 'LeadershipTransfer'],
+    goals: [
+      'BecomePreCandidate("s1")',
+      poll('s1', 's2'),
+      'BecomeCandidate("s1")',
+      win('s1', 's2'),
+      'BecomePreCandidate("s2")',
+      poll('s2', 's3'),
+      'BecomeCandidate("s2")',
+      win('s2', 's3'),
+      // The target lacks this entry, so the transfer stays pending.
+      command('s1', 'x'),
+      'TransferLeadership("s1", "s3")',
+      'BecomePreCandidate("s3")',
+      requestPreVote('s3', 's1'),
+    ],
+  },
   'elections/abandoned-transfer': {
     shows:
       'A leader abandons a transfer, but its target campaigns anyway. One voter has already voted, and the other has a longer log (dissertation §3.10).',

@@ -71,7 +71,7 @@ for (const [command, bugs] of Object.entries(examples)) {
   test.serial(`${command} passes the golden traces`, async (t) => {
     const { code, stdout, stderr } = await fuzz(command, GOLDEN)
     t.is(code, 0, stdout + stderr)
-    t.regex(stdout, command.endsWith('.py') ? /followed +22 of 105 / : /followed +32 of 105 /)
+    t.regex(stdout, command.endsWith('.py') ? /followed +22 of 107 / : /followed +32 of 107 /)
     t.regex(stdout, /situations +crash-during-step(, \w+-snapshot){3}\n/)
   })
 
