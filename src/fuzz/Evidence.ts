@@ -1,0 +1,163 @@
+/**
+ * Decides whether the responses show that a Raft does its work. The specification lets a server drop any
+ * message, and `mayDecline` lets it refuse any request, so a Raft that does nothing has no bug. One rule
+ * covers every phase and the replay: a service that was requested often, or that works in a replayed trace
+ * from `generate`, must be seen to work once.
+ */
+import { observedLastIndex } from '../check/observed/Observation.ts'
+import type { ActionName } from '../raft/Actions.ts'
+import type { ServerId } from '../raft/Scalars.ts'
+import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
+import type { ObservedState } from '../trace/Observed.ts'
+import type { TraceLine } from '../trace/RaftTrace.ts'
+
+/** One step of a server, from an adapter's response or from a line of a generated trace. */
+interface ServiceStep {
+  readonly action: ActionName | undefined
+  /** The state after the server's previous step. */
+  readonly before: ObservedState
+  readonly state: ObservedState
+  readonly executed?: string | null | undefined
+  /** The reads that the step served. Undefined if the adapter has never reported `reads`. */
+  readonly served?: readonly string[] | undefined
+}
+
+interface Service {
+  readonly requests: readonly ActionName[]
+  readonly worksIn: (step: ServiceStep) => boolean
+  readonly remedy: string
+  /** True if no stage needs the service, so that a Raft in any stage may have yet to finish it. */
+  readonly isOptional?: true
+}
+
+/** Returns true if a leader's readIndex shows that it has served its pending reads. */
+const clearsReadIndex = ({ before, state }: ServiceStep): boolean =>
+  state.role === 'Leader' && (before.readIndex ?? 0) > 0 && (state.readIndex ?? 0) === 0
+
+/** Returns false if the step is known to have appended nothing, or only a no-op in place of its entry. */
+const mayAppend = ({ before, state }: ServiceStep): boolean =>
+  (observedLastIndex(state) ?? Infinity) > (observedLastIndex(before) ?? -1) &&
+  (state.log ?? state.logTail?.entries)?.at(-1)?.value !== null
+
+const CHANGES: readonly (ActionName | undefined)[] & Service['requests'] = [
+  'AddServer',
+  'RemoveServer',
+  'ChangeConfiguration',
+]
+
+// A single server elects itself and commits even if it drops every message, so those two services count
+// only when a message shows them.
+const SERVICES = {
+  election: {
+    requests: ['Timeout', 'BecomePreCandidate'],
+    worksIn: ({ action }) => action === 'HandleAppendEntriesRequest',
+    remedy:
+      'accept clusters of several servers, and make sure that a follower hears from its leader',
+  },
+  commit: {
+    requests: ['ClientRequest'],
+    worksIn: ({ action = '', state }) =>
+      action.startsWith('HandleAppendEntries') && (state.commitIndex ?? 0) > 0,
+    remedy: 'make sure that commands are replicated, and report commitIndex in "state"',
+  },
+  'application of an entry': {
+    requests: ['ClientRequest'],
+    worksIn: ({ action, state, executed }) =>
+      typeof executed === 'string' || (state.lastApplied ?? Number(action === 'ApplyEntry')) > 0,
+    remedy: 'apply committed entries, and report lastApplied in "state"',
+  },
+  read: {
+    requests: ['BeginReadRound', 'ServeLeaseRead'],
+    worksIn: (step) =>
+      step.action === 'ServeLeaseRead' ||
+      (step.served ? step.served.length > 0 : step.action === 'ServeRead' || clearsReadIndex(step)),
+    remedy: 'serve reads and report each one in "reads", or remove the option ReadIndex',
+    isOptional: true,
+  },
+  'leadership transfer': {
+    requests: ['TransferLeadership'],
+    worksIn: ({ action, state }) =>
+      action === 'HandleTimeoutNowRequest' && state.role !== 'Follower',
+    remedy:
+      'send TimeoutNow and have its recipient start an election, or remove the option LeadershipTransfer',
+    isOptional: true,
+  },
+  'membership change': {
+    requests: CHANGES,
+    worksIn: (step) => CHANGES.includes(step.action) && mayAppend(step),
+    remedy: 'carry out the changes, or remove the options SingleServerChanges and JointConsensus',
+  },
+  snapshot: {
+    requests: ['TakeSnapshot'],
+    worksIn: ({ action, state }) =>
+      (state.snapshot?.lastIncludedIndex ?? Number(action === 'TakeSnapshot')) > 0,
+    remedy: 'carry out TakeSnapshot, or remove the option Compaction',
+  },
+} as const satisfies Record<string, Service>
+
+type ServiceName = keyof typeof SERVICES
+
+const SERVICE_LIST = Object.entries(SERVICES) as readonly (readonly [ServiceName, Service])[]
+
+interface ServiceTally {
+  readonly requests: number
+  readonly hasWorked: boolean
+  /** True if the service works in one of the generated traces of a replay. */
+  readonly isExpected: boolean
+}
+
+export type Evidence = Partial<Record<ServiceName, ServiceTally>>
+
+const add = (evidence: Evidence, name: ServiceName, more: Partial<ServiceTally> = {}): void => {
+  const { requests = 0, hasWorked = false, isExpected = false } = evidence[name] ?? {}
+  evidence[name] = {
+    requests: requests + (more.requests ?? 0),
+    hasWorked: hasWorked || more.hasWorked === true,
+    isExpected: isExpected || more.isExpected === true,
+  }
+}
+
+/** Adds the evidence of another search to `evidence`. */
+export const addEvidence = (evidence: Evidence, others: Evidence): void => {
+  for (const [name] of SERVICE_LIST) add(evidence, name, others[name])
+}
+
+/** Notes the services that work in a generated trace. */
+export const expectServices = (evidence: Evidence, lines: readonly TraceLine[]): void => {
+  for (const [name, { worksIn }] of SERVICE_LIST)
+    add(evidence, name, {
+      isExpected: lines.some(({ action, state = {} }) => worksIn({ action, before: {}, state })),
+    })
+}
+
+/** Returns a function that adds an input and its response to `evidence`. Each run needs a new one. */
+export const createWitness = (evidence: Evidence, reportsReads: () => boolean) => {
+  const states = new Map<ServerId, ObservedState>()
+  return ({ server, action, isForbidden }: AdapterInput, response: EventResponse): void => {
+    const step = 'state' in response && {
+      ...response,
+      action,
+      before: states.get(server) ?? {},
+      served: reportsReads() ? (response.reads?.served ?? []) : undefined,
+    }
+    if (step) states.set(server, step.state)
+    if (isForbidden === true) return
+    for (const [name, { requests, worksIn }] of SERVICE_LIST)
+      if (evidence[name]?.hasWorked !== true)
+        add(evidence, name, {
+          requests: Number(requests.includes(action)),
+          hasWorked: step && worksIn(step),
+        })
+  }
+}
+
+/** The number of requests after which a service must have worked. Faults can defeat fewer by chance. */
+const MANY_REQUESTS = 16
+
+/** Returns a sentence about each service that should have worked and never did. */
+export const findUnseenServices = (evidence: Evidence, isStaged: boolean): readonly string[] =>
+  SERVICE_LIST.flatMap(([name, { remedy, isOptional }]) => {
+    const { requests = 0, hasWorked, isExpected } = evidence[name] ?? {}
+    const isDue = requests >= (isExpected ? 1 : MANY_REQUESTS) && !(isStaged && isOptional)
+    return isDue && !hasWorked ? `no ${name} was seen to work; ${remedy}` : []
+  })

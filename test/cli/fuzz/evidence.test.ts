@@ -1,0 +1,105 @@
+/** Tests that `fuzz` passes a Raft only if it has seen each requested service work. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import type { ActionName } from '../../../src/raft/Actions.ts'
+import type { OptionName } from '../../../src/raft/Constants.ts'
+import type { CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
+import { basic, fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
+
+/** Hides the variables that would show the fault to the checker, which then fails the run by itself. */
+const show: CoreAdapterOptions['show'] = ({ readIndex, readAcks, readRound, ...state }) => state
+
+const never = (action: ActionName, config: Partial<CoreAdapterOptions>): Responder =>
+  basic({ rules: { [action]: () => none }, show, ...config })
+
+const declining = (actions: readonly ActionName[], options: readonly OptionName[]): Responder => {
+  const core = basic({ options })
+  return (line) =>
+    actions.some((action) => line.includes(`"action":"${action}"`))
+      ? '{"refused":"not implemented"}'
+      : core(line).replace('"ready":true', `$&,"mayDecline":${JSON.stringify(actions)}`)
+}
+
+const dropping = (type: RegExp, options: readonly OptionName[] = []): Responder => {
+  const core = basic({ options })
+  return (line) =>
+    line.includes('"message"') && type.test(line) ? '{"lost":"dropped"}' : core(line)
+}
+
+const verdictOf = async (respond: Responder, flags: readonly string[]) => {
+  const traces = flags.filter((flag) => flag.endsWith('.ndjson'))
+  const files = Object.fromEntries(traces.map((file) => [file, readFileSync(file, 'utf8')]))
+  const { stdout } = await fuzzOn(respond, [...flags, '--json'], files)
+  const { verdict, why } = JSON.parse(stdout) as FuzzOutput
+  return why ?? verdict
+}
+
+const SEARCH = searchOnly(15)
+const READS = ['traces/golden/reads/deposed-leader-read.ndjson']
+const TRANSFER = ['traces/golden/elections/transfer.ndjson']
+const CHANGES = ['AddServer', 'RemoveServer', 'AddLearner', 'RemoveLearner'] as const
+
+const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[], string])[] = [
+  ['drops every message', () => dropping(/./), ['--only', 'gallery'], 'election'],
+  [
+    'drops every acknowledgment',
+    () => dropping(/AppendEntriesResponse/),
+    ['--only', 'gallery'],
+    'commit',
+  ],
+  [
+    'never applies an entry, and hides lastApplied',
+    () => never('ApplyEntry', { show: ({ lastApplied, ...state }) => state }),
+    ['--only', 'crashes'],
+    'application of an entry',
+  ],
+  ['never serves a read', () => never('ServeRead', { options: ['ReadIndex'] }), SEARCH, 'read'],
+  [
+    'reports reads, but serves none in a replay',
+    () => never('ServeRead', { options: ['ReadIndex'], reportsReads: true }),
+    READS,
+    'read',
+  ],
+  ['declines every read', () => declining(['BeginReadRound'], ['ReadIndex']), SEARCH, 'read'],
+  [
+    'never sends TimeoutNow',
+    () => never('TimeoutNow', { options: ['LeadershipTransfer'] }),
+    SEARCH,
+    'leadership transfer',
+  ],
+  [
+    'drops TimeoutNow',
+    () => dropping(/TimeoutNow/, ['LeadershipTransfer']),
+    SEARCH,
+    'leadership transfer',
+  ],
+  [
+    'declines every membership change',
+    () => declining(CHANGES, ['SingleServerChanges']),
+    SEARCH,
+    'membership change',
+  ],
+  [
+    'declines every snapshot',
+    () => declining(['TakeSnapshot'], ['Compaction']),
+    SEARCH,
+    'snapshot',
+  ],
+]
+
+for (const [fault, create, flags, service] of IDLE_RAFTS)
+  test(`a Raft that ${fault} is inconclusive`, async (t) => {
+    t.regex(await verdictOf(create(), flags), new RegExp(`^no ${service} was seen to work; \\w`))
+  })
+
+test('a correct Raft passes, whether it shows a read in "reads" or in readIndex', async (t) => {
+  const options = ['ReadIndex', 'LeadershipTransfer'] as const
+  for (const config of [{ show, reportsReads: true } as const, {}])
+    for (const flags of [SEARCH, [...READS, ...TRANSFER]])
+      t.is(await verdictOf(basic({ options, ...config }), flags), 'passed')
+})
+
+test('a few requests that fail do not make a search inconclusive', async (t) => {
+  t.is(await verdictOf(never('ServeRead', { options: ['ReadIndex'] }), searchOnly(2)), 'passed')
+})
