@@ -94,6 +94,7 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Counts entries from 0, with -1 for none',
   'Has binary or large commands',
   'Sends its current term in a pre-vote request or grant',
+  'Stores a vote that it has only seen, such as the one in a response from a later term',
   'Sends messages to itself',
   'Has extra data, such as timestamps',
   // test/docs/instrument.test.ts has a trace for each of these.
