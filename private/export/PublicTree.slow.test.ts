@@ -72,6 +72,15 @@ test('the export has only the committed public files, and no history', (t) => {
   t.is(readFileSync(join(target, 'a.md'), 'utf8'), 'committed')
 })
 
+test('the README warns against publishing, and its export lacks only that warning', (t) => {
+  const readme = readFileSync('README.md', 'utf8')
+  const { repository, target } = repositoryWith(t, { 'README.md': readme })
+  t.deepEqual(exportPublicTree(repository, target), [])
+  const [title, lead, warning = '', ...rest] = readme.split('\n\n')
+  t.regex(warning, /Do not publish this repository.*\(RELEASING\.md\)/s)
+  t.is(readFileSync(join(target, 'README.md'), 'utf8'), [title, lead, ...rest].join('\n\n'))
+})
+
 test('every leak is reported with its file and line, and nothing is written', (t) => {
   const { parent, repository, target } = repositoryWith(t, {
     ...Object.fromEntries(LEAKS.map((text, k) => [`${k}.md`, `Title\n\n${text}\n`])),

@@ -5,10 +5,12 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { detailFinder } from './Disclosure.ts'
@@ -47,6 +49,13 @@ const requireCommittedSearch = (repository: string): void => {
     )
 }
 
+/** Removes the README's warning against publishing, which is true only of the private repository. */
+const removeWarning = (readme: string): void => {
+  if (!existsSync(readme)) return
+  const text = readFileSync(readme, 'utf8')
+  writeFileSync(readme, text.replace(/^<!-- private -->$[^]*?^<!-- \/private -->\s*/m, ''))
+}
+
 /**
  * Writes the public files of a repository's last commit to `target`, unless they have leaks.
  * Returns the leaks, and throws if the target is unsuitable or `private` has uncommitted changes.
@@ -65,6 +74,7 @@ export const exportPublicTree = (repository: string, target: string): readonly s
     })
     mkdirSync(tree)
     execFileSync('tar', ['-xf', archive, '-C', tree], { stdio: 'pipe' })
+    removeWarning(join(tree, 'README.md'))
     const leaks = leaksInSources(tree)
     if (leaks.length === 0) renameSync(tree, destination)
     return leaks
