@@ -38,3 +38,13 @@ test('a question about a node finds the pages about a server', async (t) => {
   t.deepEqual(found, await topPages(page, 'How do I remove a server from the cluster?'))
   t.regex(found.join(), /practice\/(membership|single-server)-changes/)
 })
+
+test('the search box accepts a question of 200 characters', async (t) => {
+  const { page } = await openPage(t, '/')
+  await page.getByRole('button', { name: 'Search' }).click()
+  const question = 'Why does a leader commit only entries from its own term? '
+    .repeat(4)
+    .slice(0, 200)
+  await topPages(page, question)
+  t.is(await page.locator('.VPLocalSearchBox input').inputValue(), question)
+})

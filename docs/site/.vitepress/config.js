@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { defineConfig } from 'vitepress'
 import { markdownOf } from './Markdown.ts'
-import { search } from './search.js'
+import { longQueries, search } from './search.js'
 import { specializedRaft } from './specializedRaft.js'
 import { repositoryUrl } from '../../../scripts/site/Links.ts'
 import { sidebarOf } from '../../../scripts/site/Sidebar.ts'
@@ -71,7 +71,7 @@ export default defineConfig({
   transformPageData: ({ relativePath }) => ({ frontmatter: FRONTMATTER[relativePath] ?? {} }),
   vite: {
     worker: { format: 'es', plugins: () => [specializedRaft()] },
-    plugins: [earlyIcon, importedJson, unbundledTheme, specializedRaft()],
+    plugins: [earlyIcon, importedJson, longQueries, unbundledTheme, specializedRaft()],
     // Find the components' dependencies at startup. A later discovery would reload the page.
     optimizeDeps: { entries: ['site/{dropATrace,playground,symbols,timing,worker}/**/*.ts'] },
     // The search index and the specification are large chunks, but both load only on demand.

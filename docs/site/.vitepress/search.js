@@ -39,3 +39,11 @@ export const search = {
     },
   },
 }
+
+/** Lets the search box take a whole question. VitePress cuts it off at 64 characters, and has no option for that. */
+export const longQueries = {
+  name: 'long-queries',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('/VPLocalSearchBox.vue') ? code.replace('maxlength="64"', 'maxlength="200"') : null,
+}
