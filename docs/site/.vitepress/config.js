@@ -59,7 +59,8 @@ const earlyIcon = {
 
 export default defineConfig({
   title: 'raft-conformance',
-  description: 'Check your Raft implementation against a TLA+ specification',
+  description:
+    'A purely functional Raft core whose traces are compared with traces generated from TLA+, and a checker for any other Raft',
   lang: 'en',
   head: [['link', ICON]],
   srcDir: docs,

@@ -82,7 +82,7 @@ const headline = (libraries: readonly Library[]): string => {
   const affected = libraries.filter(({ bugs }) => countIn(bugs, 'safety', 'other') > 0)
   return [
     plural(countIn(all, 'safety', 'other'), 'bug'),
-    `in the latest releases of ${affected.length} Raft libraries,`,
+    `in recent releases of ${affected.length} Raft libraries,`,
     `including ${countIn(all, 'safety')} that can lose or corrupt data or serve stale reads`,
   ].join(' ')
 }
