@@ -12,7 +12,7 @@ import { sendHeartbeats } from './Recovery.ts'
 import { sameObserved } from './sameObserved.ts'
 import { asSent, isLeader, isSameKind, type ScheduleView, shorten } from './Schedule.ts'
 
-/** A message of the implementation that takes the place of one in the trace. */
+/** A message of the implementation that replaces one in the trace. */
 interface StandIn {
   readonly wanted: ObservedMessage
   readonly sent: AdapterEnvelope

@@ -146,7 +146,7 @@ const describeUnconfirmed = ({ read, begunAt, confirmers, outdated }: Unconfirme
   const evidence =
     outdated.length === 0
       ? `${only} confirmed it after it began at line ${begunAt}`
-      : `${outdated.join(' and ')} responded, but had not heard from the leader since the read began at line ${begunAt}, or only after leaving its term`
+      : `${outdated.join(' and ')} responded, but had not heard from the leader since the read began at line ${begunAt}`
   return `served read ${read} before a quorum of voters confirmed it: ${evidence}`
 }
 

@@ -5,15 +5,7 @@ import { mergeLimits } from '../../../src/check/merge/Merge.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { slowTest } from '../../Sweep.ts'
 import type { InMemoryTrace } from '../TestTraces.ts'
-import {
-  ambiguous,
-  counting,
-  deniesVote,
-  header,
-  heartbeat,
-  merged,
-  voteRequest,
-} from './MergedRuns.ts'
+import { counting, deniesVote, header, heartbeat, merged } from './MergedRuns.ts'
 
 const readCase = (name: string): InMemoryTrace => {
   const directory = `test/check/cases/${name}`

@@ -4,11 +4,13 @@ import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import type { OptionName } from '../../../src/raft/Constants.ts'
+import { without } from '../../check/runs/Removals.ts'
 import type { CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
 import { basic, fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
 
 /** Hides the variables that would show the fault to the checker, which then fails the run by itself. */
-const show: CoreAdapterOptions['show'] = ({ readIndex, readAcks, readRound, ...state }) => state
+const show: CoreAdapterOptions['show'] = (state) =>
+  without(state, 'readIndex', 'readAcks', 'readRound')
 
 const never = (action: ActionName, config: Partial<CoreAdapterOptions>): Responder =>
   basic({ rules: { [action]: () => none }, show, ...config })
@@ -50,7 +52,7 @@ const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[]
   ],
   [
     'never applies an entry, and hides lastApplied',
-    () => never('ApplyEntry', { show: ({ lastApplied, ...state }) => state }),
+    () => never('ApplyEntry', { show: (state) => without(state, 'lastApplied') }),
     ['--only', 'crashes'],
     'application of an entry',
   ],
