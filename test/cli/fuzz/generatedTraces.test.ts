@@ -144,3 +144,14 @@ test('a Raft without learners is told to decline them, and then passes', async (
   t.regex((await replayWith([])).stdout, /no such operation, add AddLearner to "mayDecline"/)
   t.like(await replayWith(['AddLearner']), { code: 0 })
 })
+
+test('a Raft without membership changes is not given a cluster with nonvoters', async (t) => {
+  const core = basic()
+  const ignoresVoters: Responder = (line) => core(line.replace(/"initialVoters":\[.*?\],/, ''))
+  const file = 'traces/golden/membership/changes-must-wait.ndjson'
+  const { code, stdout } = await fuzzOn(ignoresVoters, [file], {
+    [file]: readFileSync(file, 'utf8'),
+  })
+  t.is(code, 3)
+  t.regex(stdout, /refused the cluster: it reports no option for membership changes/)
+})
