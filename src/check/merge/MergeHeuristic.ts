@@ -59,8 +59,8 @@ export interface MergeHeuristic {
 export const createMergeHeuristic = (): MergeHeuristic => {
   /** For each pair of servers and each `responseKey`, the number of responses sent minus those received. */
   const outstanding = new Map<string, number>()
-  /** The pairs whose two logs are known to show an AppendEntries response with the same fields. */
-  const comparable = new Set<string>()
+  /** For each pair, true if both logs show its AppendEntries responses, and with the same fields. */
+  const comparable = new Map<string, boolean>()
   const count = (key: string, n: number): void => {
     const sum = (outstanding.get(key) ?? 0) + n
     if (sum === 0) outstanding.delete(key)
@@ -71,17 +71,19 @@ export const createMergeHeuristic = (): MergeHeuristic => {
     if (receive === undefined) return
     const { pair, isResponse } = receive
     count(pair, isResponse ? -n : n)
+    if (!isResponse && line.sent === undefined) comparable.set(pair, false)
     for (const response of isResponse ? [receivedBy(line)] : (line.sent ?? [])) {
       if (!isAppendResponse(response)) continue
       const key = responseKey(pair, response)
-      if (isResponse && n > 0 && (outstanding.get(key) ?? 0) > 0) comparable.add(pair)
+      const isMatch = isResponse && n > 0 && (outstanding.get(key) ?? 0) > 0
+      if (isMatch && !comparable.has(pair)) comparable.set(pair, true)
       count(key, isResponse ? -n : n)
     }
   }
   // While a response to other entries is delayed, a count by pair would let the leader take an earlier
   // heartbeat's response for the one that confirms its read.
   const isOutstanding = (pair: string, response: ObservedMessage | undefined): boolean => {
-    const isExact = comparable.has(pair) && isAppendResponse(response)
+    const isExact = comparable.get(pair) === true && isAppendResponse(response)
     return (outstanding.get(isExact ? responseKey(pair, response) : pair) ?? 0) > 0
   }
   return {

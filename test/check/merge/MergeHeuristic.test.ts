@@ -18,4 +18,10 @@ test('a delayed response does not make a different one count as outstanding', (t
   record(receipt(0))
   record({ server: 's2', message: request, sent: [response(1)] })
   t.true(rank(receipt(1), () => undefined) < rank(receipt(0), () => undefined))
+  // An unlogged response could be either of them.
+  record({ server: 's2', message: request })
+  t.is(
+    rank(receipt(0), () => undefined),
+    0,
+  )
 })
