@@ -7,7 +7,7 @@
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Scalars.ts'
-import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
+import type { AdapterInput, EventResponse, InitRequest } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 
@@ -24,7 +24,14 @@ interface ServiceStep {
 
 interface Service {
   readonly requests: readonly ActionName[]
+  /**
+   * The action that completes a request. If the adapter takes it only when asked, that input is the request
+   * that counts, because a random run abandons most accepted requests before it gets that far.
+   */
+  readonly completedBy?: ActionName
   readonly worksIn: (step: ServiceStep) => boolean
+  /** True if a cluster of one voter shows nothing, because it can skip the work of hearing from a quorum. */
+  readonly needsPeers?: true
   readonly remedy: string
   /** True if no stage needs the service, so that a Raft in any stage may have yet to finish it. */
   readonly isOptional?: true
@@ -33,6 +40,12 @@ interface Service {
 /** Returns true if a leader's readIndex shows that it has served its pending reads. */
 const clearsReadIndex = ({ before, state }: ServiceStep): boolean =>
   state.role === 'Leader' && (before.readIndex ?? 0) > 0 && (state.readIndex ?? 0) === 0
+
+/** A server that ignores TimeoutNow may already be a candidate for reasons of its own. */
+const startsTransferElection = ({ action, before, state }: ServiceStep): boolean =>
+  action === 'HandleTimeoutNowRequest' &&
+  state.role !== 'Follower' &&
+  (state.role !== before.role || state.currentTerm !== before.currentTerm)
 
 /** Returns false if the step is known to have appended nothing, or only a no-op in place of its entry. */
 const mayAppend = ({ before, state }: ServiceStep): boolean =>
@@ -68,16 +81,19 @@ const SERVICES = {
   },
   read: {
     requests: ['BeginReadRound', 'ServeLeaseRead'],
+    completedBy: 'ServeRead',
+    needsPeers: true,
     worksIn: (step) =>
       step.action === 'ServeLeaseRead' ||
       (step.served ? step.served.length > 0 : step.action === 'ServeRead' || clearsReadIndex(step)),
-    remedy: 'serve reads and report each one in "reads", or remove the option ReadIndex',
+    remedy:
+      'serve reads and report each one in "reads", or remove the options ReadIndex and LeaseRead',
     isOptional: true,
   },
   'leadership transfer': {
     requests: ['TransferLeadership'],
-    worksIn: ({ action, state }) =>
-      action === 'HandleTimeoutNowRequest' && state.role !== 'Follower',
+    completedBy: 'TimeoutNow',
+    worksIn: startsTransferElection,
     remedy:
       'send TimeoutNow and have its recipient start an election, or remove the option LeadershipTransfer',
     isOptional: true,
@@ -130,23 +146,45 @@ export const expectServices = (evidence: Evidence, lines: readonly TraceLine[]):
     })
 }
 
+interface AdapterTraits {
+  readonly does: readonly ActionName[]
+  readonly reportsReads: boolean
+}
+
+const isRequest = (
+  { requests, completedBy }: Service,
+  { does }: AdapterTraits,
+  action: ActionName,
+  isAccepted: boolean,
+): boolean =>
+  completedBy === undefined || does.includes(completedBy) || !isAccepted
+    ? requests.includes(action) || action === completedBy
+    : action === completedBy
+
 /** Returns a function that adds an input and its response to `evidence`. Each run needs a new one. */
-export const createWitness = (evidence: Evidence, reportsReads: () => boolean) => {
+export const createWitness = (
+  evidence: Evidence,
+  { servers, initialVoters = servers }: InitRequest,
+) => {
+  const services = SERVICE_LIST.filter(
+    ([, { needsPeers }]) => !needsPeers || initialVoters.length > 1,
+  )
   const states = new Map<ServerId, ObservedState>()
-  return ({ server, action, isForbidden }: AdapterInput, response: EventResponse): void => {
+  return (input: AdapterInput, response: EventResponse, adapter: AdapterTraits): void => {
+    const { server, action, isForbidden } = input
     const step = 'state' in response && {
       ...response,
       action,
       before: states.get(server) ?? {},
-      served: reportsReads() ? (response.reads?.served ?? []) : undefined,
+      served: adapter.reportsReads ? (response.reads?.served ?? []) : undefined,
     }
     if (step) states.set(server, step.state)
     if (isForbidden === true) return
-    for (const [name, { requests, worksIn }] of SERVICE_LIST)
+    for (const [name, service] of services)
       if (evidence[name]?.hasWorked !== true)
         add(evidence, name, {
-          requests: Number(requests.includes(action)),
-          hasWorked: step && worksIn(step),
+          requests: Number(isRequest(service, adapter, action, step !== false)),
+          hasWorked: step && service.worksIn(step),
         })
   }
 }

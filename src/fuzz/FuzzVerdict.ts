@@ -6,7 +6,7 @@ import { findUnseenServices } from './Evidence.ts'
 import { findMissingParts, findStageUncertainty } from './StageGaps.ts'
 
 export const TOO_LITTLE =
-  'the responses show too little; report currentTerm, role, commitIndex and the log in "state"'
+  'the responses show too little; report currentTerm, role, commitIndex, lastApplied and the log in "state"'
 
 /** Without a role or a commitIndex, a recovery cannot tell a stuck cluster from a working one. */
 export const UNSEEN_RECOVERY =

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
+import { createWitness, type Evidence, findUnseenServices } from '../../../src/fuzz/Evidence.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import { without } from '../../check/runs/Removals.ts'
@@ -100,6 +101,29 @@ test('a correct Raft passes, whether it shows a read in "reads" or in readIndex'
   for (const config of [{ show, reportsReads: true } as const, {}])
     for (const flags of [SEARCH, [...READS, ...TRANSFER]])
       t.is(await verdictOf(basic({ options, ...config }), flags), 'passed')
+})
+
+test('a transfer that waits to be asked for TimeoutNow is not yet a request', (t) => {
+  const unseenAfter = (action: ActionName, does: readonly ActionName[]) => {
+    const evidence = {}
+    const witness = createWitness(evidence, { servers: ['s1', 's2'], options: [] })
+    for (let k = 0; k < 100; k++)
+      witness({ server: 's1', action }, { state: {}, sent: [] }, { does, reportsReads: false })
+    return findUnseenServices(evidence, false).length
+  }
+  t.is(unseenAfter('TransferLeadership', ['TimeoutNow']), 1)
+  t.is(unseenAfter('TransferLeadership', []), 0)
+  t.is(unseenAfter('TimeoutNow', []), 1)
+})
+
+test('a sole voter that serves a read, and a candidate that ignores TimeoutNow, show nothing', (t) => {
+  const evidence: Evidence = {}
+  const witness = createWitness(evidence, { servers: ['s1'], options: [] })
+  const response = { state: { role: 'Candidate', currentTerm: 2 }, sent: [] } as const
+  for (const action of ['Timeout', 'HandleTimeoutNowRequest', 'ServeRead'] as const)
+    witness({ server: 's1', action }, response, { does: [], reportsReads: false })
+  t.falsy(evidence.read?.hasWorked)
+  t.falsy(evidence['leadership transfer']?.hasWorked)
 })
 
 test('a few requests that fail do not make a search inconclusive', async (t) => {
