@@ -166,9 +166,6 @@ export const createWitness = (
   evidence: Evidence,
   { servers, initialVoters = servers }: InitRequest,
 ) => {
-  const services = SERVICE_LIST.filter(
-    ([, { needsPeers }]) => !needsPeers || initialVoters.length > 1,
-  )
   const states = new Map<ServerId, ObservedState>()
   return (input: AdapterInput, response: EventResponse, adapter: AdapterTraits): void => {
     const { server, action, isForbidden } = input
@@ -180,8 +177,9 @@ export const createWitness = (
     }
     if (step) states.set(server, step.state)
     if (isForbidden === true) return
-    for (const [name, service] of services)
-      if (evidence[name]?.hasWorked !== true)
+    const { voters = initialVoters } = states.get(server)?.configuration ?? {}
+    for (const [name, service] of SERVICE_LIST)
+      if (evidence[name]?.hasWorked !== true && !(service.needsPeers && voters.length < 2))
         add(evidence, name, {
           requests: Number(isRequest(service, adapter, action, step !== false)),
           hasWorked: step && service.worksIn(step),

@@ -118,8 +118,11 @@ test('a transfer that waits to be asked for TimeoutNow is not yet a request', (t
 
 test('a sole voter that serves a read, and a candidate that ignores TimeoutNow, show nothing', (t) => {
   const evidence: Evidence = {}
-  const witness = createWitness(evidence, { servers: ['s1'], options: [] })
-  const response = { state: { role: 'Candidate', currentTerm: 2 }, sent: [] } as const
+  const witness = createWitness(evidence, { servers: ['s1', 's2'], options: [] })
+  const response = {
+    state: { role: 'Candidate', currentTerm: 2, configuration: { voters: ['s1'] } },
+    sent: [],
+  } as const
   for (const action of ['Timeout', 'HandleTimeoutNowRequest', 'ServeRead'] as const)
     witness({ server: 's1', action }, response, { does: [], reportsReads: false })
   t.falsy(evidence.read?.hasWorked)
