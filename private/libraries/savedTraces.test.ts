@@ -125,7 +125,7 @@ const FINDINGS: Readonly<Record<string, readonly string[]>> = {
   'ratis-3.3.0-faults': [],
   'ratis-3.3.0-transfer': [],
   'sofa-jraft-1.4.1-faults': [],
-  'sofa-jraft-1.4.1-joint-read': ['ServeRead.disabled at 213'],
+  'sofa-jraft-1.4.1-joint-read': ['ServeRead.disabled at 213', 'ServeRead.unconfirmed at 213'],
 }
 
 test('every saved trace of a library has a pinned result', (t) => {
