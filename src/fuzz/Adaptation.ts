@@ -36,7 +36,10 @@ type TraceMessage = ObservedMessage &
   Required<Pick<ObservedMessage, 'type' | 'source' | 'dest' | 'term'>>
 
 /** Gives the inputs, and returns the messages that they cause. */
-function* sentDuring(view: ScheduleView, inputs: Inputs): Inputs<readonly AdapterEnvelope[]> {
+export function* sentDuring(
+  view: ScheduleView,
+  inputs: Inputs,
+): Inputs<readonly AdapterEnvelope[]> {
   const since = view.network.history().length
   yield* inputs
   return view.network.history().slice(since)

@@ -7,10 +7,10 @@ import type { ServerId } from '../raft/Scalars.ts'
 import type { AdapterEnvelope } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
-import { type Adapted, deliver, mayIgnore } from './Adaptation.ts'
+import { type Adapted, deliver, mayIgnore, sentDuring } from './Adaptation.ts'
 import { sendHeartbeats } from './Recovery.ts'
 import { sameObserved } from './sameObserved.ts'
-import { asSent, isLeader, isSameKind, type ScheduleView, shorten } from './Schedule.ts'
+import { asSent, isLeader, isSameKind, type ScheduleView, shorten, tryInput } from './Schedule.ts'
 
 /** A message of the implementation that replaces one in the trace. */
 interface StandIn {
@@ -40,10 +40,22 @@ export const createReadAdaptation = (view: ScheduleView): ((line: TraceLine) => 
     return sent && view.canShorten(sent) ? shorten(sent, 0) : sent
   }
 
-  function* send(leader: ServerId, wanted: ObservedMessage): Adapted {
+  function* promptHeartbeat(leader: ServerId, wanted: ObservedMessage) {
     if (findHeartbeat(leader, wanted) === undefined && isLeader(view, leader))
       yield* sendHeartbeats(view, leader)
-    const sent = findHeartbeat(leader, wanted)
+    return findHeartbeat(leader, wanted)
+  }
+
+  function* requestHeartbeat({ server, args = {} }: TraceLine, wanted: ObservedMessage) {
+    const sent = yield* sentDuring(view, tryInput(view, { server, action: 'AppendEntries', args }))
+    return sent.find(({ message }) => isSameKind(wanted, message))
+  }
+
+  function* send(line: TraceLine, wanted: ObservedMessage): Adapted {
+    // If a leader sends only on request, every message in flight belongs to another line of the trace.
+    const sent = view.does.has('AppendEntries')
+      ? yield* promptHeartbeat(line.server, wanted)
+      : yield* requestHeartbeat(line, wanted)
     if (sent === undefined) return undefined
     standIns.push({ wanted, sent })
     return true
@@ -65,7 +77,7 @@ export const createReadAdaptation = (view: ScheduleView): ((line: TraceLine) => 
   return function* (line) {
     const { server, action, sent: [sent = {}] = [] } = line
     if (action === 'BeginReadRound') sentBeforeRead.set(server, network.history().length)
-    if (action === 'AppendEntries' && isReadHeartbeat(sent)) return yield* send(server, sent)
+    if (action === 'AppendEntries' && isReadHeartbeat(sent)) return yield* send(line, sent)
     return action?.startsWith('HandleAppendEntries') ? yield* receive(line) : undefined
   }
 }

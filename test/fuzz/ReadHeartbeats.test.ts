@@ -1,11 +1,14 @@
 /** Replays the golden traces of reads on a Raft that does not report which read a heartbeat is for. */
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
 import { mutants } from '../../scripts/mutants/mutants.ts'
+import { randomTraces } from '../../src/cli/generate/Traces.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
-import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
+import { recordedSchedule, replayPlan } from '../../src/fuzz/RecordedSchedule.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { without } from '../check/runs/Removals.ts'
 import { fuzzOn, type Responder, traceOf } from '../cli/fuzz/fuzzOn.ts'
+import { specIo } from '../cli/specIo.ts'
 import { goldenTracesFor, readGolden, reportingCore } from './GoldenReplay.ts'
 import { runOn } from './Runs.ts'
 
@@ -66,6 +69,20 @@ for (const { name, plan } of traces)
     t.like(run, { failure: undefined, skipped: 0 })
     t.false(run.results?.conformance?.coverage.actionsNeverTaken.includes('ServeRead'))
   })
+
+test('a leader that sends only on request is asked for exactly the heartbeats of the trace', async (t) => {
+  const options = ['ReadIndex', 'LeaderNoOp', 'Pipelining', 'ConflictHint'] as const
+  const generated = await randomTraces(
+    specIo({}).io,
+    { servers: 3, options, seed: 1, steps: 400 },
+    1,
+  )
+  if (E.isLeft(generated)) throw new Error(generated.left.message)
+  for (const { header, lines } of generated.right) {
+    const run = await runOn(reportingCore({ grain: 'rule', options }), replayPlan(header, lines))
+    t.like(run, { failure: undefined, skipped: 0 })
+  }
+})
 
 test('a message that served a read is not said to be ignored, and its saved run replays', async (t) => {
   const faulty = () => hidingRounds('StaleRoundResponseConfirmsRead')
