@@ -54,9 +54,9 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     runs: ['mutant AcknowledgesPastLastNewEntry: passed'],
   },
   {
-    // The first run rejects valid entries, which such a response cannot do. The second one logs too little.
+    // The handwritten trace logs too little.
     styles: [WITHOUT_SUCCESS],
-    runs: ['busy-follower: failed', 'ccf-vote-kept: inconclusive'],
+    runs: ['ccf-vote-kept: inconclusive'],
   },
   {
     // The faulty step is one of the lines that are left out.
