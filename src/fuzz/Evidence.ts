@@ -122,9 +122,13 @@ interface ServiceTally {
   readonly isExpected: boolean
 }
 
-export type Evidence = Partial<Record<ServiceName, ServiceTally>>
+export type ServiceTallies = Partial<Record<ServiceName, ServiceTally>>
 
-const add = (evidence: Evidence, name: ServiceName, more: Partial<ServiceTally> = {}): void => {
+const add = (
+  evidence: ServiceTallies,
+  name: ServiceName,
+  more: Partial<ServiceTally> = {},
+): void => {
   const { requests = 0, hasWorked = false, isExpected = false } = evidence[name] ?? {}
   evidence[name] = {
     requests: requests + (more.requests ?? 0),
@@ -134,12 +138,12 @@ const add = (evidence: Evidence, name: ServiceName, more: Partial<ServiceTally> 
 }
 
 /** Adds the evidence of another search to `evidence`. */
-export const addEvidence = (evidence: Evidence, others: Evidence): void => {
+export const addEvidence = (evidence: ServiceTallies, others: ServiceTallies): void => {
   for (const [name] of SERVICE_LIST) add(evidence, name, others[name])
 }
 
 /** Notes the services that work in a generated trace. */
-export const expectServices = (evidence: Evidence, lines: readonly TraceLine[]): void => {
+export const expectServices = (evidence: ServiceTallies, lines: readonly TraceLine[]): void => {
   for (const [name, { worksIn }] of SERVICE_LIST)
     add(evidence, name, {
       isExpected: lines.some(({ action, state = {} }) => worksIn({ action, before: {}, state })),
@@ -163,7 +167,7 @@ const isRequest = (
 
 /** Returns a function that adds an input and its response to `evidence`. Each run needs a new one. */
 export const createWitness = (
-  evidence: Evidence,
+  evidence: ServiceTallies,
   { servers, initialVoters = servers }: InitRequest,
 ) => {
   const states = new Map<ServerId, ObservedState>()
@@ -191,7 +195,10 @@ export const createWitness = (
 const MANY_REQUESTS = 16
 
 /** Returns a sentence about each service that should have worked and never did. */
-export const findUnseenServices = (evidence: Evidence, isStaged: boolean): readonly string[] =>
+export const findUnseenServices = (
+  evidence: ServiceTallies,
+  isStaged: boolean,
+): readonly string[] =>
   SERVICE_LIST.flatMap(([name, { remedy, isOptional }]) => {
     const { requests = 0, hasWorked, isExpected } = evidence[name] ?? {}
     const isDue = requests >= (isExpected ? 1 : MANY_REQUESTS) && !(isStaged && isOptional)

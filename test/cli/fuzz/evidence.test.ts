@@ -2,7 +2,11 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { createWitness, type Evidence, findUnseenServices } from '../../../src/fuzz/Evidence.ts'
+import {
+  createWitness,
+  type ServiceTallies,
+  findUnseenServices,
+} from '../../../src/fuzz/Evidence.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import { without } from '../../check/runs/Removals.ts'
@@ -117,7 +121,7 @@ test('a transfer that waits to be asked for TimeoutNow is not yet a request', (t
 })
 
 test('a sole voter that serves a read, and a candidate that ignores TimeoutNow, show nothing', (t) => {
-  const evidence: Evidence = {}
+  const evidence: ServiceTallies = {}
   const witness = createWitness(evidence, { servers: ['s1', 's2'], options: [] })
   const response = {
     state: { role: 'Candidate', currentTerm: 2, configuration: { voters: ['s1'] } },
