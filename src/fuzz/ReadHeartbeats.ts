@@ -46,16 +46,19 @@ export const createReadAdaptation = (view: ScheduleView): ((line: TraceLine) => 
     return findHeartbeat(leader, wanted)
   }
 
-  function* requestHeartbeat({ server, args = {} }: TraceLine, wanted: ObservedMessage) {
-    const sent = yield* sentDuring(view, tryInput(view, { server, action: 'AppendEntries', args }))
+  function* requestHeartbeat(server: ServerId, wanted: ObservedMessage) {
+    const j = view.servers.find((id) => id === wanted.dest)
+    if (j === undefined) return undefined
+    const input = { server, action: 'AppendEntries', args: { j, n: 0 } } as const
+    const sent = yield* sentDuring(view, tryInput(view, input))
     return sent.find(({ message }) => isSameKind(wanted, message))
   }
 
-  function* send(line: TraceLine, wanted: ObservedMessage): Adapted {
+  function* send(leader: ServerId, wanted: ObservedMessage): Adapted {
     // If a leader sends only on request, every message in flight belongs to another line of the trace.
     const sent = view.does.has('AppendEntries')
-      ? yield* promptHeartbeat(line.server, wanted)
-      : yield* requestHeartbeat(line, wanted)
+      ? yield* promptHeartbeat(leader, wanted)
+      : yield* requestHeartbeat(leader, wanted)
     if (sent === undefined) return undefined
     standIns.push({ wanted, sent })
     return true
@@ -77,7 +80,7 @@ export const createReadAdaptation = (view: ScheduleView): ((line: TraceLine) => 
   return function* (line) {
     const { server, action, sent: [sent = {}] = [] } = line
     if (action === 'BeginReadRound') sentBeforeRead.set(server, network.history().length)
-    if (action === 'AppendEntries' && isReadHeartbeat(sent)) return yield* send(line, sent)
+    if (action === 'AppendEntries' && isReadHeartbeat(sent)) return yield* send(server, sent)
     return action?.startsWith('HandleAppendEntries') ? yield* receive(line) : undefined
   }
 }

@@ -84,6 +84,15 @@ test('a leader that sends only on request is asked for exactly the heartbeats of
   }
 })
 
+test('a heartbeat whose line has no arguments is still requested with them', async (t) => {
+  const { header, lines } = readGolden('reads/overlapping-reads')
+  const edited = lines.map((line) =>
+    line.action === 'AppendEntries' && line.sent?.[0]?.readRound ? without(line, 'args') : line,
+  )
+  const core = reportingCore({ grain: 'rule', options: ['ReadIndex'] })
+  t.like(await runOn(core, replayPlan(header, edited)), { failure: undefined, skipped: 0 })
+})
+
 test('a message that served a read is not said to be ignored, and its saved run replays', async (t) => {
   const faulty = () => hidingRounds('StaleRoundResponseConfirmsRead')
   const { plan, header, lines } = readGolden('reads/overlapping-reads')
