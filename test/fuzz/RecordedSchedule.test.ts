@@ -5,6 +5,7 @@ import type { OptionName } from '../../src/raft/Constants.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../../scripts/mutants/mutants.ts'
 import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
+import { readGolden } from './GoldenReplay.ts'
 import { replayOf, runOn } from './Runs.ts'
 
 const core = () => coreAdapter({ grain: 'step' })
@@ -205,4 +206,18 @@ test('the heartbeat of a leader without peers is replayed, although its line has
   const run = await runOn(appendsOnTimer, alone([], { server: 's1', sent: [] }))
   t.like(run, { failure: undefined, skipped: 0, scheduled: 2 })
   t.is(run.lines.at(-1)?.action, undefined)
+})
+
+test('a leader that pipelines is not asked for entries that its snapshot has replaced', async (t) => {
+  const core = coreAdapter({ grain: 'rule', options: ['Compaction', 'ConflictHint', 'Pipelining'] })
+  const { failure } = await runOn(core, readGolden('compaction/stale-snapshot').plan)
+  t.is(failure, undefined)
+})
+
+test('a leader is not asked for a snapshot once it has moved nextIndex past it', async (t) => {
+  const core = coreAdapter({ grain: 'rule', options: ['Compaction', 'ConflictHint', 'Pipelining'] })
+  // Without the option, moving nextIndex is a benign deviation.
+  const undeclared = (line: string) => core(line).replace(',"Pipelining"', '')
+  const { failure } = await runOn(undeclared, readGolden('compaction/stale-snapshot').plan)
+  t.is(failure, undefined)
 })

@@ -6,6 +6,7 @@ import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { typeOf } from '../observed/Records.ts'
+import { lastIncluded } from '../observed/ServerView.ts'
 import { takeNamedAction } from './Inputs.ts'
 import { chain, commitEachIndex } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
@@ -75,22 +76,40 @@ const withExpiredContact = (
   automaticActions.has('LeaderContactLapsed') ? contactVariants(search, node, undefined) : [node]
 
 /**
+ * Returns true if a leader that sends only on request is asked for entries that its snapshot has replaced,
+ * or for a snapshot that the follower does not need. The search would allow either by assuming that
+ * nextIndex had moved unseen, and `fuzz` would then report the leader's correct refusal.
+ */
+const contradictsNextIndex = (
+  { view }: SearchNode,
+  { action, args: { j } = {} }: ProposedInput,
+  { automaticActions, reportedState }: InputContext,
+): boolean => {
+  const nextIndex = j === undefined ? undefined : reportedState.nextIndex?.[j]
+  if (nextIndex === undefined || automaticActions.has(action)) return false
+  const needsSnapshot = Math.max(nextIndex, 1) <= lastIncluded(view)
+  return action === (needsSnapshot ? 'AppendEntries' : 'InstallSnapshot')
+}
+
+/**
  * Returns whether the input is enabled at one node. The result is 'sometimes' if the input depends
  * on entries that the server may have applied without reporting lastApplied.
  */
 const canTake = (
   search: LineSearch,
   start: SearchNode,
-  { action }: ProposedInput,
+  input: ProposedInput,
   m: FunctionValue | undefined,
   inputContext: InputContext,
 ): Enabledness => {
+  const { action } = input
   const byName = (node: SearchNode) => takeNamedAction(search, node, action, m).length > 0
   if (m !== undefined)
     return deliver(search, start, m, action, inputContext).length > 0 ? 'always' : 'never'
   // A lease without a read round exists only if heartbeats renew it, which an adapter need not do.
   if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0) return 'never'
   if (action === 'ServeLeaseRead' && start.view.readRound === 0) return 'never'
+  if (contradictsNextIndex(start, input, inputContext)) return 'never'
   if (!dependsOnApplied.has(action))
     return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
   if (attempt(search, start, action).length > 0) return 'always'
