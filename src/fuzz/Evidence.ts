@@ -1,6 +1,6 @@
 /**
  * Decides whether the responses show that a Raft does its work. The specification lets a server drop any
- * message, and `mayDecline` lets it refuse any request, so a Raft that does nothing has no bug. One rule
+ * message, and `mayDecline` lets it reject any request, so a Raft that does nothing conforms. One rule
  * covers every phase and the replay: a service that was requested often, or that works in a replayed trace
  * from `generate`, must be seen to work once.
  */

@@ -76,9 +76,10 @@ const withExpiredContact = (
   automaticActions.has('LeaderContactLapsed') ? contactVariants(search, node, undefined) : [node]
 
 /**
- * Returns true if a leader that sends only on request is asked for entries that its snapshot has replaced,
- * or for a snapshot that the follower does not need. The search would allow either by assuming that
- * nextIndex had moved unseen, and `fuzz` would then report the leader's correct refusal.
+ * Returns true if the input is AppendEntries for a follower that needs a snapshot, or InstallSnapshot for
+ * one that does not, according to the reported nextIndex. A correct leader rejects both inputs. Without
+ * this check, the search could assume an unlogged change of nextIndex, and `fuzz` would report that
+ * rejection as a bug.
  */
 const contradictsNextIndex = (
   { view }: SearchNode,
