@@ -208,13 +208,20 @@ test('the heartbeat of a leader without peers is replayed, although its line has
   t.is(run.lines.at(-1)?.action, undefined)
 })
 
-test('a leader that pipelines is not asked for entries that its snapshot has replaced', async (t) => {
+test('a leader that pipelines may reject AppendEntries for compacted entries, but is still asked', async (t) => {
   const core = coreAdapter({ grain: 'rule', options: ['Compaction', 'ConflictHint', 'Pipelining'] })
-  const { failure } = await runOn(core, readGolden('compaction/stale-snapshot').plan)
-  t.is(failure, undefined)
+  const rejected: string[] = []
+  const recording = (line: string) => {
+    const response = core(line)
+    if (response.includes('no rule is enabled')) rejected.push(line)
+    return response
+  }
+  const run = await runOn(recording, readGolden('compaction/stale-snapshot').plan)
+  t.like(run, { failure: undefined, hasRecovered: true })
+  t.true(rejected.some((line) => line.includes('"action":"AppendEntries"')))
 })
 
-test('a leader is not asked for a snapshot once it has moved nextIndex past it', async (t) => {
+test('a leader may reject InstallSnapshot once it has moved nextIndex past the snapshot', async (t) => {
   const core = coreAdapter({ grain: 'rule', options: ['Compaction', 'ConflictHint', 'Pipelining'] })
   // Without the option, moving nextIndex is a benign deviation.
   const undeclared = (line: string) => core(line).replace(',"Pipelining"', '')

@@ -77,9 +77,9 @@ const withExpiredContact = (
 
 /**
  * Returns true if the input is AppendEntries for a follower that needs a snapshot, or InstallSnapshot for
- * one that does not, according to the reported nextIndex. A correct leader rejects both inputs. Without
- * this check, the search could assume an unlogged change of nextIndex, and `fuzz` would report that
- * rejection as a bug.
+ * one that does not, according to the reported nextIndex. A correct leader may reject such an input, even
+ * though the search can enable it by assuming an unlogged change of nextIndex. It may also accept one, for
+ * example because it keeps the entries that its snapshot covers.
  */
 const contradictsNextIndex = (
   { view }: SearchNode,
@@ -94,7 +94,8 @@ const contradictsNextIndex = (
 
 /**
  * Returns whether the input is enabled at one node. The result is 'sometimes' if the input depends
- * on entries that the server may have applied without reporting lastApplied.
+ * on entries that the server may have applied without reporting lastApplied, or if it contradicts
+ * the reported nextIndex.
  */
 const canTake = (
   search: LineSearch,
@@ -110,7 +111,7 @@ const canTake = (
   // A lease without a read round exists only if heartbeats renew it, which an adapter need not do.
   if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0) return 'never'
   if (action === 'ServeLeaseRead' && start.view.readRound === 0) return 'never'
-  if (contradictsNextIndex(start, input, inputContext)) return 'never'
+  if (contradictsNextIndex(start, input, inputContext)) return byName(start) ? 'sometimes' : 'never'
   if (!dependsOnApplied.has(action))
     return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
   if (attempt(search, start, action).length > 0) return 'always'
