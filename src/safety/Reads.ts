@@ -84,7 +84,8 @@ const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead |
   const { reads: marks } = step.line
   if (step.restarts) server.reads.clear()
   for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
-  const isLeaseRead = actions.includes('ServeLeaseRead')
+  // If a crash cuts a read short, the line shows the restarted server, whose state would look stale.
+  const isLeaseRead = actions.includes('ServeLeaseRead') && !step.restarts
   if (marks?.served !== undefined && !(isLeaseRead && marks.served.length === 0)) {
     const reads = marks.served.map((id) => server.reads.get(id))
     for (const id of marks.served) server.reads.delete(id)

@@ -72,3 +72,13 @@ test('a lease read counts even if its line has empty lists of read IDs', (t) => 
   } as const
   t.is(freshness('real-time', leader('s2', 2, [2], at(1, 1)), deposed).violated, 1)
 })
+
+test('a lease read that a crash cut short is not judged by the restarted state', (t) => {
+  const crashed = {
+    server: 's1',
+    actions: ['ServeLeaseRead', 'Restart'],
+    interrupted: true,
+    state: { role: 'Follower', currentTerm: 1, commitIndex: 0, lastApplied: 0 },
+  } as const
+  t.is(freshness('real-time', leader('s1', 1, [1], at(1, 1)), crashed).violated, 0)
+})
