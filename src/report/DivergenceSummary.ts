@@ -164,11 +164,13 @@ const describeReason = (reason: Reason): string =>
       if (differences.length === 0) return 'took a step that matches no sequence of actions'
       return `has ${describeFields(differences)}${action === undefined ? '' : ` after ${action}`}`
     })
-    .with({ _tag: 'SendsOther' }, ({ action, type, differences }) =>
-      differences.length === 0
+    .with({ _tag: 'SendsOther' }, ({ action, type, differences, beyondSnapshot }) => {
+      if (differences.length > 0)
+        return `sent ${withArticle(type)} with ${describeFields(differences)}`
+      return beyondSnapshot === undefined
         ? `did not send the ${type} that ${action} sends`
-        : `sent ${withArticle(type)} with ${describeFields(differences)}`,
-    )
+        : `acknowledged index ${beyondSnapshot.matchIndex} in response to a snapshot that ends at index ${beyondSnapshot.lastIncludedIndex}`
+    })
     .with({ _tag: 'NeverSent' }, ({ message, differences = [], fitsSender }) => {
       const received = `received ${withArticle(typeOf(message))}`
       const sender = message.source ?? 'any server'

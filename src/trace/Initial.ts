@@ -80,8 +80,11 @@ const snapshotOf = ({
 
 const entriesOf = (state: ObservedState, covered: Index): readonly ObservedEntry[] | undefined => {
   if (state.log !== undefined) return state.log
-  if (state.logTail !== undefined)
-    return state.logTail.from === covered + 1 ? state.logTail.entries : undefined
+  if (state.logTail !== undefined) {
+    const { from, entries } = state.logTail
+    const trailing = covered + 1 - from
+    return 0 <= trailing && trailing <= entries.length ? entries.slice(trailing) : undefined
+  }
   return (state.logLength ?? state.lastLogIndex ?? covered) === covered ? [] : undefined
 }
 

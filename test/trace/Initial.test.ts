@@ -32,6 +32,12 @@ test('the initial log can be given as logTail, or as a logLength that the snapsh
   })
 })
 
+test('the initial logTail may include entries that the snapshot covers', (t) => {
+  const snapshot = { lastIncludedIndex: 3, lastIncludedTerm: 1 }
+  const logTail = { from: 3, entries: [{ term: 1 }, ...log] }
+  t.like(started({ currentTerm: 1, role: 'Follower', snapshot, logTail }), { right: { log } })
+})
+
 const rejected = test.macro({
   exec: (t, state: ObservedState, message: string, of: Partial<TraceHeader> = {}) => {
     t.like(started(state, of), { _tag: 'Left', left: `the initial state of "s1" ${message}` })

@@ -185,8 +185,11 @@ export const adoptLowerCommit: Extension = (step) => {
   const reached = Math.min(before.commitIndex, logged ?? Infinity)
   if (commitIndex < reached || lastApplied < before.lastApplied)
     return forget(step, 'commit-index-lowered', commitIndex, lastApplied)
+  // If only lastApplied is lower, no commit is delayed. The benign name would then excuse a server that
+  // campaigns before it has applied a committed membership change.
   const waitsForOwnTerm =
     commitIndex >= before.commitIndex &&
+    commitIndex < view.commitIndex &&
     view.snapshot === before.snapshot &&
     termOfEntry(view, view.commitIndex) !== view.currentTerm
   const name = waitsForOwnTerm ? 'commit-index-delayed' : 'commit-index-behind'

@@ -12,7 +12,7 @@ import {
   type FieldDifference,
 } from '../observed/Observation.ts'
 import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
-import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
 import type { UnconfirmedRead } from '../state/PendingReads.ts'
@@ -60,6 +60,8 @@ export type Reason =
        * The false conjuncts that make the action reject a request that the line shows as granted.
        */
       readonly because: readonly ExplainedConjunct[]
+      /** Present if the line instead acknowledges entries beyond the end of the received snapshot. */
+      readonly beyondSnapshot?: { readonly matchIndex: number; readonly lastIncludedIndex: number }
     }
   | UnconfirmedRead
   /** The per-server trace files cannot be merged, because their receives depend on each other. */
@@ -155,6 +157,17 @@ const rejectionCauses = (
   return conjunctsOf(spec, condition, { args: guardArgs, state })
 }
 
+/** Returns both indexes if an AppendEntries response acknowledges more than the snapshot that it is for. */
+const findBeyondSnapshot = ({
+  message,
+  observed,
+}: Extract<Mismatch, { readonly _tag: 'SendsOther' }>) => {
+  if (typeOf(message) !== 'InstallSnapshotResponse') return undefined
+  const lastIncludedIndex = numberAt(message, 'lastIncludedIndex')
+  const { matchIndex = 0 } = observed.find(({ success }) => success === true) ?? {}
+  return matchIndex > lastIncludedIndex ? { matchIndex, lastIncludedIndex } : undefined
+}
+
 export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason =>
   match(mismatch)
     .returnType<Reason>()
@@ -165,6 +178,7 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
     }))
     .with({ _tag: 'SendsOther' }, (send) => {
       const differences = closestDifferences(send.message, send.observed)
+      const beyondSnapshot = findBeyondSnapshot(send)
       return {
         _tag: 'SendsOther',
         action: send.action,
@@ -172,6 +186,7 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
         message: showValue(send.message),
         differences,
         because: rejectionCauses(spec, send, differences),
+        ...(beyondSnapshot && { beyondSnapshot }),
       }
     })
     .with({ _tag: 'OtherState' }, ({ actions: taken, of }) => ({

@@ -250,15 +250,13 @@ test('a difference names the first element that differs, with both values in JSO
 test('a log that starts at another index is not compared entry by entry', (t) => {
   const snapshot = interner.record([['lastIncludedIndex', 2]])
   const compacted = { ...leader, view: { ...leader.view, snapshot } }
-  for (const state of [
-    { snapshot: { lastIncludedIndex: 1 }, log: [{}, ...entries] },
-    { logTail: { from: 2, entries: [{}, ...entries] } },
-  ])
-    t.like(stateDifferences(compacted, state)[0], {
-      element: 'first log index',
-      expected: '3',
-      observed: '2',
-    })
+  const state = { snapshot: { lastIncludedIndex: 1 }, log: [{}, ...entries] }
+  t.like(stateDifferences(compacted, state)[0], {
+    element: 'first log index',
+    expected: '3',
+    observed: '2',
+  })
+  t.deepEqual(stateDifferences(compacted, { logTail: { from: 2, entries: [{}, ...entries] } }), [])
 })
 
 test('a difference in sessions names the client', (t) => {

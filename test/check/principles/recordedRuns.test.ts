@@ -1,6 +1,7 @@
 /** Whole runs, including two in which a step that resembles a benign deviation leads to a safety violation. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { checkedRunOf, findingsOf } from '../TestTraces.ts'
 
 const traceOf = (name: string): string =>
@@ -109,3 +110,21 @@ for (const [trace, title] of Object.entries({
     const { conformance } = await checkedRunOf(traceOf(trace))
     t.true(conformance?.deviations.some(({ kind }) => kind === 'unexplained'))
   })
+
+test('a server must apply a committed membership change before it campaigns', async (t) => {
+  const { verdict, explanation } = await checkTrace(traceOf('campaign-before-apply'))
+  t.is(verdict, 'failed')
+  t.regex(explanation, /suspicious: campaigned-without-cause/)
+})
+
+test('an acknowledgment beyond a snapshot is reported with both indexes', async (t) => {
+  const { explanation } = await checkTrace(traceOf('snapshot-overacknowledged'))
+  t.regex(explanation, /suspicious: acknowledged-beyond-request/)
+  t.regex(explanation, /s3 acknowledged index 4 in response to a snapshot that ends at index 3\./)
+  t.notRegex(explanation, /did not send/)
+})
+
+test('logTail may include an entry that the snapshot covers, unless that entry has changed', async (t) => {
+  t.like(await checkTrace(traceOf('trailing-entry'), { strict: true }), { verdict: 'passed' })
+  t.regex((await checkTrace(traceOf('trailing-entry-changed'))).explanation, /violates LogMatching/)
+})
