@@ -105,9 +105,9 @@ const SERVICES = {
   },
   snapshot: {
     requests: ['TakeSnapshot'],
-    worksIn: ({ action, state }) =>
-      (state.snapshot?.lastIncludedIndex ?? Number(action === 'TakeSnapshot')) > 0,
-    remedy: 'carry out TakeSnapshot, or remove the option Compaction',
+    worksIn: ({ action }) => action === 'HandleInstallSnapshotRequest',
+    remedy:
+      'carry out TakeSnapshot and keep at most one entry that the snapshot covers, or remove the option Compaction',
   },
 } as const satisfies Record<string, Service>
 

@@ -20,6 +20,7 @@ import { adaptElection, adaptReplication, mayIgnore } from './Adaptation.ts'
 import type { RunPlan } from './AdapterRun.ts'
 import { give, isForbidden, requestForbiddenChanges } from './ForbiddenRequests.ts'
 import { createReadAdaptation } from './ReadHeartbeats.ts'
+import { sendCompacted } from './Recovery.ts'
 import {
   asSent,
   copiesOf,
@@ -37,6 +38,7 @@ import {
   takeOwnSteps,
 } from './Schedule.ts'
 import {
+  asRequested,
   clusterOf,
   completesCrash,
   crashPointOf,
@@ -44,6 +46,7 @@ import {
   replayNoteOf,
   stageOf,
   wasForbidden,
+  wasQueued,
   withheldBefore,
 } from './Transcript.ts'
 import { sameObserved } from './sameObserved.ts'
@@ -156,6 +159,18 @@ const translate = (view: ScheduleView, line: TraceLine): Translation => {
     : 'skipped'
 }
 
+/**
+ * Repeats a line on which a leader was asked for entries that its snapshot covers. Returns whether the
+ * leader sent them again, or undefined for any other line.
+ */
+function* repeatTrailingSend(view: ScheduleView, line: TraceLine): Inputs<boolean | undefined> {
+  const { server, action, args: { j, n } = {} } = line
+  if (action !== 'AppendEntries' || view.does.has(action)) return undefined
+  if (j === undefined || n === undefined || view.isEnabled({ server, action, args: { j, n } }))
+    return undefined
+  return (yield* sendCompacted(view, server, { j, n })) === action
+}
+
 /** Returns true if a line has no input of its own, and only shows the state after a withheld request. */
 const showsSideEffects = (line: TraceLine): boolean =>
   namesOf(line).length === 0 && withheldBefore(line).length > 0
@@ -210,13 +225,16 @@ type OnReach = (position: number) => void
 export const recordedSchedule = (lines: readonly TraceLine[], onReach?: OnReach): Schedule =>
   function* (view) {
     let skipped = 0
-    for (const [k, line] of lines.entries()) {
+    for (const [k, line] of lines.map(asRequested).entries()) {
       if (skipped === 0) onReach?.(k)
       skipped += yield* repeatWithheld(view, line, lines[k + 1])
-      if (completesCrash(line) || showsSideEffects(line)) continue
+      if (completesCrash(line) || showsSideEffects(line) || wasQueued(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
-      if (!(yield* repeatLine(view, line, k === lines.length - 1))) skipped++
+      const isFollowed =
+        (yield* repeatTrailingSend(view, line)) ??
+        (yield* repeatLine(view, line, k === lines.length - 1))
+      if (!isFollowed) skipped++
     }
     return skipped
   }

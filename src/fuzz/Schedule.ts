@@ -109,7 +109,7 @@ export interface ScheduleView {
   readonly isStatusKnown: (server: ServerId) => boolean
   /** Returns false if the input must not be given to the server in its current state. */
   readonly isEnabled: (input: AdapterInput) => boolean
-  /** Returns true if the last input was forbidden, and its server neither refused it nor carried it out. */
+  /** Returns true if the last input was forbidden, and its server may carry it out in a step that the trace cannot explain. */
   readonly hasPostponed: () => boolean
 }
 

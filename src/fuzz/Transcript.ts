@@ -1,5 +1,6 @@
 /** Turns the inputs and responses of a run into a trace. */
 import * as t from 'io-ts'
+import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import { optionsNamed } from '../raft/Server.ts'
 import { findContradiction } from '../safety/Contradictions.ts'
@@ -127,11 +128,27 @@ export const newerCopiesOf = (line: TraceLine): number | undefined =>
 export const wasForbidden = ({ note }: TraceLine): boolean =>
   isObject(note) && note['forbidden'] === true
 
+/** Returns the line on which a leader begins a round for reads that it has queued. */
+export const queuedRoundLine = (server: ServerId): TraceLine => ({
+  server,
+  action: 'BeginReadRound',
+  sent: [],
+  note: { queued: true },
+})
+
+/** Returns true for a line from `queuedRoundLine`, which has no input of its own. */
+export const wasQueued = ({ note }: TraceLine): boolean => isObject(note) && note['queued'] === true
+
+const withNote = (line: TraceLine, fields: object): TraceLine => ({
+  ...line,
+  note: { ...(isObject(line.note) && line.note), ...fields },
+})
+
 /** Notes the forbidden requests that the server withheld since its previous line, so that a replay repeats them. */
 export const withWithheld = (line: TraceLine, requests: readonly AdapterInput[]): TraceLine => {
   if (requests.length === 0) return line
   const withheld = requests.map(({ action, args }) => ({ action, ...(args && { args }) }))
-  return { ...line, note: { ...(isObject(line.note) && line.note), withheld } }
+  return withNote(line, { withheld })
 }
 
 /** Returns a line for each valid request that `withWithheld` noted. */
@@ -147,14 +164,30 @@ export const withheldBefore = ({ server, note }: TraceLine): readonly TraceLine[
 export const completesCrash = (line: TraceLine): boolean =>
   line.action === 'Restart' && crashPointOf(line) !== undefined
 
-/** Names a heartbeat timeout after the requests that it sent, because the leader chooses their type. */
-const withActualHeartbeat = (
+/**
+ * Returns the line for an input and its messages. A send is named after the requests that it sent, because
+ * the leader chooses their type. For example, it may send entries that it has kept in place of its snapshot.
+ */
+const stepLineOf = (
   input: AdapterInput,
   sent: readonly ObservedMessage[],
-): AdapterInput => {
-  if (input.args !== undefined || !HEARTBEAT_ACTIONS.includes(input.action)) return input
-  const action = HEARTBEAT_ACTIONS.find((name) => sent.some((m) => m.type === `${name}Request`))
-  return { ...input, action: action ?? input.action }
+  network: AdapterNetwork,
+): TraceLine => {
+  const { action, args } = input
+  const sends = (name: ActionName) => sent.some(({ type }) => type === `${name}Request`)
+  const actual = (HEARTBEAT_ACTIONS.includes(action) && HEARTBEAT_ACTIONS.find(sends)) || action
+  if (args?.j === undefined) return { ...lineOf({ ...input, action: actual }, network), sent }
+  if (actual === action || sends(action)) return { ...lineOf(input, network), sent }
+  const line = lineOf({ ...input, action: actual, args: { j: args.j } }, network)
+  return withNote({ ...line, sent }, { requested: { action, args } })
+}
+
+/** Returns a line with the action and arguments of its input, if its leader made another kind of send. */
+export const asRequested = (line: TraceLine): TraceLine => {
+  const requested = isObject(line.note) && line.note['requested']
+  if (!isObject(requested)) return line
+  const original: unknown = { ...line, action: requested['action'], args: requested['args'] }
+  return TraceLine.is(original) ? original : line
 }
 
 /** Returns true if `message` is a response of the type and to the server that `request` calls for. */
@@ -209,7 +242,7 @@ export const createTranscript = (header: TraceHeader, ready: ReadyResponse): Tra
       }))
       responses.set(input.server, response)
       const messages = sent.map(({ message }) => message)
-      const line = { ...lineOf(withActualHeartbeat(input, messages), network), sent: messages }
+      const line = stepLineOf(input, messages, network)
       network.send(sent)
       const after = { state, ...(digest !== undefined && { digest }) }
       if (input.crash === undefined) {

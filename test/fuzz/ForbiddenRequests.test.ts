@@ -42,6 +42,15 @@ test('an early read is forbidden only while an entry from an earlier term is unc
   t.false(isForbidden(leaderWith([1, 1, 2], 2), read))
 })
 
+test('with leases, an early read is forbidden only if the state shows that the leader has no lease', (t) => {
+  const read = { server: 's1', action: 'BeginReadRound' } as const
+  const leader = leaderWith([1, 2], 0)
+  const view = { ...leader, options: { ...leader.options, LeaseRead: true } }
+  t.true(isForbidden(view, read))
+  for (const state of [{ lastLogIndex: 2, commitIndex: 1 }, { log: [{ term: 1 }, { term: 2 }] }])
+    t.false(isForbidden({ ...view, latest: () => ({ state, sent: [] }) }, read))
+})
+
 test('a membership change is forbidden during a transfer only if the leader reports the transfer', (t) => {
   const isForbiddenWith = (state: ObservedState) =>
     isForbidden(

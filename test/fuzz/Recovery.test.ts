@@ -187,3 +187,11 @@ test('a candidate keeps timing out until it overtakes a voter that drops its sta
   })
   t.is(outcomeOf(cluster), 'recovered')
 })
+
+test('a cluster that commits commands but stays joint has not recovered', (t) => {
+  const change = { action: 'ChangeConfiguration', args: { newVoters: ['s1'] } } as const
+  const outcomeWith = (rules: Rules) =>
+    outcomeOf(withLeaderInputs(clusterOf(2, ['JointConsensus'], rules), [change]))
+  t.like(outcomeWith({ AppendNewConfiguration: () => none }), { symptom: 'stays-joint' })
+  t.is(outcomeWith({}), 'recovered')
+})

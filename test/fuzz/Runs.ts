@@ -1,8 +1,10 @@
 /** Executes single runs of an adapter in memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import { executeRun, type RunPlan, type RunResult } from '../../src/fuzz/AdapterRun.ts'
+import type { RunPolicy } from '../../src/fuzz/CheckedSteps.ts'
 import { createClient } from '../../src/fuzz/Client.ts'
 import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
+import type { Inputs, ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
@@ -14,12 +16,13 @@ const specFor = createSpecCache(await raftSpecification())
 export const runOn = async (
   respond: (line: string) => string,
   plan: RunPlan,
+  policy: RunPolicy = {},
 ): Promise<RunResult> => {
   const client = createClient(() => inMemoryAdapter(respond), {
     initTimeout: 1,
     responseTimeout: 1,
   })
-  const run = await executeRun({ client, specFor, policy: {} }, plan)
+  const run = await executeRun({ client, specFor, policy }, plan)
   if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
   return run.right
 }
@@ -29,4 +32,16 @@ export const replayOf = (options: readonly OptionName[], lines: readonly TraceLi
   cluster: { servers: ['s1', 's2', 's3'], options },
   schedule: recordedSchedule(lines),
   mode: 'schedule',
+})
+
+/** Returns the plan that gives a script's inputs to three servers, without a recovery. */
+export const scriptOf = (
+  options: readonly OptionName[],
+  script: (view: ScheduleView) => Inputs<unknown>,
+): RunPlan => ({
+  ...replayOf(options, []),
+  *schedule(view) {
+    yield* script(view)
+    return 0
+  },
 })

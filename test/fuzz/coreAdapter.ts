@@ -34,6 +34,7 @@ export interface AdapterEvent {
 type StepResult = { readonly server: Server; readonly effects: readonly Effect[] } | undefined
 
 const AUTOMATIC_ACTIONS = ACTIONS.filter((name) => kindOf(name) === 'internal' || isSend(name))
+const ELECTION_ACTIONS: readonly ActionName[] = ['Timeout', 'BecomePreCandidate']
 
 /** Returns the event that makes `step` take the requested action with the fewest other actions. */
 const eventOf = ({ server, action, args = {}, message }: AdapterEvent): Event => {
@@ -89,6 +90,9 @@ export interface CoreAdapterOptions extends FaultyCore {
   readonly executes?: true
   /** If set, each reply of a cluster with ReadIndex includes `reads`, with one read per round. */
   readonly reportsReads?: true
+  /** If set, the election timer also ends a follower's contact with its leader. */
+  readonly hasOneTimer?: true
+  readonly network?: 'ordered'
 }
 
 /** Returns the `reads` field for a step, and updates the IDs of the pending reads. */
@@ -120,7 +124,8 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     return JSON.stringify({
       ready: true,
       implementation,
-      does,
+      does: config.hasOneTimer ? [...does, 'LeaderContactLapsed'] : does,
+      network: config.network,
       can: ['crash', 'meanwhile'],
       options: config.options,
     })
@@ -185,6 +190,8 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
     if (init !== undefined)
       constants = constantsOf(init.servers, { ...init, options: config.options ?? init.options })
     if (event === undefined) return begin()
+    if (config.hasOneTimer && grain === 'rule' && ELECTION_ACTIONS.includes(event.action))
+      take({ server: event.server, action: 'LeaderContactLapsed' })
     const effects = event.meanwhile ? takeBoth(event, event.meanwhile) : take(event)
     if (effects === undefined) return JSON.stringify({ refused: 'no rule is enabled' })
     const server = serverOf(event.server)

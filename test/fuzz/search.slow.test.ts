@@ -1,6 +1,7 @@
 /** Tests that the search finds bugs that need a particular kind of input or fault. */
 import test from 'ava'
 import type { RunResult } from '../../src/fuzz/AdapterRun.ts'
+import type { RunPolicy } from '../../src/fuzz/CheckedSteps.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { searchPlans } from '../../src/fuzz/search/Plans.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
@@ -23,10 +24,11 @@ const search = async (
   respond: (line: string) => string,
   required: readonly OptionName[],
   size: number,
+  policy: RunPolicy = {},
 ): Promise<RunResult> => {
   const plans = searchPlans(1, { sizes: [size], features: new Map(), required }, new Map())
   for (let k = 0; k < MAX_RUNS; k++) {
-    const run = await runOn(respond, { ...plans.next().value, mode: 'schedule' })
+    const run = await runOn(respond, { ...plans.next().value, mode: 'schedule' }, policy)
     if (run.failure !== undefined) return run
   }
   throw new Error(`${MAX_RUNS} runs passed`)
@@ -172,6 +174,8 @@ const reusesRequestNumbers = () => {
 }
 
 test("the search holds a request across its sender's restart and reelection, and then reads at the deposed leader", async (t) => {
-  const run = await search(reusesRequestNumbers(), ['LeaderNoOp', 'ReadIndex'], 3)
+  // The bug also shows in reads that are not stale yet, which need no deposed leader.
+  const policy = { accept: ['ServeRead.unconfirmed'] }
+  const run = await search(reusesRequestNumbers(), ['LeaderNoOp', 'ReadIndex'], 3, policy)
   t.is(run.failure && failureName(run.failure), 'ReadFreshness')
 })

@@ -76,26 +76,23 @@ const withExpiredContact = (
   automaticActions.has('LeaderContactLapsed') ? contactVariants(search, node, undefined) : [node]
 
 /**
- * Returns true if the input is AppendEntries for a follower that needs a snapshot, or InstallSnapshot for
- * one that does not, according to the reported nextIndex. A correct leader may reject such an input, even
- * though the search can enable it by assuming an unlogged change of nextIndex. It may also accept one, for
- * example because it keeps the entries that its snapshot covers.
+ * Returns true if a correct leader may reject a requested send. Only the leader knows whether a follower needs
+ * the snapshot, because it may keep entries that the snapshot covers.
  */
-const contradictsNextIndex = (
+const mayRejectSend = (
   { view }: SearchNode,
   { action, args: { j } = {} }: ProposedInput,
-  { automaticActions, reportedState }: InputContext,
+  { reportedState }: InputContext,
 ): boolean => {
-  const nextIndex = j === undefined ? undefined : reportedState.nextIndex?.[j]
-  if (nextIndex === undefined || automaticActions.has(action)) return false
-  const needsSnapshot = Math.max(nextIndex, 1) <= lastIncluded(view)
-  return action === (needsSnapshot ? 'AppendEntries' : 'InstallSnapshot')
+  if (j === undefined) return false
+  const mayNeedSnapshot = Math.max(reportedState.nextIndex?.[j] ?? 1, 1) <= lastIncluded(view)
+  return action === 'InstallSnapshot' || (action === 'AppendEntries' && mayNeedSnapshot)
 }
 
 /**
  * Returns whether the input is enabled at one node. The result is 'sometimes' if the input depends
- * on entries that the server may have applied without reporting lastApplied, or if it contradicts
- * the reported nextIndex.
+ * on entries that the server may have applied without reporting lastApplied, on a lease that heartbeats
+ * may have renewed, or on entries that a leader may have kept under its snapshot.
  */
 const canTake = (
   search: LineSearch,
@@ -109,9 +106,10 @@ const canTake = (
   if (m !== undefined)
     return deliver(search, start, m, action, inputContext).length > 0 ? 'always' : 'never'
   // A lease without a read round exists only if heartbeats renew it, which an adapter need not do.
-  if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0) return 'never'
+  if (action === 'LeaseLapsed' && attempt(search, start, action).length === 0)
+    return byName(start) ? 'sometimes' : 'never'
   if (action === 'ServeLeaseRead' && start.view.readRound === 0) return 'never'
-  if (contradictsNextIndex(start, input, inputContext)) return byName(start) ? 'sometimes' : 'never'
+  if (mayRejectSend(start, input, inputContext)) return byName(start) ? 'sometimes' : 'never'
   if (!dependsOnApplied.has(action))
     return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
   if (attempt(search, start, action).length > 0) return 'always'

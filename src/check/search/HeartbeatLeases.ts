@@ -5,6 +5,7 @@
  */
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { textOf } from '../observed/Records.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { isLeader } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
@@ -47,7 +48,9 @@ export const underLease = (
 ): readonly SearchNode[] => {
   const { context, line } = search
   const { readRound, readIndex, readAcks, leaseWindow } = node.view
-  const hasRounds = readRound > 0 || showsRounds(line) || context.logsRounds.has(line.server)
+  // Heartbeats can renew a lease after the one from the last round has lapsed, so it can lapse again.
+  const isFromRound = name === 'LeaseLapsed' ? textOf(leaseWindow) === 'Open' : readRound > 0
+  const hasRounds = isFromRound || showsRounds(line) || context.logsRounds.has(line.server)
   if (!isLeader(node) || hasRounds) return take(node)
   const { interner, serverSet, servers } = context.vocabulary
   const renewers = name === 'LeaseLapsed' ? [] : renewersAfter(context, line, node.view.currentTerm)

@@ -59,7 +59,8 @@ export function* elect(view: ScheduleView, server: ServerId, group: readonly Ser
   const termOf = (id: ServerId) => view.statusOf(id).currentTerm
   if (isLeader(view, server) && group.every((id) => termOf(id) <= termOf(server))) return
   const isSticky = view.options.PreVote || view.options.CheckQuorum
-  for (const id of view.servers) yield* offer(view, { server: id, action: 'LeaseLapsed' })
+  // With leases, a restarted server assumes that it has a leader.
+  const fallback = view.options.LeaseRead ? electionAction(view) : 'Restart'
   for (const id of group) {
     if (isLeader(view, id) && (isSticky || id === server))
       yield* offer(
@@ -71,7 +72,7 @@ export function* elect(view: ScheduleView, server: ServerId, group: readonly Ser
       yield* offer(
         view,
         { server: id, action: 'LeaderContactLapsed' },
-        { server: id, action: 'Restart' },
+        { server: id, action: fallback },
       )
   }
   for (let k = 0; k < MAX_ELECTIONS && !isLeader(view, server); k++) {

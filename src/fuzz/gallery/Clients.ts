@@ -11,13 +11,17 @@ import {
   mustDeliver,
   lastIndexOf,
   isLeader,
+  intercept,
   stateField,
+  stateOf,
   assume,
 } from './GalleryCluster.ts'
 import { timeoutNowRequest } from './Elections.ts'
 import {
+  asHeartbeat,
   divergeLogs,
   elect,
+  isAppendEntries,
   isSuccess,
   reelect,
   replicate,
@@ -48,6 +52,29 @@ const servesReadOn = async (c: GalleryCluster, old: AdapterEnvelope): Promise<bo
   return isLeader(c, 's1') && stateField(c, 's1', 'readIndex') === 0
 }
 
+/**
+ * Has the followers confirm that s2 leads, without taking its entries. Returns true if s2 lists
+ * a read as served before it has committed `index`.
+ */
+const servesReadBelow = async (c: GalleryCluster, index: number): Promise<boolean> => {
+  const reads = () => c.latest.get('s2')?.reads
+  const isStale = () => (reads()?.served ?? []).length > 0 && commitIndexOf(c, 's2') < index
+  assume(
+    reads() !== undefined,
+    'the test needs readIndex or reads, but the response to a read has neither',
+  )
+  if (isStale()) return true
+  for (const peer of ['s3', 's1']) {
+    const request = await exchangeUntil(c, ['s2', peer], 'heartbeat', isAppendEntries)
+    // s3 lacks the entry at `index`, so it rejects the request, which may be enough to confirm the read.
+    for (const response of await deliver(c, peer === 's3' ? request : asHeartbeat(c, request))) {
+      await deliver(c, response)
+      if (isStale()) return true
+    }
+  }
+  return false
+}
+
 export const clientBugs: readonly GalleryBug[] = [
   {
     name: 'ReadServedBeforeCommitInTerm',
@@ -59,9 +86,11 @@ export const clientBugs: readonly GalleryBug[] = [
     optionSets,
     run: async (c) => {
       const index = await failOverAfterCommit(c)
-      await tryInput(c, { server: 's2', action: 'BeginReadRound' })
-      const at = stateField(c, 's2', 'readIndex')
-      return 0 < at && at < index
+      intercept(c)
+      const response = await tryInput(c, { server: 's2', action: 'BeginReadRound' })
+      if (!('state' in response)) return false
+      const at = stateOf(c, 's2').readIndex
+      return at === undefined ? servesReadBelow(c, index) : 0 < at && at < index
     },
   },
   {

@@ -9,6 +9,7 @@ import type {
   ReadyResponse,
   RejectedResponse,
 } from '../../trace/Adapter.ts'
+import { createLeaseGrants } from '../LeaseTiming.ts'
 import { createNetwork } from '../Schedule.ts'
 import { type GalleryCluster, abortRun, assume, NOT_TESTED } from './GalleryCluster.ts'
 
@@ -120,6 +121,8 @@ const startCluster = async (
         does.includes(action),
         `the test needs the implementation to take ${action} automatically, but the adapter does not list it in "does"`,
       )
+    const latest: GalleryCluster['latest'] = new Map()
+    const expiresLeases = options.includes('LeaseRead') && !does.includes('LeaseLapsed')
     return {
       voters,
       options,
@@ -130,8 +133,9 @@ const startCluster = async (
       ask,
       network: createNetwork(),
       inputs: [],
-      latest: new Map(),
+      latest,
       slow: new Set(),
+      ...(expiresLeases && { leases: createLeaseGrants((id) => latest.get(id)?.state ?? {}) }),
     }
   }
   return abortRun(reason)

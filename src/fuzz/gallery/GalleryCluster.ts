@@ -16,7 +16,8 @@ import type {
 } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { ObservedArguments } from '../../trace/RaftTrace.ts'
-import { type AdapterNetwork, handlerOf } from '../Schedule.ts'
+import type { LeaseGrants } from '../LeaseTiming.ts'
+import { type AdapterNetwork, asSent, handlerOf, isOnSameLink } from '../Schedule.ts'
 
 export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can' | 'mayDecline'> {
   readonly voters: readonly ServerId[]
@@ -34,6 +35,8 @@ export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can' | 'ma
    * complete their pending writes and apply their committed entries, but these are not.
    */
   readonly slow: Set<ServerId>
+  /** Absent unless the adapter has leases and expires them on request. */
+  readonly leases?: LeaseGrants
 }
 
 /** The `cause` of the errors that `abortRun` throws. */
@@ -126,10 +129,12 @@ const pendingAction = (c: GalleryCluster, s: ServerId): ActionName | undefined =
 /**
  * Sends one input and returns the reply, which may be a rejection. Puts the server's outgoing
  * messages in flight. The server then completes its writes and applies its committed entries,
- * unless it is in `c.slow`.
+ * unless it is in `c.slow`. Before a timeout, the leases that depend on the server expire.
  */
 export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<EventResponse> => {
   const { server } = input
+  for (const leader of c.leases?.expiringBefore(input) ?? [])
+    await tryInput(c, { server: leader, action: 'LeaseLapsed' })
   assume(
     c.inputs.push(input) <= MAX_INPUTS,
     `the test needs to finish within ${MAX_INPUTS} inputs, but the run took more`,
@@ -138,6 +143,7 @@ export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<
   if (!('state' in reply)) return reply
   const sent = reply.sent.map((one) => ({ ...one, message: { ...one.message, source: server } }))
   c.latest.set(server, reply)
+  c.leases?.add(input)
   c.network.send(sent)
   const action = c.slow.has(server) ? undefined : pendingAction(c, server)
   if (action !== undefined && !c.does.includes(action)) await tryInput(c, { server, action })
@@ -176,9 +182,17 @@ export const perform = (
   args?: ObservedArguments,
 ) => requireInput(c, { server, action, ...(args && { args }) })
 
-/** Removes a message from the network and returns the input that delivers it. */
+/**
+ * Removes a message from the network and returns the input that delivers it. An ordered link also loses
+ * the messages that it overtakes, so that a later exchange does not deliver them out of order.
+ */
 export const deliveryOf = (c: GalleryCluster, received: AdapterEnvelope): AdapterInput => {
   c.network.remove(received)
+  if (c.isOrdered) {
+    const sent = c.network.history()
+    const overtaken = sent.slice(0, sent.indexOf(asSent(received)) + 1)
+    intercept(c, (one) => isOnSameLink(one, received) && overtaken.includes(one))
+  }
   return handlerOf(received)
 }
 

@@ -26,7 +26,7 @@ import {
   testForBugs,
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
-import type { GalleryRecording } from './Playback.ts'
+import { type GalleryRecording, isLapse } from './Playback.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { type FuzzStage, isInStage, NEEDS_LATER_STAGE } from '../Stages.ts'
 
@@ -141,15 +141,14 @@ export const runGallery = async (
 }
 
 /**
- * Returns a test's run without the LeaderContactLapsed steps that the specification disables and that
- * changed nothing. A test gives this input whenever a server may have heard from a leader, and `check`
- * would report each needless one before the bug.
+ * Returns a test's run without the LeaderContactLapsed and LeaseLapsed steps that the specification
+ * disables and that changed nothing. Otherwise, `check` would report each of them before the bug.
  */
 export const withoutIdleTimeouts = (spec: CompiledSpec, run: RunResult): RunResult => {
   const checker = createChecker(spec, run.header)
   const lines: TraceLine[] = []
   const isIdle = ({ server, action, state, sent }: TraceLine): boolean => {
-    if (action !== 'LeaderContactLapsed' || sent?.length !== 0) return false
+    if (action === undefined || !isLapse(action) || sent?.length !== 0) return false
     const before = lines.findLast((line) => line.server === server)?.state
     const context = { reportedState: before ?? state ?? {}, automaticActions: new Set<never>() }
     return (

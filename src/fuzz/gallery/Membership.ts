@@ -36,6 +36,7 @@ import {
   bootstrap,
   proposeAndReplicate,
   campaign,
+  deliverVoteRequest,
   timeOut,
   obtainVote,
 } from './Steps.ts'
@@ -389,7 +390,7 @@ export const membershipBugs: readonly GalleryBug[] = [
       await replicateChange(c, 'AddServer', 's3')
       await campaign(c, 's2', 's1')
       const request = await voteRequest(c, 's2', 's3')
-      return !(await deliver(c, request)).some(isGrant)
+      return !(await deliverVoteRequest(c, request)).some(isGrant)
     },
   },
   {

@@ -1,5 +1,6 @@
 /** Checks a gallery run like any other run, but takes the responses from a recording instead of the adapter. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { ActionName } from '../../raft/Actions.ts'
 import { invariantViolated } from '../../raft/Invariant.ts'
 import type {
   AdapterEnvelope,
@@ -28,6 +29,10 @@ export interface GalleryRecording {
   readonly exchanges: Exchange[]
 }
 
+/** Returns true for the timeouts that a test gives just in case, without knowing whether their timer runs. */
+export const isLapse = (action: ActionName): boolean =>
+  action === 'LeaderContactLapsed' || action === 'LeaseLapsed'
+
 /** Removes a message from the network. Returns false if an ordered network could not have delivered it. */
 const takeMessage = ({ network }: ScheduleView, received: AdapterEnvelope): boolean => {
   const { message, note } = asSent(received)
@@ -44,8 +49,7 @@ const takeMessage = ({ network }: ScheduleView, received: AdapterEnvelope): bool
  */
 const isIgnored = (view: ScheduleView, { input, response }: Exchange): boolean => {
   if (!('state' in response)) return true
-  const isTimeout =
-    input.action === 'LeaderContactLapsed' || timerOf(view, input.action) !== undefined
+  const isTimeout = isLapse(input.action) || timerOf(view, input.action) !== undefined
   return isTimeout && hasNoEffect(view.latest(input.server), response)
 }
 
@@ -75,6 +79,7 @@ export const createPlayback = (
       cluster,
       stage,
       mode: 'schedule',
+      isPlayback: true,
       *schedule(view) {
         for (const [k, exchange] of exchanges.entries()) {
           const input = view.hasPostponed() ? 'stop' : inputToCheck(view, exchange)

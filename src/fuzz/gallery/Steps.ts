@@ -113,7 +113,14 @@ export const deliverVoteRequest = async (
   c: GalleryCluster,
   request: AdapterEnvelope,
 ): Promise<readonly AdapterEnvelope[]> => {
-  await expireLeaderContact(c, request.message.dest)
+  const { dest: voter, term = Infinity } = request.message
+  const before = stateOf(c, voter).currentTerm ?? 0
+  await expireLeaderContact(c, voter)
+  const after = stateOf(c, voter).currentTerm ?? 0
+  assume(
+    after === before || after < term,
+    'the test needs a voter to forget its leader, but the voter does so only by campaigning',
+  )
   return deliver(c, request)
 }
 
@@ -135,8 +142,9 @@ export const requestVotes = async (
   const role = stateField(c, s, 'role')
   for (const voter of voters) {
     if (stateField(c, s, 'role') !== role) return
-    for (const response of await deliverVoteRequest(c, await voteRequest(c, s, voter)))
-      await deliver(c, response)
+    const request = await voteRequest(c, s, voter)
+    await expireLeaderContact(c, voter)
+    for (const response of await deliver(c, request)) await deliver(c, response)
   }
 }
 
@@ -218,8 +226,10 @@ export const sendHeartbeat = async (
     return
   }
   const next = stateField(c, server, 'nextIndex')[j] ?? 1
-  if (next <= snapshotIndexOf(c, server)) await perform(c, server, 'InstallSnapshot', { j, n: 1 })
-  else await perform(c, server, 'AppendEntries', { j, n: lastIndexOf(c, server) - next + 1 })
+  const snapshot = { server, action: 'InstallSnapshot', args: { j, n: 1 } } as const
+  // A leader may reject InstallSnapshot if it has kept the entries that the follower needs.
+  if (next <= snapshotIndexOf(c, server) && 'state' in (await tryInput(c, snapshot))) return
+  await perform(c, server, 'AppendEntries', { j, n: lastIndexOf(c, server) - next + 1 })
 }
 
 /**

@@ -93,6 +93,12 @@ const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[]
     SEARCH,
     'snapshot',
   ],
+  [
+    'takes snapshots, but never sends one',
+    () => never('InstallSnapshot', { options: ['Compaction'] }),
+    ['--only', 'gallery'],
+    'snapshot',
+  ],
 ]
 
 for (const [fault, create, flags, service] of IDLE_RAFTS)

@@ -19,6 +19,7 @@ const reportWith = async (...options: readonly OptionName[]): Promise<string> =>
 test('the report asks for the fields of an option only if the implementation uses it', async (t) => {
   const stdout = await reportWith('CheckQuorum', 'ReadIndex', 'LeaseRead', 'AsynchronousStorage')
   t.regex(stdout, /report .*readIndex, leaseWindow, heardFromLeader, durableIndex in "state"/)
+  t.regex(stdout, /but omit readIndex and leaseWindow if heartbeats renew the lease/)
   t.regex(stdout, /report "digest", "executed", "reads", /)
   t.notRegex(await reportWith(), /readIndex|leaseWindow|durableIndex|"reads"/)
 })

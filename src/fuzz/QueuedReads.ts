@@ -1,0 +1,96 @@
+/**
+ * Follows the reads that a new leader queues until it has committed an entry from its term (dissertation
+ * §6.4). The specification has no such queue, so the trace lists a queued read as begun on a line without
+ * an action, and its round begins only when the leader's state or messages show one.
+ */
+import type { ServerId } from '../raft/Scalars.ts'
+import type { AdapterInput, StepResponse } from '../trace/Adapter.ts'
+import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
+import type { TraceLine } from '../trace/RaftTrace.ts'
+import { isLeader, type ScheduleView } from './Schedule.ts'
+import { hasNoEffect, queuedRoundLine } from './Transcript.ts'
+
+const isAppendEntries = ({ type }: ObservedMessage): boolean => type === 'AppendEntriesRequest'
+
+/**
+ * Returns true if an adapter numbers its read rounds in both its state and its requests, or shows no rounds
+ * at all. Otherwise, a request from just before a round could be taken for a part of it, and the checker
+ * would expect its acknowledgment to confirm the read.
+ */
+const showsRoundsConsistently = ({ network }: ScheduleView, state: ObservedState): boolean => {
+  const { readRound, readIndex, readAcks, leaseWindow } = state
+  const request = network.history().findLast(({ message }) => isAppendEntries(message))
+  if (request === undefined) return false
+  return request.message.readRound === undefined
+    ? (readRound ?? readIndex ?? readAcks ?? leaseWindow) === undefined
+    : readRound !== undefined
+}
+
+/** Returns the number of read rounds that a line shows its leader to have begun in its term. */
+const roundsShownBy = ({ state: { readRound = 0, readIndex = 0 } = {}, sent = [] }: TraceLine) =>
+  sent
+    .filter(isAppendEntries)
+    .reduce(
+      (highest, request) => Math.max(highest, request.readRound ?? 0),
+      Math.max(readRound, Number(readIndex > 0)),
+    )
+
+/** Returns a line for a step's own input, and one for each read round that the step began. */
+const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
+  const { state, digest, reads, sent = [], ...input } = line
+  // A send only reveals rounds that began before it.
+  if (line.action === 'AppendEntries')
+    return [...Array.from({ length: rounds }, () => queuedRoundLine(line.server)), line]
+  const { commitIndex, lastApplied } = state ?? {}
+  // The commit that releases the reads must be on the first line, because a round depends on it.
+  const committed = { ...(commitIndex && { commitIndex }), ...(lastApplied && { lastApplied }) }
+  const end = {
+    ...(state && { state }),
+    ...(digest !== undefined && { digest }),
+    ...(reads && { reads }),
+  }
+  return Array.from({ length: rounds + 1 }, (_, round) => ({
+    ...(round === 0 ? input : queuedRoundLine(line.server)),
+    sent: sent.filter(({ readRound = rounds }) => Math.min(readRound, rounds) === round),
+    ...(round === rounds ? end : { state: committed }),
+  }))
+}
+
+export const createQueuedReads = (view: ScheduleView) => {
+  const queueLengths = new Map<ServerId, number>()
+  return {
+    /** Returns the line for a forbidden request whose only effect was to queue a read, and otherwise undefined. */
+    add: ({ server, action }: AdapterInput, response: StepResponse): TraceLine | undefined => {
+      const { state, reads = {} } = response
+      const isQueued =
+        action === 'BeginReadRound' &&
+        view.does.has('ServeRead') &&
+        (reads.begun ?? []).length > 0 &&
+        hasNoEffect(view.latest(server), response) &&
+        showsRoundsConsistently(view, state)
+      if (!isQueued) return undefined
+      queueLengths.set(server, (queueLengths.get(server) ?? 0) + 1)
+      return { server, state, sent: [], reads }
+    },
+    /** Loses the requests of the rounds that a crash cuts short, because an interrupted line cannot be split. */
+    withoutCrashedRounds: (
+      { server, crash }: AdapterInput,
+      response: StepResponse,
+    ): StepResponse => {
+      if (crash === undefined || !queueLengths.has(server)) return response
+      const sent = response.sent.filter(
+        ({ message }) => !(isAppendEntries(message) && message.readRound),
+      )
+      return { ...response, sent }
+    },
+    /** Splits the line on which a leader begins the rounds for its queued reads, because a line has only one input. */
+    split: (line: TraceLine): readonly TraceLine[] => {
+      const { server, action } = line
+      if (!isLeader(view, server)) queueLengths.delete(server)
+      const rounds = Math.min(roundsShownBy(line), queueLengths.get(server) ?? 0)
+      if (rounds === 0) return [line]
+      queueLengths.delete(server)
+      return action === 'BeginReadRound' ? [line] : splitRounds(line, rounds)
+    },
+  }
+}

@@ -1,0 +1,73 @@
+/** Tests that leader rounds give their inputs at the moments at which bugs show. */
+import test from 'ava'
+import { createChooser, type FaultMix } from '../../../src/fuzz/search/Choices.ts'
+import { leaderRounds } from '../../../src/fuzz/search/LeaderRounds.ts'
+import type { OptionName } from '../../../src/raft/Constants.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { coreAdapter, type CoreAdapterOptions } from '../coreAdapter.ts'
+import { runOn, scriptOf } from '../Runs.ts'
+
+/** Between exchanges, the current leader gets only commands. */
+const MIX: FaultMix = {
+  load: 0,
+  loss: 0,
+  reordering: 0.9,
+  duplication: 0,
+  shortening: 0,
+  impatience: 1,
+  partition: 0,
+  asymmetry: 0,
+  isolation: 0,
+  crash: 0,
+  batchSize: 1,
+  weights: { timeout: 0, restart: 0, command: 1, snapshot: 0, change: 0, read: 0 },
+}
+
+const MAX_SEEDS = 10
+
+/** Returns true if a run has a wanted line. `before` is the previous line of the same server. */
+const reaches = async (
+  options: readonly OptionName[],
+  config: Partial<CoreAdapterOptions>,
+  isWanted: (line: TraceLine, before?: TraceLine) => boolean,
+): Promise<boolean> => {
+  for (let seed = 0; seed < MAX_SEEDS; seed++) {
+    const plan = scriptOf(options, (view) =>
+      leaderRounds(createChooser(view, seed, MIX, new Map())),
+    )
+    const { lines } = await runOn(coreAdapter({ grain: 'step', ...config }), plan)
+    const latest = new Map<string, TraceLine>()
+    for (const line of lines) {
+      if (isWanted(line, latest.get(line.server))) return true
+      latest.set(line.server, line)
+    }
+  }
+  return false
+}
+
+test('reads interrupt a leader’s exchanges, and are served', async (t) => {
+  const isWanted = ({ state = {} }: TraceLine, before?: TraceLine) =>
+    (before?.state?.readIndex ?? 0) > 0 && state.readIndex === 0 && (state.readRound ?? 0) > 1
+  t.true(await reaches(['ReadIndex'], {}, isWanted))
+})
+
+test('a transfer interrupts an exchange', async (t) => {
+  t.true(await reaches(['LeadershipTransfer'], {}, ({ action }) => action === 'TransferLeadership'))
+})
+
+test('a follower handles a message before it has applied its committed entries', async (t) => {
+  const isWanted = ({ message }: TraceLine, before?: TraceLine) => {
+    const { commitIndex = 0, lastApplied = 0 } = before?.state ?? {}
+    return message !== undefined && lastApplied < commitIndex
+  }
+  const options = ['SingleServerChanges', 'ConfigurationAppliedLate'] as const
+  t.true(await reaches(options, { waitsFor: ['ApplyEntry'] }, isWanted))
+})
+
+test('with one timer, a voter times out before it grants a pre-vote', async (t) => {
+  const isWanted = ({ sent = [], state }: TraceLine, before?: TraceLine) =>
+    before?.action === 'BecomePreCandidate' &&
+    (state?.commitIndex ?? 0) > 0 &&
+    sent.some(({ voteGranted }) => voteGranted)
+  t.true(await reaches(['PreVote'], { hasOneTimer: true }, isWanted))
+})

@@ -1,0 +1,61 @@
+/** Tests a leader that sends on request, and that keeps the entries under its snapshot. */
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import { commitOn, dropMessages, elect, propose } from '../../src/fuzz/crashes/Steering.ts'
+import type { Rules } from '../../src/raft/Actions.ts'
+import { TakeSnapshot } from '../../src/raft/Compaction.ts'
+import { AppendEntries } from '../../src/raft/LogReplication.ts'
+import type { Server } from '../../src/raft/Server.ts'
+import { withAlteredState } from '../../scripts/mutants/Patch.ts'
+import { coreAdapter } from './coreAdapter.ts'
+import { replayOf, runOn, scriptOf } from './Runs.ts'
+
+const OPTIONS = ['Compaction'] as const
+
+const sendingOnRequest = (rules: Rules) =>
+  coreAdapter({ grain: 'step', waitsFor: ['AppendEntries', 'InstallSnapshot'], rules })
+
+const storageOf = ({ log, snapshot }: Server) => ({ log, snapshot })
+
+const keepingEntries = (onInstallSnapshot: 'refuses' | 'sends them') => {
+  let kept: Partial<Server> = {}
+  const sendEntries = withAlteredState(AppendEntries, (s) => ({ ...s, ...kept }), storageOf)
+  return sendingOnRequest({
+    TakeSnapshot: (constants, s, parameters) => {
+      kept = storageOf(s)
+      return TakeSnapshot(constants, s, parameters)
+    },
+    AppendEntries: sendEntries,
+    InstallSnapshot: onInstallSnapshot === 'refuses' ? () => none : sendEntries,
+  })
+}
+
+/** Has s1 take a snapshot of an entry that s3 lacks, and then bring s3 up to date. */
+const catchUp = scriptOf(OPTIONS, function* (view) {
+  yield* elect(view, 's1', ['s1', 's2'])
+  yield* propose(view, 's1')
+  yield* commitOn(view, 's1', ['s1', 's2'])
+  yield { server: 's1', action: 'TakeSnapshot' }
+  dropMessages(view)
+  yield* commitOn(view, 's1', ['s1', 's3'], 's3')
+})
+
+for (const choice of ['refuses', 'sends them'] as const)
+  test(`a leader with trailing entries that ${choice} on InstallSnapshot passes, and the run replays exactly`, async (t) => {
+    const { failure, lines } = await runOn(keepingEntries(choice), catchUp)
+    t.is(failure, undefined)
+    t.like(lines.at(-1), { server: 's3', state: { commitIndex: 1 } })
+    const replay = await runOn(keepingEntries(choice), replayOf(OPTIONS, lines))
+    t.deepEqual([replay.skipped, replay.lines], [0, lines])
+  })
+
+test('a leader that sends neither its snapshot nor the entries is stuck', async (t) => {
+  const respond = sendingOnRequest({ InstallSnapshot: () => none })
+  const plan = scriptOf(OPTIONS, function* (view) {
+    yield* catchUp.schedule(view)
+    // Otherwise, s2 would send the entry once it leads.
+    yield* commitOn(view, 's1', ['s1', 's2'], 's2')
+    yield { server: 's2', action: 'TakeSnapshot' }
+  })
+  t.is((await runOn(respond, { ...plan, mode: 'recovery' })).failure?.kind, 'stuck')
+})
