@@ -7,7 +7,7 @@ import "slices"
 // The trace format has no messages for a read that a follower forwards. The request and its response
 // therefore travel in the note of the next message to the same server, and are lost, delayed and
 // duplicated with it. A follower begins a read whenever it handles an AppendEntries request, and a
-// leader handles the latest forwarded read at its next heartbeat. A read ends with its term.
+// leader handles the latest forwarded read at its next heartbeat. A confirmed read ends with its term.
 //
 // The zero value is ready for use. A restart must reset it.
 type Reads struct {
@@ -21,10 +21,11 @@ type Reads struct {
 	outbox    map[uint64][][]byte
 }
 
-// EnterTerm discards the reads and messages of earlier terms. Call it after every input.
+// EnterTerm discards the confirmations and messages of earlier terms. Call it after every input.
+// Clients keep waiting for their reads, because the library may still confirm one.
 func (r *Reads) EnterTerm(term uint64) {
 	if term != r.term {
-		*r = Reads{term: term, confirmed: map[string]uint64{}, outbox: map[uint64][][]byte{}}
+		*r = Reads{term: term, pending: r.pending, confirmed: map[string]uint64{}, outbox: map[uint64][][]byte{}}
 	}
 }
 

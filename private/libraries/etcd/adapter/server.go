@@ -70,7 +70,8 @@ func (s *server) Handle(e *adapter.Event) object {
 	messages = s.collectReads(messages)
 	marks := s.reads.Marks(s.Disk.Applied)
 	recorded, hasLines := s.transcript.read()
-	if !hasLines && e.Action != "LeaderContactLapsed" {
+	// The recorder writes no line when a timer advances, or when a new leader queues a read.
+	if !hasLines && e.Action != "LeaderContactLapsed" && e.Action != "BeginReadRound" {
 		return object{"lost": "the server ignored the input"}
 	}
 	// The recorder lists messages in the order of sending, including any that a crash prevented.

@@ -126,11 +126,12 @@ impl Server {
     fn begin_read(&mut self) {
         let round = self.read.round + 1;
         let pending = self.node.raft.pending_read_count();
-        self.call(|node| node.read_index(round.to_be_bytes().into()));
+        let context = server::round_context(self.node.raft.term, round);
+        self.call(|node| node.read_index(context.into()));
         let raft = &self.node.raft;
         // A new leader drops the request.
         if raft.pending_read_count() > pending || raft.ready_read_count() > 0 {
-            self.reads.begin(&round.to_be_bytes());
+            self.reads.begin(&context);
             self.read = Read {
                 round,
                 index: raft.raft_log.committed,

@@ -3,7 +3,7 @@
 //! The trace format has no messages for a read that a follower forwards. The request and its
 //! response therefore travel with the next message to the same server, and are lost, delayed and
 //! duplicated with it. A follower begins a read whenever it handles an AppendEntries request, and a
-//! leader handles the latest forwarded read at its next heartbeat. A read ends with its term.
+//! leader handles the latest forwarded read at its next heartbeat. A confirmed read ends with its term.
 
 use raft::eraftpb::Message;
 use raft::ReadState;
@@ -34,11 +34,15 @@ fn id_of(context: &[u8]) -> String {
 }
 
 impl Reads {
-    /// Discards the reads and messages of earlier terms.
+    /// Discards the confirmations and messages of earlier terms. Clients keep waiting for their
+    /// reads, because the library may still confirm one.
     pub fn enter_term(&mut self, term: u64) {
         if term != self.term {
-            *self = Reads::default();
-            self.term = term;
+            *self = Reads {
+                term,
+                pending: take(&mut self.pending),
+                ..Reads::default()
+            };
         }
     }
 

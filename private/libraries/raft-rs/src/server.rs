@@ -42,9 +42,15 @@ pub fn open(settings: &Settings, disk: Disk) -> (Node, Recorder) {
     (node, recorder)
 }
 
+/// Returns the context for a read round. It includes the term, because the rounds start over in
+/// each term, while a read from an earlier term may still be pending.
+pub fn round_context(term: u64, round: u64) -> [u8; 8] {
+    (term << 32 | round).to_be_bytes()
+}
+
 /// Returns the read round in the context of a heartbeat or a read, or 0 if there is none.
 fn read_round(context: &[u8]) -> u64 {
-    context.try_into().map_or(0, u64::from_be_bytes)
+    context.try_into().map_or(0, u64::from_be_bytes) & u64::from(u32::MAX)
 }
 
 impl Server {
