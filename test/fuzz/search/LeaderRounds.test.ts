@@ -64,10 +64,16 @@ test('a follower handles a message before it has applied its committed entries',
   t.true(await reaches(options, { waitsFor: ['ApplyEntry'] }, isWanted))
 })
 
-test('with one timer, a voter times out before it grants a pre-vote', async (t) => {
-  const isWanted = ({ sent = [], state }: TraceLine, before?: TraceLine) =>
-    before?.action === 'BecomePreCandidate' &&
-    (state?.commitIndex ?? 0) > 0 &&
-    sent.some(({ voteGranted }) => voteGranted)
+test('with one timer, a voter times out just before its candidate, and grants its pre-vote', async (t) => {
+  const actions: TraceLine['action'][] = []
+  const isWanted = ({ action, sent = [], state }: TraceLine) => {
+    actions.push(action)
+    return (
+      actions.slice(-3).join() === 'BecomePreCandidate,BecomePreCandidate,HandlePreVoteRequest' &&
+      state?.role === 'PreCandidate' &&
+      (state.commitIndex ?? 0) > 0 &&
+      sent.some(({ voteGranted }) => voteGranted)
+    )
+  }
   t.true(await reaches(['PreVote'], { hasOneTimer: true }, isWanted))
 })
