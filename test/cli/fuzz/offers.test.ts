@@ -1,6 +1,7 @@
 /** Tests the list of additions that would let `fuzz` test more. */
 import test from 'ava'
 import type { OptionName } from '../../../src/raft/Constants.ts'
+import { without } from '../../check/runs/Removals.ts'
 import { basic, fuzzOn, searchOnly } from './fuzzOn.ts'
 
 const reportWith = async (...options: readonly OptionName[]): Promise<string> => {
@@ -22,6 +23,12 @@ test('the report asks for the fields of an option only if the implementation use
   t.regex(stdout, /but omit readIndex and leaseWindow if heartbeats renew the lease/)
   t.regex(stdout, /report "digest", "executed", "reads", /)
   t.notRegex(await reportWith(), /readIndex|leaseWindow|durableIndex|"reads"/)
+})
+
+test('the report does not ask for readIndex if the adapter reports its reads', async (t) => {
+  const show = (state: object) => without(state, 'readIndex', 'nextIndex')
+  const core = basic({ options: ['ReadIndex'], reportsReads: true, show })
+  t.regex((await fuzzOn(core, searchOnly(1))).stdout, /report nextIndex in "state"/)
 })
 
 test('the report says so if incomplete entries keep "executed" from being checked', async (t) => {
