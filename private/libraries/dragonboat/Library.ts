@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
 import { runOrThrow } from '../../../scripts/running/Process.ts'
 import { BUILD_ROOT } from '../../../test/integrations/recorders/suites/Tools.ts'
+import { ignoresLeader } from '../etcd/IgnoredLeader.ts'
 import { goReproducer } from '../runner/Go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/Tools.ts'
@@ -91,6 +92,7 @@ export const dragonboat: Library = {
       reproduce: reproducer('observer-heartbeat'),
     },
   ],
+  uncountedFindings: [{ pattern: /^stuck$/, condition: ignoresLeader }],
   build: async () => {
     const program = resolve(BUILD_ROOT, 'dragonboat', 'adapter')
     await runOrThrow('go', [

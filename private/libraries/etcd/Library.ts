@@ -3,6 +3,7 @@ import { compileGo, withRecorder } from '../../../test/integrations/recorders/su
 import { goReproducer } from '../runner/Go.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
 import { commandLine, SOURCES } from '../runner/Tools.ts'
+import { ignoresLeader } from './IgnoredLeader.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from './RemovedLeader.ts'
 
 /** Selects the root package's tests, except those whose timeouts can expire on a busy machine. */
@@ -104,6 +105,7 @@ export const etcd: Library = {
       reproduce: reproducer('term-zero-panic'),
     },
   ],
+  uncountedFindings: [{ pattern: /^stuck$/, condition: ignoresLeader }],
   build: async () => {
     const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd', '--recorder=etcd')
     const program = await compileGo(directory, 'program', 'adapter')

@@ -1,9 +1,8 @@
-import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { ignoresLeader } from '../etcd/IgnoredLeader.ts'
 import { followsRemovedLeader, UNCONFIRMED_READ } from '../etcd/RemovedLeader.ts'
 import { cargoReproducer } from '../runner/Cargo.ts'
 import { issueLink, type Library } from '../runner/Library.ts'
-import { finalStatesOf } from '../runner/RunSteps.ts'
 import { cargoBuild } from '../runner/Tools.ts'
 
 const STALE_REJECTION = `A delayed rejection can lower \`nextIndex\` to \`matchIndex\` or below, and the leader only resends entries (${issueLink('tikv/raft-rs', 555)}). It was fixed in December 2024, after this release.`
@@ -13,23 +12,6 @@ const keepsTermOnVoteRequest = (lines: readonly TraceLine[]): boolean => {
   const own = lines.filter(({ server, state }) => state && server === lines.at(-1)?.server)
   const [before, after] = own.slice(-2).map(({ state }) => state?.currentTerm)
   return lines.at(-1)?.message?.lastLogIndex !== undefined && before === after
-}
-
-/** Returns true if a leader has a lower term than one of its voters, which does not know that it is one. */
-const needsSilentVoter = (run: RunResult): boolean => {
-  const states = [...finalStatesOf(run)]
-  const [, leader = {}] = states.find(([, { role }]) => role === 'Leader') ?? []
-  const isVoterIn = ({ configuration }: typeof leader, id: string): boolean =>
-    [configuration?.voters, configuration?.newVoters].flat().includes(id)
-  return (
-    !run.header.options?.some((name) => name === 'PreVote' || name === 'CheckQuorum') &&
-    states.some(
-      ([id, state]) =>
-        (state.currentTerm ?? 0) > (leader.currentTerm ?? 0) &&
-        isVoterIn(leader, id) &&
-        !isVoterIn(state, id),
-    )
-  )
 }
 
 export const raftRs: Library = {
@@ -150,7 +132,7 @@ export const raftRs: Library = {
       code: 'src/raft.rs:1393-1420',
       status: 'No report found',
       pattern: /^stuck$/,
-      condition: needsSilentVoter,
+      condition: ignoresLeader,
       reproduce: cargoReproducer('raft-rs', 'raft', 'silent_new_voter'),
     },
     {

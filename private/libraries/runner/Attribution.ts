@@ -11,15 +11,18 @@ import {
   type CheckFailures,
   failuresOf,
 } from '../../../test/integrations/recorders/suites/CheckOutput.ts'
-import type { Library, LibraryBug } from './Library.ts'
+import type { KnownFailure, Library } from './Library.ts'
 import { linesThrough } from './linesThrough.ts'
 import { stepsOf } from './RunSteps.ts'
 
 const HARMLESS = 'harmless-'
 const OTHER_CAUSE = 'other-cause-of-'
 
-const bugsMatching = ({ bugs }: Library, name: string): readonly LibraryBug[] =>
-  bugs.filter(({ pattern }) => pattern?.test(name))
+const bugsMatching = (
+  { bugs, uncountedFindings = [] }: Library,
+  name: string,
+): readonly KnownFailure[] =>
+  [...bugs, ...uncountedFindings].filter(({ pattern }) => pattern?.test(name))
 
 /** Returns true if a counted name stands for a known bug or a harmless failure. */
 export const isExplained = (library: Library, name: string): boolean =>

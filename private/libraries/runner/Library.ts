@@ -77,6 +77,9 @@ export interface LibraryBug {
   readonly lacksFix?: true
 }
 
+/** The fields by which a search recognizes a finding in a failed run. */
+export type KnownFailure = Pick<LibraryBug, 'pattern' | 'condition' | 'traceCondition'>
+
 /**
  * A feature that a library can lack. `chunks` are snapshots that the Raft layer sends in several
  * messages, and `reordering` is a transport that can reorder or duplicate messages.
@@ -120,6 +123,11 @@ export interface Library {
    */
   readonly isCausedByHarness?: (run: RunResult) => boolean
   readonly bugs: readonly LibraryBug[]
+  /**
+   * The findings that explain failed runs, but have no reproducer. Only `private/reports/README.md`
+   * describes them, and no page counts them.
+   */
+  readonly uncountedFindings?: readonly KnownFailure[]
   /** Installs the library and builds the harness. Throws if a tool fails. */
   readonly build: () => Promise<SteppedHarness | ThreadedHarness>
 }
