@@ -145,7 +145,7 @@ test('the search reelects a leader whose membership change was overwritten', asy
 type Numbered = ObservedMessage & { readonly note?: number }
 
 /**
- * Returns an adapter that numbers requests, as RedisLabs/raft does. A leader serves a read once a follower has
+ * Returns an adapter that numbers its requests. A leader serves a read once a follower has
  * echoed a number from after the read began. The bug is that a restart resets the numbers, and that the
  * rejection of a request from an earlier term echoes its number too.
  */
