@@ -36,7 +36,7 @@ const tasks: readonly Task[] = [
     server: null,
     buttonLabel: '',
     commands: () => ['timeout s1', 'deliver'],
-    progressText: () => 'There is no leader yet. s1 times out first and requests votes.',
+    progressText: () => 's1 times out first and requests votes.',
     outcome: () => 'A majority voted for s1, so it is the leader.',
   },
   {

@@ -40,6 +40,14 @@ test('the tour elects a leader before the first user action', (t) => {
   t.is(captionsOf(after(0)).instruction, 'Write a word to the log.')
 })
 
+test('the first caption stays true once the leader is drawn', (t) => {
+  let tour = newTour()
+  while (tour.player.isPlaying && logsOf(tour)[0] === '[]')
+    tour = { ...tour, player: advance(tour.player, 10) }
+  t.is(logsOf(tour)[0], 'leader []')
+  t.is(captionsOf(tour).outcome, 's1 times out first and requests votes.')
+})
+
 test('the tour commits an entry that two of the five servers have not received', (t) => {
   t.deepEqual(logsOf(after(1)), ['leader [1:hello]', '[1:hello]', '[1:hello]', '[]', '[]'])
   t.is(momentOf(after(1).player).history.committed.length, 1)
