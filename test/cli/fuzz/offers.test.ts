@@ -9,7 +9,7 @@ const reportWith = async (...options: readonly OptionName[]): Promise<string> =>
     options,
     show: (state) =>
       Object.fromEntries(
-        Object.entries(state).filter(([name]) => !/^(read|lease|heard|durable)/.test(name)),
+        Object.entries(state).filter(([name]) => !/^(readIndex|lease|heard|durable)/.test(name)),
       ),
   })
   const alone = (line: string) =>
@@ -20,15 +20,16 @@ const reportWith = async (...options: readonly OptionName[]): Promise<string> =>
 test('the report asks for the fields of an option only if the implementation uses it', async (t) => {
   const stdout = await reportWith('CheckQuorum', 'ReadIndex', 'LeaseRead', 'AsynchronousStorage')
   t.regex(stdout, /report .*readIndex, leaseWindow, heardFromLeader, durableIndex in "state"/)
-  t.regex(stdout, /but omit readIndex and leaseWindow if heartbeats renew the lease/)
   t.regex(stdout, /report "digest", "executed", "reads", /)
   t.notRegex(await reportWith(), /readIndex|leaseWindow|durableIndex|"reads"/)
 })
 
-test('the report does not ask for readIndex if the adapter reports its reads', async (t) => {
-  const show = (state: object) => without(state, 'readIndex', 'nextIndex')
-  const core = basic({ options: ['ReadIndex'], reportsReads: true, show })
-  t.regex((await fuzzOn(core, searchOnly(1))).stdout, /report nextIndex in "state"/)
+test('the report asks for the variables of a read round only if the adapter numbers its rounds', async (t) => {
+  const core = basic({
+    options: ['CheckQuorum', 'ReadIndex', 'LeaseRead'],
+    show: (state) => without(state, 'readRound', 'readIndex', 'leaseWindow', 'heardFromLeader'),
+  })
+  t.regex((await fuzzOn(core, searchOnly(1))).stdout, /report heardFromLeader in "state"/)
 })
 
 test('the report says so if incomplete entries keep "executed" from being checked', async (t) => {
