@@ -39,6 +39,24 @@ export const halfCommits = atLastStep(({ server, message, before, after, sent })
   )
 })
 
+/** Returns true if a leader has just served a read that exactly half of four or more voters confirmed. */
+export const halfConfirmsRead = ({ lines }: Pick<RunResult, 'lines'>): boolean => {
+  const { server: leader, state = {}, reads } = lines.at(-1) ?? {}
+  // The adapter names each read after its term and its round.
+  const [term, round = Infinity] = reads?.served?.at(-1)?.split('.').map(Number) ?? []
+  const confirms = (j: string): boolean =>
+    j === leader ||
+    lines.some(
+      ({ server, message }) =>
+        server === leader &&
+        message?.source === j &&
+        message.term === term &&
+        (message.readRound ?? 0) >= round,
+    )
+  const voters = votersIn(state)
+  return voters.length > 2 && 2 * voters.filter(confirms).length === voters.length
+}
+
 /**
  * Returns true if a leader with a pending transfer accepts a membership change that is otherwise allowed,
  * or a command while a change is uncommitted.

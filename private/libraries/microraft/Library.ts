@@ -66,8 +66,8 @@ export const microRaft: Library = {
       code: 'RaftState.java:563-580',
       status: 'No report found',
       pattern:
-        /^(CommitQuorum$|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)/,
-      condition: conditions.halfCommits,
+        /^(CommitQuorum$|ServeRead\.unconfirmed|AppendEntriesRequest\.leaderCommit-higher|HandleAppendEntriesResponse\.commitIndex-higher)/,
+      condition: (run) => conditions.halfCommits(run) || conditions.halfConfirmsRead(run),
       traceCondition: (lines) => conditions.halfCommits({ lines }),
       report: 'microraft-split-brain',
       reproduce: reproducer('SplitBrain'),
