@@ -30,10 +30,11 @@ const reaches = async (
   options: readonly OptionName[],
   config: Partial<CoreAdapterOptions>,
   isWanted: (line: TraceLine, before?: TraceLine) => boolean,
+  mix = MIX,
 ): Promise<boolean> => {
   for (let seed = 0; seed < MAX_SEEDS; seed++) {
     const plan = scriptOf(options, (view) =>
-      leaderRounds(createChooser(view, seed, MIX, new Map())),
+      leaderRounds(createChooser(view, seed, mix, new Map())),
     )
     const { lines } = await runOn(coreAdapter({ grain: 'step', ...config }), plan)
     const latest = new Map<string, TraceLine>()
@@ -77,3 +78,21 @@ test('with one timer, a voter times out just before its candidate, and grants it
   }
   t.true(await reaches(['PreVote'], { hasOneTimer: true }, isWanted))
 })
+
+for (const way of ['Restart', 'HandleTimeoutNowRequest'])
+  test(`a follower that has just granted a lease is asked for its vote after ${way}`, async (t) => {
+    const lines: TraceLine[] = []
+    const isWanted = (line: TraceLine) => {
+      const [leader, last] = lines.slice(-2)
+      lines.push(line)
+      return (
+        line.action === 'HandleRequestVoteRequest' &&
+        last?.action === way &&
+        leader?.state?.leaseWindow !== 'Closed' &&
+        leader?.state?.readAcks?.includes(line.server) === true
+      )
+    }
+    const options = ['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead'] as const
+    const mix = { ...MIX, impatience: 0, weights: { ...MIX.weights, read: 1 } }
+    t.true(await reaches(options, {}, isWanted, mix))
+  })
