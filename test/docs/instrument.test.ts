@@ -12,11 +12,15 @@ import {
   append,
   campaign,
   COMPACTED,
+  elect,
   ELECTED,
   heartbeat,
   entry,
   installed,
   propose,
+  PROPOSED,
+  replicate,
+  TWO_ENTRIES,
   send,
   sendSnapshot,
   snapshot,
@@ -244,6 +248,96 @@ test('a background installation fails on a network that is declared as ordered',
   t.regex((await checkTrace(trace)).explanation, /out-of-order/)
 })
 
+const READS = { options: ['ReadIndex'], complete: ['steps', 'received'], order: 'real-time' }
+
+type Request = Parameters<typeof replicate>[0]
+
+const beginRound = (request: Request, readIndex: number, ...begun: readonly string[]) => ({
+  ...act('s1', 'BeginReadRound', { currentTerm: request.term, role: 'Leader', readIndex }, [
+    request,
+  ]),
+  reads: { begun },
+})
+
+/** Returns the state of a leader that has committed its whole log. */
+const committedThrough = (index: number, term: number) =>
+  ({
+    currentTerm: term,
+    role: 'Leader',
+    commitIndex: index,
+    lastLogIndex: index,
+    lastLogTerm: term,
+  }) as const
+
+const FIRST_COMMIT = replicate(append('s2', [0, 0], TWO_ENTRIES), committedThrough(2, 1))
+
+/** Has the follower acknowledge a heartbeat, after which the leader serves one read. */
+const confirm = (request: Request, id: string, readIndex = 0): TraceLines => {
+  const response = accepted(request, request.prevLogIndex)
+  return [
+    receive(request, [response]),
+    {
+      ...receive(response, [], { readIndex, lastApplied: request.prevLogIndex }),
+      reads: { served: [id] },
+    },
+  ]
+}
+
+const FIRST_ROUND = append('s2', [2, 1], [], 2)
+
+/** A leader keeps its read counter when it is reelected. */
+const ownReadCounter = (): string => {
+  const second = { ...append('s2', [3, 2], [], 3), term: 2 }
+  const lines = [
+    ...PROPOSED,
+    ...FIRST_COMMIT,
+    { ...beginRound(FIRST_ROUND, 2, 'a'), note: { counter: 1 } },
+    ...confirm(FIRST_ROUND, 'a'),
+    act('s1', 'Restart'),
+    ...elect(voteRequest('s1', 's2', 2, [2, 1])),
+    propose('s1'),
+    ...replicate({ ...append('s2', [2, 1], [entry(2)]), term: 2 }, committedThrough(3, 2)),
+    { ...beginRound(second, 3, 'b'), note: { counter: 2 } },
+    ...confirm(second, 'b'),
+  ]
+  return traceOf(lines, READS)
+}
+
+/** A leader commits an entry between two reads, and logs `readIndex` while both are pending. */
+const twoPendingReads = (readIndex: number): string => {
+  const [third, second] = [append('s2', [2, 1], [entry(1)], 2), append('s2', [3, 1], [], 3)]
+  const lines = [
+    ...PROPOSED,
+    ...FIRST_COMMIT,
+    propose('s1'),
+    send(third),
+    receive(third, [accepted(third, 3)]),
+    beginRound(FIRST_ROUND, 2, 'a'),
+    receive(accepted(third, 3), [], committedThrough(3, 1)),
+    beginRound(second, readIndex, 'b'),
+    ...confirm(FIRST_ROUND, 'a', 3),
+    ...confirm(second, 'b'),
+  ]
+  return traceOf(lines, READS)
+}
+
+const queuedRead = (arrival: object = {}): string =>
+  traceOf(
+    [
+      ...PROPOSED,
+      { server: 's1', sent: [], reads: { begun: ['a'] }, ...arrival },
+      ...FIRST_COMMIT,
+      beginRound(FIRST_ROUND, 2),
+      ...confirm(FIRST_ROUND, 'a'),
+    ],
+    READS,
+  )
+
+test('logging the oldest read index, or a round for a read that is only queued, fails', async (t) => {
+  for (const trace of [twoPendingReads(2), queuedRead({ action: 'BeginReadRound' })])
+    t.is((await checkTrace(trace)).verdict, 'failed')
+})
+
 /** The start of each row of the mapping table, with a trace that follows the row. */
 const ROWS = {
   'Has no role for a pre-vote': read('pre-vote-as-follower/run').replace(
@@ -273,6 +367,9 @@ const ROWS = {
   'Rejects a request by not responding': silentRejections(),
   'Has separate heartbeat messages': separateHeartbeats(),
   'Uses (number, server) pairs as terms': read('pair-terms/run'),
+  'Tags the heartbeats of a read': ownReadCounter(),
+  'Has several reads pending': twoPendingReads(3),
+  'Queues a read': queuedRead(),
 }
 
 for (const [row, trace] of Object.entries(ROWS))
