@@ -38,7 +38,7 @@ const roundsShownBy = ({ state: { readRound = 0, readIndex = 0 } = {}, sent = []
 /** Returns a line for a step's own input, and one for each read round that the step began. */
 const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
   const { state, digest, reads, sent = [], ...input } = line
-  // A send only reveals rounds that began before it.
+  // AppendEntries must keep its own requests, so their rounds go on the lines before it.
   if (line.action === 'AppendEntries')
     return [...Array.from({ length: rounds }, () => queuedRoundLine(line.server)), line]
   const { commitIndex, lastApplied } = state ?? {}
@@ -72,7 +72,7 @@ export const createQueuedReads = (view: ScheduleView) => {
       queueLengths.set(server, (queueLengths.get(server) ?? 0) + 1)
       return { server, state, sent: [], reads }
     },
-    /** Loses the requests of the rounds that a crash cuts short, because an interrupted line cannot be split. */
+    /** Drops a new round's requests if the leader crashes in that step, because an interrupted line cannot be split. */
     withoutCrashedRounds: (
       { server, crash }: AdapterInput,
       response: StepResponse,

@@ -73,7 +73,7 @@ test('a lease read counts even if its line has empty lists of read IDs', (t) => 
   t.is(freshness('real-time', leader('s2', 2, [2], at(1, 1)), deposed).violated, 1)
 })
 
-test('a lease read that a crash cut short is not judged by the restarted state', (t) => {
+test('a crash during a lease read does not make the read look stale', (t) => {
   const crashed = {
     server: 's1',
     actions: ['ServeLeaseRead', 'Restart'],

@@ -48,7 +48,7 @@ export const underLease = (
 ): readonly SearchNode[] => {
   const { context, line } = search
   const { readRound, readIndex, readAcks, leaseWindow } = node.view
-  // Heartbeats can renew a lease after the one from the last round has lapsed, so it can lapse again.
+  // Heartbeats can renew an expired lease without a new round, so LeaseLapsed can occur twice in one round.
   const isFromRound = name === 'LeaseLapsed' ? textOf(leaseWindow) === 'Open' : readRound > 0
   const hasRounds = isFromRound || showsRounds(line) || context.logsRounds.has(line.server)
   if (!isLeader(node) || hasRounds) return take(node)
