@@ -3,14 +3,16 @@
  * whatever such a heartbeat says, so the leader must cap leaderCommit at the follower's matchIndex. The
  * search cannot notice a missing cap, because an ordinary empty request fits the same logged fields.
  */
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { textOf } from '../observed/Records.ts'
+import { field, textOf } from '../observed/Records.ts'
 import { peerIndex, type ServerView } from '../observed/ServerView.ts'
 import { mayBeSeparateHeartbeat } from '../principles/Messages.ts'
 import type { Reason } from '../reasons/Divergence.ts'
 import type { CheckContext, LoggedRequests } from '../search/CheckContext.ts'
-import type { SearchNode } from '../search/Path.ts'
+import { pathTo, type SearchNode } from '../search/Path.ts'
+import { acknowledgedBy } from '../sent/TermRecords.ts'
 
 const noteRequest = ({ undo }: CheckContext, logged: LoggedRequests, m: ObservedMessage): void => {
   if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
@@ -41,6 +43,13 @@ const showsPositions = ({ hasPosition, omitsFields }: LoggedRequests): boolean =
 const acknowledgedIn = ({ terms, vocabulary }: CheckContext, follower: string, term: number) =>
   Math.max(0, terms.get(vocabulary.server(follower), term)?.acknowledged ?? 0)
 
+/** Returns the indexes that `follower` acknowledges in the responses of `term` that a path handles. */
+const acknowledgedOnPath = (node: SearchNode, follower: string, term: number): readonly number[] =>
+  pathTo(node)
+    .flatMap(({ action, args }) => (action.startsWith('Handle') ? (args[0] as FunctionValue) : []))
+    .filter((m) => textOf(field(m, 'source')) === follower && field(m, 'term') === term)
+    .map(acknowledgedBy)
+
 const exceeding = (cap: number, { leaderCommit = 0 }: ObservedMessage) =>
   leaderCommit > cap &&
   ([
@@ -65,8 +74,11 @@ const uncappedSend = (
     views.length > 0 &&
     (line.state?.matchIndex?.[dest] !== undefined || context.logsMessages.has(line.server))
   const j = context.vocabulary.server(dest)
+  // One response can raise matchIndex and commit the leader's removal. The leader then steps down and
+  // forgets matchIndex, so neither the state before the step nor the one after it has the raised value.
+  const raised = nodes.flatMap((node) => acknowledgedOnPath(node, dest, term))
   const cap = isKnown
-    ? Math.max(...views.map(({ matchIndex }) => peerIndex(matchIndex, j)))
+    ? Math.max(...raised, ...views.map(({ matchIndex }) => peerIndex(matchIndex, j)))
     : acknowledgedIn(context, dest, term)
   const differences = exceeding(cap, m)
   return (
