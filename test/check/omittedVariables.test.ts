@@ -200,7 +200,10 @@ test('a lease that is given up without TimeoutNow deviates only if the line show
     args: { j: 's2' },
     state: { leaseWindow: 'GivenUp' },
   }
-  t.is((await checkedRunOf([header, ...ELECTED, transfer])).verdict, 'inconclusive')
+  t.is((await checkedRunOf([header, ...ELECTED, transfer])).verdict, 'passed')
+  // The search infers TimeoutNow only if it knows that the target is up to date.
+  const command = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
+  t.is((await checkedRunOf([header, ...ELECTED, command, transfer])).verdict, 'inconclusive')
   t.is((await checkedRunOf([header, ...ELECTED, { ...transfer, sent: [] }])).verdict, 'failed')
 })
 

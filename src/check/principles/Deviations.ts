@@ -222,7 +222,7 @@ export const SAFE_DEVIATIONS = {
   'campaigned-without-cause': {
     principle: 4,
     summary:
-      'A server starts an election although it is not a voter, has a leader, lacks pre-votes, or received a TimeoutNow from another term.',
+      'A server starts an election although it is not a voter, has a leader, lacks pre-votes, received a TimeoutNow from another term, or has not applied a committed membership change (with ConfigurationAppliedLate).',
     suggests: 'a missing check before an election, which lets this server disrupt a healthy leader',
   },
 

@@ -168,7 +168,7 @@ const isJointIn = ({ evaluate }: CheckContext, { server, state, view }: SearchNo
  * Returns true if unlogged internal actions can change the messages that the server sends or how it
  * handles an input. The search must then try those actions instead of deferring them.
  */
-const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): boolean =>
+export const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): boolean =>
   context.options.ConfigurationAppliedLate ||
   isPreCandidate(node) ||
   (context.options.JointConsensus && isLeader(node) && isJointIn(context, node))

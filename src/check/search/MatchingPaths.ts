@@ -29,6 +29,7 @@ import {
   beforeInput,
   closure,
   contactVariants,
+  dependsOnInternalActions,
   hasHigherTerm,
   mayEndChange,
 } from './InternalActions.ts'
@@ -280,13 +281,34 @@ const takeInput = (search: LineSearch, node: SearchNode, m: Message): readonly S
   return isSend(action) ? namedSend(search, node, action) : takeNamedAction(search, node, action, m)
 }
 
+/**
+ * Returns the node and, if the line may send TimeoutNow, the node after that send. Sends usually come last,
+ * but an internal action can disable this one. For example, one acknowledgment catches up the target and
+ * commits C-old,new. The leader sends TimeoutNow and then appends C-new, which the target lacks. The order
+ * matters only with LeaseRead, because a principle otherwise allows the request at any time.
+ */
+const withEarlyTimeoutNow = (
+  search: LineSearch,
+  node: SearchNode,
+  all: boolean,
+): readonly SearchNode[] => {
+  const { options, vocabulary } = search.context
+  if (!options.LeaseRead || node.view.transferTarget === vocabulary.nil) return [node]
+  const maySend = node.unmatchedSends === undefined || hasUnmatchedSend(node, 'TimeoutNowRequest')
+  return maySend && (all || dependsOnInternalActions(search, node))
+    ? [node, ...attempt(search, node, 'TimeoutNow')]
+    : [node]
+}
+
 const takeInferredActions = (
   search: LineSearch,
   start: SearchNode,
   m: Message,
   all: boolean,
 ): readonly SearchNode[] => {
-  const afterInput = takeInput(search, start, m)
+  const afterInput = chain(takeInput(search, start, m), (node) =>
+    withEarlyTimeoutNow(search, node, all),
+  )
   const reached = chain(afterInput, (node) =>
     all || mayEndChange(search, node) ? closure(search, node) : [node],
   )

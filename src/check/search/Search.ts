@@ -9,7 +9,7 @@
  * 1. Unlogged internal actions.
  * 2. At most one input, such as a message (after UpdateTerm), timeout, command or restart.
  * 3. More internal actions.
- * 4. Sends.
+ * 4. Sends. With LeaseRead, TimeoutNow may also come before step 3.
  *
  * If the line has an `actions` list, steps 2 to 4 follow that list, and sends and ApplyEntry may
  * repeat. The search first takes only the internal actions that the logged values require. It falls

@@ -128,3 +128,39 @@ test('logTail may include an entry that the snapshot covers, unless that entry h
   t.like(await checkTrace(traceOf('trailing-entry'), { strict: true }), { verdict: 'passed' })
   t.regex((await checkTrace(traceOf('trailing-entry-changed'))).explanation, /violates LogMatching/)
 })
+
+// On the last line, one acknowledgment catches up the target of a transfer and commits C-old,new.
+const transferAndChange = traceOf('timeout-now-then-append')
+
+test('with leases, a leader may send TimeoutNow and then append C-new in one step', async (t) => {
+  const delivery = { server: 's2', message: { type: 'TimeoutNowRequest', source: 's3', term: 1 } }
+  const sendsLater = transferAndChange.replace(
+    /("TimeoutNowRequest".*?\}),.*"leaderCommit":2\}/,
+    '$1',
+  )
+  t.not(sendsLater, transferAndChange)
+  for (const lines of [
+    without(transferAndChange, []),
+    without(transferAndChange, ['action', 'args']),
+    without(transferAndChange, ['sent']),
+    without(sendsLater, []),
+  ])
+    t.like(await checkedRunOf([...lines, delivery]), { verdict: 'passed' })
+})
+
+test('a leader that appends C-new after TimeoutNow has still given up its lease', async (t) => {
+  const verdictWith = async (leaseWindow: string) => {
+    const read = { server: 's3', action: 'BeginReadRound', state: { leaseWindow }, sent: [] }
+    return (await checkedRunOf([...without(transferAndChange, []), read])).verdict
+  }
+  t.is(await verdictWith('GivenUp'), 'passed')
+  t.is(await verdictWith('Open'), 'failed')
+})
+
+test('a deposed leader that withholds its vote passes once its two deviations are accepted', async (t) => {
+  const trace = traceOf('deposed-leader-waits')
+  const accept = ['higher-term-ignored', 'stepped-down-without-cause']
+  for (const name of accept)
+    t.like(await checkTrace(trace, { accept: [name] }), { verdict: 'failed' })
+  t.like(await checkTrace(trace, { accept }), { verdict: 'passed' })
+})
