@@ -182,11 +182,16 @@ const stepLineOf = (
   return withNote({ ...line, sent }, { requested: { action, args } })
 }
 
-/** Returns a line with the action and arguments of its input, if its leader made another kind of send. */
+/** Renames the line of an election timeout that only ended the server's contact with its leader. */
+export const asContactLapse = (line: TraceLine): TraceLine =>
+  withNote({ ...line, action: 'LeaderContactLapsed' }, { requested: { action: line.action } })
+
+/** Returns a line with the action and arguments of its input, if its server took another action. */
 export const asRequested = (line: TraceLine): TraceLine => {
   const requested = isObject(line.note) && line.note['requested']
   if (!isObject(requested)) return line
-  const original: unknown = { ...line, action: requested['action'], args: requested['args'] }
+  const { action, args } = requested
+  const original: unknown = { ...line, action, ...(args !== undefined && { args }) }
   return TraceLine.is(original) ? original : line
 }
 

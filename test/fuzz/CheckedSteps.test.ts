@@ -1,17 +1,13 @@
 /** Tests which timers may expire, and which expiries a server may ignore, with scripted responses. */
 import test from 'ava'
-import * as E from 'fp-ts/lib/Either.js'
-import { executeRun } from '../../src/fuzz/AdapterRun.ts'
-import { createClient } from '../../src/fuzz/Client.ts'
 import { copiesOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
-import { createSpecCache } from '../../src/check/RaftModel.ts'
-import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
 import {
   accepted,
   act,
   append,
+  COMMITTED,
   ELECTED,
   entry,
   FIRST_REQUEST,
@@ -25,21 +21,20 @@ import {
   type TraceLines,
   vote,
 } from '../check/principles/TraceLines.ts'
-import { inMemoryAdapter } from './coreAdapter.ts'
+import { replayOf, runOn, scriptOf } from './Runs.ts'
 
-const specFor = createSpecCache(await raftSpecification())
+/** Returns an adapter that responds with the given lines, whatever its inputs. */
+const scripted = (does: readonly ActionName[], lines: TraceLines) => {
+  const responses = [{ ready: true, does }, ...lines.map(({ state, sent }) => ({ state, sent }))]
+  return () => JSON.stringify(responses.shift())
+}
 
-/** Runs an adapter that responds with the given lines. Returns the run's failure and its last view. */
+/** Gives the inputs of the lines to their scripted adapter. Returns the run's failure, trace and last view. */
 const play = async (
   options: readonly OptionName[],
   does: readonly ActionName[],
   lines: TraceLines,
 ) => {
-  const responses = [{ ready: true, does }, ...lines.map(({ state, sent }) => ({ state, sent }))]
-  const client = createClient(() => inMemoryAdapter(() => JSON.stringify(responses.shift())), {
-    initTimeout: 600,
-    responseTimeout: 600,
-  })
   const views: ScheduleView[] = []
   function* schedule(view: ScheduleView) {
     views.push(view)
@@ -49,15 +44,9 @@ const play = async (
         ? ({ server, action: `Handle${received.message.type}`, received } as const)
         : { server, action, ...(args && { args }) }
     }
-    return 0
   }
-  const cluster = { servers: ['s1', 's2', 's3'], options }
-  const run = await executeRun(
-    { client, specFor, policy: {} },
-    { cluster, schedule, mode: 'schedule' },
-  )
-  if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
-  return { failure: run.right.failure?.kind, view: views[0] }
+  const run = await runOn(scripted(does, lines), scriptOf(options, schedule))
+  return { failure: run.failure?.kind, trace: run.lines, view: views[0] }
 }
 
 const AUTOMATIC: readonly ActionName[] = ['UpdateTerm', 'BecomeCandidate', 'BecomeLeader']
@@ -96,6 +85,46 @@ test('a voter may ignore its election timeout only while it is writing its log',
   t.is(await failureAfter(act('s2', 'Timeout', writing)), undefined)
   t.is(await failureAfter(completed), undefined)
   t.is(await failureAfter(completed, act('s2', 'Timeout', written)), 'checked')
+})
+
+const ONE_TIMER: readonly ActionName[] = [...AUTOMATIC, 'LeaderContactLapsed']
+const IN_CONTACT = { role: 'Follower', currentTerm: 1, heardFromLeader: true } as const
+const OUT_OF_CONTACT = { ...IN_CONTACT, heardFromLeader: false }
+
+test('a non-voter’s election timeout may only end its contact, and a replay repeats that timeout', async (t) => {
+  const options = ['SingleServerChanges', 'CheckQuorum'] as const
+  const timeoutAfterRemoving = (j: string, state: object = OUT_OF_CONTACT): TraceLines => {
+    const voters = ['s1', 's2', 's3'].filter((id) => id !== j)
+    const change = { term: 1, configuration: { voters, newVoters: [], learners: [] } }
+    const request = append('s2', [2, 1], [change], 2)
+    return [
+      ...COMMITTED,
+      { ...act('s1', 'RemoveServer'), args: { j } },
+      send(request),
+      receive(request, [accepted(request, 3)], IN_CONTACT),
+      act('s2', 'Timeout', state),
+    ]
+  }
+  const does = [...ONE_TIMER, 'AppendEntries'] as const
+  const lines = timeoutAfterRemoving('s2')
+  const { failure, trace } = await play(options, does, lines)
+  t.is(failure, undefined)
+  t.like(await runOn(scripted(does, lines), replayOf(options, trace)), { skipped: 0, lines: trace })
+  t.like(await play(options, does, timeoutAfterRemoving('s3')), { failure: 'checked' })
+  const raisesTerm = timeoutAfterRemoving('s2', { ...OUT_OF_CONTACT, currentTerm: 2 })
+  t.like(await play(options, does, raisesTerm), { failure: 'checked' })
+})
+
+test('the election timeout of a voter that is writing its log may only end its contact', async (t) => {
+  const request = append('s2', [0, 0], [entry(1)])
+  const { failure } = await play(['AsynchronousStorage', 'CheckQuorum'], ONE_TIMER, [
+    ...ELECTED,
+    propose('s1'),
+    send(request),
+    receive(request, [], { ...IN_CONTACT, durableIndex: 0 }),
+    act('s2', 'Timeout', { ...OUT_OF_CONTACT, durableIndex: 0 }),
+  ])
+  t.is(failure, undefined)
 })
 
 test('a leader need not commit any more entries once it has applied its own removal', async (t) => {
