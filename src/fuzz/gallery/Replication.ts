@@ -21,6 +21,7 @@ import {
 import {
   ackOfEntry,
   asHeartbeat,
+  catchUp,
   requestVotes,
   requestWithEntry,
   divergeLogs,
@@ -125,7 +126,12 @@ export const replicationBugs: readonly GalleryBug[] = [
         responses.some(isSuccess),
         'the test needs s1 to accept the new leader’s entries, but s1 did not acknowledge them',
       )
-      return lastTermOf(c, 's1') < termOf(c, 's2')
+      const keepsConflict = () => lastTermOf(c, 's1') < termOf(c, 's2')
+      const coversEntry = responses.some(({ message }) => (message.matchIndex ?? 0) > shared)
+      // A success need not cover the entry. If a request starts below commitIndex, a follower may skip
+      // it and acknowledge only commitIndex, and the leader then sends the entry again.
+      if (keepsConflict() && !coversEntry) await catchUp(c, 's2', 's1')
+      return keepsConflict()
     },
   },
   {
