@@ -48,6 +48,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   defineMutant({
     name: 'ReadServedAfterLeaseExpires',
+    catalogNumber: 44,
     section,
     options,
     describe: 'a leader serves reads after its lease has expired',
@@ -61,6 +62,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   defineMutant({
     name: 'LeaseWithoutQuorum',
+    catalogNumber: 44,
     section,
     options,
     describe: 'a leader uses a lease that no quorum has confirmed',

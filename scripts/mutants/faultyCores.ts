@@ -5,7 +5,11 @@ import { HandleInstallSnapshotRequest, TakeSnapshot } from '../../src/raft/Compa
 import { persist } from '../../src/raft/Effect.ts'
 import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import { emptyLog, toEntries } from '../../src/raft/Log.ts'
-import { ClientRequest, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
+import {
+  ClientRequest,
+  HandleAppendEntriesRequest,
+  HandleAppendEntriesResponse,
+} from '../../src/raft/LogReplication.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
@@ -36,6 +40,8 @@ export const GALLERY_ENTRY_OF: Readonly<Record<string, string>> = {
   SequenceNumberUnchecked: 'RetryAtNewLeaderExecutedTwice',
   RejectionLowersNextIndexToMatchIndex: 'StaleRejectionLowersNextIndex',
   VoteNotOnDisk: 'VoteForgottenAtRestart',
+  LeaseBegunAfterTransfer: 'LeaseNotEndedAtTransfer',
+  SameTermVoteDespiteLeaderContact: 'NewTermClearsLeaderContact',
 }
 
 const voteWithLog = (logOf: (s: Server) => Server['log']): Rules => ({
@@ -149,6 +155,16 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
           persist({ log: { keep, append } }),
         )
         return { server, effects: [...effects, ...rewrite] }
+      }),
+    },
+  },
+  LateResponseRenewsLease: {
+    rules: {
+      HandleAppendEntriesResponse: mapStep(HandleAppendEntriesResponse, (step) => {
+        const { role } = step.server
+        return role._tag === 'Leader' && role.readIndex > 0 && role.leaseWindow === 'Closed'
+          ? withRole(step, { ...role, leaseWindow: 'Open' })
+          : step
       }),
     },
   },

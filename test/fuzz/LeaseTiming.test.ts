@@ -4,10 +4,9 @@ import type { RunResult } from '../../src/fuzz/AdapterRun.ts'
 import { commitOn, elect, offer, replicateUntil } from '../../src/fuzz/crashes/Steering.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { type Inputs, reportedState, type ScheduleView } from '../../src/fuzz/Schedule.ts'
-import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
-import { without } from '../check/runs/Removals.ts'
 import { assumingLeaseTiming } from './assumingLeaseTiming.ts'
-import { type AdapterEvent, coreAdapter } from './coreAdapter.ts'
+import { coreAdapter } from './coreAdapter.ts'
+import { heartbeatLease } from './heartbeatLease.ts'
 import { replayOf, runOn, scriptOf } from './Runs.ts'
 
 const OPTIONS = ['LeaderNoOp', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] as const
@@ -82,49 +81,6 @@ test('a leader that declines LeaseLapsed steps down instead', async (t) => {
   t.true(actionsOf(run).includes('QuorumContactLapsed'))
 })
 
-/**
- * Returns an adapter for three servers in which every response renews the lease of s1. A message's note is
- * the time on the clock of s1 when it sent the request.
- *
- * @param duration the number of LeaseLapsed events that end a lease, which must be 1 for safety
- */
-const heartbeatLease = (duration: number) => {
-  const core = coreAdapter({
-    grain: 'step',
-    show: (state) => without(state, 'readRound', 'readIndex', 'readAcks', 'leaseWindow'),
-  })
-  let [now, expiry] = [0, 0]
-  let state: ObservedState | undefined
-  return (line: string): string => {
-    const { event } = JSON.parse(line) as { event?: AdapterEvent & { message?: { note: number } } }
-    if (event === undefined) return core(line)
-    const { server, action, message } = event
-    if (action === 'LeaseLapsed') {
-      now++
-      return JSON.stringify({ state, sent: [] })
-    }
-    if (action === 'BeginReadRound' || action === 'ServeLeaseRead') {
-      const begun = [`read at ${now}`]
-      return JSON.stringify({
-        state,
-        sent: [],
-        reads: { begun, served: now < expiry ? begun : [] },
-      })
-    }
-    const input = { ...event, ...(message && { message: { ...message, readRound: 0 } }) }
-    const response = JSON.parse(core(JSON.stringify({ event: input }))) as {
-      state?: ObservedState
-      sent?: ObservedMessage[]
-    }
-    if (server === 's1') state = response.state
-    if (server === 's1' && message?.type === 'AppendEntriesResponse')
-      expiry = Math.max(expiry, message.note + duration)
-    const note = server === 's1' ? now : message?.note
-    const sent = response.sent?.map((each) => ({ ...without(each, 'readRound'), note }))
-    return JSON.stringify({ ...response, sent })
-  }
-}
-
 test('a lease that heartbeats have renewed expires again, and must not last longer', async (t) => {
   const plan = scriptOf(OPTIONS, function* (view) {
     yield* acquireLease(view)
@@ -132,9 +88,9 @@ test('a lease that heartbeats have renewed expires again, and must not last long
     yield* heartbeats(view)
     yield* readAfterFailover(view)
   })
-  const run = await runOn(heartbeatLease(1), plan)
+  const run = await runOn(heartbeatLease(), plan)
   t.is(run.failure, undefined)
-  t.deepEqual((await runOn(heartbeatLease(1), replayOf(OPTIONS, run.lines))).lines, run.lines)
-  const { failure } = await runOn(heartbeatLease(2), plan)
+  t.deepEqual((await runOn(heartbeatLease(), replayOf(OPTIONS, run.lines))).lines, run.lines)
+  const { failure } = await runOn(heartbeatLease({}, 'lasts twice as long'), plan)
   t.is(failure && failureName(failure), 'ReadFreshness')
 })

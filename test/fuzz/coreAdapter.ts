@@ -89,7 +89,7 @@ export interface CoreAdapterOptions extends FaultyCore {
   /** If set, each reply includes the last executed command. */
   readonly executes?: true
   /** If set, each reply of a cluster with ReadIndex includes `reads`, with one read per round. */
-  readonly reportsReads?: true
+  readonly reportsReads?: boolean
   /** If set, the election timer also ends a follower's contact with its leader. */
   readonly hasOneTimer?: true
   readonly network?: 'ordered'
@@ -103,7 +103,8 @@ const readsOf = (
   effects: readonly Effect[],
 ) => {
   const idOf = (round: number): string => [id, currentTerm, round].join('.')
-  const begun = action === 'BeginReadRound' && role._tag === 'Leader' ? [idOf(role.readRound)] : []
+  const isRead = action === 'BeginReadRound' || action === 'ServeLeaseRead'
+  const begun = isRead && role._tag === 'Leader' ? [idOf(role.readRound)] : []
   for (const read of begun) pending.add(read)
   const answered = effects.flatMap((it) => (it._tag === 'AnswerRead' ? idOf(it.round) : []))
   return { begun, served: answered.filter((read) => pending.delete(read)) }

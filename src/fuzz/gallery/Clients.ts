@@ -16,7 +16,6 @@ import {
   stateOf,
   assume,
 } from './GalleryCluster.ts'
-import { timeoutNowRequest } from './Elections.ts'
 import {
   asHeartbeat,
   divergeLogs,
@@ -135,23 +134,6 @@ export const clientBugs: readonly GalleryBug[] = [
       await perform(c, 's2', 'BeginReadRound')
       await deliverHigherCommit(c, ['s2', 's1'], shared)
       return commitIndexOf(c, 's1') > shared
-    },
-  },
-  {
-    name: 'LeaseNotEndedAtTransfer',
-    catalogNumber: 44,
-    section: 'D 6.4',
-    seenIn: 'tikv/raft-rs#234',
-    symptom: 'a leader keeps its lease after sending TimeoutNow',
-    optionSets: [['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead']],
-    run: async (c) => {
-      await mustDeliver(c, await readConfirmation(c))
-      assume(
-        stateField(c, 's1', 'leaseWindow') === 'Open',
-        'the test needs an open lease, but s1 did not acquire one',
-      )
-      await timeoutNowRequest(c)
-      return stateField(c, 's1', 'leaseWindow') === 'Open'
     },
   },
   {

@@ -3,6 +3,7 @@ import { type FuzzStage, includesStage, STAGE_OPTIONS, stagesThrough } from '../
 import type { GalleryBug } from './GalleryBug.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
+import { leaseBugs } from './Leases.ts'
 import { membershipBugs } from './Membership.ts'
 import { replicationBugs } from './Replication.ts'
 import { snapshotBugs } from './Snapshots.ts'
@@ -15,6 +16,7 @@ export const gallery: readonly GalleryBug[] = [
   ...membershipBugs,
   ...snapshotBugs,
   ...clientBugs,
+  ...leaseBugs,
 ]
 
 /** Returns the runs that need no options or crashes beyond those of a stage. */

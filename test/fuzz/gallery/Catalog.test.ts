@@ -95,5 +95,6 @@ test('every gallery run has a core mutant with the same catalog number, with lis
     'VoteTreatsCompactedLogAsEmpty',
     'ChunkAdvancesCommitIndex',
     'CrashInCompactionLosesTheLog',
+    'LateResponseRenewsLease',
   ])
 })

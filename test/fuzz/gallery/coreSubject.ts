@@ -31,6 +31,7 @@ export const coreSubject = (
     grain: 'step',
     waitsFor: ['ApplyEntry'],
     executes: true,
+    reportsReads: true,
     show: (state, s) => ({ ...state, configuration: configurationUpTo(s, s.log.length) }),
     ...core,
   })

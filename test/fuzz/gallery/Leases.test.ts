@@ -1,0 +1,109 @@
+/** Runs the tests of leases on Rafts with fixed options and ordered links, whose states hide the lease. */
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { createClient } from '../../../src/fuzz/Client.ts'
+import { monitorTest, runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
+import { leaseBugs } from '../../../src/fuzz/gallery/Leases.ts'
+import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../coreAdapter.ts'
+import { heartbeatLease, type LeaseFault } from '../heartbeatLease.ts'
+
+type Responder = (line: string) => string
+
+const resultsOf = async (respond: Responder) => {
+  const limits = { initTimeout: 600, responseTimeout: 600 }
+  const client = createClient(() => inMemoryAdapter(respond), limits)
+  const results = await runGallery(client, leaseBugs, false)
+  if (E.isLeft(results)) throw new Error(results.left.message)
+  return results.right
+}
+
+const outcomesOf = async (respond: Responder) =>
+  (await resultsOf(respond)).bugs.map((bug) => ('why' in bug ? bug.why : bug.verdict))
+
+/** Returns the name of each failed test, followed by the rules that the safety monitor finds violated. */
+const failuresOf = async (respond: Responder) =>
+  (await resultsOf(respond)).failed.flatMap(({ bug, run }) => {
+    const { violations = [] } = monitorTest(run, bug, {}).results?.safety ?? {}
+    return [bug.name, ...violations.map(({ rule }) => rule)]
+  })
+
+const ALL_PASS = leaseBugs.map(() => 'not affected')
+
+const options = ['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead'] as const
+
+const DESIGNS: Readonly<Record<string, Partial<CoreAdapterOptions>>> = {
+  'two timers': { options },
+  'one timer': { options: [...options, 'LeaderNoOp'], hasOneTimer: true },
+  'one timer and PreVote': { options: [...options, 'LeaderNoOp', 'PreVote'], hasOneTimer: true },
+}
+
+const LEADER_FAULTS: readonly (readonly [LeaseFault, string])[] = [
+  ['ignores a transfer', 'LeaseNotEndedAtTransfer'],
+  ['returns when a transfer is aborted', 'LeaseNotEndedAtTransfer'],
+  ['returns some time after a transfer', 'LeaseNotEndedAtTransfer'],
+  ['lasts twice as long', 'ReadServedAfterLeaseExpires'],
+  ['starts when a response arrives', 'LateResponseRenewsLease'],
+  ['starts at the latest heartbeat', 'LateResponseRenewsLease'],
+  ['needs only one follower', 'LeaseWithoutQuorum'],
+  ['counts a follower twice', 'LeaseWithoutQuorum'],
+]
+
+const FOLLOWER_FAULTS = faultyCores.filter(({ bug }) => bug.endsWith('ClearsLeaderContact'))
+
+for (const [design, fields] of Object.entries(DESIGNS)) {
+  const config = { ...fields, network: 'ordered' } as const
+
+  test(`with ${design}, a correct lease passes every test`, async (t) => {
+    t.deepEqual(await outcomesOf(heartbeatLease(config)), ALL_PASS)
+  })
+
+  test(`with ${design}, each fault of a leader causes a stale read in its own test`, async (t) => {
+    for (const [fault, bug] of LEADER_FAULTS)
+      t.deepEqual(await failuresOf(heartbeatLease(config, fault)), [bug, 'ReadFreshness'], fault)
+  })
+
+  test(`with ${design}, each fault of a follower causes a stale read in its own test`, async (t) => {
+    for (const { name, bug, core } of FOLLOWER_FAULTS) {
+      const failures = await failuresOf(heartbeatLease({ ...config, ...core }))
+      t.deepEqual(failures, [bug, 'ReadFreshness'], name)
+    }
+  })
+}
+
+test('a test that sees no read served under a lease does not count as run', async (t) => {
+  for (const outcome of await outcomesOf(heartbeatLease({ options }, 'is never used')))
+    t.regex(outcome, /^the test needs a read that is served under a lease/)
+})
+
+test('a queued read without a readIndex is not taken for a served one', async (t) => {
+  const queuing = heartbeatLease({ options }, 'is never used')
+  const withoutReads: Responder = (line) =>
+    queuing(line)
+      .replace(/,"reads":\{.*?\}/, '')
+      .replace('"role":"Leader"', '$&,"readIndex":0')
+  for (const outcome of await outcomesOf(withoutReads))
+    t.regex(outcome, /the adapter does not list the read in "reads"$/)
+})
+
+test('leaseWindow and readIndex can replace "reads"', async (t) => {
+  t.deepEqual(await outcomesOf(coreAdapter({ grain: 'step', options })), ALL_PASS)
+})
+
+test('a lease that cannot be expired on request is not tested for its expiry', async (t) => {
+  const respond = heartbeatLease({ options: [...options, 'PreVote'] })
+  const declining: Responder = (line) =>
+    line.includes('"LeaseLapsed"') ? '{"refused":"no clock"}' : respond(line)
+  const automatic: Responder = (line) => respond(line).replace('"does":[', '$&"LeaseLapsed",')
+  for (const adapter of [declining, automatic]) {
+    const open = (await resultsOf(adapter)).bugs.filter(({ verdict }) => verdict !== 'not affected')
+    t.deepEqual(
+      open.map(({ name, verdict }) => [name, verdict]),
+      [
+        ['ReadServedAfterLeaseExpires', 'not tested'],
+        ['LateResponseRenewsLease', 'not tested'],
+        ['LeaseWithoutQuorum', 'not tested'],
+      ],
+    )
+  }
+})

@@ -1,0 +1,111 @@
+/**
+ * An adapter for the core with a lease that heartbeats renew, and that only `reads` shows. The lease is
+ * implemented here, and shares no code with the core's. A read that finds no lease stays queued forever.
+ */
+import type { InitRequest } from '../../src/trace/Adapter.ts'
+import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
+import { without } from '../check/runs/Removals.ts'
+import { type AdapterEvent, coreAdapter, type CoreAdapterOptions } from './coreAdapter.ts'
+
+export type LeaseFault =
+  | 'is never used'
+  | 'lasts twice as long'
+  | 'starts when a response arrives'
+  | 'starts at the latest heartbeat'
+  | 'needs only one follower'
+  | 'counts a follower twice'
+  | 'ignores a transfer'
+  | 'returns when a transfer is aborted'
+  | 'returns some time after a transfer'
+
+/** A leader's lease. Times are the number of LeaseLapsed events since its election. */
+interface Lease {
+  now: number
+  heartbeatAt: number
+  transferAt?: number
+  readonly grants: { readonly follower: string; readonly at: number }[]
+}
+
+/** A message's note is the time at which the leader sent the request. */
+type TimedEvent = AdapterEvent & { readonly message?: { readonly note: number } }
+
+export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?: LeaseFault) => {
+  const core = coreAdapter({
+    grain: 'step',
+    show: (state) => without(state, 'readRound', 'readIndex', 'readAcks', 'leaseWindow'),
+    ...config,
+  })
+  const states = new Map<string, ObservedState>()
+  const leases = new Map<string, Lease>()
+  let clusterSize = 0
+  let readCount = 0
+
+  const isGivenUp = ({ now, transferAt }: Lease, { transferTarget }: ObservedState): boolean => {
+    if (transferAt === undefined || fault === 'ignores a transfer') return false
+    if (fault === 'returns when a transfer is aborted') return transferTarget !== null
+    return fault !== 'returns some time after a transfer' || now === transferAt
+  }
+
+  const hasQuorum = ({ now, grants }: Lease): boolean => {
+    const length = fault === 'lasts twice as long' ? 2 : 1
+    const recent = grants.filter(({ at }) => now < at + length).map(({ follower }) => follower)
+    const count = fault === 'counts a follower twice' ? recent.length : new Set(recent).size
+    return fault === 'needs only one follower' ? count > 0 : 2 * (count + 1) > clusterSize
+  }
+
+  const mayRead = (lease: Lease, state: ObservedState): boolean =>
+    fault !== 'is never used' &&
+    state.log?.[(state.commitIndex ?? 0) - 1]?.term === state.currentTerm &&
+    !isGivenUp(lease, state) &&
+    hasQuorum(lease)
+
+  const startOfGrant = (lease: Lease, sentAt: number): number => {
+    if (fault === 'starts when a response arrives') return lease.now
+    return fault === 'starts at the latest heartbeat' ? lease.heartbeatAt : sentAt
+  }
+
+  const stepCore = (event: TimedEvent): object => {
+    const { server, action, message } = event
+    const input = { ...event, ...(message && { message: { ...message, readRound: 0 } }) }
+    const response = JSON.parse(core(JSON.stringify({ event: input }))) as {
+      state?: ObservedState
+      sent?: ObservedMessage[]
+    }
+    const { state, sent = [] } = response
+    if (state === undefined) return response
+    const lease = leases.get(server) ?? { now: 0, heartbeatAt: 0, grants: [] }
+    states.set(server, state)
+    if (state.role === 'Leader') leases.set(server, lease)
+    else leases.delete(server)
+    if (message?.type === 'AppendEntriesResponse' && message.success)
+      if (message.term === state.currentTerm)
+        lease.grants.push({ follower: message.source, at: startOfGrant(lease, message.note) })
+    if (action === 'AppendEntries') lease.heartbeatAt = lease.now
+    if (sent.some(({ type }) => type === 'TimeoutNowRequest')) lease.transferAt = lease.now
+    const note = state.role === 'Leader' ? lease.now : message?.note
+    return { ...response, sent: sent.map((each) => ({ ...without(each, 'readRound'), note })) }
+  }
+
+  const step = (event: TimedEvent): object => {
+    const lease = leases.get(event.server)
+    const state = states.get(event.server) ?? {}
+    if (lease && event.action === 'LeaseLapsed') {
+      lease.now++
+      return { state, sent: [] }
+    }
+    if (lease && (event.action === 'BeginReadRound' || event.action === 'ServeLeaseRead')) {
+      const begun = [`r${++readCount}`]
+      return { state, sent: [], reads: { begun, served: mayRead(lease, state) ? begun : [] } }
+    }
+    return stepCore(event)
+  }
+
+  return (line: string): string => {
+    const { init, event } = JSON.parse(line) as { init?: InitRequest; event?: TimedEvent }
+    if (event !== undefined) return JSON.stringify(step(event))
+    clusterSize = init?.servers.length ?? clusterSize
+    readCount = 0
+    leases.clear()
+    return core(line)
+  }
+}
