@@ -117,7 +117,8 @@ const bugs: readonly LibraryBug[] = [
       'The check for a pending change has no effect. The documentation tells callers to wait for each change; we observed a lost write with a caller that does not.',
     code: 'syncobj.py:1361-1369',
     status: NO_REPORT,
-    pattern: /^(OneChangeAtATime|(Add|Remove)Server\.disabled-by-commitIndex)$/,
+    pattern:
+      /^(OneChangeAtATime|committed-by-unusual-quorum|(Add|Remove)Server\.disabled-by-commitIndex)$/,
     condition: conditions.changesDuringChange,
     traceCondition: conditions.recordsChangeDuringChange,
     galleryTests: ['ServerRemovedDuringAChange'],
