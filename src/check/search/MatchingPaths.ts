@@ -282,7 +282,7 @@ const takeInput = (search: LineSearch, node: SearchNode, m: Message): readonly S
 }
 
 /**
- * Returns the node and, if the line may send TimeoutNow, the node after that send. Sends usually come last,
+ * Returns the node, and the node after each TimeoutNow that the line may send. Sends usually come last,
  * but an internal action can disable this one. For example, one acknowledgment catches up the target and
  * commits C-old,new. The leader sends TimeoutNow and then appends C-new, which the target lacks. The order
  * matters only with LeaseRead, because a principle otherwise allows the request at any time.
@@ -294,10 +294,13 @@ const withEarlyTimeoutNow = (
 ): readonly SearchNode[] => {
   const { options, vocabulary } = search.context
   if (!options.LeaseRead || node.view.transferTarget === vocabulary.nil) return [node]
-  const maySend = node.unmatchedSends === undefined || hasUnmatchedSend(node, 'TimeoutNowRequest')
-  return maySend && (all || dependsOnInternalActions(search, node))
-    ? [node, ...attempt(search, node, 'TimeoutNow')]
-    : [node]
+  if (!all && !dependsOnInternalActions(search, node)) return [node]
+  if (node.unmatchedSends === undefined) return [node, ...attempt(search, node, 'TimeoutNow')]
+  const reached = [node]
+  for (const at of reached)
+    if (hasUnmatchedSend(at, 'TimeoutNowRequest'))
+      reached.push(...attempt(search, at, 'TimeoutNow'))
+  return reached
 }
 
 const takeInferredActions = (

@@ -144,6 +144,7 @@ test('with leases, a leader may send TimeoutNow and then append C-new in one ste
     without(transferAndChange, ['action', 'args']),
     without(transferAndChange, ['sent']),
     without(sendsLater, []),
+    without(transferAndChange.replace(/\{"type":"TimeoutNowRequest".*?\},/, '$&$&'), []),
   ])
     t.like(await checkedRunOf([...lines, delivery]), { verdict: 'passed' })
 })
