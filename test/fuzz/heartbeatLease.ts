@@ -9,6 +9,7 @@ import { type AdapterEvent, coreAdapter, type CoreAdapterOptions } from './coreA
 
 export type LeaseFault =
   | 'is never used'
+  | 'needs no commit in the term'
   | 'lasts twice as long'
   | 'starts when a response arrives'
   | 'starts at the latest heartbeat'
@@ -28,6 +29,9 @@ interface Lease {
 
 /** A message's note is the time at which the leader sent the request. */
 type TimedEvent = AdapterEvent & { readonly message?: { readonly note: number } }
+
+const hasCommittedInTerm = ({ log = [], commitIndex = 0, currentTerm }: ObservedState): boolean =>
+  log[commitIndex - 1]?.term === currentTerm
 
 export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?: LeaseFault) => {
   const core = coreAdapter({
@@ -55,7 +59,7 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
 
   const mayRead = (lease: Lease, state: ObservedState): boolean =>
     fault !== 'is never used' &&
-    state.log?.[(state.commitIndex ?? 0) - 1]?.term === state.currentTerm &&
+    (fault === 'needs no commit in the term' || hasCommittedInTerm(state)) &&
     !isGivenUp(lease, state) &&
     hasQuorum(lease)
 
@@ -106,6 +110,6 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
     clusterSize = init?.servers.length ?? clusterSize
     readCount = 0
     leases.clear()
-    return core(line)
+    return core(line).replace('"can":[', '$&"shorten",')
   }
 }

@@ -71,7 +71,10 @@ const servesReadBelow = async (c: GalleryCluster, index: number): Promise<boolea
       if (isStale()) return true
     }
   }
-  return false
+  if (!c.options.includes('LeaseRead')) return false
+  // The responses may have granted a lease, which does not make commitIndex current.
+  await tryInput(c, { server: 's2', action: 'BeginReadRound' })
+  return isStale()
 }
 
 export const clientBugs: readonly GalleryBug[] = [

@@ -61,11 +61,20 @@ const servesLeaseRead = async (
 }
 
 /**
- * Like `servesLeaseRead`, but for a leader whose lease must have ended. An adapter without leaseWindow
- * treats both actions alike, so it gets the one that the specification enables, and the run can be shrunk.
+ * Like `servesLeaseRead`, but for a leader whose lease must have ended. The specification then enables only
+ * BeginReadRound, so that input comes first, and a run in which it is served can be shrunk. A leader that
+ * reports leaseWindow does not get it, because a new round would replace the lease under test.
  */
-const usesEndedLease = (c: GalleryCluster): Promise<boolean> =>
-  servesLeaseRead(c, stateOf(c, 's1').leaseWindow ? 'ServeLeaseRead' : 'BeginReadRound')
+const usesEndedLease = async (c: GalleryCluster): Promise<boolean> => {
+  const hidesLease = stateOf(c, 's1').leaseWindow === undefined
+  return (hidesLease && (await servesLeaseRead(c, 'BeginReadRound'))) || servesLeaseRead(c)
+}
+
+const assumeStillLeader = (c: GalleryCluster): void =>
+  assume(
+    isLeader(c, 's1'),
+    'the test needs s1 to remain leader without a lease, but s1 stepped down',
+  )
 
 /**
  * Has s1 begin a read and send heartbeats, since either may renew its lease. Only `peers` receive the
@@ -90,7 +99,8 @@ const requestLease = async (c: GalleryCluster, ...peers: ServerId[]) => {
 }
 
 const renewLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<void> => {
-  if (isLeader(c, 's1')) await deliverAll(c, await requestLease(c, ...peers))
+  assumeStillLeader(c)
+  await deliverAll(c, await requestLease(c, ...peers))
 }
 
 /** Has `peers` grant s1 a lease. Aborts the run unless s1 uses it, or a Raft without leases would pass. */
@@ -102,12 +112,13 @@ const acquireLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<vo
   )
 }
 
-const expireLease = async (c: GalleryCluster): Promise<void> => {
+/** Has a timer of s1 expire. Aborts the run if the adapter cannot do so on request. */
+const fireTimer = async (c: GalleryCluster, action: 'LeaseLapsed' | 'AbortTransfer') => {
   assume(
-    !c.does.includes('LeaseLapsed'),
-    'the test needs to request LeaseLapsed, but the adapter lists it in "does"',
+    !c.does.includes(action),
+    `the test needs to request ${action}, but the adapter lists it in "does"`,
   )
-  await perform(c, 's1', 'LeaseLapsed')
+  await perform(c, 's1', action)
 }
 
 /** Has the new leader s2 commit a command with `peers`, so that any new read at s1 is stale. */
@@ -121,7 +132,7 @@ const commitWithoutOldLeader = async (c: GalleryCluster, ...peers: ServerId[]): 
 
 /** Lets the lease of s1 expire, and then has `voters` elect s2 and commit a command. */
 const failOverAfterExpiry = async (c: GalleryCluster, ...voters: ServerId[]): Promise<void> => {
-  await expireLease(c)
+  await fireTimer(c, 'LeaseLapsed')
   await elect(c, 's2', ...voters)
   await commitWithoutOldLeader(c, ...voters)
 }
@@ -150,13 +161,17 @@ const failsOverDuringLease = async (
  * is not enough to suspend the lease until the transfer is aborted, or for the length of another lease.
  */
 const usesLeaseAfterTransfer = async (c: GalleryCluster): Promise<boolean> => {
-  for (const action of [undefined, 'AbortTransfer', 'LeaseLapsed'] as const) {
-    if (action && isLeader(c, 's1') && !c.does.includes(action))
-      await tryInput(c, { server: 's1', action })
-    await renewLease(c, 's3')
-    if (await usesEndedLease(c)) return true
+  const regainsLease = async (): Promise<boolean> => {
+    if (isLeader(c, 's1')) await renewLease(c, 's3')
+    return usesEndedLease(c)
   }
-  return false
+  if (await regainsLease()) return true
+  if (!isLeader(c, 's1')) return false
+  if (stateOf(c, 's1').transferTarget !== null) await fireTimer(c, 'AbortTransfer')
+  if (await regainsLease()) return true
+  if (!isLeader(c, 's1') || stateOf(c, 's1').leaseWindow === 'GivenUp') return false
+  await fireTimer(c, 'LeaseLapsed')
+  return regainsLease()
 }
 
 const anyLease = {
@@ -199,13 +214,14 @@ export const leaseBugs: readonly GalleryBug[] = [
   {
     name: 'LateResponseRenewsLease',
     ...anyLease,
-    symptom: 'a response renews a lease although its request is older than the lease’s length',
+    symptom: 'a leader renews its lease although no follower has responded to a recent request',
     maskedBy: ['ReadServedAfterLeaseExpires'],
     run: async (c) => {
       await bootstrap(c)
       await acquireLease(c, 's2', 's3')
       // A leader may begin a read round only if it has no lease, or renew its lease only with a commit.
-      await expireLease(c)
+      await fireTimer(c, 'LeaseLapsed')
+      assumeStillLeader(c)
       await propose(c, 's1')
       const late = await requestLease(c, 's2', 's3')
       const lateFrom = (peer: ServerId) => late.filter(({ message }) => message.source === peer)

@@ -3,6 +3,7 @@ import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { createClient } from '../../../src/fuzz/Client.ts'
+import { clientBugs } from '../../../src/fuzz/gallery/Clients.ts'
 import { monitorTest, runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
 import { leaseBugs } from '../../../src/fuzz/gallery/Leases.ts'
 import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../coreAdapter.ts'
@@ -10,10 +11,10 @@ import { heartbeatLease, type LeaseFault } from '../heartbeatLease.ts'
 
 type Responder = (line: string) => string
 
-const resultsOf = async (respond: Responder) => {
+const resultsOf = async (respond: Responder, tests = leaseBugs) => {
   const limits = { initTimeout: 600, responseTimeout: 600 }
   const client = createClient(() => inMemoryAdapter(respond), limits)
-  const results = await runGallery(client, leaseBugs, false)
+  const results = await runGallery(client, tests, false)
   if (E.isLeft(results)) throw new Error(results.left.message)
   return results.right
 }
@@ -27,6 +28,12 @@ const failuresOf = async (respond: Responder) =>
     const { violations = [] } = monitorTest(run, bug, {}).results?.safety ?? {}
     return [bug.name, ...violations.map(({ rule }) => rule)]
   })
+
+/** Returns an adapter that declines an action. */
+const declining =
+  (action: string, respond: Responder): Responder =>
+  (line) =>
+    line.includes(`"${action}"`) ? '{"refused":"not implemented"}' : respond(line)
 
 const ALL_PASS = leaseBugs.map(() => 'not affected')
 
@@ -92,18 +99,48 @@ test('leaseWindow and readIndex can replace "reads"', async (t) => {
 
 test('a lease that cannot be expired on request is not tested for its expiry', async (t) => {
   const respond = heartbeatLease({ options: [...options, 'PreVote'] })
-  const declining: Responder = (line) =>
-    line.includes('"LeaseLapsed"') ? '{"refused":"no clock"}' : respond(line)
   const automatic: Responder = (line) => respond(line).replace('"does":[', '$&"LeaseLapsed",')
-  for (const adapter of [declining, automatic]) {
+  for (const adapter of [declining('LeaseLapsed', respond), automatic]) {
     const open = (await resultsOf(adapter)).bugs.filter(({ verdict }) => verdict !== 'not affected')
     t.deepEqual(
       open.map(({ name, verdict }) => [name, verdict]),
       [
+        ['LeaseNotEndedAtTransfer', 'not tested'],
         ['ReadServedAfterLeaseExpires', 'not tested'],
         ['LateResponseRenewsLease', 'not tested'],
         ['LeaseWithoutQuorum', 'not tested'],
       ],
     )
   }
+})
+
+test('a transfer that cannot be aborted does not pass, but can still show a stale read', async (t) => {
+  const outcomeOf = async (fault: LeaseFault) =>
+    (await outcomesOf(declining('AbortTransfer', heartbeatLease({ options }, fault))))[0] ?? ''
+  t.regex(await outcomeOf('returns when a transfer is aborted'), /needs s1 to accept AbortTransfer/)
+  t.is(await outcomeOf('ignores a transfer'), 'affected')
+})
+
+test('each fault of a leader is found even if only ServeLeaseRead uses the lease', async (t) => {
+  for (const [fault, bug] of LEADER_FAULTS) {
+    const respond = declining('BeginReadRound', heartbeatLease({ options }, fault))
+    t.deepEqual(await failuresOf(respond), [bug, 'ReadFreshness'], fault)
+  }
+})
+
+test('a leader that steps down when its lease expires is tested only for transfers and expiry', async (t) => {
+  const respond = heartbeatLease({ options })
+  const outcomes = await outcomesOf((line) =>
+    respond(line.replace('LeaseLapsed', 'QuorumContactLapsed')),
+  )
+  t.deepEqual(outcomes.slice(0, 2), ['not affected', 'not affected'])
+  for (const outcome of outcomes.slice(2)) t.regex(outcome, /but s1 stepped down$/)
+})
+
+test('a new leader must not use its lease before it commits in its term', async (t) => {
+  const tests = clientBugs.filter(({ name }) => name === 'ReadServedBeforeCommitInTerm')
+  const verdictOf = async (fault?: LeaseFault) =>
+    (await resultsOf(heartbeatLease({ options }, fault), tests)).bugs[0]?.verdict
+  t.is(await verdictOf(), 'not affected')
+  t.is(await verdictOf('needs no commit in the term'), 'affected')
 })
