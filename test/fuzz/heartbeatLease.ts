@@ -85,7 +85,7 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
       if (message.term === state.currentTerm)
         lease.grants.push({ follower: message.source, at: startOfGrant(lease, message.note) })
     if (action === 'AppendEntries') lease.heartbeatAt = lease.now
-    if (sent.some(({ type }) => type === 'TimeoutNowRequest')) lease.transferAt = lease.now
+    if (sent.some(({ type }) => type === 'TimeoutNowRequest')) lease.transferAt ??= lease.now
     const note = state.role === 'Leader' ? lease.now : message?.note
     return { ...response, sent: sent.map((each) => ({ ...without(each, 'readRound'), note })) }
   }

@@ -73,8 +73,11 @@ const servesReadBelow = async (c: GalleryCluster, index: number): Promise<boolea
   }
   if (!c.options.includes('LeaseRead')) return false
   // The responses may have granted a lease, which does not make commitIndex current.
-  await tryInput(c, { server: 's2', action: 'BeginReadRound' })
-  return isStale()
+  for (const action of ['BeginReadRound', 'ServeLeaseRead'] as const) {
+    await tryInput(c, { server: 's2', action })
+    if (isStale()) return true
+  }
+  return false
 }
 
 export const clientBugs: readonly GalleryBug[] = [
@@ -90,7 +93,12 @@ export const clientBugs: readonly GalleryBug[] = [
       const index = await failOverAfterCommit(c)
       intercept(c)
       const response = await tryInput(c, { server: 's2', action: 'BeginReadRound' })
-      if (!('state' in response)) return false
+      if (!('state' in response)) {
+        // A leader that refuses this read may still serve the next one under a lease.
+        const showsLeaseReads =
+          c.options.includes('LeaseRead') && c.latest.get('s2')?.reads !== undefined
+        return showsLeaseReads && servesReadBelow(c, index)
+      }
       const at = stateOf(c, 's2').readIndex
       return at === undefined ? servesReadBelow(c, index) : 0 < at && at < index
     },

@@ -112,14 +112,15 @@ const acquireLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<vo
   )
 }
 
-/** Has a timer of s1 expire. Aborts the run if the adapter cannot do so on request. */
-const fireTimer = async (c: GalleryCluster, action: 'LeaseLapsed' | 'AbortTransfer') => {
-  assume(
-    !c.does.includes(action),
-    `the test needs to request ${action}, but the adapter lists it in "does"`,
-  )
-  await perform(c, 's1', action)
-}
+/** Has a timer of s1 expire. Returns false if the adapter cannot do so on request. */
+const firesTimer = async (c: GalleryCluster, action: 'LeaseLapsed' | 'AbortTransfer') =>
+  !c.does.includes(action) && 'state' in (await tryInput(c, { server: 's1', action }))
+
+const cannotRequest = (actions: string): string =>
+  `the test needs to request ${actions}, which the adapter declines or lists in "does"`
+
+const expireLease = async (c: GalleryCluster): Promise<void> =>
+  assume(await firesTimer(c, 'LeaseLapsed'), cannotRequest('LeaseLapsed'))
 
 /** Has the new leader s2 commit a command with `peers`, so that any new read at s1 is stale. */
 const commitWithoutOldLeader = async (c: GalleryCluster, ...peers: ServerId[]): Promise<void> => {
@@ -132,7 +133,7 @@ const commitWithoutOldLeader = async (c: GalleryCluster, ...peers: ServerId[]): 
 
 /** Lets the lease of s1 expire, and then has `voters` elect s2 and commit a command. */
 const failOverAfterExpiry = async (c: GalleryCluster, ...voters: ServerId[]): Promise<void> => {
-  await fireTimer(c, 'LeaseLapsed')
+  await expireLease(c)
   await elect(c, 's2', ...voters)
   await commitWithoutOldLeader(c, ...voters)
 }
@@ -166,12 +167,16 @@ const usesLeaseAfterTransfer = async (c: GalleryCluster): Promise<boolean> => {
     return usesEndedLease(c)
   }
   if (await regainsLease()) return true
-  if (!isLeader(c, 's1')) return false
-  if (stateOf(c, 's1').transferTarget !== null) await fireTimer(c, 'AbortTransfer')
-  if (await regainsLease()) return true
-  if (!isLeader(c, 's1') || stateOf(c, 's1').leaseWindow === 'GivenUp') return false
-  await fireTimer(c, 'LeaseLapsed')
-  return regainsLease()
+  const skipped: string[] = []
+  for (const action of ['AbortTransfer', 'LeaseLapsed'] as const) {
+    const { transferTarget, leaseWindow } = stateOf(c, 's1')
+    const isOver = action === 'AbortTransfer' ? transferTarget === null : leaseWindow === 'GivenUp'
+    if (isOver || !isLeader(c, 's1')) continue
+    if (!(await firesTimer(c, action))) skipped.push(action)
+    else if (await regainsLease()) return true
+  }
+  assume(skipped.length === 0, cannotRequest(skipped.join(' and ')))
+  return false
 }
 
 const anyLease = {
@@ -220,7 +225,7 @@ export const leaseBugs: readonly GalleryBug[] = [
       await bootstrap(c)
       await acquireLease(c, 's2', 's3')
       // A leader may begin a read round only if it has no lease, or renew its lease only with a commit.
-      await fireTimer(c, 'LeaseLapsed')
+      await expireLease(c)
       assumeStillLeader(c)
       await propose(c, 's1')
       const late = await requestLease(c, 's2', 's3')

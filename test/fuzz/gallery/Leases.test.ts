@@ -117,8 +117,9 @@ test('a lease that cannot be expired on request is not tested for its expiry', a
 test('a transfer that cannot be aborted does not pass, but can still show a stale read', async (t) => {
   const outcomeOf = async (fault: LeaseFault) =>
     (await outcomesOf(declining('AbortTransfer', heartbeatLease({ options }, fault))))[0] ?? ''
-  t.regex(await outcomeOf('returns when a transfer is aborted'), /needs s1 to accept AbortTransfer/)
+  t.regex(await outcomeOf('returns when a transfer is aborted'), /needs to request AbortTransfer/)
   t.is(await outcomeOf('ignores a transfer'), 'affected')
+  t.is(await outcomeOf('returns some time after a transfer'), 'affected')
 })
 
 test('each fault of a leader is found even if only ServeLeaseRead uses the lease', async (t) => {
@@ -139,8 +140,12 @@ test('a leader that steps down when its lease expires is tested only for transfe
 
 test('a new leader must not use its lease before it commits in its term', async (t) => {
   const tests = clientBugs.filter(({ name }) => name === 'ReadServedBeforeCommitInTerm')
-  const verdictOf = async (fault?: LeaseFault) =>
-    (await resultsOf(heartbeatLease({ options }, fault), tests)).bugs[0]?.verdict
-  t.is(await verdictOf(), 'not affected')
-  t.is(await verdictOf('needs no commit in the term'), 'affected')
+  for (const [fault, verdict] of [
+    [undefined, 'not affected'],
+    ['needs no commit in the term', 'affected'],
+  ] as const) {
+    const queuing = heartbeatLease({ options, reportsReads: true }, fault)
+    for (const respond of [queuing, declining('BeginReadRound', queuing)])
+      t.like((await resultsOf(respond, tests)).bugs, [{ verdict }])
+  }
 })
