@@ -3,6 +3,7 @@
  * Raft can give such a field, but not every value that a benign deviation can. If a leader understates an
  * unlogged leaderCommit, for example, its follower seems not to commit. Such a run is inconclusive.
  */
+import type { ActionName } from '../../raft/Actions.ts'
 import type { OptionName } from '../../raft/Constants.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -32,6 +33,8 @@ interface Evidence extends Pick<FailingLine, 'histories'>, Pick<CheckedLine, 'be
   readonly line: TraceLine
   /** Returns true if no line of the run has the field, which is named as in the coverage report. */
   readonly neverLogs: (field: string) => boolean
+  /** Returns true if the run takes the action, whether or not a line names it. */
+  readonly takes: (action: ActionName) => boolean
   /** True if SingleServerChanges was inferred, although no line names a change of a single voter. */
   readonly guessesMembership: boolean
 }
@@ -55,6 +58,15 @@ const messageOmits = (
   if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
   // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
   return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
+}
+
+/** Returns true if the line receives a message of the given type from a server that omits some sends. */
+const receivesUnloggedSend = ({ line, histories }: Evidence, type: MessageType): boolean => {
+  const m = receivedBy(line)
+  if (m?.type !== type) return false
+  return [...histories].some(
+    ([server, { sentFields }]) => server === (m.source ?? server) && sentFields === undefined,
+  )
 }
 
 const omitsMessages = ({ line, neverLogs }: Evidence): boolean =>
@@ -214,6 +226,13 @@ const OMISSIONS: readonly Omission[] = [
     causes: [/\.leaseWindow-different$/],
   },
   {
+    // A leader may send TimeoutNow in the middle of a step that then appends C-new or ends the transfer.
+    remedy: '"sent" on each line',
+    applies: (evidence) =>
+      receivesUnloggedSend(evidence, 'TimeoutNowRequest') && evidence.takes('TransferLeadership'),
+    causes: [/^TimeoutNowRequest\.never-sent$/, /^message-unusual$/],
+  },
+  {
     // A pre-vote does not change the voter's state, so only its response shows how it decided.
     remedy: '"sent" on each line',
     applies: ({ line, neverLogs }) =>
@@ -309,10 +328,11 @@ export const omissionAt = (
   const { checked, names, histories } = first
   const { line, before } = checked
   const neverLogs = (field: string): boolean => !(field in fields)
+  const takes = (action: ActionName): boolean => action in actions
   const guessesMembership =
     inferredOptions.includes('SingleServerChanges') &&
-    !('AddServer' in actions || 'RemoveServer' in actions)
-  const evidence = { line, before, histories, neverLogs, guessesMembership }
+    !(takes('AddServer') || takes('RemoveServer'))
+  const evidence = { line, before, histories, neverLogs, takes, guessesMembership }
   const omitted = OMISSIONS.filter(({ applies }) => applies(evidence))
   const explanations = names.map((name) =>
     omitted.filter(({ causes }) => causes.some((pattern) => pattern.test(name))),

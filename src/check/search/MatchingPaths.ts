@@ -295,7 +295,10 @@ const withEarlyTimeoutNow = (
   const { options, vocabulary } = search.context
   if (!options.LeaseRead || node.view.transferTarget === vocabulary.nil) return [node]
   if (!all && !dependsOnInternalActions(search, node)) return [node]
-  if (node.unmatchedSends === undefined) return [node, ...attempt(search, node, 'TimeoutNow')]
+  // The line must show the request or its effect. If the search guessed it, the target could receive the
+  // request from one path while the leader kept its lease on another.
+  if (search.line.sent === undefined && search.line.state?.leaseWindow === 'GivenUp')
+    return [node, ...attempt(search, node, 'TimeoutNow')]
   const reached = [node]
   for (const at of reached)
     if (hasUnmatchedSend(at, 'TimeoutNowRequest'))

@@ -131,9 +131,9 @@ test('logTail may include an entry that the snapshot covers, unless that entry h
 
 // On the last line, one acknowledgment catches up the target of a transfer and commits C-old,new.
 const transferAndChange = traceOf('timeout-now-then-append')
+const delivery = { server: 's2', message: { type: 'TimeoutNowRequest', source: 's3', term: 1 } }
 
 test('with leases, a leader may send TimeoutNow and then append C-new in one step', async (t) => {
-  const delivery = { server: 's2', message: { type: 'TimeoutNowRequest', source: 's3', term: 1 } }
   const sendsLater = transferAndChange.replace(
     /("TimeoutNowRequest".*?\}),.*"leaderCommit":2\}/,
     '$1',
@@ -142,7 +142,6 @@ test('with leases, a leader may send TimeoutNow and then append C-new in one ste
   for (const lines of [
     without(transferAndChange, []),
     without(transferAndChange, ['action', 'args']),
-    without(transferAndChange, ['sent']),
     without(sendsLater, []),
     without(transferAndChange.replace(/\{"type":"TimeoutNowRequest".*?\},/, '$&$&'), []),
   ])
@@ -156,6 +155,28 @@ test('a leader that appends C-new after TimeoutNow has still given up its lease'
   }
   t.is(await verdictWith('GivenUp'), 'passed')
   t.is(await verdictWith('Open'), 'failed')
+})
+
+test('an unlogged TimeoutNow before C-new passes only if the line gives up the lease', async (t) => {
+  const verdictOf = async (trace: string, ...rest: readonly object[]) =>
+    (await checkedRunOf([...without(trace, ['sent']), ...rest])).verdict
+  const givesUp = transferAndChange.replace('"commitIndex":2', '$&,"leaseWindow":"GivenUp"')
+  const reopens = { server: 's3', action: 'BeginReadRound', state: { leaseWindow: 'Open' } }
+  t.is(await verdictOf(givesUp, delivery), 'passed')
+  t.is(await verdictOf(givesUp, reopens, delivery), 'failed')
+  t.is(await verdictOf(transferAndChange, delivery), 'inconclusive')
+  t.is(await verdictOf(transferAndChange, reopens, delivery), 'inconclusive')
+})
+
+test('an unexplained TimeoutNow fails unless its sender omits sends and a transfer began', async (t) => {
+  const verdictOf = async (lines: readonly object[]) =>
+    (await checkedRunOf([...lines, delivery])).verdict
+  const earlier = without(transferAndChange, []).slice(0, -1)
+  const sparse = without(transferAndChange, ['sent'])
+  t.is(await verdictOf([...earlier, ...sparse.slice(-1)]), 'inconclusive')
+  t.is(await verdictOf(earlier), 'failed')
+  const beforeTransfer = sparse.slice(0, -3)
+  t.is(await verdictOf(beforeTransfer), 'failed')
 })
 
 test('a deposed leader that withholds its vote passes once its two deviations are accepted', async (t) => {
