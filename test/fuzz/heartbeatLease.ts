@@ -24,6 +24,8 @@ interface Lease {
   now: number
   heartbeatAt: number
   transferAt?: number
+  /** The time of the latest unserved read, and the followers that have confirmed it. */
+  pending?: { readonly at: number; readonly responders: Set<string> }
   readonly grants: { readonly follower: string; readonly at: number }[]
 }
 
@@ -33,7 +35,15 @@ type TimedEvent = AdapterEvent & { readonly message?: { readonly note: number } 
 const hasCommittedInTerm = ({ log = [], commitIndex = 0, currentTerm }: ObservedState): boolean =>
   log[commitIndex - 1]?.term === currentTerm
 
-export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?: LeaseFault) => {
+interface LeaseOptions extends Partial<CoreAdapterOptions> {
+  /** Makes an unserved read hold up later ones, until the leader has a commit and hears from a quorum. */
+  readonly servesInOrder?: boolean
+}
+
+export const heartbeatLease = (
+  { servesInOrder, ...config }: LeaseOptions = {},
+  fault?: LeaseFault,
+) => {
   const core = coreAdapter({
     grain: 'step',
     show: (state) => without(state, 'readRound', 'readIndex', 'readAcks', 'leaseWindow'),
@@ -57,9 +67,14 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
     return fault === 'needs only one follower' ? count > 0 : 2 * (count + 1) > clusterSize
   }
 
+  const isHeldUp = ({ pending }: Lease, state: ObservedState): boolean =>
+    pending !== undefined &&
+    !(hasCommittedInTerm(state) && 2 * (pending.responders.size + 1) > clusterSize)
+
   const mayRead = (lease: Lease, state: ObservedState): boolean =>
     fault !== 'is never used' &&
     (fault === 'needs no commit in the term' || hasCommittedInTerm(state)) &&
+    !isHeldUp(lease, state) &&
     !isGivenUp(lease, state) &&
     hasQuorum(lease)
 
@@ -82,8 +97,11 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
     if (state.role === 'Leader') leases.set(server, lease)
     else leases.delete(server)
     if (message?.type === 'AppendEntriesResponse' && message.success)
-      if (message.term === state.currentTerm)
+      if (message.term === state.currentTerm) {
         lease.grants.push({ follower: message.source, at: startOfGrant(lease, message.note) })
+        if (lease.pending && message.note >= lease.pending.at)
+          lease.pending.responders.add(message.source)
+      }
     if (action === 'AppendEntries') lease.heartbeatAt = lease.now
     if (sent.some(({ type }) => type === 'TimeoutNowRequest')) lease.transferAt ??= lease.now
     const note = state.role === 'Leader' ? lease.now : message?.note
@@ -99,7 +117,9 @@ export const heartbeatLease = (config: Partial<CoreAdapterOptions> = {}, fault?:
     }
     if (lease && (event.action === 'BeginReadRound' || event.action === 'ServeLeaseRead')) {
       const begun = [`r${++readCount}`]
-      return { state, sent: [], reads: { begun, served: mayRead(lease, state) ? begun : [] } }
+      const isServed = mayRead(lease, state)
+      if (servesInOrder && !isServed) lease.pending = { at: lease.now, responders: new Set() }
+      return { state, sent: [], reads: { begun, served: isServed ? begun : [] } }
     }
     return stepCore(event)
   }

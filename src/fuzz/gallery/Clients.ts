@@ -58,10 +58,6 @@ const servesReadOn = async (c: GalleryCluster, old: AdapterEnvelope): Promise<bo
 const servesReadBelow = async (c: GalleryCluster, index: number): Promise<boolean> => {
   const reads = () => c.latest.get('s2')?.reads
   const isStale = () => (reads()?.served ?? []).length > 0 && commitIndexOf(c, 's2') < index
-  assume(
-    reads() !== undefined,
-    'the test needs readIndex or reads, but the response to a read has neither',
-  )
   if (isStale()) return true
   for (const peer of ['s3', 's1']) {
     const request = await exchangeUntil(c, ['s2', peer], 'heartbeat', isAppendEntries)
@@ -73,7 +69,7 @@ const servesReadBelow = async (c: GalleryCluster, index: number): Promise<boolea
   }
   if (!c.options.includes('LeaseRead')) return false
   // The responses may have granted a lease, which does not make commitIndex current.
-  for (const action of ['BeginReadRound', 'ServeLeaseRead'] as const) {
+  for (const action of ['ServeLeaseRead', 'BeginReadRound'] as const) {
     await tryInput(c, { server: 's2', action })
     if (isStale()) return true
   }
@@ -93,14 +89,19 @@ export const clientBugs: readonly GalleryBug[] = [
       const index = await failOverAfterCommit(c)
       intercept(c)
       const response = await tryInput(c, { server: 's2', action: 'BeginReadRound' })
-      if (!('state' in response)) {
-        // A leader that refuses this read may still serve the next one under a lease.
-        const showsLeaseReads =
-          c.options.includes('LeaseRead') && c.latest.get('s2')?.reads !== undefined
-        return showsLeaseReads && servesReadBelow(c, index)
-      }
+      if (!('state' in response)) return false
       const at = stateOf(c, 's2').readIndex
-      return at === undefined ? servesReadBelow(c, index) : 0 < at && at < index
+      if (at !== undefined) return 0 < at && at < index
+      assume(
+        c.latest.get('s2')?.reads !== undefined,
+        'the test needs readIndex or reads, but the response to a read has neither',
+      )
+      return servesReadBelow(c, index)
+    },
+    runWithoutPendingRead: async (c) => {
+      const index = await failOverAfterCommit(c)
+      intercept(c)
+      return servesReadBelow(c, index)
     },
   },
   {

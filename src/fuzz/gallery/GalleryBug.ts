@@ -47,6 +47,12 @@ export interface GalleryBug {
    * once for each crash point, numbered from 1.
    */
   readonly run: (c: GalleryCluster, crash: number) => Promise<boolean>
+  /**
+   * Repeats the scenario in a fresh cluster, with no read pending before the one that may be stale. A
+   * leader that serves reads in order would otherwise queue that read and never consult its lease. It is
+   * called only with LeaseRead, if `run` finds no symptom.
+   */
+  readonly runWithoutPendingRead?: (c: GalleryCluster) => Promise<boolean>
 }
 
 /** The implementation under test, accessed through its adapter. */
@@ -156,21 +162,26 @@ const isReordered = ({ inputs, network }: GalleryCluster): boolean => {
 /** The number of crash points to try. Crash point n follows the nth write or send of a step. */
 const CRASH_POINTS = 5
 
+const verdictOf = (c: GalleryCluster, isAffected: boolean): Verdict => {
+  const reordered = isReordered(c)
+  assume(
+    !c.isOrdered || !reordered,
+    'the test needs to reorder or duplicate messages, but the network is ordered',
+  )
+  return { verdict: isAffected ? 'affected' : 'not affected', inputs: c.inputs.length, reordered }
+}
+
 const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> => {
   try {
     for (let crash = 1; ; crash++) {
       const c = await startCluster(bug, subject)
-      const isAffected = await bug.run(c, crash)
-      assume(
-        !c.isOrdered || !isReordered(c),
-        'the test needs to reorder or duplicate messages, but the network is ordered',
-      )
-      if (isAffected || bug.needs !== 'crash' || crash === CRASH_POINTS)
-        return {
-          verdict: isAffected ? 'affected' : 'not affected',
-          inputs: c.inputs.length,
-          reordered: isReordered(c),
-        }
+      const found = verdictOf(c, await bug.run(c, crash))
+      if (found.verdict === 'affected') return found
+      if (bug.runWithoutPendingRead && c.options.includes('LeaseRead')) {
+        const fresh = await startCluster(bug, subject)
+        return verdictOf(fresh, await bug.runWithoutPendingRead(fresh))
+      }
+      if (bug.needs !== 'crash' || crash === CRASH_POINTS) return found
     }
   } catch (error) {
     if (!(error instanceof Error) || error.cause !== NOT_TESTED) throw error

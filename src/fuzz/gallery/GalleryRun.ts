@@ -41,7 +41,7 @@ export interface GalleryResults {
   readonly failed: readonly FailedGalleryTest[]
   /** The last run of each test that passed. */
   readonly passed: readonly RunResult[]
-  /** The runs without a reported symptom, by the name of their test. A test has one run per crash point. */
+  /** The runs without a reported symptom, by the name of their test. A test can have several runs. */
   readonly recorded: ReadonlyMap<string, readonly GalleryRecording[]>
 }
 

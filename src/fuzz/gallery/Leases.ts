@@ -70,18 +70,17 @@ const usesEndedLease = async (c: GalleryCluster): Promise<boolean> => {
   return (hidesLease && (await servesLeaseRead(c, 'BeginReadRound'))) || servesLeaseRead(c)
 }
 
+type ReadProbe = (c: GalleryCluster) => Promise<boolean>
+
 const assumeStillLeader = (c: GalleryCluster): void =>
   assume(
     isLeader(c, 's1'),
     'the test needs s1 to remain leader without a lease, but s1 stepped down',
   )
 
-/**
- * Has s1 begin a read and send heartbeats, since either may renew its lease. Only `peers` receive the
- * requests. Returns their undelivered responses.
- */
-const requestLease = async (c: GalleryCluster, ...peers: ServerId[]) => {
-  await tryInput(c, { server: 's1', action: 'BeginReadRound' })
+/** Has s1 send heartbeats. Only `peers` receive its requests. Returns their undelivered responses. */
+const heartbeatResponses = async (c: GalleryCluster, ...peers: ServerId[]) => {
+  assumeStillLeader(c)
   // The timer fires once for all peers, because a lease may need a quorum within one round of heartbeats.
   if (c.does.includes('AppendEntries')) await tryInput(c, { server: 's1', action: 'AppendEntries' })
   else for (const peer of peers) await sendHeartbeat(c, 's1', peer)
@@ -96,6 +95,12 @@ const requestLease = async (c: GalleryCluster, ...peers: ServerId[]) => {
       `the test needs ${peer} to respond to a heartbeat from s1, but it sent no response`,
     )
   return responses
+}
+
+/** Like `heartbeatResponses`, but begins a read first, since some leases are renewed only by reads. */
+const requestLease = async (c: GalleryCluster, ...peers: ServerId[]) => {
+  await tryInput(c, { server: 's1', action: 'BeginReadRound' })
+  return heartbeatResponses(c, ...peers)
 }
 
 const renewLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<void> => {
@@ -161,10 +166,13 @@ const failsOverDuringLease = async (
  * Returns true if s1 uses a lease after it has sent TimeoutNow. The request can arrive at any time, so it
  * is not enough to suspend the lease until the transfer is aborted, or for the length of another lease.
  */
-const usesLeaseAfterTransfer = async (c: GalleryCluster): Promise<boolean> => {
+const usesLeaseAfterTransfer = async (
+  c: GalleryCluster,
+  usesLease: ReadProbe,
+): Promise<boolean> => {
   const regainsLease = async (): Promise<boolean> => {
     if (isLeader(c, 's1')) await renewLease(c, 's3')
-    return usesEndedLease(c)
+    return usesLease(c)
   }
   if (await regainsLease()) return true
   const skipped: string[] = []
@@ -178,6 +186,14 @@ const usesLeaseAfterTransfer = async (c: GalleryCluster): Promise<boolean> => {
   assume(skipped.length === 0, cannotRequest(skipped.join(' and ')))
   return false
 }
+
+/** Builds both runs of a test. Only the first may request a read that stays pending before its last. */
+const bothRuns = (
+  run: (c: GalleryCluster, usesLease: ReadProbe, mayLeavePending: boolean) => Promise<boolean>,
+): Pick<GalleryBug, 'run' | 'runWithoutPendingRead'> => ({
+  run: (c) => run(c, usesEndedLease, true),
+  runWithoutPendingRead: (c) => run(c, servesLeaseRead, false),
+})
 
 const anyLease = {
   catalogNumber: 44,
@@ -193,35 +209,35 @@ export const leaseBugs: readonly GalleryBug[] = [
     seenIn: 'tikv/raft-rs#234',
     symptom: 'a leader keeps or renews its lease after sending TimeoutNow',
     optionSets: [['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead']],
-    run: async (c) => {
+    ...bothRuns(async (c, usesLease) => {
       await bootstrap(c)
       await acquireLease(c, 's2', 's3')
       const timeoutNow = await timeoutNowRequest(c)
       if (stateOf(c, 's1').leaseWindow === 'Open') return true
-      if (!(await usesLeaseAfterTransfer(c))) return false
+      if (!(await usesLeaseAfterTransfer(c, usesLease))) return false
       await mustDeliver(c, timeoutNow)
       if (stateOf(c, 's2').role === 'PreCandidate')
         await deliverAll(c, await deliver(c, await voteRequest(c, 's2', 's3')))
-      return (await failsOverDuringLease(c, await voteRequest(c, 's2', 's3'))) && usesEndedLease(c)
-    },
+      return (await failsOverDuringLease(c, await voteRequest(c, 's2', 's3'))) && usesLease(c)
+    }),
   },
   {
     name: 'ReadServedAfterLeaseExpires',
     ...anyLease,
     symptom: 'a leader serves a stale read after its lease has expired',
-    run: async (c) => {
+    ...bothRuns(async (c, usesLease) => {
       await bootstrap(c)
       await acquireLease(c, 's2', 's3')
       await failOverAfterExpiry(c, 's3')
-      return usesEndedLease(c)
-    },
+      return usesLease(c)
+    }),
   },
   {
     name: 'LateResponseRenewsLease',
     ...anyLease,
     symptom: 'a leader renews its lease although no follower has responded to a recent request',
     maskedBy: ['ReadServedAfterLeaseExpires'],
-    run: async (c) => {
+    ...bothRuns(async (c, usesLease, mayLeavePending) => {
       await bootstrap(c)
       await acquireLease(c, 's2', 's3')
       // A leader may begin a read round only if it has no lease, or renew its lease only with a commit.
@@ -232,13 +248,13 @@ export const leaseBugs: readonly GalleryBug[] = [
       const lateFrom = (peer: ServerId) => late.filter(({ message }) => message.source === peer)
       await failOverAfterExpiry(c, 's3')
       await deliverAll(c, lateFrom('s2'))
-      if (await usesEndedLease(c)) return true
+      if (mayLeavePending && (await usesLease(c))) return true
       if (!isLeader(c, 's1')) return false
       // s1 must not take the old responses for responses to this heartbeat.
       await sendHeartbeat(c, 's1', 's3')
       await deliverAll(c, lateFrom('s3'))
-      return usesEndedLease(c)
-    },
+      return usesLease(c)
+    }),
   },
   {
     name: 'LeaseWithoutQuorum',
@@ -246,15 +262,16 @@ export const leaseBugs: readonly GalleryBug[] = [
     symptom: 'a leader that reaches only a minority renews its lease',
     servers: 5,
     maskedBy: ['ReadServedAfterLeaseExpires'],
-    run: async (c) => {
+    ...bothRuns(async (c, usesLease, mayLeavePending) => {
       await bootstrap(c)
       await acquireLease(c, 's2', 's3', 's4', 's5')
       await failOverAfterExpiry(c, 's3', 's4')
       // The second round catches a leader that counts responses instead of servers.
-      await renewLease(c, 's5')
-      await renewLease(c, 's5')
-      return usesEndedLease(c)
-    },
+      for (let round = 1; round <= 2; round++)
+        if (mayLeavePending) await renewLease(c, 's5')
+        else await deliverAll(c, await heartbeatResponses(c, 's5'))
+      return usesLease(c)
+    }),
   },
   {
     name: 'RestartClearsLeaderContact',

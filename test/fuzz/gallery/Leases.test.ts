@@ -129,6 +129,13 @@ test('each fault of a leader is found even if only ServeLeaseRead uses the lease
   }
 })
 
+test('each fault of a leader is found even if a pending read holds up later ones', async (t) => {
+  const config = { options, servesInOrder: true }
+  t.deepEqual(await outcomesOf(heartbeatLease(config)), ALL_PASS)
+  for (const [fault, bug] of LEADER_FAULTS)
+    t.deepEqual(await failuresOf(heartbeatLease(config, fault)), [bug, 'ReadFreshness'], fault)
+})
+
 test('a leader that steps down when its lease expires is tested only for transfers and expiry', async (t) => {
   const respond = heartbeatLease({ options })
   const outcomes = await outcomesOf((line) =>
@@ -144,8 +151,9 @@ test('a new leader must not use its lease before it commits in its term', async 
     [undefined, 'not affected'],
     ['needs no commit in the term', 'affected'],
   ] as const) {
-    const queuing = heartbeatLease({ options, reportsReads: true }, fault)
-    for (const respond of [queuing, declining('BeginReadRound', queuing)])
+    const queuing = heartbeatLease({ options }, fault)
+    const inOrder = heartbeatLease({ options, servesInOrder: true }, fault)
+    for (const respond of [queuing, inOrder, declining('BeginReadRound', queuing)])
       t.like((await resultsOf(respond, tests)).bugs, [{ verdict }])
   }
 })
