@@ -108,6 +108,12 @@ const renewLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<void
   await deliverAll(c, await requestLease(c, ...peers))
 }
 
+const renewWithoutRead = async (c: GalleryCluster, peer: ServerId): Promise<void> => {
+  // A leader that declines heartbeats while it is idle needs an entry to send.
+  if (c.mayDecline?.includes('AppendEntries')) await propose(c, 's1')
+  await deliverAll(c, await heartbeatResponses(c, peer))
+}
+
 /** Has `peers` grant s1 a lease. Aborts the run unless s1 uses it, or a Raft without leases would pass. */
 const acquireLease = async (c: GalleryCluster, ...peers: ServerId[]): Promise<void> => {
   await renewLease(c, ...peers)
@@ -268,8 +274,7 @@ export const leaseBugs: readonly GalleryBug[] = [
       await failOverAfterExpiry(c, 's3', 's4')
       // The second round catches a leader that counts responses instead of servers.
       for (let round = 1; round <= 2; round++)
-        if (mayLeavePending) await renewLease(c, 's5')
-        else await deliverAll(c, await heartbeatResponses(c, 's5'))
+        await (mayLeavePending ? renewLease(c, 's5') : renewWithoutRead(c, 's5'))
       return usesLease(c)
     }),
   },

@@ -6,7 +6,12 @@ import { createClient } from '../../../src/fuzz/Client.ts'
 import { clientBugs } from '../../../src/fuzz/gallery/Clients.ts'
 import { monitorTest, runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
 import { leaseBugs } from '../../../src/fuzz/gallery/Leases.ts'
-import { coreAdapter, type CoreAdapterOptions, inMemoryAdapter } from '../coreAdapter.ts'
+import {
+  type AdapterEvent,
+  coreAdapter,
+  type CoreAdapterOptions,
+  inMemoryAdapter,
+} from '../coreAdapter.ts'
 import { heartbeatLease, type LeaseFault } from '../heartbeatLease.ts'
 
 type Responder = (line: string) => string
@@ -134,6 +139,22 @@ test('each fault of a leader is found even if a pending read holds up later ones
   t.deepEqual(await outcomesOf(heartbeatLease(config)), ALL_PASS)
   for (const [fault, bug] of LEADER_FAULTS)
     t.deepEqual(await failuresOf(heartbeatLease(config, fault)), [bug, 'ReadFreshness'], fault)
+})
+
+test('a leader that declines heartbeats while idle is tested for renewal by a minority', async (t) => {
+  const tests = leaseBugs.filter(({ name }) => name === 'LeaseWithoutQuorum')
+  const respond = heartbeatLease({ options, servesInOrder: true }, 'needs only one follower')
+  let isIdle = false
+  const quiescing: Responder = (line) => {
+    const { event } = JSON.parse(line) as { event?: AdapterEvent }
+    if (event === undefined)
+      return respond(line).replace('"can":', '"mayDecline":["AppendEntries"],$&')
+    if (event.server !== 's1') return respond(line)
+    if (isIdle && event.action === 'AppendEntries') return '{"refused":"idle"}'
+    isIdle = event.action === 'LeaseLapsed'
+    return respond(line)
+  }
+  t.like((await resultsOf(quiescing, tests)).bugs, [{ verdict: 'affected' }])
 })
 
 test('a leader that steps down when its lease expires is tested only for transfers and expiry', async (t) => {
