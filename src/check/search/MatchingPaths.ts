@@ -295,8 +295,8 @@ const withEarlyTimeoutNow = (
   const { options, vocabulary } = search.context
   if (!options.LeaseRead || node.view.transferTarget === vocabulary.nil) return [node]
   if (!all && !dependsOnInternalActions(search, node)) return [node]
-  // The line must show the request or its effect. If the search guessed it, the target could receive the
-  // request from one path while the leader kept its lease on another.
+  // Infer an unlogged TimeoutNow only if the line gives up the lease. Otherwise, a trace could pass in
+  // which the target receives the request although the leader keeps its lease.
   if (search.line.sent === undefined && search.line.state?.leaseWindow === 'GivenUp')
     return [node, ...attempt(search, node, 'TimeoutNow')]
   const reached = [node]

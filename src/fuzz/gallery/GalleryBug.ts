@@ -48,9 +48,9 @@ export interface GalleryBug {
    */
   readonly run: (c: GalleryCluster, crash: number) => Promise<boolean>
   /**
-   * Repeats the scenario in a fresh cluster, with no read pending before the one that may be stale. A
-   * leader that serves reads in order would otherwise queue that read and never consult its lease. It is
-   * called only with LeaseRead, if `run` finds no symptom.
+   * Repeats the scenario in a fresh cluster if LeaseRead is enabled and `run` finds no symptom. No other read
+   * may be pending when it tests the lease, because a leader that serves reads in order would queue the new
+   * read without checking its lease.
    */
   readonly runWithoutPendingRead?: (c: GalleryCluster) => Promise<boolean>
 }

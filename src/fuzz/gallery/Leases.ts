@@ -193,7 +193,10 @@ const usesLeaseAfterTransfer = async (
   return false
 }
 
-/** Builds both runs of a test. Only the first may request a read that stays pending before its last. */
+/**
+ * Builds a test that runs its scenario twice. The first run also requests reads that the leader may be unable
+ * to serve. The second omits them, because they could block the read that tests the lease.
+ */
 const bothRuns = (
   run: (c: GalleryCluster, usesLease: ReadProbe, mayLeavePending: boolean) => Promise<boolean>,
 ): Pick<GalleryBug, 'run' | 'runWithoutPendingRead'> => ({
