@@ -27,7 +27,7 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
     'ChunkAdvancesCommitIndex',
     'SnapshotOffsetNeverDecreases',
   ],
-  learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint'],
+  learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint', 'LearnerIgnoresVoteRequests'],
   '`SlowStateMachine`': [
     'SnapshotCoversUnappliedEntries',
     'SnapshotComparedWithLastApplied',

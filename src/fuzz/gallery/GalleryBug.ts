@@ -48,11 +48,11 @@ export interface GalleryBug {
    */
   readonly run: (c: GalleryCluster, crash: number) => Promise<boolean>
   /**
-   * Repeats the scenario in a fresh cluster if LeaseRead is enabled and `run` finds no symptom. No other read
-   * may be pending when it tests the lease, because a leader that serves reads in order would queue the new
-   * read without checking its lease.
+   * Repeats the scenario in a fresh cluster if LeaseRead is enabled and `run` finds no symptom, or does not
+   * finish. Only the last read may find the leader without a lease. An earlier one could hide a broken lease,
+   * because the leader may step down, or queue later reads behind it without checking its lease.
    */
-  readonly runWithoutPendingRead?: (c: GalleryCluster) => Promise<boolean>
+  readonly runWithFinalRead?: (c: GalleryCluster) => Promise<boolean>
 }
 
 /** The implementation under test, accessed through its adapter. */
@@ -139,6 +139,7 @@ const startCluster = async (
       ask,
       network: createNetwork(),
       inputs: [],
+      reads: [],
       latest,
       slow: new Set(),
       ...(expiresLeases && { leases: createLeaseGrants((id) => latest.get(id)?.state ?? {}) }),
@@ -171,23 +172,32 @@ const verdictOf = (c: GalleryCluster, isAffected: boolean): Verdict => {
   return { verdict: isAffected ? 'affected' : 'not affected', inputs: c.inputs.length, reordered }
 }
 
-const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> => {
+/** Returns the verdict of a run, which is 'not tested' if the run is aborted. */
+const unlessAborted = async (run: () => Promise<Verdict>): Promise<Verdict> => {
   try {
-    for (let crash = 1; ; crash++) {
-      const c = await startCluster(bug, subject)
-      const found = verdictOf(c, await bug.run(c, crash))
-      if (found.verdict === 'affected') return found
-      if (bug.runWithoutPendingRead && c.options.includes('LeaseRead')) {
-        const fresh = await startCluster(bug, subject)
-        return verdictOf(fresh, await bug.runWithoutPendingRead(fresh))
-      }
-      if (bug.needs !== 'crash' || crash === CRASH_POINTS) return found
-    }
+    return await run()
   } catch (error) {
     if (!(error instanceof Error) || error.cause !== NOT_TESTED) throw error
     return { verdict: 'not tested', why: error.message }
   }
 }
+
+const testForBug = (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> =>
+  unlessAborted(async () => {
+    for (let crash = 1; ; crash++) {
+      const c = await startCluster(bug, subject)
+      const found = await unlessAborted(async () => verdictOf(c, await bug.run(c, crash)))
+      if (found.verdict === 'affected') return found
+      if (bug.runWithFinalRead && c.options.includes('LeaseRead')) {
+        const fresh = await startCluster(bug, subject)
+        const second = verdictOf(fresh, await bug.runWithFinalRead(fresh))
+        // Either run can show the bug, but it takes both to rule it out.
+        return second.verdict === 'affected' || found.verdict === 'not affected' ? second : found
+      }
+      if (found.verdict === 'not tested' || bug.needs !== 'crash' || crash === CRASH_POINTS)
+        return found
+    }
+  })
 
 /**
  * Tests an implementation for each bug in a fresh cluster, and yields one finding per bug. Each

@@ -9,7 +9,6 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { asRunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
 import type { AdapterClient, AdapterFailure, AdapterResult } from '../Client.ts'
-import type { RunFailure } from '../Failure.ts'
 import {
   createTranscript,
   findInvalidLine,
@@ -48,8 +47,9 @@ export interface GalleryResults {
 interface Recording {
   header: RunResult['header']
   transcript?: Transcript | undefined
-  failure?: RunFailure | undefined
-  protocolError?: AdapterFailure
+  /** The failure of the process that ended the current test, and the input that caused it. */
+  abortedBy?:
+    { readonly failure: AdapterFailure; readonly input: AdapterInput | undefined } | undefined
   hangs: number
   /** The runs of the current test. */
   readonly runs: GalleryRecording[]
@@ -65,19 +65,15 @@ const recordingSubject = (
   stage: FuzzStage | undefined,
 ): GallerySubject => {
   const abort = (failure: AdapterFailure, input?: AdapterInput): never => {
-    const bug = asRunFailure(failure, input)
-    if (E.isLeft(bug)) recording.protocolError = failure
-    else recording.failure = bug.right
+    recording.abortedBy = { failure, input }
     if (failure.kind === 'hang') recording.hangs++
     return abortRun(failure.message)
   }
   return {
     begin: async (cluster) => {
-      Object.assign(recording, {
-        header: headerOf(cluster),
-        transcript: undefined,
-        failure: undefined,
-      })
+      // A further run of the same test would replace the trace of the failure.
+      if (recording.abortedBy) abortRun(recording.abortedBy.failure.message)
+      Object.assign(recording, { header: headerOf(cluster), transcript: undefined })
       if (recording.hangs >= MAX_HANGS) abortRun(`the process hung in ${MAX_HANGS} earlier tests`)
       const ready = E.getOrElseW(abort)(await client.begin(cluster))
       if ('refused' in ready) return ready
@@ -127,8 +123,11 @@ export const runGallery = async (
   const passed: RunResult[] = []
   const recorded = new Map<string, readonly GalleryRecording[]>()
   for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
-    const { header, transcript, failure, protocolError } = recording
-    if (protocolError !== undefined) return E.left(protocolError)
+    const { header, transcript, abortedBy } = recording
+    recording.abortedBy = undefined
+    const ending = abortedBy && asRunFailure(abortedBy.failure, abortedBy.input)
+    if (ending && E.isLeft(ending)) return ending
+    const failure = ending?.right
     bugs.push(bug)
     const run = uncheckedRun(header, transcript?.lines ?? [], failure)
     const runs = recording.runs.splice(0).filter(({ exchanges }) => exchanges.length > 0)

@@ -1,0 +1,56 @@
+/** Building blocks for the gallery runs that read at leader s1 (dissertation §6.4). */
+import type { ServerId } from '../../raft/Scalars.ts'
+import { hasNoEffect } from '../Transcript.ts'
+import {
+  assume,
+  commitIndexOf,
+  type GalleryCluster,
+  type GalleryRead,
+  isLeader,
+  tryInput,
+} from './GalleryCluster.ts'
+import { proposeAndReplicate } from './Steps.ts'
+
+/** Requests a read from s1, unless it has stepped down. Returns undefined if no read is seen to begin. */
+export const requestRead = async (
+  c: GalleryCluster,
+  action: 'BeginReadRound' | 'ServeLeaseRead',
+): Promise<GalleryRead | undefined> => {
+  if (!isLeader(c, 's1')) return undefined
+  const [before, position] = [c.latest.get('s1'), c.reads.length]
+  const response = await tryInput(c, { server: 's1', action })
+  const isUnlisted = c.reads.length === position && action === 'ServeLeaseRead'
+  if (isUnlisted && 'state' in response && hasNoEffect(before, response)) {
+    // A queued read leaves the state unchanged too, so the state itself must show a confirmed lease.
+    assume(
+      response.state.leaseWindow === 'Open' && response.state.readIndex === 0,
+      'the test needs to tell a served read from a queued one, but the adapter does not list the read in "reads"',
+    )
+    c.reads.push({ server: 's1', isServed: true })
+  }
+  return c.reads[position]
+}
+
+/** Has a timer of s1 expire. Returns false if the adapter cannot do so on request. */
+export const firesTimer = async (c: GalleryCluster, action: 'LeaseLapsed' | 'AbortTransfer') =>
+  !c.does.includes(action) && 'state' in (await tryInput(c, { server: 's1', action }))
+
+export const cannotRequest = (actions: string): string =>
+  `the test needs to request ${actions}, which the adapter declines or lists in "does"`
+
+/**
+ * Completes a failover by having the new leader s2 commit a command with `peers`. Returns a function that
+ * tells whether s1 has served a read that began after this commit, and that is therefore stale.
+ */
+export const commitWithoutOldLeader = async (
+  c: GalleryCluster,
+  ...peers: ServerId[]
+): Promise<() => boolean> => {
+  const index = await proposeAndReplicate(c, 's2', ...peers)
+  assume(
+    commitIndexOf(c, 's2') >= index,
+    'the test needs s2 to commit a command as the new leader, but s2 did not',
+  )
+  const earlier = c.reads.length
+  return () => c.reads.slice(earlier).some(({ server, isServed }) => server === 's1' && isServed)
+}
