@@ -15,6 +15,8 @@ export interface FuzzFinding {
   readonly knownBug?: GalleryFinding
   /** The length of the run before shrinking. Absent if the run was not shrunk. */
   readonly shrunkFrom?: number
+  /** True if shrinking has shown that the failure needs a crash within a step. */
+  readonly needsCrash?: boolean
   /** True if replaying the run's inputs did not fail in the same way. */
   readonly isFlaky?: boolean
   /** The time from the start until the bug was found, in milliseconds. */

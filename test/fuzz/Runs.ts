@@ -1,6 +1,11 @@
 /** Executes single runs of an adapter in memory. */
 import * as E from 'fp-ts/lib/Either.js'
-import { executeRun, type RunPlan, type RunResult } from '../../src/fuzz/AdapterRun.ts'
+import {
+  executeRun,
+  type Harness,
+  type RunPlan,
+  type RunResult,
+} from '../../src/fuzz/AdapterRun.ts'
 import type { RunPolicy } from '../../src/fuzz/CheckedSteps.ts'
 import { createClient } from '../../src/fuzz/Client.ts'
 import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
@@ -13,16 +18,18 @@ import { inMemoryAdapter } from './coreAdapter.ts'
 
 const specFor = createSpecCache(await raftSpecification())
 
+export const harnessFor = (respond: (line: string) => string, policy: RunPolicy = {}): Harness => ({
+  client: createClient(() => inMemoryAdapter(respond), { initTimeout: 1, responseTimeout: 1 }),
+  specFor,
+  policy,
+})
+
 export const runOn = async (
   respond: (line: string) => string,
   plan: RunPlan,
   policy: RunPolicy = {},
 ): Promise<RunResult> => {
-  const client = createClient(() => inMemoryAdapter(respond), {
-    initTimeout: 1,
-    responseTimeout: 1,
-  })
-  const run = await executeRun({ client, specFor, policy }, plan)
+  const run = await executeRun(harnessFor(respond, policy), plan)
   if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
   return run.right
 }

@@ -29,7 +29,7 @@ const shrunk = async (cluster: InitRequest, lines: readonly TraceLine[], sizes?:
   const schedule = recordedSchedule(lines)
   const run = await executeRun(harness, { cluster, schedule, mode: 'schedule' })
   if (E.isLeft(run) || 'refused' in run.right) throw new Error('expected a run')
-  return shrinkRun(harness, run.right, () => false)
+  return (await shrinkRun(harness, run.right, () => false))?.run
 }
 
 const election = (server: string, ...voters: readonly string[]): readonly TraceLine[] => [
