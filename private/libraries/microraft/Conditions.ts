@@ -42,20 +42,36 @@ export const halfCommits = atLastStep(({ server, message, before, after, sent })
 /** Returns true if a leader has just served a read that exactly half of four or more voters confirmed. */
 export const halfConfirmsRead = ({ lines }: Pick<RunResult, 'lines'>): boolean => {
   const { server: leader, state = {}, reads } = lines.at(-1) ?? {}
+  const read = reads?.served?.at(-1) ?? ''
   // The adapter names each read after its term and its round.
-  const [term, round = Infinity] = reads?.served?.at(-1)?.split('.').map(Number) ?? []
-  const confirms = (j: string): boolean =>
-    j === leader ||
-    lines.some(
-      ({ server, message }) =>
+  const [term, round = Infinity] = read.split('.').map(Number)
+  const begunAt = lines.findIndex((line) => line.reads?.begun?.includes(read))
+  const confirms = (j: string): boolean => {
+    // The response to a snapshot has no round, but it is recent if the snapshot arrived during the read.
+    const snapshotAt = lines.findIndex(
+      ({ server, message }, k) =>
+        k > begunAt &&
+        server === j &&
+        message?.type === 'InstallSnapshotRequest' &&
+        message.term === term,
+    )
+    return lines.some(
+      ({ server, message }, k) =>
         server === leader &&
         message?.source === j &&
         message.term === term &&
-        (message.readRound ?? 0) >= round,
+        ((message.readRound ?? 0) >= round || (snapshotAt >= 0 && k > snapshotAt)),
     )
+  }
   const voters = votersIn(state)
-  return voters.length > 2 && 2 * voters.filter(confirms).length === voters.length
+  const confirmers = voters.filter((j) => j === leader || confirms(j))
+  return voters.length > 2 && 2 * confirmers.length === voters.length
 }
+
+/** Returns true if half of the voters confirmed a read, and the voters have never changed. */
+export const halfOfFixedVotersConfirmRead = (lines: readonly TraceLine[]): boolean =>
+  halfConfirmsRead({ lines }) &&
+  lines.every(({ action }) => action !== 'AddServer' && action !== 'RemoveServer')
 
 /**
  * Returns true if a leader with a pending transfer accepts a membership change that is otherwise allowed,

@@ -46,11 +46,14 @@ export const microRaft: Library = {
     'Restart.own-entries-lost':
       'A leader sends entries before it flushes them, and loses them in a crash. It has not counted its own copies toward a commit (dissertation §10.2.1). The proof covers this only with `AsynchronousStorage`, and the adapter does not report flushes as steps.',
     'HandleAppendEntriesResponse.readIndex-lower':
-      'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The proof does not cover such reads. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. Only the gallery detects a read that is served too early but is not stale.',
+      'The response to a snapshot can confirm a read, and so can the half of the voters that commits an entry. The proof does not cover such reads. The adapter reports the start and the end of every read, so a stale result still violates `ReadFreshness`. A read that is served too early but is not stale still deviates with `ServeRead.unconfirmed`.',
+    'ServeRead.unconfirmed':
+      'The name is accepted only if exactly half of four or more voters confirmed the read after it began, and the voters have never changed. Every majority then includes one of them, but the proof does not cover such a quorum. After a change, the run counts as a bug.',
     ResponseFromBeforeRemovalCounts:
       'The old response is still true unless a server rejoins under its ID with an empty store, and `RaftEndpoint` requires unique IDs.',
   },
   acceptedIf: {
+    'ServeRead.unconfirmed': conditions.halfOfFixedVotersConfirmRead,
     'membership-changed-early': (lines) => conditions.appendsDuringTransfer({ lines }),
     'entry-appended-without-cause': (lines) => conditions.appendsDuringTransfer({ lines }),
   },

@@ -224,14 +224,38 @@ test('the report leads with the read, not with the readIndex that shows it', asy
   )
 })
 
-test('a read whose readIndex is an accepted deviation needs no second name', async (t) => {
+test('accepting a readIndex deviation does not accept a read that no quorum confirmed', async (t) => {
   const early = {
     ...act('s1', 'BeginReadRound', { readIndex: 0 }),
     reads: { begun: ['r1'], served: ['r1'] },
   }
   const accept = ['BeginReadRound.readIndex-lower']
-  const run = await checkedRunOf(traceOf([[early], { ...READ_INDEX, accept }]))
-  t.deepEqual(failuresOf(run), ['BeginReadRound.readIndex-lower at 13'])
+  const trace = traceOf([[early], { ...READ_INDEX, accept }])
+  const { verdict, explanation } = await checkTrace(textOf(trace))
+  t.is(verdict, 'failed')
+  t.regex(explanation, /pass --accept ServeRead\.unconfirmed$/m)
+})
+
+test('accepting a readIndex deviation does not accept a read that joins a round in progress', async (t) => {
+  const request = { ...heartbeat, readRound: 1 }
+  const outdated = { ...response, readRound: 1 }
+  const beginRound = (read: string, sent: NonNullable<TraceLine['sent']>): TraceLine => ({
+    ...act('s1', 'BeginReadRound', { readIndex: 2 }),
+    reads: { begun: [read] },
+    sent,
+  })
+  const lines = [
+    beginRound('r1', [request]),
+    receive(request, [outdated]),
+    beginRound('r2', []),
+    { ...receive(outdated), state: { readIndex: 0 }, reads: { served: ['r1', 'r2'] } },
+  ]
+  const verdictWith = async (...accept: readonly string[]) =>
+    (await checkTrace(textOf(traceOf([lines, { ...READ_INDEX, ...REAL_TIME, accept }])))).verdict
+  const readIndex = 'HandleAppendEntriesResponse.readIndex-lower'
+  t.is(await verdictWith(readIndex), 'failed')
+  t.is(await verdictWith('ServeRead.unconfirmed'), 'failed')
+  t.not(await verdictWith(readIndex, 'ServeRead.unconfirmed'), 'failed')
 })
 
 test('a served read counts as ServeRead', async (t) => {
