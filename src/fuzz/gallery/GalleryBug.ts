@@ -204,11 +204,13 @@ const testForBug = (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> 
  * run looks only for its own symptom and ignores other deviations from the specification. A symptom
  * that an earlier bug already explains is reported as 'not tested'.
  *
+ * @param accepted the tests whose symptoms the user accepts. They mask only other accepted tests.
  * @throws Any error from `subject`, except those raised by `abortRun`.
  */
 export async function* testForBugs(
   bugs: readonly GalleryBug[],
   subject: GallerySubject,
+  accepted: readonly string[] = [],
 ): AsyncGenerator<GalleryFinding, void> {
   const detected = new Set<string>()
   for (const bug of bugs) {
@@ -216,7 +218,9 @@ export async function* testForBugs(
     const found = await testForBug(bug, subject)
     if (found.verdict === 'affected') detected.add(name)
     const maskingBug = detected.has(name)
-      ? maskedBy.find((other) => detected.has(other))
+      ? maskedBy.find(
+          (other) => detected.has(other) && (accepted.includes(name) || !accepted.includes(other)),
+        )
       : undefined
     const verdict: Verdict =
       maskingBug === undefined

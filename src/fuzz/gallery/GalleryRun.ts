@@ -106,12 +106,14 @@ const recordingSubject = (
  *
  * @param stopsAtCrash skips the remaining tests after a crash or a hang
  * @param stage ends a test before it gives an input of a later stage
+ * @param accepted the tests whose symptoms the user accepts
  */
 export const runGallery = async (
   client: AdapterClient,
   tests: readonly GalleryBug[],
   stopsAtCrash: boolean,
   stage?: FuzzStage,
+  accepted?: readonly string[],
 ): AdapterResult<GalleryResults> => {
   const recording: Recording = {
     header: headerOf({ servers: [], options: [] }),
@@ -122,7 +124,8 @@ export const runGallery = async (
   const failed: FailedGalleryTest[] = []
   const passed: RunResult[] = []
   const recorded = new Map<string, readonly GalleryRecording[]>()
-  for await (const bug of testForBugs(tests, recordingSubject(client, recording, stage))) {
+  const subject = recordingSubject(client, recording, stage)
+  for await (const bug of testForBugs(tests, subject, accepted)) {
     const { header, transcript, abortedBy } = recording
     recording.abortedBy = undefined
     const ending = abortedBy && asRunFailure(abortedBy.failure, abortedBy.input)

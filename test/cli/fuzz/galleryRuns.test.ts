@@ -1,16 +1,21 @@
 /** Tests that `fuzz` checks a gallery run for more than the symptom of its test. */
 import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { createClient } from '../../../src/fuzz/Client.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import { runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { HandleInstallSnapshotResponse } from '../../../src/raft/Compaction.ts'
+import { inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
 import { basic, fuzzOn, type Responder, savedRun, traceOf } from './fuzzOn.ts'
 
 /** Runs a single gallery test, by replaying a trace that names it. */
-const runTest = (gallery: string, respond: Responder, ...flags: readonly string[]) =>
+const runTest = (name: string, respond: Responder, ...flags: readonly string[]) =>
   fuzzOn(
     respond,
     ['run.ndjson', ...flags],
-    traceOf({ servers: ['s1'], note: { gallery } }, { server: 's1', action: 'Timeout' }),
+    traceOf({ servers: ['s1'], note: { gallery: name } }, { server: 's1', action: 'Timeout' }),
   )
 
 const coreWith = (bug: string): Responder =>
@@ -55,6 +60,20 @@ test('a run is not checked beyond two concurrent inputs', async (t) => {
 test('the run of an accepted symptom is not a finding', async (t) => {
   const name = 'TruncatesWithoutConflict'
   t.like(await runTest(name, coreWith(name), '--accept', name), { code: 0 })
+})
+
+test('an accepted test does not mask a test with the same symptom', async (t) => {
+  const [general, specific] = ['TwoVotesInOneTerm', 'VoteForgottenAtRestart']
+  const verdictWith = async (...accepted: readonly string[]) => {
+    const tests = gallery.filter(({ name }) => name === general || name === specific)
+    const limits = { initTimeout: 600, responseTimeout: 600 }
+    const client = createClient(() => inMemoryAdapter(coreWith(general)), limits)
+    const results = await runGallery(client, tests, false, undefined, accepted)
+    return E.isRight(results) && results.right.bugs.at(-1)?.verdict
+  }
+  t.is(await verdictWith(), 'not tested')
+  t.is(await verdictWith(general), 'affected')
+  t.is(await verdictWith(general, specific), 'not tested')
 })
 
 test('a protocol error is reported whether the test passes or fails', async (t) => {
