@@ -38,15 +38,15 @@ export const unmetRequirements = (
 
 /** Returns the overall result. `conformance` is absent if only the safety monitor ran. */
 export const verdictOf = (
-  result: Pick<SafetyResult, 'safety' | 'violations' | 'rules'>,
+  result: Pick<SafetyResult, 'missing' | 'violations' | 'rules'>,
   conformance: Pick<ConformanceResult, 'conformance' | 'deviations'> | undefined,
   policy: CheckPolicy,
 ): Verdict => {
-  const { safety, violations } = result
+  const { missing, violations } = result
   if (violations.some((violation) => !isWaived(violation, policy))) return 'failed'
   if (conformance?.deviations.some((deviation) => failsRun(deviation, policy.strict)))
     return 'failed'
-  return safety === 'inconclusive' ||
+  return missing !== undefined ||
     conformance?.conformance === 'inconclusive' ||
     unmetRequirements(result, policy).length > 0
     ? 'inconclusive'

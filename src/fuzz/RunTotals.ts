@@ -113,7 +113,7 @@ export const addRun = (totals: RunTotals, run: RunResult): void => {
   for (const option of header.options ?? []) add(totals.options, option)
   addCoverage(totals, run)
   if (results?.conformance === undefined) return
-  if (results.safety.safety !== 'inconclusive') totals.monitored++
+  if (results.safety.missing === undefined) totals.monitored++
   const { stop } = results.conformance
   if (stop === undefined) return
   totals.stopped++

@@ -33,7 +33,7 @@ export interface SafetyViolation {
 export interface SafetyResult {
   /** `inconclusive` if no line has currentTerm, or the entry at most commit indexes is unknown. */
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
-  /** The fields to log, as the object of "Log ...". Present only if safety is inconclusive. */
+  /** The fields to log, as the object of "Log ...". Present if the trace shows too little, even with a violation. */
   readonly missing?: string
   readonly events: number
   /** The first violation of each rule, most serious first. */
@@ -120,7 +120,7 @@ export const resultOf = (
     const evidence = findings.violations.get(rule)
     return evidence === undefined ? [] : [violationOf(monitor, rule, evidence, replay)]
   })
-  const missing = violations.length > 0 ? undefined : missingFields(monitor)
+  const missing = missingFields(monitor)
   const withoutViolation = missing === undefined ? 'no violation found' : 'inconclusive'
   return {
     safety: violations.length > 0 ? 'violates' : withoutViolation,
