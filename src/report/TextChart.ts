@@ -91,9 +91,14 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
   const input = message ? showMessage(message) + shortened : showLocalInput(line, before)
   const known = summaryOf(before)
   const isNewTerm = state.currentTerm !== before.currentTerm
-  const changes = summaryOf(state).filter(
-    (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
-  )
+  const { begun = [], served = [] } = line.reads ?? {}
+  const changes = [
+    ...summaryOf(state).filter(
+      (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
+    ),
+    ...begun.map((id) => `read ${id} begun`),
+    ...served.map((id) => `read ${id} served`),
+  ]
   const crash =
     line.interrupted === true && line.action !== 'Restart' ? ', cut short by a crash' : ''
   return `${input}${crash}${changes.length === 0 ? '' : `: ${changes.join(', ')}`}`

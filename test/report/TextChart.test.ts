@@ -33,3 +33,10 @@ test('RegisterClient shows the session that it opens, unless a crash loses its e
     'RegisterClient, cut short by a crash',
   ])
 })
+
+test('a row names the reads that begin and are served in its step', (t) => {
+  const reads = { begun: ['r2'], served: ['r1'] }
+  t.deepEqual(rowsOf({ server: 's1', action: 'BeginReadRound', reads }), [
+    'BeginReadRound: read r2 begun, read r1 served',
+  ])
+})
