@@ -13,6 +13,7 @@ export type QuorumMistake =
   | 'counts a learner'
   | 'counts a removed leader'
   | 'keeps the size of its first quorum'
+  | 'keeps its first voters'
   | 'needs only a majority of C-new'
   | 'needs only a majority of the union'
 
@@ -90,6 +91,7 @@ export const heartbeatLease = (
       return 2 * [leader, ...followers].filter(counts).length > size.length
     }
     if (mistake === 'needs only one follower') return followers.length > 0
+    if (mistake === 'keeps its first voters') return isMajority(initialVoters)
     if (newVoters.length === 0) return isMajority(voters)
     if (mistake === 'needs only a majority of C-new') return isMajority(newVoters)
     return mistake === 'needs only a majority of the union'
@@ -181,7 +183,8 @@ export const heartbeatLease = (
     const isHeldUp = servesInOrder === true && leader.pending.length > 0
     if (isCurrent && !isHeldUp && hasLease(server, leader, state))
       return { state, sent: [], reads: { begun: [id], served: [id] } }
-    if (stepsDownOnRead && isCurrent)
+    if (stepsDownOnRead && !isCurrent) return { refused: 'no commit in this term' }
+    if (stepsDownOnRead)
       return { ...stepCore({ server, action: 'QuorumContactLapsed' }), reads: { begun: [id] } }
     if (roundFault !== 'admits later reads' || leader.pending.length === 0) leader.round++
     leader.pending.push({ id, round: leader.round, responders: new Set() })

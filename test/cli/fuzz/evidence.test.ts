@@ -11,6 +11,7 @@ import type { ActionName } from '../../../src/raft/Actions.ts'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import { without } from '../../check/runs/Removals.ts'
 import type { CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
+import { heartbeatLease } from '../../fuzz/heartbeatLease.ts'
 import { basic, fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
 
 /** Hides the variables that would show the fault to the checker, which then fails the run by itself. */
@@ -45,6 +46,7 @@ const verdictOf = async (respond: Responder, flags: readonly string[]) => {
 const SEARCH = searchOnly(15)
 const READS = ['traces/golden/reads/deposed-leader-read.ndjson']
 const TRANSFER = ['traces/golden/elections/transfer.ndjson']
+const LEASES = ['CheckQuorum', 'ReadIndex', 'LeaseRead', 'SingleServerChanges'] as const
 const CHANGES = ['AddServer', 'RemoveServer', 'AddLearner', 'RemoveLearner'] as const
 
 const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[], string])[] = [
@@ -66,6 +68,12 @@ const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[]
     'reports reads, but serves none in a replay',
     () => never('ServeRead', { options: ['ReadIndex'], reportsReads: true }),
     READS,
+    'read',
+  ],
+  [
+    'steps down on every read',
+    () => heartbeatLease({ options: LEASES, stepsDownOnRead: true }, 'is never used'),
+    ['--only', 'gallery'],
     'read',
   ],
   ['declines every read', () => declining(['BeginReadRound'], ['ReadIndex']), SEARCH, 'read'],
