@@ -74,6 +74,7 @@ export const dragonboat: Library = {
       status: `No report found. ${issueLink('lni/dragonboat', 195)} has a similar symptom.`,
       pattern: /^stuck$/,
       condition: needsObserverVote,
+      galleryTests: ['LearnerIgnoresVoteRequests'],
       reproduce: reproducer('observer-vote'),
     },
     {
