@@ -4,7 +4,7 @@ import { createChecker } from '../../check/Checker.ts'
 import { type CheckPolicy, isWaived } from '../../check/Verdict.ts'
 import { createTolerantMonitor } from '../../check/runs/TolerantMonitor.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import { type AdapterInput, inputText } from '../../trace/Adapter.ts'
+import { type AdapterInput, inputText, type StepResponse } from '../../trace/Adapter.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { asRunFailure, type RunResult, uncheckedRun } from '../AdapterRun.ts'
 import { ADAPTER_TRACE } from '../CheckedSteps.ts'
@@ -58,6 +58,15 @@ interface Recording {
 /** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
 export const MAX_HANGS = 3
 
+/**
+ * Renames ServeLeaseRead if the leader handled it as an ordinary read. The action would say that the read
+ * was served, and the safety monitor would then report a stale read that never occurred.
+ */
+const asHandled = (input: AdapterInput, { reads }: StepResponse): AdapterInput =>
+  input.action === 'ServeLeaseRead' && reads?.begun?.some((id) => !reads.served?.includes(id))
+    ? { ...input, action: 'BeginReadRound' }
+    : input
+
 /** Returns a subject that records its runs. A failure of the process aborts the current run. */
 const recordingSubject = (
   client: AdapterClient,
@@ -88,7 +97,8 @@ const recordingSubject = (
       const response = await client.send(input)
       if (E.isLeft(response)) transcript?.lines.push(lineOf(input, transcript.view.network))
       else if ('state' in response.right)
-        for (const line of transcript?.observe(input, response.right) ?? []) {
+        for (const line of transcript?.observe(asHandled(input, response.right), response.right) ??
+          []) {
           const message = findInvalidLine(recording.header, line)
           if (message !== undefined)
             abort({ kind: 'protocol', message, request: inputText(input), stderr: '' })
