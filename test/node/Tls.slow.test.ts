@@ -59,6 +59,33 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
   }
 })
 
+test.serial(
+  'NODE_TLS_REJECT_UNAUTHORIZED=0 does not turn off the checks at either end',
+  async (t) => {
+    const { certify, listen } = setUp(t)
+    process.env['NODE_TLS_REJECT_UNAUTHORIZED'] = '0'
+    t.teardown(() => delete process.env['NODE_TLS_REJECT_UNAUTHORIZED'])
+    const [s1, s2] = [certify('s1'), certify('s2')]
+    for (const [sender, recipient] of [
+      [s2, certify('s1', '')],
+      [s2, s2],
+      [certify('s2', ''), s1],
+    ] as const) {
+      const [from, to] = [await listen('s2', sender), await listen('s1', recipient)]
+      const event = await eventually(() => {
+        from.transport.send(voteRequest({ source: from.id, dest: to.id }))
+        return to.events[0]
+      })
+      t.regex(event, /^a TLS handshake failed/)
+    }
+  },
+)
+
+test('an empty CA is rejected', (t) => {
+  const tls = { ...setUp(t).certify('s1'), ca: '' }
+  t.throws(() => tcpTransport({ tls }), { message: /^"tls.ca" is empty/ })
+})
+
 for (const protocol of ['TCP', 'TLS']) {
   const startPair = (t: ExecutionContext) => {
     const { certify, listen } = setUp(t)
