@@ -3,7 +3,7 @@
  * unbounded terms.
  */
 import { readFileSync } from 'node:fs'
-import { compileModel } from '../../src/cli/spec/SpecFiles.ts'
+import { compileModelLazily } from '../../src/cli/spec/SpecFiles.ts'
 import { makeValueIds } from '../../src/tla/Embedding.ts'
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import { specIo } from '../cli/specIo.ts'
@@ -23,7 +23,7 @@ export const withoutRenumbering = async (
     [config]: `${readFileSync(config, 'utf8')}CONSTANT MustRenumber = FALSE`,
     [spec]: edit(readFileSync(spec, 'utf8')),
   })
-  const machine = await compileModel(io, { config, spec, libraries: ['spec'] })
+  const machine = await compileModelLazily(io, { config, spec, libraries: ['spec'] })
   if (machine._tag === 'Left') throw new Error(machine.left.message)
   return machine.right
 }
