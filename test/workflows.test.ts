@@ -76,6 +76,15 @@ test('a release publishes nothing until the executables are built', (t) => {
   t.deepEqual(publishers.map(followsBuild), [true, true, true])
 })
 
+test('the job that can publish to npm installs and builds nothing', (t) => {
+  const jobs = Object.values(read('release.yml').jobs)
+  const [publisher, ...others] = jobs.filter((job) => /NPM_TOKEN/.test(JSON.stringify(job)))
+  const steps = JSON.stringify(publisher?.steps)
+  t.deepEqual(others, [])
+  t.notRegex(steps, /checkout|npx|npm (ci|install|pack|run)/)
+  t.regex(steps, /npm publish [^"]*--ignore-scripts \.\/[^"]*\.tgz/)
+})
+
 test("the schedule includes the proof's mutants, and can install Lean", (t) => {
   t.true(scheduled.includes('npm run verify -- proof --mutants'))
   t.true(nightly.jobs['long']?.steps?.some(({ uses = '' }) => uses.includes('setup-micromamba')))

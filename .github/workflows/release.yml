@@ -38,14 +38,11 @@ jobs:
           path: raft-conformance-${{ matrix.platform }}.tar.xz
           if-no-files-found: error
 
-  # A version on npm cannot be replaced, so publish it only once every executable has been built.
-  package:
+  # Installing and building run the code of our dependencies, so this job cannot publish anything.
+  pack:
     needs: executable
     runs-on: ubuntu-latest
     timeout-minutes: 15
-    permissions:
-      contents: read
-      id-token: write
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -53,16 +50,38 @@ jobs:
           node-version: 24
       - name: Check that the tag matches the package version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
-      - run: npm install --global npm@11
       # Provenance requires package.json to name the repository that builds the package.
       - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
+      - run: npm pack
+      - uses: actions/upload-artifact@v6
+        with:
+          name: package
+          path: raft-conformance-*.tgz
+          if-no-files-found: error
+
+  # A version on npm cannot be replaced, so publish it only once every executable has been built.
+  package:
+    needs: pack
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      id-token: write
+    steps:
+      # Node 24 comes with npm 11, which trusted publishing needs.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          check-latest: true
+      - uses: actions/download-artifact@v7
+        with:
+          name: package
       # npm can trust this workflow only once the package exists, so the first release needs a token.
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           registry=$(npm config get registry)
           test -z "$NPM_TOKEN" || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-      - run: npm publish --provenance --access public
+      - run: npm publish --provenance --access public --ignore-scripts ./raft-conformance-*.tgz
 
   site:
     needs: package
