@@ -11,6 +11,7 @@ import { EXIT_OK } from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { printJson, reportProblem, type CommonOptions } from './Subcommand.ts'
+import { quotePath } from './shellQuote.ts'
 
 /**
  * The labrpc functions that the recorder wraps. Each wrapper takes over the exported name, so the
@@ -180,7 +181,7 @@ export const runInitLab = async (
   if (E.isLeft(wrote)) return reportProblem(io, options, wrote.left)
   const next = [
     `(cd ${tests} && RAFT_TRACE=traces go test -timeout 30m)`,
-    `${io.program} check ${join(tests, 'traces')}`,
+    `${io.program} check ${quotePath(join(tests, 'traces'))}`,
   ]
   if (options.json) await printJson(io, { wrote: wrote.right, change, next })
   else

@@ -136,3 +136,11 @@ test('with the Bash of macOS, the GitHub action rejects only recursive globs', (
   t.is(results[1]?.status, 2)
   t.regex(results[1]?.stderr ?? '', /^The pattern \*\* needs Bash 4/)
 })
+
+test('the GitHub action does not take the name of a trace for an option', (t) => {
+  const plant = 'cp traces/good.ndjson ./--junit=planted.ndjson\n'
+  const { results, read } = run(t, { traces: '*.ndjson' }, plant)
+  t.is(results[1]?.status, 0)
+  t.regex(results[1]?.stdout ?? '', /^--junit=planted\.ndjson: conformance: conforms$/m)
+  t.throws(() => read('planted.ndjson'))
+})

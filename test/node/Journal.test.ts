@@ -214,6 +214,14 @@ test("another process's lock holds until that process is killed", async (t) => {
   t.deepEqual(await recovered(directory), RECORDS.flat())
 })
 
+for (const name of ['lock', 'journal'])
+  test(`a ${name} that is a symbolic link is rejected`, async (t) => {
+    const { directory } = await filledJournal(t)
+    fs.renameSync(join(directory, name), join(directory, 'target'))
+    fs.symlinkSync('target', join(directory, name))
+    t.throws(() => openJournal(directory), { message: /is a symbolic link/ })
+  })
+
 test('closing releases the lock even if a child process shares the lock file', async (t) => {
   const { directory } = await filledJournal(t)
   const spy = mock.method(fs, 'openSync')

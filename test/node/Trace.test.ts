@@ -379,3 +379,18 @@ test('a full trace ends with a warning, and the server can still restart', (t) =
   t.is(warnings.length, 2)
   for (const warning of warnings) t.regex(warning, /s1\.ndjson has reached 5000 bytes/)
 })
+
+test('a link in the directory of a trace is never written through', (t) => {
+  const directory = newDirectory()
+  const victim = join(newDirectory(), 'victim')
+  fs.writeFileSync(victim, 'precious')
+  const open = () => openTrace(directory, constants, campaign.before, assert.ifError)
+  fs.symlinkSync(victim, join(directory, '.s1.new'))
+  const tracer = open()
+  fs.symlinkSync(victim, join(directory, '.s1.prepared'))
+  tracer.prepare(campaign)
+  t.is(fs.readFileSync(victim, 'utf8'), 'precious')
+  fs.renameSync(join(directory, 's1.ndjson'), victim)
+  fs.symlinkSync(victim, join(directory, 's1.ndjson'))
+  t.throws(open, { message: /s1\.ndjson is a symbolic link/ })
+})

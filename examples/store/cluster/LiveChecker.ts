@@ -27,7 +27,7 @@ export const startLiveChecker = async (
 ): Promise<LiveChecker> => {
   // Violations from deliberately injected bugs must not create GitHub Actions annotations.
   const env = { ...process.env, GITHUB_ACTIONS: undefined }
-  const args = ['build/src/cli/bin.js', 'check', '--follow', ...options, ...traces]
+  const args = ['build/src/cli/bin.js', 'check', '--follow', ...options, '--', ...traces]
   const child = spawn(process.execPath, args, { env })
   const kill = (): void => void child.kill('SIGKILL')
   process.on('exit', kill)

@@ -23,6 +23,7 @@ import { statusOrLog } from '../statusLine.ts'
 import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../TraceFiles.ts'
 import { readSourceFiles } from './readSourceFiles.ts'
+import { quotePath } from '../shellQuote.ts'
 
 /** The maximum number of steps in a trace. Each one is compared in full, including the whole log. */
 const MAX_STEPS = 10_000
@@ -54,7 +55,7 @@ const replayFile = (
     message: `cannot replay this trace, because ${message}`,
     details: [
       'conform expects a trace as "generate" writes it, with one complete action per line.',
-      `To check any other trace, run: ${io.program} check ${file}`,
+      `To check any other trace, run: ${io.program} check ${quotePath(file)}`,
     ],
   })
   return pipe(

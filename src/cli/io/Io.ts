@@ -46,9 +46,13 @@ export type Io = {
   /** Returns the sorted names of the entries in a directory. */
   readonly listDirectory: (path: string) => Promise<Either<Problem, readonly string[]>>
   /**
-   * Creates new files and their directories. Creates nothing if any file exists or any write fails.
+   * Creates new files and their directories. Creates nothing if any file exists or any write fails,
+   * or if a directory below `root` is a symbolic link. The root defaults to the current directory.
    */
-  readonly createFiles: (texts: ReadonlyMap<string, string>) => Promise<Either<Problem, void>>
+  readonly createFiles: (
+    texts: ReadonlyMap<string, string>,
+    root?: string,
+  ) => Promise<Either<Problem, void>>
   /** Appends to a file that other processes may also write to. */
   readonly appendText: (path: string, text: string) => Promise<Either<Problem, void>>
   /**

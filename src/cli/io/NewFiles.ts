@@ -7,9 +7,10 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, relative, resolve, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
+import { constFalse } from 'fp-ts/lib/function.js'
 import type { Problem } from '../Problem.ts'
 import { removeOnExit } from './AtomicFile.ts'
 import { problemOfSystemError, systemErrorCode } from './SystemError.ts'
@@ -23,12 +24,23 @@ const problemOf = (file: string, error: unknown): Problem =>
       }
     : problemOfSystemError(file, error)
 
+const IS_LINK = 'is a symbolic link, so nothing was written; remove it or choose another directory'
+
 const directoriesBetween = (outer: string, inner: string): readonly string[] =>
   inner.length <= outer.length ? [inner] : [...directoriesBetween(outer, dirname(inner)), inner]
 
 /** Leaves a directory in place if another process has put something into it. */
 const remove = (path: string): void =>
   void E.tryCatch(() => (lstatSync(path).isDirectory() ? rmdirSync : unlinkSync)(path), E.toError)
+
+const isLink = (path: string): boolean =>
+  E.toUnion(E.tryCatch(() => lstatSync(path).isSymbolicLink(), constFalse))
+
+/** Returns a directory between `root` and a file that is a symbolic link, if there is one. */
+const findLinkedDirectory = (root: string, path: string): string | undefined =>
+  relative(root, path).split(sep)[0] === '..'
+    ? undefined
+    : directoriesBetween(root, dirname(path)).slice(1).find(isLink)
 
 /** Adds what it creates to `created`. It is synchronous, so that a signal handler finds that list complete. */
 const createFile = (path: string, text: string, created: string[]): void => {
@@ -51,16 +63,23 @@ const createFile = (path: string, text: string, created: string[]): void => {
  *
  * @param base the directory against which relative paths are resolved
  * @param texts the contents of each file, keyed by the path to show in error messages
+ * @param root the directory that the user chose. A link below it could lead anywhere, so it is a `Problem`.
  */
 export const createFiles = async (
   base: string,
   texts: ReadonlyMap<string, string>,
+  root = '.',
 ): Promise<E.Either<Problem, void>> => {
   const created: string[] = []
   const removeAll = (): void => created.toReversed().forEach(remove)
   const stopListening = removeOnExit(removeAll)
   try {
     for (const [file, text] of texts) {
+      const link = findLinkedDirectory(resolve(base, root), resolve(base, file))
+      if (link !== undefined) {
+        removeAll()
+        return E.left({ file: relative(base, link), message: IS_LINK })
+      }
       try {
         createFile(resolve(base, file), text, created)
       } catch (error) {

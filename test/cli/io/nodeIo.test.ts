@@ -108,13 +108,37 @@ test('discarding a write leaves no file', async (t) => {
   t.deepEqual(readdirSync(root), [])
 })
 
-test('writing through a symbolic link preserves the link', async (t) => {
+test('an output that is a symbolic link is rejected, whatever its target', async (t) => {
   const root = directory(t)
-  writeFileSync(join(root, 'target'), 'old')
-  symlinkSync('target', join(root, 'link'))
-  assertSucceeds(t, await io.writeText(join(root, 'link'), 'new'))
-  t.is(readFileSync(join(root, 'target'), 'utf8'), 'new')
-  t.deepEqual(readdirSync(root), ['link', 'target'])
+  writeFileSync(join(root, 'file'), 'old')
+  for (const [k, target] of ['file', 'missing', '/dev/null'].entries()) {
+    const link = join(root, `link${k}`)
+    symlinkSync(target, link)
+    assertFails(t, await io.writeText(link, 'new'), /is a symbolic link/)
+    assertFails(t, await io.clearOutput(link), /is a symbolic link/)
+  }
+  t.is(readFileSync(join(root, 'file'), 'utf8'), 'old')
+})
+
+test('the name of a temporary file cannot be used again for a link', async (t) => {
+  const root = directory(t)
+  const sink = assertSucceeds(t, await io.createText(join(root, 'out')))
+  const [temporary = ''] = readdirSync(root)
+  await sink.discard()
+  writeFileSync(join(root, 'victim'), 'precious')
+  symlinkSync('victim', join(root, temporary))
+  assertSucceeds(t, await io.writeText(join(root, 'out'), 'new'))
+  t.is(readFileSync(join(root, 'victim'), 'utf8'), 'precious')
+})
+
+test('new files may go into a linked directory, but not through a link within it', async (t) => {
+  const [root, elsewhere] = [directory(t), directory(t)]
+  const link = join(root, 'link')
+  symlinkSync(elsewhere, link)
+  const texts = new Map([[join(link, 'runs', 'a'), 'text']])
+  assertFails(t, await io.createFiles(texts, root), /is a symbolic link/)
+  t.deepEqual(readdirSync(elsewhere), [])
+  assertSucceeds(t, await io.createFiles(texts, link))
 })
 
 test('writing to a device does not replace the device', async (t) => {
