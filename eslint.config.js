@@ -182,9 +182,9 @@ const core = {
   },
 }
 
-/** The command-line interface and a lesson's example may write to the console. */
+/** The command-line interface and the examples that print their results may write to the console. */
 const commandLine = {
-  files: ['src/cli/**/*.ts', 'examples/reducer/main.ts'],
+  files: ['src/cli/**/*.ts', 'examples/{differential,host,step}.ts', 'examples/reducer/main.ts'],
   rules: { 'no-console': 'off' },
 }
 

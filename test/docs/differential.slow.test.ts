@@ -3,12 +3,15 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import process from 'node:process'
 import test from 'ava'
+import { transformSync } from 'esbuild'
 import { replaceOnce } from '../oracles/Variant.ts'
 
-const example = readFileSync('examples/differential.mjs', 'utf8')
+const example = readFileSync('examples/differential.ts', 'utf8')
 
-const run = (input: string) =>
-  spawnSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8' })
+const run = (source: string) => {
+  const input = transformSync(source, { loader: 'ts' }).code
+  return spawnSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8' })
+}
 
 test('the differential test passes a correct follower', (t) => {
   t.like(run(example), { status: 0, stderr: '' })
