@@ -42,6 +42,12 @@ const applicable = (counts: SituationCounts): readonly Situation[] =>
 export const notReached = (counts: SituationCounts): readonly Situation[] =>
   applicable(counts).filter((name) => counts[name].steps === 0)
 
+export const hasReachedAny = (counts: SituationCounts): boolean =>
+  SITUATIONS.some((name) => counts[name].steps > 0)
+
+/** Stands for the list of missing situations if no situation was reached. */
+export const ALL_SITUATIONS = 'all of them (--verbose lists them)'
+
 /** Formats the situations that were reached, each with its number of steps. */
 export const showReachedSituations = (counts: SituationCounts): readonly string[] => {
   const reached = SITUATIONS.filter((name) => counts[name].steps > 0)
@@ -51,15 +57,14 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
   )
 }
 
-/** Formats the number of situations that were reached, and the names of the others. */
+/** Formats the number of situations that were reached, and names the others unless none was reached. */
 export const showShortReach = (counts: SituationCounts): readonly string[] => {
   const missed = notReached(counts)
   const total = applicable(counts).length
+  const summary = `Reached: ${total - missed.length} of the ${total} situations in which common bugs show`
+  if (!hasReachedAny(counts)) return [`${summary} (--verbose lists them)`]
   const others = missed.length === 0 ? '' : '. Not reached (--verbose shows how to reach them):'
-  return [
-    `Reached: ${total - missed.length} of the ${total} situations in which common bugs show${others}`,
-    ...wrapList(missed).map((line) => `  ${line}`),
-  ]
+  return [`${summary}${others}`, ...wrapList(missed).map((line) => `  ${line}`)]
 }
 
 /** Similar situations, which can share one line if all of them are missing. */

@@ -20,6 +20,8 @@ import {
 import { showAcceptForAll } from './Deviations.ts'
 import { plural } from './Format.ts'
 import {
+  ALL_SITUATIONS,
+  hasReachedAny,
   labeled,
   notReached,
   RESTART_FAMILY,
@@ -196,7 +198,9 @@ const showFullReach = (
   const families = hasSnapshots ? [RESTART_FAMILY] : [RESTART_FAMILY, SNAPSHOT_FAMILY]
   const isSafetyOnly = runs.every(({ conformance }) => conformance === undefined)
   return showReach(showReachedSituations(situations), [
-    ...showFaults(missed, verbose ? [] : families),
+    ...(verbose || hasReachedAny(situations)
+      ? showFaults(missed, verbose ? [] : families)
+      : labeled('situations', ALL_SITUATIONS)),
     ...showOmissions(runs, situations, missed),
     ...titledList(NOT_EXERCISED, unexercisedRules(runs)),
     ...(isSafetyOnly

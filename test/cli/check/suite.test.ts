@@ -13,6 +13,7 @@ import { checkFiles, checkText, filesOf, headlinesOf, RUNS, traceOf } from './Ru
 const caseOf = (path: string): string => readFileSync(`test/check/cases/${path}.ndjson`, 'utf8')
 
 const calm = caseOf('pass-without-reach/run')
+const staleVote = readFileSync('traces/golden/elections/stale-vote.ndjson', 'utf8')
 const RESTARTED = [
   { server: 's1', action: 'Timeout', state: { currentTerm: 1, role: 'Candidate', votedFor: 's1' } },
   ...RUNS.conforming.slice(1, 2),
@@ -20,13 +21,23 @@ const RESTARTED = [
 ]
 
 test('a single run only names the situations that it did not reach', async (t) => {
-  const { code, stdout } = await checkText(calm)
+  const { code, stdout } = await checkText(traceOf(RESTARTED))
   t.is(code, 0)
   t.regex(
     stdout,
     /\nReached: \d+ of the 26 .*\. Not reached .*:\n {2}shorter-log,(\s+[a-z-]+,)+\s+conflicting-snapshot\n$/,
   )
   t.true(stdout.split('\n').length < 20)
+})
+
+test('a report that reached no situation lists them only with --verbose', async (t) => {
+  t.regex((await checkText(calm)).stdout, /\nReached: 0 of the 26 .*--verbose lists them\)\n$/)
+  const suite = { a: calm, b: calm }
+  const { stdout } = await checkFiles(suite)
+  t.regex(stdout, /\nNot reached:\n {2}situations +all of them \(--verbose lists them\)\n/)
+  t.notRegex(stdout, /shorter-log/)
+  t.regex((await checkText(calm, '--verbose')).stdout, /\n {2}shorter-log/)
+  t.regex((await checkFiles(suite, '--verbose')).stdout, /\n {2}shorter-log/)
 })
 
 test('a required rule that no run put to the test is inconclusive', async (t) => {
@@ -89,7 +100,7 @@ test('a leader that rejects a second change meets OneChangeAtATime', async (t) =
 
 test('a suite lists the situations of the features that some run uses', async (t) => {
   const b = caseOf('required-rule-never-tested/read-without-quorum')
-  const { stdout } = await checkFiles({ a: calm, b })
+  const { stdout } = await checkFiles({ a: staleVote, b })
   t.regex(stdout, /stale-confirmation +delay/)
   t.notRegex(stdout, /change-during-change|outdated-pre-vote/)
 })
@@ -133,7 +144,7 @@ test('a suite asks for messages once, and only if no run has them', async (t) =>
 
 test('similar situations share a line if all of them are missing', async (t) => {
   const rowsFor = async (b: string, ...args: readonly string[]) =>
-    (await checkFiles({ a: calm, b }, ...args)).stdout.match(
+    (await checkFiles({ a: staleVote, b }, ...args)).stdout.match(
       /(?<=^ {2})(restart-\S+|\S+-snapshot)/gm,
     )
   t.deepEqual(await rowsFor(calm), ['restart-after-*', '*-snapshot'])
@@ -218,7 +229,7 @@ test('every report shows an unmet requirement', async (t) => {
   )
   t.regex(
     String(files.get('job.md')),
-    /traces: 1 passed; `--require` was not met\n[^]*no run fully tested stale-vote[^]*\nNot reached:\n {2}shorter-log/,
+    /traces: 1 passed; `--require` was not met\n[^]*no run fully tested stale-vote[^]*\nNot reached:\n {2}situations/,
   )
 })
 

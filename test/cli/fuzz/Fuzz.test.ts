@@ -90,6 +90,14 @@ test('a pass says what was reached, what was not, and what the adapter could add
   )
 })
 
+test('a pass that reached no situation lists them only with --verbose', async (t) => {
+  const files = traceOf({ servers: ['s1'] }, { server: 's1', action: 'Timeout' })
+  const { stdout } = await fuzzOn(basic(), ['run.ndjson'], files)
+  t.regex(stdout, /\n {2}situations +all of them \(--verbose lists them\)\n/)
+  const verbose = await fuzzOn(basic(), ['run.ndjson', '--verbose'], files)
+  t.regex(verbose.stdout, /\n {2}situations +shorter-log/)
+})
+
 test('the gallery names a known bug', async (t) => {
   const known = faultyCores.find(({ name }) => name === 'TruncatesWithoutConflict')?.core
   const { code, stdout } = await fuzzOn(basic(known), ['--verbose', '--fail-fast'])
