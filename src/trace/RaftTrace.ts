@@ -201,6 +201,17 @@ export const ReadMarks = closed<ReadMarks>('read marks', {
  */
 export const MAX_SERVERS = 100
 
+/**
+ * Returns an error message for the first ID that every JavaScript object has as a property, such as
+ * `constructor`, or undefined if there is none. Server IDs are used as the keys of plain objects.
+ */
+export const findReservedId = (servers: readonly Id[]): string | undefined => {
+  const id = servers.find((each) => each in Object.prototype)
+  return id === undefined
+    ? undefined
+    : `the server ID "${id}" is reserved, expected an ID that is not a property of JavaScript's Object.prototype; rename the server`
+}
+
 export const TraceLine = closed<TraceLine>(
   'a line',
   {

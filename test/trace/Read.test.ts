@@ -327,3 +327,11 @@ testProp(
       )
   },
 )
+
+test('rejects a header with a server ID that every object has as a property', async (t) => {
+  for (const id of Object.getOwnPropertyNames(Object.prototype))
+    t.deepEqual((await readAll(`${HEADER.replace('s2', id)}\n{"server":"s1"}\n`)).problem, {
+      line: 1,
+      message: `the server ID "${id}" is reserved, expected an ID that is not a property of JavaScript's Object.prototype; rename the server`,
+    })
+})
