@@ -36,13 +36,12 @@ export const abbreviate = (text: string, max: number): string =>
   text.length > max ? `${text.slice(0, max - 4).replace(/[\uD800-\uDBFF]$/, '')} ...` : text
 
 /** Wraps text into lines of at most `width` characters. */
-export const wrapText = (text: string, width: number): readonly string[] =>
-  text
-    .trim()
-    .split(/\s+/)
-    .reduce<readonly string[]>((lines, word) => {
-      const last = lines.at(-1)
-      return last === undefined || last.length + 1 + word.length > width
-        ? [...lines, word]
-        : [...lines.slice(0, -1), `${last} ${word}`]
-    }, [])
+export const wrapText = (text: string, width: number): readonly string[] => {
+  const lines: string[] = []
+  for (const word of text.trim().split(/\s+/)) {
+    const last = lines.at(-1)
+    if (last === undefined || last.length + 1 + word.length > width) lines.push(word)
+    else lines[lines.length - 1] = `${last} ${word}`
+  }
+  return lines
+}

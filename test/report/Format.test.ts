@@ -1,6 +1,14 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { abbreviate, count, duration, megabytes, percent, plural } from '../../src/report/Format.ts'
+import {
+  abbreviate,
+  count,
+  duration,
+  megabytes,
+  percent,
+  plural,
+  wrapText,
+} from '../../src/report/Format.ts'
 import { showTable } from '../../src/report/Table.ts'
 
 test('counts have thousands separators and nouns are pluralized', (t) => {
@@ -71,4 +79,12 @@ testProp(
 test('abbreviate does not cut a character in half', (t) => {
   t.is(abbreviate('😀'.repeat(5), 7), '😀 ...')
   t.is(abbreviate('😀'.repeat(5), 8), '😀😀 ...')
+})
+
+test('wrapping fills each line, and does not split a long word', (t) => {
+  t.deepEqual(wrapText(' a b\nc  defg h ', 3), ['a b', 'c', 'defg', 'h'])
+})
+
+test('wrapping many lines does not take quadratic time', (t) => {
+  t.is(wrapText('a '.repeat(2_000_000), 1).length, 2_000_000)
 })

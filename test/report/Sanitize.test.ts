@@ -40,3 +40,8 @@ testProp(
     t.is(sanitizeLines(lines).split(/[\n\v\f\r\u0085\u2028\u2029]/).length, lines.length + 1)
   },
 )
+
+test('sanitizing a long run of spaces does not take quadratic time', (t) => {
+  const spaces = ' '.repeat(4_000_000)
+  t.true(sanitizeLine(`${spaces}::a${spaces}::`) === `${spaces}\\u003a:a${spaces}::`)
+})

@@ -57,7 +57,7 @@ const variablesOf = (text: string): readonly (readonly [string, string])[] => {
       part.slice(0, equals),
       part
         .slice(equals + 3)
-        .replace(/\s*\n\s*/g, ' ')
+        .replace(/(?<!\s)\s*\n\s*/g, ' ')
         .trim(),
     ] as const
   })

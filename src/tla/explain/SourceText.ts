@@ -9,7 +9,7 @@ export const sourceText = (specification: Specification, span: Span): string => 
     return line.slice(k === 0 ? span.column - 1 : 0, end)
   })
   return region
-    .map((line) => line.replace(/\\\*.*$/, '').trim())
+    .map((line) => line.replace(/\\\*.*/s, '').trim())
     .filter((line) => line !== '')
     .join(' ')
 }

@@ -24,10 +24,11 @@ export const expandTabs = (text: string): string => {
   return unix.split('\n').map(line).join('\n')
 }
 
-const header = /-{4,}[ \t\r\n]*MODULE\b/
+/** The lookbehind avoids a new scan from every dash of a long line, which takes quadratic time. */
+const header = /(?<!-)-{4,}[ \t\r\n]*MODULE\b/
 
 /** Matches the start of a comment, string or module, or the end of a module. */
-const token = /\(\*|\\\*|"|-{4,}[ \t\r\n]*MODULE\b|={4,}/gu
+const token = /\(\*|\\\*|"|(?<!-)-{4,}[ \t\r\n]*MODULE\b|={4,}/gu
 
 const blank = (text: string): string => text.replace(/[^\n]/gu, (c) => ' '.repeat(c.length))
 

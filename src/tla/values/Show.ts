@@ -3,7 +3,7 @@ import { items } from './Sequence.ts'
 import type { FunctionValue, LazySet, Value } from './Value.ts'
 
 const isIdentifier = (text: string): boolean =>
-  /^[A-Za-z0-9_]*[A-Za-z][A-Za-z0-9_]*$/.test(text) && !/^[WS]F_/.test(text)
+  /^[0-9_]*[A-Za-z][A-Za-z0-9_]*$/.test(text) && !/^[WS]F_/.test(text)
 
 const quote = (text: string): string => JSON.stringify(text)
 

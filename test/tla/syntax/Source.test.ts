@@ -64,3 +64,9 @@ test('bullets in the same column do not count as nested lists', (t) => {
   const lines = Array.from({ length: 1000 }, (_, i) => `  /\\ x = ${String(i)}`).join('\n')
   t.notThrows(() => prepared(moduleM(`A ==\n${lines}`)))
 })
+
+test('a long line of dashes in or before a module does not take quadratic time', (t) => {
+  const dashes = '-'.repeat(maximumTextLength - 100)
+  t.true(prepared(moduleM(dashes)) === moduleM(dashes))
+  t.true(prepared(`${dashes}\n${moduleM('A == 1')}`).trimStart() === moduleM('A == 1'))
+})

@@ -204,3 +204,8 @@ test('a function is shown as a record only if all of its keys are identifiers', 
   t.is(show(record([['two words', true]])), '("two words" :> TRUE)')
   t.is(show(fn(set([0, 5]), [1, 2])), '(0 :> 1 @@ 5 :> 2)')
 })
+
+test('showing a long key that is not an identifier does not take quadratic time', (t) => {
+  const key = `${'a'.repeat(4_000_000)}!`
+  t.true(show(createInterner().record([[key, true]])) === `("${key}" :> TRUE)`)
+})
