@@ -114,8 +114,17 @@ test('a missing file does not prevent other files from being checked', async (t)
   t.regex(stdout(), /^2 runs: 1 unusable, 1 passed\n/)
 })
 
-test('server IDs such as __proto__ and constructor are treated as ordinary names', async (t) => {
-  const servers = ['constructor', '__proto__', 'toString', 'a"b\u2028']
+test('a server ID such as __proto__ is invalid input, whatever the lines show', async (t) => {
+  const { code, stderr } = await check([
+    '{"format":"raft-trace","version":1,"servers":["s0","__proto__","s2"]}',
+    '{"server":"s0","state":{"role":"Leader"}}',
+  ])
+  t.is(code, 2)
+  t.regex(stderr, /^run\.ndjson:1: the server ID "__proto__" is reserved/)
+})
+
+test('other unusual server IDs are treated as ordinary names', async (t) => {
+  const servers = ['length', 'prototype', '10', 'a"b\u2028']
   const lines = servers.map((server) =>
     JSON.stringify({ server, action: 'Timeout', state: { votedFor: server, currentTerm: 1 } }),
   )

@@ -80,7 +80,7 @@ test('--json has the line and the field of a mismatch', async (t) => {
 })
 
 test('the names of the servers and the order within a set do not matter', async (t) => {
-  for (const name of ['10', '__proto__', 'a-stranger'])
+  for (const name of ['10', 'length', 'a-stranger'])
     t.like(await conform(SNAPSHOT.replaceAll('"s3"', `"${name}"`)), { code: 0 })
 })
 
